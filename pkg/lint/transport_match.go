@@ -31,7 +31,8 @@ func transportMatchTypes(c *Context, report func(diag.Problem)) {
 			chosen, _ := firstSocketMatch(entries, sources, sameValue)
 			key, ok := mistypedKey(meant, chosen, sources[source])
 			isOfGroup := source == 1
-			if !ok || isOfGroup && isGroupReported {
+			isRepeated := isOfGroup && isGroupReported
+			if !ok || isRepeated {
 				continue
 			}
 			path := groupPath(i)
@@ -88,8 +89,11 @@ func sameValue(a, b *structpb.Value) bool { return proto.Equal(a, b) }
 
 // sameUntyped is sameValue, except that it takes "true" and "True" for true, and "1" for 1.
 func sameUntyped(a, b *structpb.Value) bool {
+	if sameValue(a, b) {
+		return true
+	}
 	text := func(v *structpb.Value) string { return fmt.Sprint(v.AsInterface()) }
-	return sameValue(a, b) || valueKind(a) != valueKind(b) && strings.EqualFold(text(a), text(b))
+	return valueKind(a) != valueKind(b) && strings.EqualFold(text(a), text(b))
 }
 
 // mistypedKey returns a key whose type keeps a host from the entry that was meant. The type is no mistake if the entry that

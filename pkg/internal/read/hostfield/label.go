@@ -174,7 +174,10 @@ func (s Surroundings) typed(l Label, text string) *structpb.Value {
 	if b, ok := parseBool(text); ok {
 		text = fmt.Sprint(b)
 	}
-	if value.UnmarshalJSON([]byte(text)) != nil || typeOf(value) != wanted || s.InYAML && needsJSON(value) {
+	if value.UnmarshalJSON([]byte(text)) != nil || typeOf(value) != wanted {
+		return plain
+	}
+	if s.InYAML && needsJSON(value) {
 		return plain
 	}
 	return value

@@ -63,12 +63,14 @@ func (j *judgement) run(f *File) error {
 	if j.changes.Same() {
 		return nil
 	}
+
 	verdicts := coverage.Decisions{{Verdict: diag.Verdict{Kind: diag.Accept}}, {Verdict: diag.Verdict{Kind: diag.Accept}}}
 	if !j.isAccepted {
 		verdicts = j.settings(j.now).Judge(j.now.Resource)
 	}
 	setAside := j.now.Obstacle()
 	j.update = hostload.NewUpdate(j.was.Resource, j.now.Resource, f.Profile.Validation.EnvoyVersion)
+
 	views := f.viewpoints(j.settings, []*workspace.Assignment{j.was})
 	for _, v := range j.affected(views) {
 		if v.mode == WeightedMode { // one comparison covers both modes
@@ -103,10 +105,12 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 	if j.isAccepted {
 		v.options.AssumeAccepted = true
 	}
+
 	result := *j.changes
 	if err := result.Impact(j.pair(), v.client, oldOptions, v.options); err != nil {
 		return effect, err
 	}
+
 	modes := result.Traffic[0].Modes()
 	for i, t := range modes {
 		v.mode = ""
@@ -120,6 +124,7 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 		}
 		j.concerns = append(j.concerns, found...)
 	}
+
 	_, err := j.update.ShowKept(&result, j.was.Resource, oldOptions, v.options)
 	effect.Traffic = result.Traffic[0]
 	return effect, err

@@ -58,6 +58,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if !p.before.Accepted() {
 		return nil, &UnreachableError{Reason: p.before.Client + " does not accept the assignment", Rejected: p.before}
 	}
+
 	current := &trial{assignment: p.original, result: p.before, share: p.share(p.before)}
 	if p.endpointWeights != nil {
 		var err error
@@ -65,9 +66,10 @@ func (p *shiftProblem) solve() (*trial, error) {
 			return nil, err
 		}
 	}
-	if p.accepts(current) && (p.miss(current) < 1e-9 || p.before.HasPick() && p.miss(current) <= p.tolerance()) {
+	if p.needsNoChange(current) {
 		return current, nil
 	}
+
 	pools := p.pools(p.before)
 	if err := p.checkRange(pools); err != nil {
 		return nil, err
@@ -76,13 +78,30 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if err != nil {
 		return nil, err
 	}
-	if closest == nil || p.miss(closest) > p.miss(current)-1e-12 && (p.accepts(current) || !p.accepts(closest)) {
+	if closest == nil || !p.improves(closest, current) {
 		closest = current
 	}
 	if !p.accepts(closest) {
 		return nil, p.explain(closest)
 	}
 	return closest, nil
+}
+
+// needsNoChange reports whether a trial is as exact as its policy allows.
+func (p *shiftProblem) needsNoChange(t *trial) bool {
+	if !p.accepts(t) {
+		return false
+	}
+	if p.before.HasPick() {
+		return p.miss(t) <= p.tolerance()
+	}
+	return p.miss(t) < 1e-9
+}
+
+func (p *shiftProblem) improves(t, current *trial) bool {
+	isCloser := p.miss(t) <= p.miss(current)-1e-12
+	becomesAcceptable := p.accepts(t) && !p.accepts(current)
+	return isCloser || becomesAcceptable
 }
 
 // aim returns the share for which the weights are estimated. Endpoint weights can give a selection nearly all that its
