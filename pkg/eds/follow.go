@@ -86,6 +86,10 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 		entry.reportMissing("config-path-not-found", "CDS", name, at, err)
 		return nil
 	}
+
+	if !slices.ContainsFunc(file.Resources, func(r *Resource) bool { return r.Unreadable }) {
+		b.CDSClusters = []*Cluster{} // even an empty file shows which clusters there are
+	}
 	b.adoptCDS(file)
 	return file.Resources
 }

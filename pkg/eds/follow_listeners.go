@@ -58,7 +58,10 @@ func (f *follower) followListeners() {
 
 func (f *follower) followLDS(entry *Resource, source *corev3.ConfigSource) {
 	file, at := sourcePath(source, diag.Path{}.Field("bootstrap.dynamic_resources.lds_config"))
-	rejectDuplicateListeners(f.readConfigFile(entry, "LDS", file, at, &listenerv3.Listener{}))
+	if r := f.readConfigFile(entry, "LDS", file, at, &listenerv3.Listener{}); r != nil {
+		rejectDuplicateListeners(r.decodedConfigs())
+		f.addConfigsOf(entry, r.file.Configs)
+	}
 }
 
 func rejectDuplicateListeners(listeners []*Config) {
@@ -74,7 +77,12 @@ func rejectDuplicateListeners(listeners []*Config) {
 }
 
 func (f *follower) followRDS(entry *Resource, file string, at diag.Path, want string) {
-	switch found := f.readConfigFile(entry, "RDS", file, at, &routev3.RouteConfiguration{}); {
+	r := f.readConfigFile(entry, "RDS", file, at, &routev3.RouteConfiguration{})
+	if r == nil {
+		return
+	}
+
+	switch found := r.decodedConfigs(); {
 	case len(found) > 1:
 		found[1].rejectName(fmt.Sprintf("an RDS file must contain one route configuration, not %d", len(found)),
 			fmt.Sprintf("Unexpected RDS resource length: %d", len(found)))
@@ -83,6 +91,26 @@ func (f *follower) followRDS(entry *Resource, file string, at diag.Path, want st
 		found[0].rejectName(fmt.Sprintf("the route configuration is named %q, but the listener asks for %q", got, want),
 			fmt.Sprintf("Unexpected RDS configuration (expecting %s): %s", want, got))
 	}
+	r.addMissingRoutes(want)
+	f.addConfigsOf(entry, r.file.Configs)
+}
+
+// addMissingRoutes adds an empty route configuration if an RDS file lacks the one that its listener asks for. Envoy then starts
+// with no routes. Text that was not decoded or rendered may still have them.
+func (r *reader) addMissingRoutes(name string) {
+	mayHaveRoutes := func(c *Config) bool { return c.Entry.Name == name || c.Entry.Unreadable }
+	if slices.ContainsFunc(r.file.Configs, mayHaveRoutes) || HasPlaceholder(name) || len(r.placeholders()) > 0 {
+		return
+	}
+
+	var problems []diag.Problem
+	if len(r.file.Configs) == 0 { // anything else in the file has an error of its own
+		problems = append(problems, diag.Problem{
+			Rule: "config-file-invalid", Envoy: stage.Never.With(diag.Drop),
+			Message: fmt.Sprintf("the RDS file has no route configuration %q, so its listener starts without routes", name),
+		})
+	}
+	r.addConfig(&routev3.RouteConfiguration{Name: name}, document.Node{}, problems)
 }
 
 func (c *Config) rejectName(message, says string) {
@@ -91,9 +119,9 @@ func (c *Config) rejectName(message, says string) {
 	})
 }
 
-// readConfigFile adds the content of the file, if any, that an entry references at a path. It returns the resources that
-// have the type of want.
-func (f *follower) readConfigFile(entry *Resource, kind, name string, at diag.Path, want proto.Message) []*Config {
+// readConfigFile reads the file that an entry references at a path, whose resources must have the type of want. It returns
+// nil if there is no such file.
+func (f *follower) readConfigFile(entry *Resource, kind, name string, at diag.Path, want proto.Message) *reader {
 	if name == "" {
 		return nil
 	}
@@ -112,15 +140,23 @@ func (f *follower) readConfigFile(entry *Resource, kind, name string, at diag.Pa
 	} else {
 		problems = append(problems, r.unmarshalConfigs(file.Format, want)...)
 	}
-	found := r.file.Configs
 	if len(problems) > 0 {
 		r.addConfig(nil, document.Node{}, problems)
 	}
-	for _, c := range r.file.Configs {
+	return r
+}
+
+// decodedConfigs leaves out the entry that only carries the problems of the file.
+func (r *reader) decodedConfigs() []*Config {
+	return slices.DeleteFunc(slices.Clone(r.file.Configs), func(c *Config) bool { return c.Message == nil })
+}
+
+// addConfigsOf adds the content of a file that an entry references.
+func (f *follower) addConfigsOf(entry *Resource, configs []*Config) {
+	for _, c := range configs {
 		c.Entry.Bootstrap, c.Entry.Followed, c.Entry.folder = entry.Bootstrap, true, entry.folder
 	}
-	f.file.Configs = append(f.file.Configs, r.file.Configs...)
-	return found
+	f.file.Configs = append(f.file.Configs, configs...)
 }
 
 // envelopeProblems returns what is wrong with a response apart from its resources, which open took for assignments.
@@ -140,24 +176,29 @@ func envelopeProblems(file *File) []diag.Problem {
 func (r *reader) decodeConfigs(response document.Node, want proto.Message) []diag.Problem {
 	var problems []diag.Problem
 	for i, n := range envoyjson.Items(envoyjson.Child(response, "resources")) {
-		if envoyapi.MessageName(envoyjson.TextOf(n, "@type")) == envoyapi.WrapperMessage {
-			n = envoyjson.Child(n, "resource")
-		}
-		url, at, _ := envoyjson.TypeURL(n)
-		if envoyapi.MessageName(url) == string(proto.MessageName(want)) {
+		n = unwrapped(n)
+		url := envoyjson.TextOf(n, "@type")
+		if hasTypePrefix(url) && envoyapi.MessageName(url) == string(proto.MessageName(want)) {
 			r.decodeConfig(n, want.ProtoReflect().New().Interface(), i)
 			continue
 		}
-		d := r.newDecoder(decode.Location{File: r.name, Root: envoyapi.ResponseMessage, Path: fmt.Sprintf("resources[%d]", i), Message: "google.protobuf.Any", Depth: 2})
-		d.Decode(n, &anypb.Any{})
-		switch {
-		case d.Unreadable:
-			problems = append(problems, d.Problems...)
-		case url != "":
-			problems = append(problems, wrongResourceType(url, at.Span(), want))
-		}
+		problems = append(problems, r.entryTypeProblems(n, i, want)...)
 	}
 	return problems
+}
+
+// entryTypeProblems says why Envoy refuses the i-th entry of a response, which does not have the type of want.
+func (r *reader) entryTypeProblems(n document.Node, i int, want proto.Message) []diag.Problem {
+	d := r.newDecoder(decode.Location{File: r.name, Root: envoyapi.ResponseMessage, Path: fmt.Sprintf("resources[%d]", i), Message: "google.protobuf.Any", Depth: 2})
+	d.Decode(n, &anypb.Any{})
+	if d.Unreadable {
+		return d.Problems
+	}
+
+	if url, at, _ := envoyjson.TypeURL(n); url != "" {
+		return []diag.Problem{wrongResourceType(url, at.Span(), want)}
+	}
+	return nil
 }
 
 // unmarshalConfigs is decodeConfigs for binary and text protobuf.

@@ -13,7 +13,7 @@ import (
 
 var (
 	// envoySyntax matches a key that only Envoy has, or the type of an assignment where a message declares it.
-	envoySyntax = regexp.MustCompile(`(?m)(^|[\s{,"'])(static_resources|staticResources|[acl]ds_config|[acl]dsConfig|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
+	envoySyntax = regexp.MustCompile(`(?m)(^|[\s{,"'])(static_resources|staticResources|dynamic_resources|[acl]ds_config|[acl]dsConfig|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
 		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
 	// assignmentStart matches a text whose first key is the name of an assignment.
 	assignmentStart = regexp.MustCompile(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)

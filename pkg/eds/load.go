@@ -166,7 +166,7 @@ type reader struct {
 var envoyMarks = []string{
 	"static_resources", "staticResources", "load_assignment", "loadAssignment", "lb_endpoints", "lbEndpoints",
 	"dynamic_resources", "dynamicResources", "cluster_name", "clusterName", "ClusterLoadAssignment",
-	"dynamic_resources", "dynamicResources", "eds_cluster_config", "edsClusterConfig",
+	"cds_config", "lds_config", "ads_config", "eds_cluster_config", "edsClusterConfig",
 }
 
 func hasEnvoyMark(src []byte) bool {
@@ -213,6 +213,7 @@ func (r *reader) read() {
 	default:
 		r.readYAML()
 	}
+	r.nameConflict()
 }
 
 // readJSON reads a JSON document. One that protobuf's reader refuses may still be flow YAML, which is how Envoy would

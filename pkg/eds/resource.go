@@ -177,7 +177,7 @@ type Bootstrap struct {
 	ADSIsDelta          bool                       // its api_type is DELTA_GRPC or AGGREGATED_DELTA_GRPC
 	HasCDS              bool                       // dynamic_resources.cds_config is present
 	CDSFile             string                     // the file of cds_config, if it was read
-	CDSClusters         []*Cluster                 // the clusters in that file
+	CDSClusters         []*Cluster                 // the clusters in that file; nil if they are not known
 	StaticLayers        []*structpb.Struct         // layered_runtime.layers[].static_layer, in order (the last wins)
 	Clusters            []*Cluster                 // static_resources.clusters, all of them
 	named               map[string][]*Cluster      // the same by name, made by the loader

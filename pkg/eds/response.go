@@ -80,6 +80,16 @@ func (r *reader) response(n document.Node, shape Shape) {
 			others = append(others, i)
 		}
 	}
+
+	var notClusters []diag.Problem
+	for _, i := range others {
+		notClusters = append(notClusters, r.checkCDSEntry(nodes[i], shape, i)...)
+	}
+	if len(notClusters) > 0 {
+		r.rejectWhole(n, r.file.Resources[before:], notClusters)
+		return
+	}
+
 	some := len(r.file.Resources) > before
 	r.mixedTypes(nodes, shape, r.file.Resources[before:])
 	if some && r.onStream(shape) || !some && (r.opts.Shape != "" || r.opts.Source == FromFile || r.opts.Source == FromREST || VersionKnown(resp.TypeURL)) {
@@ -237,7 +247,7 @@ func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, 
 	version, isAssignment := VersionOfURL(url)
 	if !isAssignment {
 		if !envoyjson.Has(n, "cluster_name", "endpoints") {
-			return // another type, none of edsctl's business
+			return // the caller knows whether another type may stand here
 		}
 		if r.ofOtherType(url, shape) {
 			r.otherType(n, shape, resp, i)
@@ -253,7 +263,7 @@ func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, 
 // ofOtherType tells whether a resource that Envoy reads as text is of a type that it knows: the keys of an assignment
 // make none of it. A type that it does not know is taken for a misspelt one.
 func (r *reader) ofOtherType(url string, shape Shape) bool {
-	return strings.LastIndexByte(url, '/') > 0 && !r.onStream(shape) && envoyapi.UnknownTypeReason(envoyapi.MessageName(url), r.opts.EnvoyVersion) == ""
+	return hasTypePrefix(url) && !r.onStream(shape) && envoyapi.UnknownTypeReason(envoyapi.MessageName(url), r.opts.EnvoyVersion) == ""
 }
 
 // urlProblems judges the type URL of an assignment.

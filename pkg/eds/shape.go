@@ -120,8 +120,8 @@ func onlyKeys(n document.Node, keys ...string) bool {
 	return some
 }
 
-// nearlyBootstrap tells whether a mapping is a bootstrap whose static_resources are misspelt or missing around the
-// clusters.
+// nearlyBootstrap tells whether a mapping is a bootstrap whose static_resources or dynamic_resources are misspelt, or
+// missing around the clusters.
 func nearlyBootstrap(n document.Node) bool {
 	if envoyjson.Has(n, "static_resources") {
 		return false
@@ -130,12 +130,17 @@ func nearlyBootstrap(n document.Node) bool {
 	if envoyjson.Has(n, "node", "admin", "dynamic_resources", "cluster_manager", "layered_runtime") && slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "clusters")), isCluster) {
 		return true
 	}
-	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		text, ok := envoyjson.KeyText(k)
-		if !ok || !envoyjson.Has(k.Next(), "clusters", "listeners") {
+	return hasSectionLike(n, "static_resources", "clusters", "listeners") ||
+		hasSectionLike(n, "dynamic_resources", "cds_config", "lds_config", "ads_config")
+}
+
+// hasSectionLike reports whether a mapping has a key that resembles a name, with one of some fields below it.
+func hasSectionLike(n document.Node, name string, fields ...string) bool {
+	for key, value := range keyed(n) {
+		if !envoyjson.Has(value, fields...) {
 			continue
 		}
-		if _, near := diag.Nearest(letters(text), []string{"staticresources"}); near {
+		if _, near := diag.Nearest(letters(key), []string{letters(name)}); near {
 			return true
 		}
 	}

@@ -162,7 +162,7 @@ func kindOf(config *eds.Config) string {
 func clusterNames(f *eds.File) map[*eds.Bootstrap]map[string]bool {
 	names := map[*eds.Bootstrap]map[string]bool{}
 	for _, b := range f.Bootstraps() {
-		if b.HasCDS && len(b.CDSClusters) == 0 {
+		if b.HasCDS && b.CDSClusters == nil {
 			continue
 		}
 		names[b] = map[string]bool{}

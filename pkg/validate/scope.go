@@ -13,9 +13,12 @@ type scopedProblems struct{ own, outside decisiveProblems }
 func (s *scopedProblems) consider(c *lint.Context, r *ruled) {
 	inBootstrap := aboutSurroundings(r.Path) && r.Path[0].Name == "bootstrap"
 	aroundCluster := r.around && r.in != c
+	inOtherEntry := r.around && len(r.Path) > 0 && r.Path[0].Name == "resources"
+	isOutside := inBootstrap || aroundCluster || inOtherEntry
+
 	switch {
 	case r.Rule == "template-unrendered": // it repeats another problem, which has a path
-	case (inBootstrap || aroundCluster) && r.outcomes[diag.Envoy].Effect == diag.Reject:
+	case isOutside && r.outcomes[diag.Envoy].Effect == diag.Reject:
 		s.outside.consider(c, r)
 	default:
 		s.own.consider(c, r)

@@ -58,7 +58,7 @@ func OwnVerdicts(r *validate.Resource) coverage.Decisions {
 
 // Find returns the first obstacle of a resource, or nil. It skips the endpoints, which take most of the time to validate.
 func (v Validator) Find(r *eds.Resource) *diag.Finding {
-	if r.Bootstrap == nil && r.NamedBy == nil {
+	if r.Bootstrap == nil && r.NamedBy == nil && len(r.Around) == 0 {
 		return nil
 	}
 	bare := *r

@@ -19,7 +19,7 @@ import (
 var envoySigns = sync.OnceValue(func() *wordScanner {
 	return newWordScanner(
 		// Bootstraps, also with a misspelt section.
-		"static_resources", "dynamic_resources", "clusters:", "listeners:",
+		"static_resources", "dynamic_resources", "clusters:", "listeners:", "cds_config", "lds_config", "ads_config",
 		// Typed messages and responses.
 		"@type:", "type_url", "googleapis.com/envoy", "version_info", "removed_resources", "resources: nonce:", "resources:[",
 		// Assignments, also with a misspelt name or list.
