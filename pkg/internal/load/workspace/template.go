@@ -39,6 +39,9 @@ type template struct {
 // missing or have placeholders for values.
 func (f *File) Unevaluated() bool { return f.template != nil && f.template.unevaluated }
 
+// IsTemplate reports whether the file is a template, whether or not its placeholders were filled in.
+func (f *File) IsTemplate() bool { return f.template != nil }
+
 // Variables returns the names that a template may read and that were given no value, even if they have a default.
 func (f *File) Variables() []string { return cmp.Or(f.template, &template{}).variables }
 
@@ -83,17 +86,32 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	}
 	t := &template{unevaluated: true, marks: marks, variables: w.unsetVariables(marks), chart: w.chartOf(name)}
 	hasBraces := slices.ContainsFunc(marks, func(m placeholder.Mark) bool { return strings.HasPrefix(m.Text, "{") })
+	isManifest := !rendering.IsName(name) && manifestKey().Match(text)
 	switch {
 	case notice == nil, // too little of it parses to be sure that it is Envoy's, so it must not fail a run
 		slices.ContainsFunc(marks, placeholder.Mark.IsImport),
 		t.chart != "" && (hasBraces || strings.HasPrefix(AbsPath(name), filepath.Join(AbsPath(t.chart), "templates")+string(filepath.Separator))),
 		hasBraces && valuesFile().MatchString(name),
-		slices.ContainsFunc(marks, f.isOwnStatement) && !rendering.IsName(name) && manifestKey().Match(text),
+		isManifest && slices.ContainsFunc(marks, f.isOwnStatement),
+		isManifest && w.isInTemplates(name) && !slices.ContainsFunc(marks, placeholder.Mark.IsMissingValue),
 		placeholder.UnderTemplateKey(f.Data, notice.Span.Start.Line):
 		return w.parseSource(name, text, named, t)
 	}
 	f.template = t
 	return f
+}
+
+// isInTemplates reports whether a file is in a directory named templates, or below one within its repository.
+func (w *Workspace) isInTemplates(name string) bool {
+	if _, err := w.config.Input.Tree.RealPath(name); err != nil { // standard input
+		return false
+	}
+	if filepath.Base(filepath.Dir(AbsPath(name))) == "templates" {
+		return true
+	}
+
+	relative := w.scope.Relative(name)
+	return filepath.IsLocal(relative) && strings.Contains("/"+relative, "/templates/")
 }
 
 // isOwnStatement reports whether a mark is a control statement, and not in a string that holds another program's template.

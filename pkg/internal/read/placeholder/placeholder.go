@@ -41,6 +41,9 @@ func (m Mark) IsAddress() bool { return m.Key == "address" }
 // IsImport reports whether the mark is a load statement of ytt, which adds nothing to the output.
 func (m Mark) IsImport() bool { return strings.HasPrefix(m.Text, "#@ load(") }
 
+// IsMissingValue reports whether the mark is what Go prints for a value that it lacks, and so belongs to a template's output.
+func (m Mark) IsMissingValue() bool { return m.Text == "<no value>" }
+
 // IsControl reports whether the mark is a statement of Jinja or Go, such as a condition or a loop.
 func (m Mark) IsControl() bool { return controlStatement().MatchString(m.Text) }
 
