@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -86,6 +87,11 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 		o.gaps.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller(commandLine(cmd.Name(), args))...)
 	}
 	if err != nil && len(inv.Assignments) == 0 {
+		for _, note := range inv.Notes {
+			if obstacle.IsRejection(note) {
+				o.gaps.addNotes(note)
+			}
+		}
 		return nil, err
 	}
 	if len(inv.Templates) > 0 && len(inv.Assignments) == 0 && len(inv.Proxies()) == 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -12,15 +13,20 @@ import (
 )
 
 // fixAll makes the safe fixes in all files, or previews them and fails if there are any. Files that cannot be read are
-// left to the report.
+// left to the report, except in a preview, which has none.
 func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []string, preview bool) error {
 	files, err := ws.Find(ctx, args)
 	if err != nil && len(files) == 0 {
 		return err
 	}
 	ws = ws.WithMisshapen(ws.FindMisshapen(ctx, files))
+
 	var errs []error
+	if preview {
+		errs = append(errs, err)
+	}
 	differ := false
+	noted := map[string]bool{}
 	for _, file := range files {
 		if file.Name == input.Stdin && !preview {
 			return errFixStdin()
@@ -29,7 +35,7 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 			return err
 		}
 		t, err := readEdited(ctx, env, ws, file, !preview)
-		if _, ok := errors.AsType[*lockError](err); ok && !errors.Is(err, fs.ErrPermission) {
+		if preview || isLockFailure(err) {
 			errs = append(errs, err)
 		}
 		if err != nil {
@@ -41,6 +47,9 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 			printLine(env.Stderr, "note: not fixed: %s", err)
 			continue
 		}
+		if preview && !fixed {
+			t.noteUnparsed(noted)
+		}
 		errs = append(errs, err)
 		differ = differ || fixed
 	}
@@ -48,6 +57,26 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 		return err
 	}
 	return errFindings()
+}
+
+func isLockFailure(err error) bool {
+	_, isLock := errors.AsType[*lockError](err)
+	return isLock && !errors.Is(err, fs.ErrPermission)
+}
+
+// noteUnparsed names the file, and those that it references, if they cannot be parsed. noted has the files that were named before.
+func (t *editedFile) noteUnparsed(noted map[string]bool) {
+	entries := slices.Clone(t.Resources)
+	for _, c := range t.Configs {
+		entries = append(entries, c.Entry)
+	}
+
+	for _, r := range entries {
+		if workspace.IsUnparsed(r) && !noted[r.File] {
+			noted[r.File] = true
+			printLine(t.env.Stderr, "note: not checked for fixes: %s", workspace.AbsentError(r))
+		}
+	}
 }
 
 func errFixStdin() error {

@@ -33,6 +33,22 @@ func ConfigNotes(f *File) diag.Notes {
 	return notes
 }
 
+// rejectionNotes names each file that Envoy rejects for one of some resources. These are not simulated, so no result would say so.
+func rejectionNotes(resources []*eds.Resource, options validate.Options) (notes diag.Notes) {
+	if len(resources) == 0 {
+		return nil
+	}
+
+	noted := map[string]bool{}
+	for _, finding := range validate.Run(resources, options).Findings {
+		if note := obstacle.Note(&finding); obstacle.IsRejection(note) && !noted[finding.File] {
+			noted[finding.File] = true
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
+
 // customTypeNotes names the third-party types that a simulation assumes the proxy to have. Istio's are known not to matter.
 func customTypeNotes(f *File) diag.Notes {
 	entries := slices.Clone(f.Resources)

@@ -35,6 +35,7 @@ type Inventory struct {
 
 	configs         map[string]*File // by the file that holds a bootstrap, listener or route configuration
 	omitConfigNotes bool
+	isCompared      bool // a comparison reports rejections itself
 	subject         string
 }
 
@@ -48,6 +49,7 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
 	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
+	inv.isCompared = w.config.Compared
 	for _, f := range p.files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
 		switch {
@@ -95,6 +97,7 @@ func (inv *Inventory) add(f *File) error {
 	var errs []error
 	var withoutEndpoints []string
 	var stateNotes diag.Notes
+	var leftOut []*eds.Resource
 	for _, r := range f.Used() {
 		switch {
 		case !f.Named && r.Unreadable && !coverage.IsDecoded(r) && (f.Unevaluated() || inv.noteProblems(r, ruleTemplate)):
@@ -108,7 +111,10 @@ func (inv *Inventory) add(f *File) error {
 			})
 		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
 			errs = append(errs, AbsentError(r))
-		case r.Cluster != nil && !inv.noteProblems(r, "eds-path-not-found"):
+		case r.Cluster == nil, inv.noteProblems(r, "eds-path-not-found"):
+			leftOut = append(leftOut, r)
+		default:
+			leftOut = append(leftOut, r)
 			if inv.subject == "" || (&Assignment{Resource: r}).HasName(inv.subject) {
 				withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
 			}
@@ -117,6 +123,14 @@ func (inv *Inventory) add(f *File) error {
 			}
 		}
 	}
+
+	if !inv.isCompared && !f.Unevaluated() {
+		authored := slices.DeleteFunc(leftOut, (*eds.Resource).Reported)
+		for _, note := range rejectionNotes(authored, f.Profile.Validation) {
+			inv.Notes.Add(note)
+		}
+	}
+
 	if n := len(withoutEndpoints); n > 0 {
 		others := ""
 		if n > 1 {

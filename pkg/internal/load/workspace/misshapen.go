@@ -22,6 +22,12 @@ func IsMisshapen(r *eds.Resource) bool {
 	return r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule)
 }
 
+// IsUnparsed reports whether a resource stands for text that could not be parsed. A misshapen mapping was.
+func IsUnparsed(r *eds.Resource) bool {
+	isWrongShape := slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "file-eds-wrong-shape" })
+	return r.Kind() == eds.KindUnreadable && !r.Node.IsValid() && !isWrongShape
+}
+
 // isBare reports whether a resource is an assignment that no known cluster uses, and that Envoy could not load from its file.
 func isBare(r *eds.Resource) bool { return lacksCluster(r) && r.Shape != eds.ShapeResponse }
 
