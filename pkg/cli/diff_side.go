@@ -82,6 +82,7 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 	if len(r.liveInputs) == 0 && r.scope == scopeAll && r.name == "" {
 		s.config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
+	side.Path = s.name
 	side.Whole, side.Tree, s.config.Compared = s.whole, s.config.Input.Tree, true
 	s.config.OmitConfigNotes = r.revision != nil && r.scope == scopeAll && r.name == "" // the comparison adds those of changed files
 	if side.Workspace, err = workspace.Open(ctx, s.config); err != nil {

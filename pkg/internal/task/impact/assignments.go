@@ -194,7 +194,7 @@ func (c *comparison) listChanges(u *update) (*Result, error) {
 
 // checkChanges adds the reasons that need no simulation.
 func (c *comparison) checkChanges(r *Result, u *update) {
-	r.checkRename(u.Pair, u.proxies.New)
+	c.checkRename(r, u.Pair, u.proxies)
 	r.checkPorts(u.sent)
 	r.checkLabels(u.sent)
 	c.reviewHosts(r, u.sent)

@@ -62,6 +62,7 @@ func (c *comparison) compareClusters() error {
 			r.Changes = c.clusterChanges(diff.Pair(p), false)
 			r.checkAffinity(diff.Pair(p), c.was.deploymentOf(p.Old), c.now.deploymentOf(p.New))
 			c.checkServiceName(r, diff.Pair(p))
+			c.checkHostSource(r, diff.Pair(p))
 		case !c.whole() && c.was.hasDump() != c.now.hasDump(): // a dump also has the clusters from a management server
 			continue
 		case p.Old == nil:
@@ -134,21 +135,30 @@ func (s *side) deploymentOf(cluster *eds.Resource) *deployment.Deployment {
 	return nil
 }
 
+// proxiesOf returns the proxy that had the cluster of an old resource, and its successor. Either may be nil.
+func (c *comparison) proxiesOf(old *eds.Resource) proxyPair {
+	if old.Cluster == nil {
+		return proxyPair{}
+	}
+
+	id := idOf(old)
+	for _, p := range c.proxies {
+		if p.Old != nil && slices.ContainsFunc(p.Old.clusters, func(own *eds.Resource) bool { return idOf(own) == id }) {
+			return p
+		}
+	}
+	return proxyPair{}
+}
+
 // checkUnused fails the gate for a removed cluster or assignment that the new side uses, and asks for a review unless it
 // shows that nothing does.
 func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
-	var successor *proxy
-	if removed.Cluster != nil {
-		id := idOf(removed)
-		if i := slices.IndexFunc(c.proxies, func(p proxyPair) bool {
-			return p.Old != nil && slices.ContainsFunc(p.Old.clusters, func(own *eds.Resource) bool { return idOf(own) == id })
-		}); i >= 0 {
-			successor = c.proxies[i].New
-			if c.bootstrapRemoved(c.proxies[i]) {
-				return
-			}
-		}
+	proxies := c.proxiesOf(removed)
+	if c.bootstrapRemoved(proxies) {
+		return
 	}
+
+	successor := proxies.New
 	switch name := clusterOf(removed).GetName(); {
 	case successor != nil && successor.uses(name):
 		message := theSubject + " is removed, but it is still in use"
@@ -156,6 +166,8 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 	case successor.mayUse(name):
 		message := theSubject + " is removed, but requests may still be sent to it"
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("nothing outside the input uses it"))
+	default:
+		c.reviewOpenConnections(r, r.Changes[0], removed, proxies)
 	}
 }
 
@@ -180,12 +192,14 @@ func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
 }
 
 // checkRename judges the new name of a cluster by the use that its proxy, which may be nil, has for the old one.
-func (r *Result) checkRename(p diff.Pair, successor *proxy) {
+func (c *comparison) checkRename(r *Result, p diff.Pair, proxies proxyPair) {
+	successor := proxies.New
 	i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Cluster && c.Field == "name" })
 	switch name := clusterOf(p.Old).GetName(); {
 	case i < 0:
 	case !successor.mayUse(name):
 		r.Changes[i].Effect = diff.Computed
+		c.reviewOpenConnections(r, r.Changes[i], p.Old, proxies)
 	case successor != nil && successor.Lacks(name) && successor.uses(name):
 		r.Changes[i].Effect = diff.Computed
 		message := fmt.Sprintf("%s is renamed to %s, but the old name is still in use", name, clusterOf(p.New).GetName())

@@ -2,6 +2,7 @@ package impact
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"path"
 	"path/filepath"
@@ -68,7 +69,7 @@ func (c *comparison) compareFiles() error {
 			c.reviewUnaccounted(p)
 		}
 	}
-	return nil
+	return errors.Join(c.checkLostContent(), c.reviewEmptyBase())
 }
 
 // compareLocations reports the xDS files that have moved, which the search for a referenced file may still find although

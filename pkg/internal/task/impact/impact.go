@@ -40,6 +40,7 @@ type Side struct {
 	*workspace.Inventory
 	Workspace *workspace.Workspace // reads the files that Envoy would load, such as scripts and certificates
 	Tree      input.Tree
+	Path      string     // the argument that names the side, unless there is a Checkout
 	Live      source.Ref // zero for files
 	// Whole is set for a directory or a revision. If both sides are whole, what one lacks was added or removed. Otherwise
 	// the input may just not include it.

@@ -50,6 +50,13 @@ func (h host) address() string { return simulate.EnvoyAddress(h.GetEndpoint().Ge
 
 func (h host) socket() *corev3.SocketAddress { return h.GetEndpoint().GetAddress().GetSocketAddress() }
 
+func (h host) lacksAddress() bool {
+	if socket := h.socket(); socket != nil {
+		return socket.GetAddress() == ""
+	}
+	return h.GetEndpoint().GetAddress().GetAddress() == nil
+}
+
 // port is empty for a host that is not reached through a port.
 func (h host) port() string {
 	if h.socket() == nil {
@@ -122,6 +129,7 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 			removed = append(removed, hostChange{hostAt(p.Old, change.OldPath), change})
 		}
 	}
+	added = slices.DeleteFunc(added, hostChange.lacksAddress)
 	if len(added) == 0 {
 		return
 	}

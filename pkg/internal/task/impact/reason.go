@@ -25,7 +25,7 @@ const (
 	// FAIL if a client newly rejects the configuration. REVIEW if an old error affects the change.
 	reasonRejected = "rejected"
 	// FAIL if a listener or filter chain is gone, or a cluster that is still in use is removed or renamed. REVIEW if the
-	// input does not show whether it is in use.
+	// input does not show whether it is in use. FAIL also if a file that held configuration is now empty or holds other text.
 	reasonRemoved = "removed"
 	// FAIL: a referenced file is gone.
 	reasonMissing = "missing-file"
@@ -53,7 +53,8 @@ const (
 	reasonUnrendered = "unrendered"
 	// Advisory REVIEW: a configuration or rendering changed, and one of its versions cannot be parsed.
 	reasonUnparsed = "unparsed"
-	// Advisory REVIEW: a resource or a file with Envoy's configuration changed, and edsctl cannot compare it.
+	// Advisory REVIEW: a resource or a file with Envoy's configuration changed, and edsctl cannot compare it. Also if the
+	// old side is a file or a pipe without configuration.
 	reasonUncompared = "not-compared"
 	// Advisory REVIEW: the old side cannot be rendered.
 	reasonBaseUnrendered = "base-unrendered"
@@ -74,6 +75,9 @@ const (
 	reasonWarmUp = "warm-up"
 	// Advisory REVIEW with `--max-load`: a host is no longer marked UNHEALTHY or TIMEOUT.
 	reasonUnmarked = "unhealthy-mark"
+	// Advisory REVIEW: a CDS cluster is removed or renamed together with a route to it inside an LDS listener, whose open
+	// connections keep the old routes.
+	reasonOpenConnections = "open-connections"
 	// Advisory REVIEW: a DNS name changes.
 	reasonDNSName = "dns-name"
 	// Advisory REVIEW: a host comes from another cluster.

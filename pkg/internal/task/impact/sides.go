@@ -26,6 +26,7 @@ type side struct {
 	Side
 	places       map[proto.Message]place    // of the bootstraps, listeners and route configurations
 	files        map[string]*workspace.File // the roots, by name
+	contents     map[string]*fileContent    // of the roots and the files that they reference, by name
 	mounts       map[string][]mount         // by file
 	newNames     map[string]string          // of the files of the old side; nil for the new side
 	proxies      []*proxy
@@ -55,6 +56,7 @@ type proxy struct {
 
 func newSide(in Side, routing *simulate.Options) *side {
 	s := &side{Side: in, files: map[string]*workspace.File{}, mounts: map[string][]mount{}, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
+	s.contents = contentsOf(s.roots())
 	s.seenClusters = map[clusterID]bool{}
 	s.entries = map[*workspace.File][]entry{}
 	for _, f := range s.roots() {

@@ -20,6 +20,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -163,6 +165,10 @@ func (c *comparison) reviewUnparsed(p filePair) {
 		if !f.differs() || inOld && problem.Rule != ruleSyntax || explains(c.report.all(), f.name, problem.Rule, inOld) {
 			continue
 		}
+		if problem.Rule != ruleSyntax && f.keepsObjectAt(problem.Span.Start.Line) {
+			continue
+		}
+
 		cause := "cannot be parsed"
 		if inOld {
 			cause = "its old version cannot be parsed"
@@ -171,6 +177,18 @@ func (c *comparison) reviewUnparsed(p filePair) {
 		c.add(u.reviewBecause(f.name, cause+": "+redact.InText(f.before, f.after).Hide(problem.Message)))
 		return
 	}
+}
+
+// keepsObjectAt reports whether a line of the new text is in a Kubernetes object that the old text has unchanged.
+func (f changedFile) keepsObjectAt(line int) bool {
+	var d envoyjson.Digester
+	for _, o := range slices.Backward(objectsIn(f.after)) {
+		if span := o.Node.Span(); span.Start.Line <= line && line <= span.End.Line {
+			digest := d.Digest(o.Node)
+			return slices.ContainsFunc(objectsIn(f.before), func(old k8s.Object) bool { return d.Digest(old.Node) == digest })
+		}
+	}
+	return false
 }
 
 // unreadableParts returns the problems for which parts of a file, or of those that it references, were not decoded.

@@ -1,0 +1,35 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// checkHostSource fails the gate if a cluster that may get requests is left with no source of hosts. The comparison of
+// assignments does not show that if the old EDS file remains, or if the hosts came from a server.
+func (c *comparison) checkHostSource(r *Result, p diff.Pair) {
+	usedUnseenEDS := p.Old.Kind() == eds.KindCluster && !lacksEDS(p.Old)
+	hadHosts := usedUnseenEDS || len(hostsOf(p.Old)) > 0
+	if !hadHosts || !lacksHostSource(p.New) {
+		return
+	}
+
+	successor := c.proxiesOf(p.Old).New
+	if !successor.mayUse(r.Name) {
+		return
+	}
+
+	change := diff.Change{Kind: diff.Cluster, Field: "hosts", Text: "no source of hosts remains", Effect: diff.Computed}
+	change = c.located(change, clusterPlace(p.Old), clusterPlace(p.New))
+	r.Changes = append(r.Changes, change)
+	message := theSubject + " loses its hosts, because it has neither the type EDS nor a load_assignment"
+	r.addReason(newReason(reasonFailures, r.Name, change, message).causedBy(successor.removalOf(r.Name)))
+}
+
+// lacksHostSource reports whether a cluster has a type that takes its hosts from load_assignment, but not that field.
+func lacksHostSource(r *eds.Resource) bool {
+	listsHosts := slices.Contains([]string{eds.TypeStatic, eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(clusterOf(r)))
+	return listsHosts && r.Kind() == eds.KindCluster && !r.Reported()
+}
