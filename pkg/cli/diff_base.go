@@ -42,6 +42,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	excluded := c.Input.Exclude
 	isUnchanged := r.revision.Unchanged(changes) // such a file is tracked, and this test needs no system call
 	c.Input.Exclude = func(name string) bool { return excluded(name) || !isUnchanged(name) && !r.revision.Tracks(name) }
+	c.Change = &workspace.Change{Old: r.revision, New: c.Input.Tree, InScope: r.checkout.InScope, IsUnchanged: isUnchanged}
 	was, now := diffSide{name: r.base, config: c, whole: true}, diffSide{name: "working tree", config: c, whole: true}
 	was.config.Input.Tree = r.revision
 	was.config.Variables, err = r.oldVariables(ctx, changes)
@@ -85,7 +86,16 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if len(r.commands) > 0 {
 		err = r.renderRevisions(ctx, &sides)
 	}
+	if err == nil && r.reviews() {
+		c.Change.FindLoaders(ctx, sides[1].config, r.changedInPaths())
+	}
 	return sides, submodules, err
+}
+
+// changedInPaths returns the changed files that the paths include, with the old names of those that were moved there.
+func (r *diffRun) changedInPaths() []string {
+	changed := slices.DeleteFunc(slices.Clone(r.checkout.Changed), func(name string) bool { return !r.checkout.InScope(name) })
+	return append(changed, slices.Sorted(maps.Values(r.checkout.Origins))...)
 }
 
 // origins returns the old names of the files that were moved into the paths, by their new names.

@@ -22,8 +22,8 @@ type Assignment struct {
 	Validation validate.Options
 	Deployment *deployment.Deployment // nil if the assignment has no cluster
 
-	hasContext    bool            // see File
-	otherClusters []*eds.Resource // see File
+	hasContext    bool            // see File.hasContext
+	otherClusters []*eds.Resource // see File.otherUses
 }
 
 // SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment. The

@@ -23,6 +23,8 @@ type Inventory struct {
 	Notes diag.Notes
 	// Files are all inputs.
 	Files []*File
+	// Unnamed has the files, by name, that are read only to show the effects of a Change.
+	Unnamed map[string]bool
 	// Skipped are the inputs without Envoy configuration.
 	Skipped []*File
 	// Templates are the inputs that are Unevaluated.
@@ -62,11 +64,8 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 			errs = append(errs, f.Err, inv.add(f))
 		}
 	}
-	for _, f := range p.repeated {
-		if f.hasContext {
-			errs = append(errs, inv.add(f))
-		}
-	}
+
+	inv.Unnamed = findUnnamed(p.files)
 	return inv, errors.Join(errs...)
 }
 
@@ -106,8 +105,8 @@ func (inv *Inventory) add(f *File) error {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
 			inv.Assignments = append(inv.Assignments, Assignment{
-				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext,
-				otherClusters: f.otherClustersOf(r),
+				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r),
+				otherClusters: f.otherUses[r],
 			})
 		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
 			errs = append(errs, AbsentError(r))

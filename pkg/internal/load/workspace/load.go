@@ -45,15 +45,13 @@ type File struct {
 	notes    diag.Notes             // about text that was ignored
 	// standIns name the referenced files that may not be the expected ones, such as templates that were read for missing files.
 	standIns diag.Notes
-	// view is set if files that are not among the inputs say how Envoy uses this one.
-	view *view
-	// hasContext is set if its clusters come from files that are not among the inputs.
-	hasContext bool
-	// otherClusters are those that load this file or a referenced one, by its name. They are not attached, because a comparison
-	// pairs each assignment once.
-	otherClusters map[string][]*eds.Resource
-	// isRepeated is set for the copy of an input that stands for its use by a bootstrap outside the inputs.
-	isRepeated bool
+	// selection is set if the inputs were linked with neighbours. alone is then what the file had without them.
+	selection *selection
+	alone     *eds.File
+	// otherUses has the further uses of each assignment; see setOtherUsesAside.
+	otherUses map[*eds.Resource][]*eds.Resource
+	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
+	isCompared func(name string) bool
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
@@ -168,12 +166,21 @@ func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 
 // Link combines the saved pages of each proxy, and pairs the assignments of parsed files with their clusters. Load calls it.
 func Link(files []*File) {
+	markRoots(files)
+	tolerateEmptyLists(files)
+	linkRoots(files)
+}
+
+// markRoots decides which files stand for themselves. The others are Referenced.
+func markRoots(files []*File) {
 	preferOutputs(files)
 	for f := range referencedFiles(files) {
 		f.Referenced = true
 	}
 	combinePages(files)
-	tolerateEmptyLists(files)
+}
+
+func linkRoots(files []*File) {
 	var roots []*eds.File
 	for _, f := range files {
 		if !f.Referenced {

@@ -39,10 +39,10 @@ func misshapenIn(files []*File) Misshapen {
 			found[AbsPath(r.File)] = r.Problems[0]
 		}
 	}
+	if len(files) > 0 && files[0].selection != nil { // they all share it
+		maps.Copy(found, files[0].selection.misshapen)
+	}
 	for _, f := range files {
-		if f.view != nil {
-			maps.Copy(found, f.view.misshapen)
-		}
 		for _, r := range f.Resources {
 			add(r)
 		}
@@ -84,7 +84,8 @@ func (m Misshapen) mark(f *eds.File) {
 // FindMisshapen returns the misshapen files among some inputs.
 func (w *Workspace) FindMisshapen(ctx context.Context, inputs []*input.File) Misshapen {
 	files := w.readAll(ctx, inputs)
-	return misshapenIn(append(w.addContext(ctx, files), files...))
+	w.linkWithNeighbours(ctx, files)
+	return misshapenIn(files)
 }
 
 // WithMisshapen returns a workspace that reports the problems of misshapen files also when it reads them alone.

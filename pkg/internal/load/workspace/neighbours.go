@@ -22,7 +22,7 @@ import (
 // Neighbourhood is the result of a search for the files that use some others.
 type Neighbourhood struct {
 	Files []*File
-	Notes diag.Notes // say that git could not list a work tree
+	Notes diag.Notes // say that a work tree could not be listed
 }
 
 // Neighbours is Referrers for one file, with the clusters nearby that ask for its assignment by name. The file itself is in the
@@ -95,12 +95,9 @@ type candidate struct {
 // related returns the partners and the texts that mention one of some names, then those that mention these, and so on.
 func (s *search) related(ctx context.Context, names, paths []string) (found []candidate) {
 	for len(names) > 0 && len(paths) > 0 && ctx.Err() == nil {
-		words := fileWords(names...)
-		read := make([]candidate, len(paths))
-		parallel.For(len(paths), 0, func(i int) { read[i] = s.examine(paths[i], words) })
+		read := s.examineAll(paths, fileWords(names...))
 		names, paths = nil, nil
 		for _, c := range read {
-			s.focus.edsFiles[c.Name] = c.isEDSFile
 			if c.Source == nil && c.mayReference {
 				paths = append(paths, c.Name)
 			} else if c.Source != nil && !s.isLeftOut(c.Name) {
@@ -110,6 +107,25 @@ func (s *search) related(ctx context.Context, names, paths []string) (found []ca
 		}
 	}
 	return found
+}
+
+// referencing returns those of some paths that may reference any file.
+func (s *search) referencing(paths []string) (found []string) {
+	for _, c := range s.examineAll(paths, nil) {
+		if c.mayReference {
+			found = append(found, c.Name)
+		}
+	}
+	return found
+}
+
+func (s *search) examineAll(paths, words []string) []candidate {
+	read := make([]candidate, len(paths))
+	parallel.For(len(paths), 0, func(i int) { read[i] = s.examine(paths[i], words) })
+	for _, c := range read {
+		s.focus.edsFiles[c.Name] = c.isEDSFile
+	}
+	return read
 }
 
 // examine reads a candidate. There can be thousands, so the cheapest tests come first.
@@ -139,6 +155,10 @@ func (s *search) isLeftOut(name string) bool {
 // parseRelated returns the partners and the files that load a wanted one, unless they are loaded themselves. It starts with the
 // last, so that a CDS file is usually parsed only through its bootstrap.
 func (s *search) parseRelated(related []candidate) (files []*File) {
+	if len(related) == 0 {
+		return nil
+	}
+
 	wanted, followed := grouping.Set(s.names, AbsPath), map[string]bool{}
 	for _, c := range related {
 		wanted[AbsPath(c.Name)] = c.isPartner
@@ -147,12 +167,17 @@ func (s *search) parseRelated(related []candidate) (files []*File) {
 		if followed[AbsPath(c.Name)] {
 			continue
 		}
+
+		s.focus.lacksFile = false
 		f := s.parseNeighbour(c.Name, c.Source)
 		if f.Unevaluated() && len(f.Followed) == 0 {
 			s.followTemplate(f)
 		}
-		isLoader := slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[AbsPath(name)] })
-		if (isLoader || c.isPartner && f.isWrittenConfig()) && s.confine(c.Name, c.Name, c.Source) == nil {
+
+		isLoader := s.focus.lacksFile || slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[AbsPath(name)] })
+		isPartner := c.isPartner && f.isWrittenConfig()
+		isUser := isLoader || isPartner
+		if isUser && s.confine(c.Name, c.Name, c.Source) == nil {
 			files = append(files, f)
 			maps.Copy(followed, grouping.Set(f.Followed, AbsPath))
 		}

@@ -10,6 +10,8 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -25,12 +27,13 @@ type candidateList struct {
 	links    []string // the symbolic links in the directories of those
 	notes    diag.Notes
 	seen     map[string]bool          // by focus.entry
+	added    map[string]bool          // by name, which is faster
 	listings map[string][]fs.DirEntry // by the name of the directory
 }
 
 // listCandidates lists the files near and above those of the search, and the files that git lists in their work trees.
 func (s *search) listCandidates(ctx context.Context, inputs []string) *candidateList {
-	l := &candidateList{search: s, seen: map[string]bool{}, listings: map[string][]fs.DirEntry{}}
+	l := &candidateList{search: s, seen: map[string]bool{}, added: map[string]bool{}, listings: map[string][]fs.DirEntry{}}
 	for _, name := range slices.Concat(inputs, s.names) {
 		l.seen[s.focus.entry(name)] = true
 	}
@@ -46,6 +49,8 @@ func (s *search) listCandidates(ctx context.Context, inputs []string) *candidate
 	for _, top := range slices.Sorted(maps.Keys(workTrees)) {
 		l.addWorkTree(ctx, top)
 	}
+
+	l.paths = slices.DeleteFunc(l.paths, s.config.Change.isOutsideSparseCheckout)
 	return l
 }
 
@@ -82,9 +87,10 @@ func (l *candidateList) addAround(dir string) {
 
 func (l *candidateList) addWorkTree(ctx context.Context, top string) {
 	files, err := gittree.List(ctx, l.config.Input.Tree, top)
-	if err != nil && !l.scope.IncludesProject() {
-		l.notes.Add(diag.Notef("search-incomplete", "only nearby files were searched for a bootstrap, because git cannot list the work tree: %v", err))
+	if err != nil && !l.scope.IncludesProject() { // git is missing, or refuses the owner of the checkout
+		files = l.walk(ctx, top)
 	}
+
 	cwd := l.scope.Abs(".")
 	for _, name := range files {
 		if relative, err := filepath.Rel(cwd, name); err == nil {
@@ -94,9 +100,29 @@ func (l *candidateList) addWorkTree(ctx context.Context, top string) {
 	}
 }
 
+// walk returns the files that would be read if the user had named a directory.
+func (l *candidateList) walk(ctx context.Context, dir string) []string {
+	files, err := l.config.Find(ctx, []string{dir})
+	if err != nil {
+		l.notes.Add(diag.Notef("search-incomplete", "not all of the work tree was searched for a bootstrap: %v", err))
+	}
+	return grouping.Map(files, func(f *input.File) string { return f.Name })
+}
+
+func (l *candidateList) mayBeConfig(name string) bool {
+	if hasConfigExtension(name) {
+		return true
+	}
+	return !l.config.Compared && placeholder.MatchesSourceGlobs(name)
+}
+
 func (l *candidateList) add(name string) {
-	mayBeConfig := hasConfigExtension(name) || !l.config.Compared && placeholder.MatchesSourceGlobs(name)
-	if mayBeConfig && !l.seen[l.focus.entry(name)] {
+	if l.added[name] {
+		return
+	}
+
+	l.added[name] = true
+	if l.mayBeConfig(name) && !l.seen[l.focus.entry(name)] {
 		l.seen[l.focus.entry(name)] = true
 		l.paths = append(l.paths, name)
 		l.list(path.Dir(name))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -26,6 +27,9 @@ type focus struct {
 	spelling map[string]string // the names under which the user knows files, by entry
 	tree     input.Tree
 	scope    *checkout.Scope
+
+	omitsNothing bool
+	lacksFile    bool // a reference has led to one of the user's files, which does not exist
 }
 
 // newFocus returns a focus that omits all EDS files.
@@ -34,6 +38,28 @@ func newFocus(tree input.Tree, scope *checkout.Scope) *focus {
 		needed: map[string]bool{}, clusters: map[string]bool{}, edsFiles: map[string]bool{},
 		spelling: map[string]string{}, tree: tree, scope: scope,
 	}
+}
+
+// cloneFor returns an independent copy for another version of the files.
+func (f *focus) cloneFor(tree input.Tree) *focus {
+	clone := new(*f)
+	clone.tree = tree
+	clone.needed = maps.Clone(f.needed)
+	clone.edsFiles = maps.Clone(f.edsFiles)
+	clone.spelling = maps.Clone(f.spelling)
+	return clone
+}
+
+// recordMissing takes note of a place at which a referenced file was not found.
+func (f *focus) recordMissing(name string) {
+	if f != nil && f.has(name) {
+		f.lacksFile = true
+	}
+}
+
+// has reports whether a name is one of the user's files.
+func (f *focus) has(name string) bool {
+	return f.needed[path.Base(name)] && f.spelling[f.entry(name)] != ""
 }
 
 func (f *focus) addFiles(names ...string) {
@@ -50,8 +76,12 @@ func (f *focus) addSubject(file *File) {
 	for _, r := range file.Resources {
 		f.clusters[cmp.Or(r.NamedBy, r).Name] = true
 	}
-	if len(file.Configs) > 0 {
-		for word := range bytes.FieldsFuncSeq(file.Data, isSeparator) {
+	if len(file.Configs) == 0 {
+		return
+	}
+
+	for _, text := range append([]eds.FollowedFile{{Source: file.Data}}, file.FollowedDocs...) {
+		for word := range bytes.FieldsFuncSeq(text.Source, isSeparator) {
 			f.clusters[string(word)] = true
 		}
 	}
@@ -112,7 +142,7 @@ func (f *focus) spell(name string) string {
 
 // omits reports whether a path is an EDS file that is not needed. data is nil if the file has not been read.
 func (f *focus) omits(name string, data []byte) bool {
-	if f == nil || f.needed[path.Base(name)] {
+	if f == nil || f.omitsNothing || f.needed[path.Base(name)] {
 		return false
 	}
 	f.edsFiles[name] = f.edsFiles[name] || holdsOnlyAssignments(data)
@@ -135,11 +165,14 @@ func (s *search) parseNeighbour(name string, data []byte) *File {
 	for _, r := range withCluster {
 		influential = append(influential, eds.AggregateMembers(r.Cluster.Message)...)
 	}
+
 	before := len(s.focus.needed)
 	for _, r := range withCluster {
 		cluster := r.Cluster.Message.GetName()
 		file := envoyapi.SourceFile(r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig())
-		if file != "" && (slices.Contains(influential, cluster) || s.focus.clusters[cluster] || s.focus.clusters[r.Name]) {
+		isNamed := s.focus.clusters[cluster] || s.focus.clusters[r.Name] || s.focus.has(r.Cluster.File)
+		isNeeded := isNamed || slices.Contains(influential, cluster)
+		if file != "" && isNeeded {
 			mapped, _ := s.mapPath(file)
 			s.focus.needed[path.Base(cmp.Or(mapped, file))] = true
 		}

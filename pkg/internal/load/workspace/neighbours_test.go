@@ -3,6 +3,7 @@ package workspace
 import (
 	"io/fs"
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -19,22 +20,17 @@ func TestSearchStopsBeforeASharedDirectory(t *testing.T) {
 	}
 }
 
-func TestFailureOfGitGetsOneNote(t *testing.T) {
+func TestWorkTreeIsWalkedIfGitFails(t *testing.T) {
 	t.Chdir(t.TempDir())
 	project{
-		".git":         "not a repository",
-		"a/eds.yaml":   assignmentsNamed("web"),
-		"a/other.yaml": assignmentsNamed("api"),
-		"b/eds.yaml":   assignmentsNamed("web"),
-		"b/envoy.yaml": loadingBootstrap("web", "./eds.yaml"),
+		".git":                "not a repository",
+		"hosts/eds.yaml":      assignmentsNamed("web"),
+		"ops/edge/envoy.yaml": loadingBootstrap("api", "hosts/eds.yaml"),
 	}.write(t)
-	for name, want := range map[string]int{"a/eds.yaml": 1, "a": 1, "b": 1, "b/envoy.yaml": 0, ".": 0} {
-		inv, v, err := openWith(t, Config{}).Examine(t.Context(), []string{name})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(inv.Notes) != want || len(v.Notes) != want || want > 0 && v.Notes[0].Code != "search-incomplete" {
-			t.Errorf("%s: got the notes %v and %v, want %d", name, inv.Notes, v.Notes, want)
+	for _, name := range []string{"hosts/eds.yaml", "hosts", "."} {
+		got := errorsIn(validatePath(t, name), "hosts/eds.yaml")
+		if len(got) != 1 || !strings.HasPrefix(got[0], "eds-cluster-name-mismatch") {
+			t.Errorf("%s: got the errors %q, want eds-cluster-name-mismatch", name, got)
 		}
 	}
 }

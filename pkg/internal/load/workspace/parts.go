@@ -14,8 +14,7 @@ import (
 type part struct {
 	rendering string // the name of that input
 	files     []*File
-	repeated  []*File // see addContext
-	mesh      Mesh    // of all parts; only the first has it
+	mesh      Mesh // of all parts; only the first has it
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
@@ -32,10 +31,10 @@ func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, erro
 			direct.files = append(direct.files, f)
 		}
 	}
-	direct.repeated = w.addContext(ctx, direct.files)
-	Link(direct.repeated)
-	direct.files = append(direct.files, direct.mesh.generatedFiles()...)
-	for _, p := range parts {
+
+	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
+	w.linkWithNeighbours(ctx, direct.files)
+	for _, p := range parts[1:] {
 		Link(p.files)
 	}
 	return parts, err
@@ -43,6 +42,7 @@ func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, erro
 
 // inventoryOf returns the inventory of all parts.
 func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
+	w.selectForTraffic(parts[0].files)
 	for _, p := range parts {
 		parts[0].mesh.markInvalid(p.files)
 	}

@@ -33,7 +33,9 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 		switch {
 		case w.focus.omits(candidate, data):
 			return candidate, nil, errOtherAssignment
-		case errors.Is(err, fs.ErrNotExist), w.isClaimed(from, name, place, data):
+		case errors.Is(err, fs.ErrNotExist):
+			w.focus.recordMissing(candidate)
+		case w.isClaimed(from, name, place, data):
 		case err == nil && w.confine(from, candidate, data) != nil:
 			missing = errOutside
 		default:

@@ -66,7 +66,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	var files []*File
 	problems := mesh.check()
 	for _, p := range parts {
-		files = slices.Concat(files, p.files, p.repeated)
+		files = append(files, p.files...)
 	}
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
@@ -82,15 +82,15 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		case ctx.Err() != nil || f.Skipped || f.Referenced:
 		case f.sidecar != nil:
 			reports[i] = f.checkGenerated()
-		case f.template != nil && f.view == nil:
+		case f.template != nil && !f.isLoadedByNeighbour():
 			reports[i] = w.checkTemplate(f, names)
 		default:
-			reports[i] = w.check(f.checked())
+			reports[i] = w.check(f.File, f.Deployments)
 			w.escalate(&reports[i], nil) // for the files that it references
 		}
 	})
 	for i, f := range files {
-		f.dropContextFindings(&reports[i])
+		f.selection.dropOutside(&reports[i])
 		f.addMeshFindings(&reports[i], problems)
 	}
 	out := w.merge(files, reports)
@@ -105,13 +105,11 @@ func (f *File) narrow(names []string) {
 	if len(names) == 0 {
 		return
 	}
-	checked, _ := f.checked()
-	for _, content := range []*eds.File{f.File, checked} {
-		content.Configs = nil
-		content.Resources = slices.DeleteFunc(content.Resources, func(r *eds.Resource) bool {
-			return (r.Name != "" || !r.Unreadable) && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
-		})
-	}
+	f.Configs = nil
+	f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
+		mayHaveAnyName := r.Name == "" && r.Unreadable
+		return !mayHaveAnyName && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
+	})
 }
 
 // Report validates the assignments and clusters of one parsed file on its own, and its listeners and routes if asked.
@@ -181,22 +179,21 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Skipped = append(out.Skipped, file)
 			continue
 		}
-		if file.sidecar == nil && !file.isRepeated {
+		if file.sidecar == nil {
 			out.Files++
 		}
 		out.Notes = append(out.Notes, slices.Concat(file.notes, file.standIns)...)
 		out.HasBareFile = out.HasBareFile || file.mayBeMisshapen
-		content, _ := file.checked()
 		if !file.Referenced {
-			checked = append(checked, content)
+			checked = append(checked, file.File)
 		}
 		if len(reports[i].Resources) > 0 { // not a referenced file, or a template that was left unchecked
 			out.inputs = append(out.inputs, coverage.Input{
-				File: content, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly, Generated: file.sidecar != nil,
+				File: file.File, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly, Generated: file.sidecar != nil,
 			})
 		}
 		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
-		out.addSources(content.FollowedDocs...)
+		out.addSources(file.FollowedDocs...)
 		for _, f := range reports[i].Findings {
 			key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients[diag.Envoy].Effect, f.Clients[diag.GRPC].Effect}
 			if f.Span.IsKnown() { // the fingerprint depends on the resource through which a shared file was reached

@@ -57,6 +57,8 @@ type Config struct {
 	OtherRenderings rendering.Outputs
 	// ParsedOnce may be set for both sides of a comparison, if they have the same Variables and profiles.
 	ParsedOnce *ParsedOnce
+	// Change is set for both sides of a comparison with a revision.
+	Change *Change
 	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
 	Progress func(total int) (step, done func())
 	// LogProgress, if set, is called when the reading of a log begins. size is 0 if it is not known.
@@ -106,6 +108,16 @@ type loaderKey struct {
 
 // Open returns a workspace. It fails only if Config.ClusterFile cannot be used.
 func Open(ctx context.Context, c Config) (*Workspace, error) {
+	w := newWorkspace(c.withDefaults())
+	if c.ClusterFile != "" {
+		if err := w.loadClusters(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return w, nil
+}
+
+func (c Config) withDefaults() Config {
 	if c.Input.MaxBytes == 0 {
 		c.Input.MaxBytes = input.DefaultMaxBytes
 	}
@@ -118,13 +130,7 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 	if c.Progress == nil {
 		c.Progress = func(int) (step, done func()) { return func() {}, func() {} }
 	}
-	w := newWorkspace(c)
-	if c.ClusterFile != "" {
-		if err := w.loadClusters(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return w, nil
+	return c
 }
 
 func newWorkspace(c Config) *Workspace {

@@ -46,6 +46,10 @@ func (c *comparison) simulateUpdate(r *Result, u *update) error {
 	if still == nil {
 		return c.judgeUpdate(r, u)
 	}
+	if f := still.NewCause; f != nil && c.now.Unnamed[f.File] {
+		return c.simulateDespiteCluster(r, u, f)
+	}
+
 	r.addReason(r.rejectionReasons(still, r.firstComputedChange())[0])
 	shown := r.Traffic
 	u.before.AssumeAccepted, u.after.AssumeAccepted = true, true

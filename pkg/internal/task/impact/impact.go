@@ -179,6 +179,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
+	c.dropUnnamed()
 	c.hideSecretSummaries()
 	return &c.report, nil
 }

@@ -20,9 +20,9 @@ import (
 // compareReferences compares the files that a configuration names and the loader does not follow, such as scripts,
 // certificates and SDS resources. It adds the names of those that differ to reported.
 func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
-	names := references(p.New)
+	names := c.now.references(p.New)
 	if len(names) > 0 && !sameText(p.Old, p.New) {
-		before := references(p.Old)
+		before := c.was.references(p.Old)
 		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
 	}
 	for _, name := range names {
@@ -105,7 +105,7 @@ func hasReadKey(f *workspace.File, name string) bool {
 }
 
 // references returns the paths of the files that a configuration makes Envoy read.
-func references(f *workspace.File) []string {
+func (s *side) references(f *workspace.File) []string {
 	texts := append([]eds.FollowedFile{{Source: f.Data}}, f.FollowedDocs...)
 	if !slices.ContainsFunc(texts, mayHaveReferences) { // most do not, and looking inside every Any is slow
 		return nil
@@ -123,7 +123,7 @@ func references(f *workspace.File) []string {
 			names[m.GetProtoDescriptor()] = true
 		}
 	}
-	for _, m := range settingsOf(f) {
+	for _, m := range settingsOf(s.namedPart(f)) {
 		walkSettings(m, collect)
 	}
 	delete(names, "")

@@ -1,0 +1,234 @@
+package workspace
+
+import (
+	"context"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+)
+
+// Change is the comparison of some paths in a revision and in the working tree. Both sides load the bootstraps of the changed files as
+// the working tree has them, so that every difference is one that the paths cause.
+type Change struct {
+	Old, New    input.Tree
+	InScope     func(name string) bool // whether the paths include a file
+	IsUnchanged func(name string) bool
+
+	// FindLoaders sets the rest.
+	changed map[string]bool // by absolute path
+	loaders []string
+	focus   *focus
+}
+
+// FindLoaders searches the working tree, which config reads, for the files outside the paths that load one of the changed files in
+// them. These need not exist.
+func (c *Change) FindLoaders(ctx context.Context, config Config, changed []string) {
+	changed = slices.DeleteFunc(slices.Clone(changed), config.isRendered)
+	c.changed = grouping.Set(changed, AbsPath)
+	if len(changed) == 0 || config.ClusterFile != "" || !config.Profile.isForEnvoy() {
+		return
+	}
+
+	config.Compared = true
+	config.Sample = func(string) bool { return true }
+	s := newWorkspace(config.withDefaults()).newSearch(changed...)
+	list := s.listCandidates(ctx, nil)
+	var inputs, others []string
+	for _, name := range list.paths {
+		if c.isInput(name) {
+			inputs = append(inputs, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+
+	others = s.referencing(others)
+	if len(others) == 0 {
+		return
+	}
+	related := s.related(ctx, slices.Concat(changed, s.focus.addLinks(list.links)), slices.Concat(inputs, others))
+	if !slices.ContainsFunc(related, func(text candidate) bool { return !c.isInput(text.Name) }) {
+		return
+	}
+
+	c.loaders = slices.DeleteFunc(namesOf(s.parseRelated(related)), c.isInput)
+	if len(c.loaders) > 0 {
+		c.focus = s.focus
+		c.focus.omitsNothing = slices.ContainsFunc(changed, c.mayReachAnyCluster)
+	}
+}
+
+// isInput reports whether a file is certain to be read with the paths. A directory does not include its hidden entries.
+func (c *Change) isInput(name string) bool {
+	isHidden := func(element string) bool { return strings.HasPrefix(element, ".") && element != ".." }
+	return c.InScope(name) && !slices.ContainsFunc(strings.Split(name, "/"), isHidden)
+}
+
+// hasSearched reports whether FindLoaders was called. c may be nil.
+func (c *Change) hasSearched() bool { return c != nil && c.changed != nil }
+
+// mayReachAnyCluster reports whether either version of a file has other configuration than assignments.
+func (c *Change) mayReachAnyCluster(name string) bool {
+	return slices.ContainsFunc([]input.Tree{c.Old, c.New}, func(tree input.Tree) bool {
+		text, _ := readRegular(tree, name, input.DefaultMaxBytes) // one side may lack it
+		return !holdsOnlyAssignments(text) && MentionsEnvoy(text)
+	})
+}
+
+// isOutsideSparseCheckout reports whether git has left a file out of the working tree. To read its old version, a partial clone would
+// have to download it. c may be nil.
+func (c *Change) isOutsideSparseCheckout(name string) bool {
+	if c == nil || !c.IsUnchanged(name) {
+		return false
+	}
+	_, err := c.New.Stat(name)
+	return err != nil
+}
+
+// withLoaders returns some inputs, followed by the files that Change.FindLoaders has found.
+func (w *Workspace) withLoaders(ctx context.Context, files []*File) []*File {
+	c := w.config.Change
+	if c == nil || len(c.loaders) == 0 {
+		return files
+	}
+
+	inputs := withFollowed(files)
+	paths := grouping.Set(inputs, AbsPath)
+	isCompared := func(name string) bool {
+		path := AbsPath(name)
+		return paths[path] || c.changed[path]
+	}
+
+	var loaders []*File
+	for _, name := range slices.DeleteFunc(slices.Clone(c.loaders), isCompared) {
+		if f := w.readLoader(name, inputs, isCompared); f != nil {
+			f.isCompared = isCompared
+			f.notes = append(f.notes, c.loaderNotes(f)...)
+			loaders = append(loaders, f)
+		}
+	}
+
+	files = append(files, loaders...)
+	w.parseUnreached(ctx, files)
+	return files
+}
+
+// readLoader returns this side's version of a loader, or nil. If the old inputs do not fit its new version, as when a cluster was renamed
+// in both, the old side gets the old version. Requests that fail only in the mixture would hide those that fail now.
+func (w *Workspace) readLoader(name string, inputs []string, isCompared func(string) bool) *File {
+	c := w.config.Change
+	if w.config.Input.Tree != c.Old {
+		return w.readFocused(c.New, name, inputs)
+	}
+
+	mixed := w.readFocused(mixedTree{c.New, c.Old, isCompared}, name, inputs)
+	differs := func(name string) bool { return !c.IsUnchanged(name) && !isCompared(name) }
+	if mixed == nil || !slices.ContainsFunc(withFollowed([]*File{mixed}), differs) {
+		return mixed
+	}
+
+	misfits := misfitsOf(mixed)
+	if len(misfits) == 0 {
+		return mixed
+	}
+	old := w.readFocused(c.Old, name, inputs)
+	known := slices.Concat(misfitsOf(old), misfitsOf(w.readFocused(c.New, name, inputs)))
+	isOnlyInMixture := func(misfit string) bool { return !slices.Contains(known, misfit) }
+	if old == nil || !slices.ContainsFunc(misfits, isOnlyInMixture) {
+		return mixed
+	}
+
+	old.notes.Add(diag.Notef(codeContext, "the changes to %s and its files are compared too, because those in the paths depend on them", name))
+	return old
+}
+
+// readFocused loads a file without the EDS files that the change cannot affect. It returns nil for a file that cannot be evaluated.
+func (w *Workspace) readFocused(tree input.Tree, name string, inputs []string) *File {
+	focused := w.derive()
+	focused.config.Input.Tree = tree
+	focused.focus = w.config.Change.focus.cloneFor(tree)
+	focused.focus.addFiles(inputs...)
+
+	data, err := focused.readRegular(name)
+	if err != nil {
+		return nil
+	}
+	if f := focused.Parse(name, data, false); !f.Unevaluated() {
+		return f
+	}
+	return nil
+}
+
+// misfitsOf describes the errors of a loader, which may be nil, and the clusters and files of listeners, routes or clusters that it lacks.
+func misfitsOf(f *File) (misfits []string) {
+	if f == nil {
+		return nil
+	}
+
+	linked := &File{File: new(*f.File), Profile: f.Profile}
+	linkRoots([]*File{linked})
+	for _, finding := range linked.Report().Findings {
+		isMissing := finding.Rule == "config-path-not-found" || finding.Rule == "route-cluster-unknown"
+		if isMissing || finding.Severity == diag.Error {
+			misfits = append(misfits, finding.File+": "+finding.Message)
+		}
+	}
+	return misfits
+}
+
+// loaderNotes names a loader, or the file of its cluster, in a note about the first changed file that it loads.
+func (c *Change) loaderNotes(f *File) diag.Notes {
+	for _, r := range f.Resources {
+		if r.NamedBy != nil && c.changed[AbsPath(r.File)] && !f.isCompared(r.NamedBy.File) {
+			return diag.Notes{{Code: codeContext, File: r.File, Text: ContextNote(r.NamedBy.File)}}
+		}
+	}
+	for _, name := range f.Followed {
+		if c.changed[AbsPath(name)] {
+			return diag.Notes{{Code: codeContext, File: name, Text: readTogetherNote(f.Name)}}
+		}
+	}
+	return nil
+}
+
+// findUnnamed returns the names of the files that were read only because they belong to the loaders of a Change.
+func findUnnamed(files []*File) map[string]bool {
+	unnamed := map[string]bool{}
+	for _, f := range files {
+		if f.isCompared == nil {
+			continue
+		}
+		for _, name := range withFollowed([]*File{f}) {
+			if !f.isCompared(name) {
+				unnamed[name] = true
+			}
+		}
+	}
+	return unnamed
+}
+
+// mixedTree has the old version of some files, and the new version of all others.
+type mixedTree struct {
+	input.Tree
+	old   input.Tree
+	isOld func(name string) bool
+}
+
+func (t mixedTree) versionOf(name string) input.Tree {
+	if t.isOld(name) {
+		return t.old
+	}
+	return t.Tree
+}
+
+func (t mixedTree) Stat(name string) (fs.FileInfo, error) { return t.versionOf(name).Stat(name) }
+
+func (t mixedTree) RealPath(name string) (string, error) { return t.versionOf(name).RealPath(name) }
+
+func (t mixedTree) ReadFile(ctx context.Context, name string, maxBytes int64) ([]byte, error) {
+	return t.versionOf(name).ReadFile(ctx, name, maxBytes)
+}

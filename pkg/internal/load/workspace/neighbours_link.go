@@ -1,0 +1,156 @@
+package workspace
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+)
+
+// linkWithNeighbours links some inputs as if the files that use them had been named too. Each input then has what these found in it.
+func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File) {
+	users := usersAmong(files)
+	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
+		hasLoaders := users[f] != nil && w.config.Change.hasSearched()
+		return hasLoaders || f.isCompared != nil || !w.isLoadable(f)
+	})
+	if len(subjects) == 0 {
+		Link(files)
+		return
+	}
+
+	found := w.searchFor(subjects, users, files).run(ctx, namesOf(files)...)
+	if neighbours := withoutReferenced(found.Files, files); len(neighbours) > 0 {
+		w.linkAndSelect(ctx, files, subjects, neighbours)
+	} else {
+		Link(files)
+	}
+
+	for _, f := range subjects {
+		f.mayBeMisshapen = users[f] == nil && f.isWrittenConfig() && slices.ContainsFunc(f.Resources, isBare)
+	}
+	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Referenced && !f.Skipped }); i >= 0 {
+		files[i].notes = append(files[i].notes, found.Notes...)
+	}
+}
+
+func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbours []*File) {
+	all := slices.Concat(files, neighbours)
+	w.parseUnreached(ctx, all)
+	s := newSelection(files, subjects, neighbours)
+	asked := askedByName(files)
+
+	markRoots(all)
+	tolerateEmptyLists(files)
+	for f := range s.replaced {
+		if asked[f] != nil { // an input uses it too
+			delete(s.replaced, f)
+		}
+		f.Referenced = asked[f] == nil && !s.misshapen.has(f.Name)
+	}
+	linkRoots(all)
+	s.distribute(files, neighbours)
+}
+
+// parseUnreached parses the inputs that were left to another one which, as its bootstrap reads it, does not lead to them.
+func (w *Workspace) parseUnreached(ctx context.Context, files []*File) {
+	referenced := referencedFiles(files)
+	for _, f := range files {
+		if referenced[f] == nil {
+			w.parseOpened(ctx, f)
+		}
+	}
+}
+
+// usersAmong returns the input that holds the resources of each input which another one references or asks for by name.
+func usersAmong(files []*File) map[*File]*reference {
+	users := askedByName(files)
+	maps.Copy(users, referencedFiles(files))
+	return users
+}
+
+func askedByName(files []*File) map[*File]*reference {
+	asked := map[string]bool{}
+	for _, f := range files {
+		for _, r := range f.Resources {
+			if r.Cluster != nil && r.Kind() != eds.KindAssignment {
+				asked[r.Name] = true
+			}
+		}
+	}
+
+	users := map[*File]*reference{}
+	for _, f := range files {
+		if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Cluster == nil && asked[r.Name] }) {
+			users[f] = &reference{f, f.Name}
+		}
+	}
+	return users
+}
+
+// isLoadable reports whether Envoy could get an input through a bootstrap that is not among them. A damaged file can have any content.
+func (w *Workspace) isLoadable(f *File) bool {
+	isFetched := w.config.External[f.Name] != nil || w.config.Documents[f.Name] != nil
+	switch {
+	case f.Name == input.Stdin, isFetched, f.sidecar != nil, f.Err != nil:
+		return false
+	case w.config.ClusterFile != "", !f.Profile.isForEnvoy(), f.Unevaluated(), len(f.Bootstraps()) > 0:
+		return false
+	case w.config.Compared: // the other side may be a copy without a bootstrap, so only clusters can apply to both
+		return f.isEDSFile()
+	}
+	return hasConfigExtension(f.Name) || f.isPartial()
+}
+
+func (p Profile) isForEnvoy() bool {
+	return len(p.Validation.Clients) == 0 || slices.Contains(p.Validation.Clients, diag.Envoy)
+}
+
+// isPartial reports whether a file has resources that need a bootstrap from another file.
+func (f *File) isPartial() bool {
+	isComplete := func(r *eds.Resource) bool { return r.Embedded || r.Shape == eds.ShapeBootstrap }
+	return f.isWrittenConfig() && !slices.ContainsFunc(f.Resources, isComplete)
+}
+
+func (f *File) isEDSFile() bool {
+	isOther := func(r *eds.Resource) bool { return r.Shape != eds.ShapeResponse && !lacksCluster(r) }
+	return f.isPartial() && len(f.Configs) == 0 && !slices.ContainsFunc(f.Resources, isOther)
+}
+
+// searchFor returns the search for some inputs. Only a file that the user named and no input uses gets partners, because those of a
+// directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
+// alone must not relax.
+func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File) *search {
+	s := w.newSearch(namesOf(subjects)...)
+	hasBootstrap := slices.ContainsFunc(inputs, func(f *File) bool { return len(f.Bootstraps()) > 0 })
+	assignments := map[string][]*File{} // that a cluster may ask for by name, by directory
+	deployments := map[string]bool{}    // of the other files
+	for _, f := range subjects {
+		s.focus.addSubject(f)
+		switch {
+		case users[f] != nil:
+			s.focus.addFiles(users[f].name) // so that a finding which both have is reported once
+		case !f.Named, !f.isPartial(), w.config.Compared:
+		case slices.ContainsFunc(f.Resources, lacksCluster):
+			dir := deployment.DirectoryOf(f.Name)
+			assignments[dir] = append(assignments[dir], f)
+		case !hasBootstrap:
+			deployments[deployment.NameOf(f.Name)] = true
+		}
+	}
+
+	s.isPartner = func(text eds.FollowedFile) bool {
+		nearby := assignments[deployment.DirectoryOf(text.Name)]
+		asks := func(f *File) bool { return asksByName(text.Source, f) }
+		isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && MentionsEnvoy(text.Source)
+		if isBeside {
+			return true
+		}
+		return len(nearby) > 0 && hasEDSClusters(text.Source) && slices.ContainsFunc(nearby, asks)
+	}
+	return s
+}

@@ -1,0 +1,138 @@
+package workspace
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// codeContext is the code of the notes about the files that were used although the user did not name them.
+const codeContext = "cluster-context"
+
+// ContextNote says that a file which the user did not name supplies clusters.
+func ContextNote(file string) string {
+	return "the cluster is taken from " + file + ", which uses this assignment"
+}
+
+func readTogetherNote(file string) string { return "the file is read together with " + file }
+
+// explain sets aside the clusters that an input has from its neighbours, and returns notes that name those files.
+func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]string) (notes []string) {
+	for _, r := range f.Resources {
+		if r.NamedBy != nil && s.outside[r.NamedBy.File] {
+			s.resources[r] = true
+			notes = append(notes, s.setAside(r.NamedBy, f.Profile.Validation)...)
+		}
+	}
+	if len(notes) > 0 {
+		return notes
+	}
+
+	for _, d := range f.ownDeployments() {
+		if name := neighbours[d]; name != "" {
+			return []string{readTogetherNote(name)}
+		}
+	}
+	return nil
+}
+
+// setAside keeps a cluster from counting as checked, and records whether it has errors of its own. The notes say how it is used.
+func (s *selection) setAside(entry *eds.Resource, options validate.Options) (notes []string) {
+	cluster := entry.Cluster
+	if _, isKnown := s.broken[cluster]; isKnown {
+		return nil
+	}
+
+	judged := &validate.Run([]*eds.Resource{entry}, options).Resources[0]
+	verdicts := obstacle.OwnVerdicts(judged)
+	rejects := func(client diag.Client) bool { return verdicts[client].Kind == diag.Rejected }
+	s.broken[cluster] = cluster.Unreadable || rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects)
+	cluster.FromFlag = true
+	entry.Problems = slices.DeleteFunc(slices.Clone(entry.Problems), func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" })
+
+	if s.broken[cluster] {
+		return []string{"the cluster in " + cluster.File + " is not used for verdicts or shares, because it has errors; validate that file to see them"}
+	}
+	notes = []string{ContextNote(cluster.File)}
+	if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
+		notes = append(notes, obstacle.Note(cause).Format(nil))
+	}
+	return notes
+}
+
+// isSound reports whether a file that is not reported has a cluster with a name, which no client rejects on its own.
+func (s *selection) isSound(name string) bool {
+	for cluster, isBroken := range s.broken {
+		if !isBroken && cluster.Message.GetName() == name {
+			return true
+		}
+	}
+	return false
+}
+
+// dropOutside removes the findings in the files that are not reported, and gives each resource the verdicts that it would
+// have without them. What Envoy finds wrong with a sound cluster stays, because the assignment has caused it. s may be nil.
+func (s *selection) dropOutside(report *validate.Report) {
+	if s == nil {
+		return
+	}
+
+	all := report.Findings
+	own := slices.DeleteFunc(slices.Clone(all), func(f diag.Finding) bool { return s.outside[f.File] })
+	caused := map[string]bool{} // by rule
+	for i := range report.Resources {
+		r := &report.Resources[i]
+		decisions := obstacle.OwnVerdicts(r)
+		for _, client := range diag.Clients {
+			subject, decision := &r.Subjects[client], decisions[client]
+			if subject.Cause == nil || !s.outside[subject.Cause.File] {
+				continue
+			}
+			switch {
+			case decision.Cause == nil || !s.outside[decision.Cause.File]:
+			case client == diag.Envoy && r.Cluster != nil && s.isSound(r.Cluster.Name):
+				caused[decision.Rule] = true
+			default:
+				decision = firstRefusal(own, i, client)
+			}
+			r.Verdicts[client], subject.Cause = decision.Verdict, decision.Cause
+			if subject.Kind == coverage.Bootstrap {
+				subject.Kind = coverage.Assignment
+			}
+		}
+	}
+
+	report.Omitted = slices.DeleteFunc(report.Omitted, func(o validate.Omitted) bool { return s.outside[o.File] })
+	report.Findings = slices.DeleteFunc(all, func(f diag.Finding) bool { return s.outside[f.File] && !caused[f.Rule] })
+}
+
+// firstRefusal returns a client's decision on the resource with an index, given only some of its findings.
+func firstRefusal(findings []diag.Finding, index int, client diag.Client) coverage.Decision {
+	var first *diag.Finding
+	for _, f := range findings {
+		outcome := f.Clients[client]
+		decides := f.ResourceIndex == index && outcome.Effect >= diag.Drop && stage.Of(outcome).Decides()
+		isEarlier := first == nil || outcome.Stage < first.Clients[client].Stage
+		if decides && isEarlier {
+			first = &f
+		}
+	}
+	if first == nil {
+		return coverage.Decision{Verdict: diag.Verdict{Kind: diag.Accept}}
+	}
+
+	decision := coverage.Rejection(first, client)
+	switch first.Clients[client].Effect {
+	case diag.Drop:
+		decision.Kind = diag.Ignored
+	case diag.Crash:
+		decision.Kind = diag.Crashes
+	}
+	return decision
+}

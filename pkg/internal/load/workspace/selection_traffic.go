@@ -1,0 +1,119 @@
+package workspace
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// selectForTraffic narrows inputs that were linked with neighbours to what is simulated or compared: their own listeners and routes,
+// and each distinct use of their assignments.
+func (w *Workspace) selectForTraffic(files []*File) {
+	if len(files) == 0 || files[0].selection == nil {
+		return
+	}
+
+	var contents []*eds.File
+	for _, f := range files {
+		if !f.Referenced {
+			f.File = f.simulatedContent()
+			contents = append(contents, f.File)
+		}
+	}
+
+	set := files[0].Deployments.Narrow(contents...)
+	for _, f := range files {
+		f.Deployments = set
+		if w.config.Compared {
+			f.setOtherUsesAside()
+		}
+	}
+}
+
+func (f *File) simulatedContent() *eds.File {
+	s := f.selection
+	if s.replaced[f] && s.misshapen.has(f.Name) && !f.alone.Skipped { // its resources get a verdict that says why Envoy has none of them
+		content := new(*f.alone)
+		content.Resources = f.Deployments.Resources(content)
+		s.misshapen.mark(content)
+		for _, r := range content.Resources {
+			s.resources[r] = r.Cluster != nil && r.Cluster.FromFlag
+		}
+		return content
+	}
+
+	content := new(*f.File)
+	content.Resources = f.distinctUses()
+	content.Configs = f.distinctConfigs()
+	return content
+}
+
+// definition identifies the text of a resource, which several clusters or bootstraps may load.
+type definition struct {
+	file, name string
+	start      diag.Position
+}
+
+func definitionOf(r *eds.Resource) definition { return definition{r.File, r.Name, r.Start()} }
+
+// distinctUses returns a file's resources without the uses by neighbours that repeat another or whose cluster is broken. That cluster's
+// errors would be taken for the assignment's, so an assignment without another cluster gets none.
+func (f *File) distinctUses() (resources []*eds.Resource) {
+	uses := map[definition][]*eds.Resource{}
+	dropped := map[definition]bool{}
+	for _, r := range f.Resources {
+		key := definitionOf(r)
+		isRepeated := slices.ContainsFunc(uses[key], func(other *eds.Resource) bool { return haveEqualClusters(r, other) })
+		isUseless := isRepeated || f.selection.broken[r.Cluster] || f.isForSibling(r)
+		if isUseless && f.hasContext(r) {
+			dropped[key] = true
+			continue
+		}
+		uses[key] = append(uses[key], r)
+		resources = append(resources, r)
+	}
+
+	for _, r := range f.alone.Resources {
+		if key := definitionOf(r); dropped[key] && uses[key] == nil {
+			resources = append(resources, r)
+		}
+	}
+	if len(resources) == 0 && len(dropped) > 0 {
+		return f.alone.Resources
+	}
+	return resources
+}
+
+func haveEqualClusters(a, b *eds.Resource) bool {
+	if a.Cluster == nil || b.Cluster == nil {
+		return a.Cluster == b.Cluster
+	}
+	return a.Superseded == b.Superseded && proto.Equal(a.Cluster.Message, b.Cluster.Message)
+}
+
+// isForSibling reports whether the cluster of an assignment asks for another one in the same file.
+func (f *File) isForSibling(r *eds.Resource) bool {
+	return !isAskedFor(r) && slices.ContainsFunc(f.Resources, func(other *eds.Resource) bool {
+		return other.NamedBy == r.NamedBy && isAskedFor(other)
+	})
+}
+
+func isAskedFor(r *eds.Resource) bool { return r.NamedBy == nil || r.NamedBy.Name == r.Name }
+
+// distinctConfigs returns the listeners and routes of a file without those that a neighbour has loaded a second time.
+func (f *File) distinctConfigs() (configs []*eds.Config) {
+	first := map[string]*eds.Bootstrap{}
+	for _, c := range f.Configs {
+		b := c.Entry.Bootstrap
+		if first[c.Entry.File] == nil {
+			first[c.Entry.File] = b
+		}
+		if b == nil || b == first[c.Entry.File] || !f.selection.outside[b.File] {
+			configs = append(configs, c)
+		}
+	}
+	return configs
+}
