@@ -3,7 +3,7 @@ package cli
 const selectorsHelp = `A selector picks endpoints of an assignment:
 
   all                            every endpoint
-  cluster=c                      those of one cluster
+  cluster=c                      those of one cluster, by its name or its assignment's
   priority=0                     those of a priority (0 is the highest)
   192.0.2.1:80  eu/a             an address or a locality, as tables print it
   locality=eu/a                  those of exactly this locality
@@ -18,7 +18,8 @@ const selectorsHelp = `A selector picks endpoints of an assignment:
 So that a typing error cannot select everything, KEY!=VALUE matches nothing in an assignment where KEY=VALUE matches
 nothing, unless the key is health.
 Several joined with "," must all hold: "zone=a,health=HEALTHY". Double quotes keep a comma: 'hostname="a,b"'.
-A selector that matches nothing is an error that names near values.`
+One list of addresses, localities or values of one key means any of them: "192.0.2.1,192.0.2.3", "zone=a,zone=b".
+A selector or a member of a list that matches nothing is an error that names near values.`
 
 const assertionsHelp = `An assertion is a CEL expression (cel.dev) over one result of simulate; a false one makes the exit code 1 and shows the
 values in it. Its variables are the fields of the result in the JSON output, and there is one function more:

@@ -1,4 +1,4 @@
-package selector
+package hostselect
 
 import (
 	"strconv"
@@ -6,6 +6,8 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // metadataIs tells whether the filter metadata has a value at path. Namespaces contain dots themselves (envoy.lb), so
@@ -49,20 +51,24 @@ func scalar(v *structpb.Value) string {
 	}
 }
 
-// collect calls f with each path of a scalar in the metadata and its text.
+// collect calls f with each path of a scalar in the metadata and its text, without secrets.
 func collect(m *corev3.Metadata, f func(path, value string)) {
 	for namespace, fields := range m.GetFilterMetadata() {
-		collectStruct(fields, namespace, f)
+		collectStruct(fields, namespace, redact.Scope{}, f)
 	}
 }
 
-func collectStruct(s *structpb.Struct, prefix string, f func(path, value string)) {
+func collectStruct(s *structpb.Struct, prefix string, scope redact.Scope, f func(path, value string)) {
+	message := s.ProtoReflect()
+	entries := message.Descriptor().Fields().ByName("fields")
+	text := entries.MapValue().Message().Fields().ByName("string_value")
 	for key, v := range s.GetFields() {
 		path := prefix + "." + key
+		inner := scope.Entry(entries, message.Get(entries).Map(), key)
 		if v.GetStructValue() != nil {
-			collectStruct(v.GetStructValue(), path, f)
+			collectStruct(v.GetStructValue(), path, inner, f)
 		} else if isScalar(v) {
-			f(path, scalar(v))
+			f(path, inner.Text(text, scalar(v)))
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package selector
+package hostselect
 
 import (
 	"cmp"
@@ -25,29 +25,36 @@ func (s Selector) noMatch(cla *endpointv3.ClusterLoadAssignment) error {
 		endpoints += len(group.GetLbEndpoints())
 	}
 	if endpoints == 0 {
-		return &NoMatchError{fmt.Sprintf("selector %q matches nothing: the assignment has no endpoints", s.text)}
+		return &NoMatchError{selector: s.text, reason: "the assignment has no endpoints"}
 	}
-	for _, t := range s.terms {
+
+	for _, t := range slices.Concat(s.terms, s.list) {
 		switch {
-		case t.needsExcluded() && !t.excluded.matchesAny(cla): // the message names the value that is missing
-		case t.matchesAny(cla):
+		case t.needsExcluded() && !matchesAny(t.excluded.match, cla): // the message names the value that is missing
+		case matchesAny(t.match, cla):
 			continue
 		case t.excluded != nil:
-			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: every endpoint has %s %q", s.text, t.key, t.value)}
+			return &NoMatchError{selector: s.text, reason: fmt.Sprintf("every endpoint has %s %q", t.key, t.value)}
 		}
 		if key := t.intendedKey(cla); key != "" {
-			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: %q is not an address or a locality (did you mean %s=%[2]s?)", s.text, t.value, key)}
+			reason := fmt.Sprintf("%q is not an address or a locality (did you mean %s=%[1]s?)", t.value, key)
+			return &NoMatchError{selector: s.text, reason: reason, hasCorrection: true}
 		}
-		values := present(cla, t.key)
-		if t.key == "locality" {
-			values = grouping.Map(values, canonical.ReadableLocality)
-		}
-		if len(values) == 0 {
-			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has %s set", s.text, t.key)}
-		}
-		return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has %s %q; available %s: %s", s.text, t.key, t.value, pluralKey(t.key), near(t.value, values))}
+		return &NoMatchError{selector: s.text, reason: t.absence(cla)}
 	}
-	return &NoMatchError{fmt.Sprintf("selector %q matches nothing: each term matches some endpoints, but no endpoint matches all of them", s.text)}
+	return &NoMatchError{selector: s.text, reason: "each term matches some endpoints, but no endpoint matches all of them"}
+}
+
+// absence says that no endpoint has the value of a term, and which values there are.
+func (t term) absence(cla *endpointv3.ClusterLoadAssignment) string {
+	values := present(cla, t.key)
+	if t.key == "locality" {
+		values = grouping.Map(values, canonical.ReadableLocality)
+	}
+	if len(values) == 0 {
+		return fmt.Sprintf("no endpoint has %s set", t.key)
+	}
+	return fmt.Sprintf("no endpoint has %s %q; available %s: %s", t.key, t.value, pluralKey(t.key), near(t.value, values))
 }
 
 // intendedKey returns the key under which the endpoints have the value of a term that was given without one, or "".
@@ -78,10 +85,10 @@ func pluralKey(key string) string {
 	return "values"
 }
 
-func (t term) matchesAny(cla *endpointv3.ClusterLoadAssignment) bool {
+func matchesAny(match matcher, cla *endpointv3.ClusterLoadAssignment) bool {
 	for _, group := range cla.GetEndpoints() {
 		for _, endpoint := range group.GetLbEndpoints() {
-			if t.match(group, endpoint) {
+			if match(group, endpoint) {
 				return true
 			}
 		}
@@ -89,7 +96,7 @@ func (t term) matchesAny(cla *endpointv3.ClusterLoadAssignment) bool {
 	return false
 }
 
-// present lists the values that the endpoints have under a key, sorted, each once.
+// present lists the values that the endpoints have under a key, sorted, each once. Secrets are redacted.
 func present(cla *endpointv3.ClusterLoadAssignment, key string) []string {
 	seen := map[string]bool{}
 	add := func(v string) {
@@ -127,6 +134,7 @@ func present(cla *endpointv3.ClusterLoadAssignment, key string) []string {
 			}
 		}
 	}
+
 	values := make([]string, 0, len(seen))
 	for v := range seen {
 		values = append(values, v)
@@ -153,8 +161,3 @@ func didYouMean(word string, allowed []string) string {
 	}
 	return fmt.Sprintf(" (did you mean %q?)", at)
 }
-
-// NoMatchError tells that a selector matches no endpoint of an assignment.
-type NoMatchError struct{ text string }
-
-func (e *NoMatchError) Error() string { return e.text }

@@ -1,4 +1,4 @@
-package selector
+package hostselect
 
 import (
 	"errors"
@@ -46,16 +46,18 @@ const labelPrefix = "metadata.envoy.lb."
 // fullKey takes a key for a label, unless it is a built-in key or close to one.
 func fullKey(key string) string {
 	_, isBuiltIn := diag.Nearest(key, keys[:])
-	if isBuiltIn || key == "" || key == "metadata" || strings.HasPrefix(key, "metadata.") {
+	isMetadata := key == "metadata" || strings.HasPrefix(key, "metadata.")
+	if isBuiltIn || isMetadata || key == "" {
 		return key
 	}
 	return labelPrefix + key
 }
 
 func parsePair(key, value string) (term, error) {
-	t := term{key: key, value: value}
+	t := term{key: key, kind: key, value: value}
 	var err error
 	if t.key == "address" {
+		t.ips = rangeOf(value)
 		if t.address, err = newAddressTest(t.value); err == nil {
 			t.match = anyAddress(t.address)
 		}
@@ -69,8 +71,9 @@ func parsePair(key, value string) (term, error) {
 // region, or the path of a socket.
 func parseBare(text string) (term, error) {
 	key, isKey := diag.Nearest(text, keys[:])
+	lacksValue := text == key || strings.HasPrefix(text, "metadata.") || strings.HasSuffix(text, "!")
 	switch {
-	case text == "" || text == key || strings.HasPrefix(text, "metadata.") || strings.HasSuffix(text, "!"):
+	case text == "" || lacksValue:
 		return term{}, fmt.Errorf("%q is not KEY=VALUE or %q; keys are %s", text, "all", strings.Join(keys[1:], ", "))
 	case isKey && !strings.Contains(text, "/"):
 		return term{}, fmt.Errorf("unknown key %q (did you mean %q?); for a locality of this name, write locality=%s", text, key, text)
@@ -81,7 +84,7 @@ func parseBare(text string) (term, error) {
 	}
 	hasAddress := anyAddress(address)
 	inLocality := localityMatcher(text)
-	t := term{key: "locality", value: text, address: address, locality: inLocality}
+	t := term{key: "locality", kind: bareKind(text), value: text, address: address, ips: rangeOf(text), locality: inLocality}
 	if strings.ContainsAny(text, ".:@") {
 		t.key = "address"
 	}
@@ -110,7 +113,9 @@ func newMatcher(key, value string) (matcher, error) {
 			return g.GetPriority() == uint32(n)
 		}, nil
 	case "cluster":
-		return func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool { return clusterOf(g) == value }, nil
+		return func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool {
+			return clusterOf(g) == value || assignmentOf(g) == value
+		}, nil
 	case "locality":
 		return localityMatcher(value), nil
 	case "region":

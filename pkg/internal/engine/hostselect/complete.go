@@ -1,4 +1,4 @@
-package selector
+package hostselect
 
 import (
 	"slices"
@@ -6,6 +6,8 @@ import (
 	"unicode"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // Complete returns the ways to finish the last term of a selector with what the assignments contain, in sorted order.
@@ -14,10 +16,7 @@ func Complete(prefix string, assignments ...*endpointv3.ClusterLoadAssignment) [
 	start := strings.LastIndexByte(prefix, ',') + 1
 	var out []string
 	for _, cla := range assignments {
-		if groups := cla.GetEndpoints(); len(groups) > 0 && clusterOf(groups[0]) == "" {
-			cla = InCluster(cla, cla.GetClusterName())
-		}
-		for _, term := range candidates(cla, prefix[start:]) {
+		for _, term := range candidates(withClusterNames(cla), prefix[start:]) {
 			// Commas would need quotation marks, and control characters must not reach the terminal.
 			isPlain := !strings.ContainsAny(term, `,"`) && !strings.ContainsFunc(term, func(r rune) bool { return !unicode.IsPrint(r) })
 			if isPlain && strings.HasPrefix(term, prefix[start:]) {
@@ -34,10 +33,13 @@ func candidates(cla *endpointv3.ClusterLoadAssignment, typed string) []string {
 	var terms []string
 	if key, _, ok := strings.Cut(typed, "="); ok {
 		for _, value := range present(cla, fullKey(strings.TrimSuffix(key, "!"))) {
-			terms = append(terms, key+"="+value)
+			if !strings.Contains(value, redact.Placeholder) {
+				terms = append(terms, key+"="+value)
+			}
 		}
 		return terms
 	}
+
 	terms = append(terms, "all")
 	for _, key := range keys {
 		if len(present(cla, key)) > 0 {

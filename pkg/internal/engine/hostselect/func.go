@@ -1,4 +1,4 @@
-package selector
+package hostselect
 
 import endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 

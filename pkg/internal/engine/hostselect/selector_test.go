@@ -1,4 +1,4 @@
-package selector
+package hostselect
 
 import (
 	"fmt"
@@ -139,6 +139,7 @@ func TestParseErrors(t *testing.T) {
 		"metadata.version=1": `unknown key "metadata.version"`,
 		`hostname="a`:        "missing closing quotation mark",
 		"zone=a,":            `"" is not KEY=VALUE`,
+		"a/b,a/c,v=1,v=2":    "only one list",
 		"all=50%":            `"all" takes no value`,
 	} {
 		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
@@ -148,7 +149,7 @@ func TestParseErrors(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, text := range []string{"all", "zone=a,health=HEALTHY", `hostname="a,b"`, "address=10.0.0.0/8", "metadata.a.b=c", "eu/a", "[::1]:80", "=", ",", `"`} {
+	for _, text := range []string{"all", "zone=a,health=HEALTHY", `hostname="a,b"`, "address=10.0.0.0/8", "metadata.a.b=c", "eu/a", "zone=a,zone=b", "::/0,::1,[::1]:80,::2", "[::1]:80", "=", ",", `"`} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -156,6 +157,6 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		_, _ = s.Select(&endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{{LbEndpoints: []*endpointv3.LbEndpoint{{}}}}})
+		_, _ = SelectEach(s, &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{{LbEndpoints: []*endpointv3.LbEndpoint{{}}}}})
 	})
 }
