@@ -32,17 +32,16 @@ type LocalityWeight struct {
 // autoWeight makes the weight of a locality the number of its endpoints.
 const autoWeight = "auto"
 
-// ParseLocalityWeight reads "ZONE=N", "REGION/ZONE/SUB_ZONE=N", "ZONE=auto" and "auto", which is for all localities.
+// ParseLocalityWeight reads "ZONE=N", "zone=ZONE=N", "REGION/ZONE/SUB_ZONE=N", "ZONE=auto" and "auto", which is for all localities.
 func ParseLocalityWeight(text string) (LocalityWeight, error) {
 	w := LocalityWeight{text: text}
 	if text == autoWeight {
 		return w, nil
 	}
-	i := strings.LastIndexByte(text, '=')
-	if i <= 0 {
+	locality, value, ok := canonical.CutLocality(text)
+	if !ok {
 		return w, errors.New("must have the form ZONE=WEIGHT, REGION/ZONE/SUB_ZONE=WEIGHT or auto")
 	}
-	locality, value := text[:i], text[i+1:]
 	if value != autoWeight {
 		n, err := strconv.ParseUint(value, 10, 32)
 		if err != nil || n == 0 {
@@ -50,11 +49,16 @@ func ParseLocalityWeight(text string) (LocalityWeight, error) {
 		}
 		w.Weight = uint32(n)
 	}
-	if !strings.Contains(locality, "/") {
+
+	var err error
+	switch {
+	case strings.Contains(locality, "="):
+		w.Place, err = ParsePlace(locality)
+	case strings.Contains(locality, "/"):
+		_, err = w.Place.set("locality", locality)
+	default:
 		w.Place.Zone = &locality
-		return w, nil
 	}
-	_, err := w.Place.set("locality", locality)
 	return w, err
 }
 

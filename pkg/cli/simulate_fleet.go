@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -35,8 +36,11 @@ func (o *fleetOptions) bind(cmd *cobra.Command) {
 	flags.BoolVar(&o.fleet, "fleet", false, "sum over all callers, by default the endpoints of the local cluster")
 	listVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
 	listVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
-		locality, path, err := splitPair(s, "LOCALITY=PATH")
-		return callerFile{fleet.ParseLocality(locality), []string{source.WithoutQuery(path)}}, err
+		locality, path, ok := canonical.CutLocality(s)
+		if !ok {
+			return callerFile{}, errors.New("must have the form LOCALITY=PATH")
+		}
+		return callerFile{fleet.ParseLocality(locality), []string{source.WithoutQuery(path)}}, nil
 	})
 	noEnv(flags, "caller-file") // it takes the place of the arguments
 }

@@ -109,7 +109,7 @@ func describeFlags(flags *pflag.FlagSet, names []string) []string {
 
 func (o *callerOptions) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or the name of a zone, for zone-aware routing")
+	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or zone=ZONE, for zone-aware routing")
 	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
 	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
 	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
@@ -269,7 +269,7 @@ func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
 func (o *callerOptions) describeCaller(ctx context.Context, c workspace.Config, out *simulate.Options) error {
 	out.Runtime, out.Resolve = map[string]string{}, map[string][]string{}
 	if o.nodeLocality != "" {
-		out.NodeLocality = canonical.ParseLocality(o.nodeLocality)
+		out.NodeLocality = canonical.ParseLocalityArgument(o.nodeLocality)
 	}
 	for _, r := range o.runtime {
 		out.Runtime[r.key] = r.value

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -44,12 +45,14 @@ type OptionError struct{ error }
 
 func (e OptionError) Unwrap() error { return e.error }
 
-// resolveZones completes the bare names of zones, which parse as regions, from the known localities.
+// resolveZones completes zone=ZONE and the bare names of zones from the known localities.
 func resolveZones(given, known []simulate.LocalityID) []simulate.LocalityID {
 	out := slices.Clone(given)
 	for i, l := range given {
-		if at := slices.IndexFunc(known, func(k simulate.LocalityID) bool { return k.Zone == l.Region }); l.Zone == "" && at >= 0 {
-			out[i] = simulate.LocalityID{Region: known[at].Region, Zone: known[at].Zone}
+		zone, literal := canonical.OpenZone(phrase.Place(l))
+		out[i] = simulate.LocalityID(literal)
+		if at := slices.IndexFunc(known, func(k simulate.LocalityID) bool { return k.Zone == zone }); zone != "" && at >= 0 {
+			out[i].Region, out[i].Zone = known[at].Region, zone
 		}
 	}
 	return out

@@ -34,23 +34,24 @@ const maxWeight = 1e15
 
 // ParseCaller parses LOCALITY=WEIGHT.
 func ParseCaller(text string) (Caller, error) {
-	at := strings.LastIndexByte(text, '=')
-	if at <= 0 {
+	locality, value, ok := canonical.CutLocality(text)
+	if !ok {
 		return Caller{}, errors.New("must have the form LOCALITY=WEIGHT")
 	}
-	if strings.Contains(text[:at], "=") {
-		return Caller{}, errors.New("write the locality as REGION/ZONE/SUB_ZONE, or as the name of a zone")
+	if strings.Contains(value, "=") {
+		return Caller{}, errors.New("write the locality as REGION/ZONE/SUB_ZONE or zone=ZONE")
 	}
-	weight, err := strconv.ParseFloat(text[at+1:], 64)
+
+	weight, err := strconv.ParseFloat(value, 64)
 	if err != nil || !(weight > 0 && weight <= maxWeight) {
-		return Caller{}, fmt.Errorf("weight %q is not a positive number up to %g", text[at+1:], maxWeight)
+		return Caller{}, fmt.Errorf("weight %q is not a positive number up to %g", value, maxWeight)
 	}
-	return Caller{ParseLocality(text[:at]), weight}, nil
+	return Caller{ParseLocality(locality), weight}, nil
 }
 
-// ParseLocality parses REGION/ZONE/SUB_ZONE. Trailing parts may be omitted.
+// ParseLocality parses REGION/ZONE/SUB_ZONE, whose trailing parts may be omitted, or zone=ZONE. Resolve completes the result.
 func ParseLocality(text string) simulate.LocalityID {
-	return simulate.LocalityOf(canonical.ParseLocality(text))
+	return simulate.LocalityOf(canonical.ParseLocalityArgument(text))
 }
 
 // Localities is the set of localities that occur in the input.
@@ -98,21 +99,25 @@ func (known Localities) HasRegion(region string) bool {
 	return false
 }
 
-// Resolve expands the bare name of a zone, which parses as a region, to the locality that has this zone.
+// Resolve expands zone=ZONE, or the bare name of a zone, to the locality that has this zone.
 func (known Localities) Resolve(l simulate.LocalityID) (simulate.LocalityID, error) {
-	if known[l] || l.Region == "" || l.Zone != "" || l.SubZone != "" {
+	zone, literal := canonical.OpenZone(phrase.Place(l))
+	l = simulate.LocalityID(literal)
+	if known[l] || zone == "" {
 		return l, nil
 	}
+
 	resolved := l
 	var matches []string
 	for candidate := range known {
-		if candidate.Zone == l.Region {
+		inSubZone := l.SubZone == "" || l.SubZone == candidate.SubZone
+		if candidate.Zone == zone && inSubZone {
 			resolved, matches = candidate, append(matches, phrase.Place(candidate).String())
 		}
 	}
 	if len(matches) > 1 {
 		slices.Sort(matches)
-		return l, fmt.Errorf("zone %q is ambiguous; use one of %s", l.Region, strings.Join(matches, ", "))
+		return l, fmt.Errorf("zone %q is ambiguous; use one of %s", zone, strings.Join(matches, ", "))
 	}
 	return resolved, nil
 }
