@@ -15,6 +15,7 @@ import (
 // clientFlags select a running client instead of a management server.
 type clientFlags struct {
 	admin, csds countedString
+	names       []string    // of --name
 	url         *source.Ref // the source among the arguments, if any
 }
 
@@ -37,6 +38,8 @@ func (c *clientFlags) bind(cmd *cobra.Command) {
 	cmd.Flags().Var(&c.admin, "admin", "read a running Envoy through its admin interface: URL, HOST:PORT or k8s://NAMESPACE/POD")
 	cmd.Flags().Var(&c.csds, "csds", "read a gRPC client through its client status service: HOST:PORT")
 	noProject(cmd.Flags(), "admin", "csds")
+	listVar(cmd.Flags(), &c.names, "name", "NAME", "the same as a NAME argument (repeatable)", func(s string) (string, error) { return s, nil })
+	noEnv(cmd.Flags(), "name")
 }
 
 // selected returns the client that the URL or the flags name, or nil. record is the value of --record.

@@ -41,12 +41,12 @@ func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, arg
 		}
 	}
 	if c.url == nil {
-		return distinctNames(c.takeBareAddress(ctx, env, f, names))
+		return distinctNames(slices.Concat(c.takeBareAddress(ctx, env, f, names), c.names))
 	}
 	if err := c.useURL(f); err != nil {
 		return nil, err
 	}
-	return distinctNames(names)
+	return distinctNames(slices.Concat(names, c.names))
 }
 
 // takeBareAddress removes HOST:PORT from the names if nothing else names a source, or if it is the bootstrap's server. If several
