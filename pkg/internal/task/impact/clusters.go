@@ -166,9 +166,8 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 	case successor.mayUse(name):
 		message := theSubject + " is removed, but requests may still be sent to it"
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("nothing outside the input uses it"))
-	default:
-		c.reviewOpenConnections(r, r.Changes[0], removed, proxies)
 	}
+	c.reviewOpenConnections(r, r.Changes[0], removed, proxies)
 }
 
 // checkServiceName fails the gate if a cluster asks for another assignment than before, while the input still has the old
@@ -195,11 +194,14 @@ func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
 func (c *comparison) checkRename(r *Result, p diff.Pair, proxies proxyPair) {
 	successor := proxies.New
 	i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Cluster && c.Field == "name" })
+	if i < 0 {
+		return
+	}
+
+	c.reviewOpenConnections(r, r.Changes[i], p.Old, proxies)
 	switch name := clusterOf(p.Old).GetName(); {
-	case i < 0:
 	case !successor.mayUse(name):
 		r.Changes[i].Effect = diff.Computed
-		c.reviewOpenConnections(r, r.Changes[i], p.Old, proxies)
 	case successor != nil && successor.Lacks(name) && successor.uses(name):
 		r.Changes[i].Effect = diff.Computed
 		message := fmt.Sprintf("%s is renamed to %s, but the old name is still in use", name, clusterOf(p.New).GetName())

@@ -21,7 +21,8 @@ func (c *comparison) reviewOpenConnections(r *Result, at diff.Change, removed *e
 	name := clusterOf(removed).GetName()
 	isStatic := p.Old.Bootstrap != nil && len(p.Old.Bootstrap.Named(name)) > 0
 	leavesLDS := !slices.ContainsFunc(p.New.Chains(), p.New.isFromLDS) // which takes a restart
-	if isStatic || leavesLDS || p.New.Assignment(name) != nil {
+	bothAreGone := p.New.Assignment(name) == nil && !p.New.uses(name)
+	if isStatic || leavesLDS || !bothAreGone {
 		return
 	}
 
