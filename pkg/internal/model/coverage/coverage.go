@@ -109,6 +109,7 @@ func OfResource(r *eds.Resource, byCluster bool) Subject {
 	if hasOwnAssignment(r) {
 		s.Parts++
 	}
+
 	inEDSFile := r.NamedBy != nil && !r.Source.InLoadAssignment() // which may hold no assignment
 	switch {
 	case hasOwnAssignment(r) && !byCluster, inEDSFile && !byCluster:
@@ -119,7 +120,8 @@ func OfResource(r *eds.Resource, byCluster bool) Subject {
 		s.Kind = Cluster
 		s.Superseded = r.Superseded
 		entry := cmp.Or(r.NamedBy, r)
-		s.BreaksFile = entry.Shape == eds.ShapeCDS && (entry.Unreadable || r.Cluster.Unreadable) && r.Cluster.Node.IsValid()
+		isUnreadable := entry.Unreadable || r.Cluster.Unreadable
+		s.BreaksFile = isUnreadable && entry.Shape == eds.ShapeCDS && r.Cluster.Node.IsValid()
 		s.Parts++
 	}
 	return s
@@ -225,9 +227,13 @@ func (s *summarizer) addResource(r *eds.Resource, in Input) {
 
 func (s *summarizer) addConfig(c *eds.Config, in Input) {
 	kind := OfConfig(c).Kind
-	if l, ok := c.Message.(*listenerv3.Listener); kind == Bootstrap && !c.Unchecked || ok && !c.Inactive && l.GetApiListener() == nil {
+	l, isListener := c.Message.(*listenerv3.Listener)
+	isSocketListener := isListener && !c.Inactive && l.GetApiListener() == nil
+	isCheckedBootstrap := kind == Bootstrap && !c.Unchecked
+	if isSocketListener || isCheckedBootstrap {
 		s.HasSocketListeners = true
 	}
+
 	switch {
 	case c.Unchecked || c.Inactive || kind == File:
 	case in.AssignmentsOnly:

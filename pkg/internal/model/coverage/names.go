@@ -99,6 +99,7 @@ func (all gaps) addPart(p Part) {
 		all.addLogFile(m.GetAccessLogPath()) //nolint:staticcheck // deprecated, and in use
 		return
 	}
+
 	family := proto.MessageName(p.message).Parent().Parent() // without the message and the version
 	switch {
 	case slices.Contains(ordinarySettings, p.Name), proto.MessageName(p.message) == "envoy.config.route.v3.FilterConfig":
@@ -152,7 +153,10 @@ func hasTLSSettings(context proto.Message) (found bool) {
 			return false
 		}
 		for field := range v.Message.ProtoReflect().Range {
-			found = found || field.Message() == nil && field.Name() != "name" && field.Name() != "sni"
+			isName := field.Name() == "name" || field.Name() == "sni"
+			if field.Message() == nil && !isName {
+				found = true
+			}
 		}
 		return !found
 	})

@@ -10,8 +10,13 @@ import (
 // ConcernsOtherClient reports whether a finding is only about a client that the validation does not cover, so that reports leave
 // it out. That holds only for infos: a higher severity means that a rule level or a per-path client asked for the finding.
 func ConcernsOtherClient(f *diag.Finding, selected []diag.Client) bool {
-	concerns := func(c diag.Client) bool {
-		return f.Clients[c].Effect != diag.None || c == diag.GRPC && strings.HasPrefix(f.Rule, "grpc-")
+	if f.Severity != diag.Info || len(selected) == 0 {
+		return false
 	}
-	return f.Severity == diag.Info && len(selected) > 0 && !slices.ContainsFunc(selected, concerns) && slices.ContainsFunc(diag.Clients[:], concerns)
+
+	concerns := func(c diag.Client) bool {
+		isOwnRule := c == diag.GRPC && strings.HasPrefix(f.Rule, "grpc-")
+		return isOwnRule || f.Clients[c].Effect != diag.None
+	}
+	return !slices.ContainsFunc(selected, concerns) && slices.ContainsFunc(diag.Clients[:], concerns)
 }

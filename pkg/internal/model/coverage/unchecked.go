@@ -54,8 +54,10 @@ func (p Part) Opaque() (values []string) {
 		if name == "SubstitutionFormatString" || name == "RegexMatcher" { // validation has rules for these
 			return false
 		}
+
 		for field, value := range v.Message.ProtoReflect().Range {
-			isOpaque := slices.Contains(opaqueFields, field.Name()) || name == "FileAccessLog" && field.Name() == "path"
+			isLogPath := name == "FileAccessLog" && field.Name() == "path"
+			isOpaque := isLogPath || slices.Contains(opaqueFields, field.Name())
 			if isOpaque && field.Message() == nil && !slices.Contains([]string{"/dev/null", "/dev/stdout", "/dev/stderr"}, value.String()) {
 				values = append(values, value.String())
 			}
@@ -90,6 +92,7 @@ func Unchecked(settings proto.Message) []Part {
 				return true
 			}
 		}
+
 		if name.Name() == "Config" { // the package says more
 			name = name.Parent().Parent()
 		}
@@ -103,12 +106,19 @@ func Unchecked(settings proto.Message) []Part {
 
 // isUnmodelledSetting reports whether a message is a group of settings that edsctl does not read, such as a CORS policy.
 func isUnmodelledSetting(v envoyapi.Visit) bool {
-	if v.Field == nil || v.Packed || v.Field.Message().ParentFile().Package() == "google.protobuf" || v.Field.Message().Fields().ByName("typed_config") != nil {
+	if v.Field == nil || v.Packed {
+		return false
+	}
+
+	isWellKnown := v.Field.Message().ParentFile().Package() == "google.protobuf"
+	wrapsExtension := v.Field.Message().Fields().ByName("typed_config") != nil
+	if isWellKnown || wrapsExtension {
 		return false
 	}
 	if slices.Contains([]protoreflect.Name{"body", "regex_rewrite", "request_headers_to_add", "response_headers_to_add", "explicit_http_config"}, v.Field.Name()) {
 		return false // validation has rules for these
 	}
+
 	class := fieldclass.Field(fieldclass.Modelled, v.Field)
 	return class == fieldclass.Requests || class == fieldclass.Shares
 }

@@ -26,7 +26,8 @@ func UnreadLists(f *eds.File) (lists []UnreadList) {
 		if r.NamedBy != nil {
 			r = r.NamedBy
 		}
-		if r.Cluster != nil && r.Cluster.Node.IsValid() && (r.Shape == eds.ShapeCluster || r.Shape == eds.ShapeAny) {
+		isBare := r.Shape == eds.ShapeCluster || r.Shape == eds.ShapeAny
+		if isBare && r.Cluster != nil && r.Cluster.Node.IsValid() {
 			read[r.Cluster.Node.Target()] = true
 		}
 	}
@@ -36,6 +37,7 @@ func UnreadLists(f *eds.File) (lists []UnreadList) {
 	for _, c := range f.Configs {
 		read[c.Entry.Node.Target()] = true
 	}
+
 	isRead := func(n document.Node) bool { return read[n.Target()] }
 	var visit func(document.Node)
 	visit = func(parent document.Node) {
@@ -52,6 +54,7 @@ func UnreadLists(f *eds.File) (lists []UnreadList) {
 			}
 		}
 	}
+
 	for _, doc := range slices.Concat(f.Docs, f.Embedded) {
 		visit(doc.Root)
 	}
@@ -60,7 +63,8 @@ func UnreadLists(f *eds.File) (lists []UnreadList) {
 
 // IsDecoded reports whether an assignment and its cluster were read in full, whatever is wrong with the text around them.
 func IsDecoded(r *eds.Resource) bool {
-	return r.Kind() == eds.KindAssignment && r.Cluster != nil && !r.Cluster.Unreadable && !decode.HasFatal(r.Problems)
+	hasReadableCluster := r.Cluster != nil && !r.Cluster.Unreadable
+	return r.Kind() == eds.KindAssignment && hasReadableCluster && !decode.HasFatal(r.Problems)
 }
 
 // LacksValueIn reports whether a value below a field with the given name could not be decoded.
