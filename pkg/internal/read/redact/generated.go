@@ -36,10 +36,14 @@ func isGenerated(word string) bool {
 	if hexGroups.MatchString(word) || slices.ContainsFunc(longRun.FindAllString(word, -1), isRandomRun) {
 		return true
 	}
+
 	// Base64 may have no long run between its punctuation, or no digit.
 	const shortestKey = 20
+	if len(word) < shortestKey {
+		return false
+	}
 	mixedCase := word != strings.ToLower(word) && word != strings.ToUpper(word)
 	padded := strings.HasSuffix(word, "=") && len(word)%4 == 0
 	shiftsOften := len(shift.FindAllStringIndex(word, -1))*5 >= len(word)
-	return len(word) >= shortestKey && mixedCase && (padded || shiftsOften)
+	return mixedCase && (padded || shiftsOften)
 }

@@ -93,8 +93,12 @@ func isLabel(key string) bool {
 
 // isHeaderValue reports whether a folded key holds the value of the header that its mapping names.
 func isHeaderValue(key string) bool {
+	if strings.Contains(key, "value") {
+		return true
+	}
+
 	kind, isMatcher := strings.CutSuffix(key, "match")
-	return strings.Contains(key, "value") || isMatcher && slices.Contains([]string{"string", "exact", "prefix", "suffix", "contains", "regex", "saferegex"}, kind)
+	return isMatcher && slices.Contains([]string{"string", "exact", "prefix", "suffix", "contains", "regex", "saferegex"}, kind)
 }
 
 // isHeaderName reports whether a folded key names the header, parameter or map entry that its mapping describes.

@@ -131,7 +131,9 @@ func quotedFields(text string) (fields []*quotedField) {
 			f.isTable = namesTable(f.key) && opensMapping(text, f.value)
 			if isHeaderName(f.key) {
 				name := word.FindStringSubmatch(text[f.value:])
-				block.namesSecret = block.namesSecret || name != nil && IsSecretHeader(name[1])
+				if name != nil && IsSecretHeader(name[1]) {
+					block.namesSecret = true
+				}
 			}
 			fields = append(fields, f)
 		}
@@ -148,6 +150,7 @@ func quotedFields(text string) (fields []*quotedField) {
 			block = block.owner.parent
 		}
 	}
+
 	for _, b := range blocks { // outer blocks come first
 		b.secret = b.owner.holdsSecrets()
 	}
@@ -178,7 +181,10 @@ func (f *quotedField) holdsSecrets() bool {
 
 // isSecret reports whether a string in the field is secret.
 func (f *quotedField) isSecret() bool {
-	return !isLabel(f.key) && f.key != "key" && (f.holdsSecrets() || isSecret(f.key))
+	if isLabel(f.key) || f.key == "key" {
+		return false
+	}
+	return f.holdsSecrets() || isSecret(f.key)
 }
 
 var (
@@ -199,13 +205,16 @@ func (f *quotedField) bareValue(text string) span {
 	if m == nil {
 		return span{}
 	}
+
 	token, _, _ := strings.Cut(rest[m[2]:m[3]], "&")
 	assigned := text[f.value-1] == '='
 	mayBeName := slices.Contains([]string{"secret", "token", "jwt", "credentials", "signature", "users"}, f.key)
 	switch {
-	case len(token) < shortestToken || mayBeName && !assigned:
+	case len(token) < shortestToken:
 		return span{}
-	case lettersAndDigits.MatchString(token) || assigned && !mayBeName:
+	case mayBeName && !assigned:
+		return span{}
+	case assigned && !mayBeName, lettersAndDigits.MatchString(token):
 		return span{f.value + m[2], f.value + m[2] + len(token)}
 	}
 	return span{}
@@ -215,9 +224,11 @@ func (f *quotedField) bareValue(text string) span {
 // escape its quotes. One that was cut off ends with its line.
 func quotedString(text string, offset int) (contents span, ok bool) {
 	rest := strings.TrimLeft(text[offset:], `\`)
-	if rest == "" || rest[0] != '"' && rest[0] != '\'' {
+	opensString := strings.HasPrefix(rest, `"`) || strings.HasPrefix(rest, "'")
+	if !opensString {
 		return span{}, false
 	}
+
 	escapes := len(text) - offset - len(rest)
 	start := offset + escapes + 1
 	backslashes := 0

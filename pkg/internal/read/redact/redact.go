@@ -99,55 +99,73 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 	if packed, ok := m.Interface().(*anypb.Any); ok {
 		return w.walkAny(packed, level, depth)
 	}
+
 	outer := w.scope
 	defer func() { w.scope = outer }()
 	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		var scope *Scope
+		w.scope = nil
 		if outer != nil && !selectsEndpoints(fd) {
-			scope = new(outer.Field(m, fd))
+			w.scope = new(outer.Field(m, fd))
 		}
-		w.scope = scope
-		level := max(level, w.secrecyOf(m, fd))
-		visit := func(v protoreflect.Value, level secrecy, set func(protoreflect.Value)) {
-			switch value := v.Interface().(type) {
-			case protoreflect.Message:
-				changed = w.walk(value, level, depth+1) || changed
-			case string:
-				if text := w.redacted(fd, value, level); text != value {
-					set(protoreflect.ValueOfString(text))
-					changed = true
-				}
-			case []byte:
-				if text := w.redacted(fd, string(value), level); text != string(value) {
-					set(protoreflect.ValueOfBytes([]byte(text)))
-					changed = true
-				}
-			}
-		}
-		switch {
-		case fd.IsList():
-			for i := range v.List().Len() {
-				visit(v.List().Get(i), level, func(to protoreflect.Value) { v.List().Set(i, to) })
-			}
-		case fd.IsMap():
-			for key, entry := range v.Map().Range {
-				level := secrecyOfEntry(level, fd, key.String(), entry)
-				if scope != nil {
-					w.scope = new(scope.Entry(fd, v.Map(), key.String()))
-				}
-				visit(entry, level, func(to protoreflect.Value) { v.Map().Set(key, to) })
-			}
-		default:
-			visit(v, level, func(to protoreflect.Value) { m.Set(fd, to) })
-		}
+		changed = w.walkField(m, fd, v, max(level, w.secrecyOf(m, fd)), depth) || changed
 		return true
 	})
 	return changed
 }
 
+// walkField reports whether it changed v, which is the value of a field of m. The walker has the scope of that field.
+func (w *walker) walkField(m protoreflect.Message, fd protoreflect.FieldDescriptor, v protoreflect.Value, level secrecy, depth int) (changed bool) {
+	visit := func(v protoreflect.Value, level secrecy, set func(protoreflect.Value)) {
+		switch value := v.Interface().(type) {
+		case protoreflect.Message:
+			changed = w.walk(value, level, depth+1) || changed
+		case string:
+			if text := w.redacted(fd, value, level); text != value {
+				set(protoreflect.ValueOfString(text))
+				changed = true
+			}
+		case []byte:
+			if text := w.redacted(fd, string(value), level); text != string(value) {
+				set(protoreflect.ValueOfBytes([]byte(text)))
+				changed = true
+			}
+		}
+	}
+
+	switch {
+	case fd.IsList():
+		for i := range v.List().Len() {
+			visit(v.List().Get(i), level, func(to protoreflect.Value) { v.List().Set(i, to) })
+		}
+	case fd.IsMap():
+		scope := w.scope
+		for key, entry := range v.Map().Range {
+			level := secrecyOfEntry(level, fd, key.String(), entry)
+			if scope != nil {
+				w.scope = new(scope.Entry(fd, v.Map(), key.String()))
+			}
+			visit(entry, level, func(to protoreflect.Value) { v.Map().Set(key, to) })
+		}
+	default:
+		visit(v, level, func(to protoreflect.Value) { m.Set(fd, to) })
+	}
+	return changed
+}
+
+// hides reports whether a text is secret at this level.
+func (level secrecy) hides(text string) bool {
+	switch level {
+	case sensitive:
+		return true
+	case public:
+		return false
+	}
+	return hasForm(text)
+}
+
 // redacted returns what takes the place of a text. If the walker only collects secrets, that is the text itself.
 func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level secrecy) string {
-	secret := level == sensitive || level != public && hasForm(text)
+	secret := level.hides(text)
 	switch {
 	case w.scope != nil && fd.Parent().Name() == "Payload" && isHex(text): // the health check must stay valid
 		return hex.EncodeToString([]byte(Placeholder))
@@ -212,8 +230,11 @@ func (w *walker) secrecyOf(m protoreflect.Message, fd protoreflect.FieldDescript
 	case *routev3.QueryParameterMatcher:
 		secret = fd.Name() != "name" && IsSecretHeader(m.GetName())
 	case *corev3.HeaderValue:
-		secret = secret && (!w.collect || IsSecretHeader(m.GetKey()) || hasForm(m.GetValue()))
+		if secret && w.collect {
+			secret = IsSecretHeader(m.GetKey()) || hasForm(m.GetValue())
+		}
 	}
+
 	switch {
 	case secret:
 		return sensitive
@@ -294,6 +315,7 @@ func MayBeSecret(fd protoreflect.FieldDescriptor, text string) bool {
 	case "Value", "StringValue", "StringMatcher", "HeaderMatcher", "RegexMatcher", "Payload", "KeyValuePair", "QueryParameter":
 		return fd.Name() != "name" && fd.Name() != "key"
 	}
+
 	name := fold(string(fd.Name()))
 	if holdsSecrets(name) || isSecret(name) || name == "sourcecode" || name == "accesskeyid" {
 		return true

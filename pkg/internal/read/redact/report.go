@@ -26,7 +26,7 @@ type reportWalker struct {
 }
 
 // walk returns a redacted copy of v, or the zero Value if v has no secrets.
-func (w reportWalker) walk(v reflect.Value) (redacted reflect.Value) {
+func (w reportWalker) walk(v reflect.Value) reflect.Value {
 	switch v.Kind() {
 	case reflect.String:
 		if text := w.replace(v.String()); text != v.String() {
@@ -37,28 +37,44 @@ func (w reportWalker) walk(v reflect.Value) (redacted reflect.Value) {
 	case reflect.Pointer:
 		return w.pointer(v)
 	case reflect.Struct:
-		for _, index := range textFields(v.Type()) {
-			if field := w.walk(v.FieldByIndex(index)); field.IsValid() {
-				redacted = copyOnce(redacted, v)
-				redacted.FieldByIndex(index).Set(field)
-			}
-		}
+		return w.structFields(v)
 	case reflect.Slice, reflect.Array:
-		if !mayHoldText(v.Type().Elem()) {
-			break
-		}
-		for i := range v.Len() {
-			if item := w.walk(v.Index(i)); item.IsValid() {
-				redacted = copyOnce(redacted, v)
-				redacted.Index(i).Set(item)
-			}
-		}
+		return w.items(v)
 	case reflect.Map:
-		for key, value := range v.Seq2() {
-			if value := w.walk(value); value.IsValid() {
-				redacted = copyOnce(redacted, v)
-				redacted.SetMapIndex(key, value)
-			}
+		return w.mapValues(v)
+	}
+	return reflect.Value{}
+}
+
+func (w reportWalker) structFields(v reflect.Value) (redacted reflect.Value) {
+	for _, index := range textFields(v.Type()) {
+		if field := w.walk(v.FieldByIndex(index)); field.IsValid() {
+			redacted = copyOnce(redacted, v)
+			redacted.FieldByIndex(index).Set(field)
+		}
+	}
+	return redacted
+}
+
+func (w reportWalker) items(v reflect.Value) (redacted reflect.Value) {
+	if !mayHoldText(v.Type().Elem()) {
+		return reflect.Value{}
+	}
+
+	for i := range v.Len() {
+		if item := w.walk(v.Index(i)); item.IsValid() {
+			redacted = copyOnce(redacted, v)
+			redacted.Index(i).Set(item)
+		}
+	}
+	return redacted
+}
+
+func (w reportWalker) mapValues(v reflect.Value) (redacted reflect.Value) {
+	for key, value := range v.Seq2() {
+		if value := w.walk(value); value.IsValid() {
+			redacted = copyOnce(redacted, v)
+			redacted.SetMapIndex(key, value)
 		}
 	}
 	return redacted

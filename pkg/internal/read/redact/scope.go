@@ -30,9 +30,12 @@ func (s Scope) Field(m protoreflect.Message, fd protoreflect.FieldDescriptor) Sc
 		s.secret = true
 	case strings.HasPrefix(name, "inline"):
 		s.secret = !s.readable
-	default:
-		isText := fd.Kind() == protoreflect.StringKind
-		s.secret = holdsSecrets(name) || isText && (isSecret(name) || name == "accesskeyid") || isHeaderValue(name) && namesSecret(m)
+	case holdsSecrets(name):
+		s.secret = true
+	case fd.Kind() == protoreflect.StringKind && (isSecret(name) || name == "accesskeyid"):
+		s.secret = true
+	case isHeaderValue(name):
+		s.secret = namesSecret(m)
 	}
 	return s
 }
@@ -53,14 +56,27 @@ func (s Scope) Entry(fd protoreflect.FieldDescriptor, entries protoreflect.Map, 
 	if !isStruct && fd.MapValue().Message() != nil { // the key names a filter or a provider
 		return s
 	}
-	s.secret = s.secret || !isHeaderName(fold(key)) && IsSecretHeader(key) || holdsSecrets(fold(key))
-	if isStruct && isHeaderValue(fold(key)) {
-		for other, v := range entries.Range {
-			name, _ := v.Message().Interface().(*structpb.Value)
-			s.secret = s.secret || isHeaderName(fold(other.String())) && IsSecretHeader(name.GetStringValue())
-		}
+
+	folded := fold(key)
+	switch {
+	case s.secret:
+	case holdsSecrets(folded), !isHeaderName(folded) && IsSecretHeader(key):
+		s.secret = true
+	case isStruct && isHeaderValue(folded):
+		s.secret = structNamesSecret(entries)
 	}
 	return s
+}
+
+// structNamesSecret reports whether a field of a Struct gives the name of a secret header.
+func structNamesSecret(fields protoreflect.Map) bool {
+	for key, v := range fields.Range {
+		name, _ := v.Message().Interface().(*structpb.Value)
+		if isHeaderName(fold(key.String())) && IsSecretHeader(name.GetStringValue()) {
+			return true
+		}
+	}
+	return false
 }
 
 // Text returns the text of a field without its secrets.

@@ -199,6 +199,7 @@ func (s *scanner) mapping(n document.Node, at place) {
 			isKubernetesSecret = key.Next().Text() == "Secret"
 		}
 	}
+
 	for key := n.First(); key.IsValid(); key = key.Next().Next() {
 		kind, value := s.kindOf(key), key.Next()
 		isScalar := value.Target().Kind() == document.Scalar
@@ -206,6 +207,7 @@ func (s *scanner) mapping(n document.Node, at place) {
 		inner := at
 		inner.headers = at.headers || kind.headers
 		inner.freeText = at.freeText || kind.freeText
+
 		hide := at.secret || kind.hides(value)
 		switch {
 		case isKubernetesSecret && (kind.folded == "data" || kind.folded == "stringdata"):
@@ -215,19 +217,32 @@ func (s *scanner) mapping(n document.Node, at place) {
 			inner.freeText = false
 		case isScalar && isUpstreamPath(kind.folded):
 			hide = hide || len(findGenerated(value.Text())) > 0
-		case isScalar && bytes.HasPrefix(value.TextBytes(), []byte("/")) && !matchesPath(kind.folded) && len(findGenerated(value.Text())) > 0:
-			hide = true // whatever its key is called, this may be the path of a webhook
+		case isScalar && mayBeWebhookPath(kind, value):
+			hide = true
 		case kind.mayNameSecret && isSecretHeaderKey(key.Text(), at.headers, isText):
 			hide = true
-		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
-			hide = hide || isHeaderValue(kind.folded) || namedBy == "key" && isScalar
+		case namedBy != "" && kind.folded != namedBy:
+			mayBeMisspeltValue := namedBy == "key" && isScalar // a header has no other string
+			hide = hide || isHeaderValue(kind.folded) || mayBeMisspeltValue
 		}
-		if hide && isScalar && value.Text() == "" && value.Style() == document.Plain {
+
+		if hide && isScalar && isOmitted(value) {
 			s.hideKey(key, kind)
 		}
 		inner.secret = hide
 		s.node(value, inner)
 	}
+}
+
+// mayBeWebhookPath reports whether a scalar is a path with a generated key in it, other than one that requests are matched against.
+func mayBeWebhookPath(kind keyKind, scalar document.Node) bool {
+	isPath := bytes.HasPrefix(scalar.TextBytes(), []byte("/"))
+	return isPath && !matchesPath(kind.folded) && len(findGenerated(scalar.Text())) > 0
+}
+
+// isOmitted reports whether nothing is written for a scalar, not even quotes.
+func isOmitted(scalar document.Node) bool {
+	return scalar.Text() == "" && scalar.Style() == document.Plain
 }
 
 // hides reports whether a key of this kind makes all text in its value secret.
@@ -269,9 +284,11 @@ func (s *scanner) hideKey(key document.Node, kind keyKind) {
 // hideScalar reports whether the scalar has anything to hide.
 func (s *scanner) hideScalar(n document.Node) bool {
 	text := n.Text()
-	if text == "" || text == "true" || text == "false" || variable.MatchString(text) {
+	isBoolean := text == "true" || text == "false"
+	if text == "" || isBoolean || variable.MatchString(text) {
 		return false
 	}
+
 	start, end := n.OuterOffsets()
 	if style := n.Style(); style == document.SingleQuoted || style == document.DoubleQuoted {
 		start, end = start+1, end-1

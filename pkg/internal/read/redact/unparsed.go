@@ -30,25 +30,52 @@ var (
 // headerReach is the greatest distance, in fields, between the name of a header and its value.
 const headerReach = 2
 
+// unparsedField is a key in a text that has no tree.
+type unparsedField struct {
+	key        string
+	at, value  int
+	nearHeader bool
+	isHeader   bool // the key is the name of a secret header
+}
+
 // findUnparsed hides the secrets in a range that has no tree. It hides too much rather than too little.
 func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
-	type entry struct {
-		key        string
-		at, value  int
-		nearHeader bool
-		isHeader   bool // the key is the name of a secret header
+	entries := s.unparsedFields(start, end)
+	covered := start
+	for _, e := range entries {
+		confidential := inKubernetesSecret && isFreeText(e.key)
+		if e.value >= covered && (confidential || s.hasSecretValue(e, end)) {
+			covered = s.hideValue(e.at, e.value, end)
+		}
 	}
-	var entries []entry
+
+	// Without a tree, any generated key may be the value of a header, unless it directly follows a label.
+	labelled := map[int]bool{}
+	for _, e := range entries {
+		if isLabel(e.key) {
+			labelled[end-len(bytes.TrimLeft(s.src[e.value:end], `\"'`))] = true
+		}
+	}
+	for _, key := range findGenerated(string(s.src[start:end])) {
+		if !labelled[start+key.start] {
+			s.hide(start+key.start, start+key.end)
+		}
+	}
+}
+
+// unparsedFields returns the fields in a range, and marks those that may belong to a secret header.
+func (s *scanner) unparsedFields(start, end int) (entries []unparsedField) {
 	headersColumn := -1 // of the key of the list of headers around an entry
 	lineStart := bytes.LastIndexByte(s.src[:start], '\n') + 1
 	previous := start
 	for _, m := range field.FindAllSubmatchIndex(s.src[start:end], -1) {
-		e := entry{at: start + m[0], value: start + m[1]}
+		e := unparsedField{at: start + m[0], value: start + m[1]}
 		if m[2] < 0 { // a JSON key that lacks its colon
 			m[2], m[3], e.value = m[4], m[5], e.value-1
 		}
 		key := string(s.src[start+m[2] : start+m[3]])
 		e.key = fold(key)
+
 		if i := bytes.LastIndexByte(s.src[previous:e.at], '\n'); i >= 0 {
 			lineStart = previous + i + 1
 		}
@@ -74,33 +101,22 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 			}
 		}
 	}
+	return entries
+}
 
-	covered := start
-	for _, e := range entries {
-		isValue := isHeaderValue(e.key) || e.key == "exact" || e.key == "prefix"
-		ofSecretHeader := e.nearHeader && isValue
-		confidential := inKubernetesSecret && isFreeText(e.key)
-		listsResources := strings.HasSuffix(e.key, "secrets") && messageList.Match(s.src[e.value-1:end]) // their own keys say what is secret
-		secret := holdsSecrets(e.key) || isSecret(e.key) && !listsResources || e.isHeader || ofSecretHeader || confidential
-		if namesTable(e.key) && s.src[e.value-1] != '{' && mappingStart.Match(s.src[e.value:end]) {
-			secret = true
-		}
-		if e.value >= covered && secret {
-			covered = s.hideValue(e.at, e.value, end)
-		}
+// hasSecretValue judges a field in a range that stops at end.
+func (s *scanner) hasSecretValue(e unparsedField, end int) bool {
+	isValue := isHeaderValue(e.key) || e.key == "exact" || e.key == "prefix"
+	ofSecretHeader := e.nearHeader && isValue
+	if holdsSecrets(e.key) || e.isHeader || ofSecretHeader {
+		return true
 	}
-	// Without a tree, any generated key may be the value of a header, unless it directly follows a label.
-	labelled := map[int]bool{}
-	for _, e := range entries {
-		if isLabel(e.key) {
-			labelled[end-len(bytes.TrimLeft(s.src[e.value:end], `\"'`))] = true
-		}
+
+	listsResources := strings.HasSuffix(e.key, "secrets") && messageList.Match(s.src[e.value-1:end]) // their own keys say what is secret
+	if isSecret(e.key) && !listsResources {
+		return true
 	}
-	for _, key := range findGenerated(string(s.src[start:end])) {
-		if !labelled[start+key.start] {
-			s.hide(start+key.start, start+key.end)
-		}
-	}
+	return namesTable(e.key) && s.src[e.value-1] != '{' && mappingStart.Match(s.src[e.value:end])
 }
 
 // hideValue hides the value that starts at an offset, for the key at another, and returns its end.
@@ -115,7 +131,9 @@ func (s *scanner) hideValue(key, value, limit int) int {
 		s.hide(value+m[2], value+m[3])
 		return value + m[1]
 	}
-	opensBlock := s.src[value-1] == '{' || bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("{{"))
+
+	startsMapping := bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("{{"))
+	opensBlock := s.src[value-1] == '{' || startsMapping
 	if block, _, closed := bytes.Cut(text, []byte("}")); opensBlock && closed {
 		if bytes.Contains(block, []byte("inline")) { // that field is hidden by its own name
 			return value
@@ -123,6 +141,7 @@ func (s *scanner) hideValue(key, value, limit int) int {
 		s.hide(value, value+len(block))
 		return value + len(block)
 	}
+
 	// The value has the rest of the line, and the next lines unless they begin a field that is not indented below the key.
 	column := key - bytes.LastIndexByte(s.src[:key], '\n') - 1
 	end := value
