@@ -114,6 +114,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 			s.note(assumedStatic, c.name)
 		}
 	}
+
 	for name, c := range s.warming {
 		switch t := a[c.service]; {
 		case !c.isEDS() || !s.selects(name, c.service):
@@ -123,6 +124,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 			s.expectTarget(name, t)
 		}
 	}
+
 	if len(s.targets) > 0 { // a gRPC client asks only for what its routes lead to
 		return nil
 	}

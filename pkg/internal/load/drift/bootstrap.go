@@ -25,37 +25,43 @@ type bootstrap struct {
 	dynamicRuntime  bool               // there are also disk or RTDS layers
 }
 
+// dumpedBootstrap is the part of the bootstrap in a config dump that a comparison needs.
+type dumpedBootstrap struct {
+	Node json.RawMessage
+	admindump.Subscriptions
+	Static  struct{ Listeners []struct{ Name string } } `json:"static_resources"`
+	Manager struct {
+		Local string `json:"local_cluster_name"`
+	} `json:"cluster_manager"`
+	Runtime struct {
+		Layers []struct {
+			Static *structpb.Struct `json:"static_layer"`
+			Disk   *struct{}        `json:"disk_layer"`
+			RTDS   *struct{}        `json:"rtds_layer"`
+		}
+	} `json:"layered_runtime"`
+}
+
 func (s *snapshot) readBootstrap(data []byte) error {
-	var b struct {
-		Node json.RawMessage
-		admindump.Subscriptions
-		Static  struct{ Listeners []struct{ Name string } } `json:"static_resources"`
-		Manager struct {
-			Local string `json:"local_cluster_name"`
-		} `json:"cluster_manager"`
-		Runtime struct {
-			Layers []struct {
-				Static *structpb.Struct `json:"static_layer"`
-				Disk   *struct{}        `json:"disk_layer"`
-				RTDS   *struct{}        `json:"rtds_layer"`
-			}
-		} `json:"layered_runtime"`
-	}
+	var b dumpedBootstrap
 	if err := json.Unmarshal(data, &b); err != nil {
 		return admindump.JSONError(err)
 	}
+
 	if b.Node != nil {
 		s.node = &corev3.Node{}
 		if (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(b.Node, s.node) != nil {
 			return errors.New("the bootstrap's node is not valid") // protojson's error could quote a token in the metadata
 		}
 	}
+
 	if ads := b.Dynamic.ADS; ads != nil {
 		s.adsTransport = xds.SotW
 		if strings.Contains(ads.Type, "DELTA") {
 			s.adsTransport = xds.Delta
 		}
 	}
+
 	s.bootstrapText = data
 	s.cds = b.Dynamic.CDS
 	s.lds = b.Dynamic.LDS
@@ -63,6 +69,7 @@ func (s *snapshot) readBootstrap(data []byte) error {
 		s.staticListeners = append(s.staticListeners, l.Name)
 	}
 	s.localCluster = b.Manager.Local
+
 	for _, layer := range b.Runtime.Layers {
 		s.dynamicRuntime = s.dynamicRuntime || layer.Disk != nil || layer.RTDS != nil
 		if layer.Static != nil {

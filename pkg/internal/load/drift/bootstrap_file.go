@@ -25,7 +25,9 @@ func bootstrapsIn(files []*workspace.File) (all []*bootstrapFile) {
 			continue
 		}
 		for _, c := range f.Configs {
-			if b := c.Entry.Bootstrap; b != nil && c.Message == b.Message && !c.Unchecked && !c.Entry.Unreadable {
+			b := c.Entry.Bootstrap
+			isBootstrap := b != nil && c.Message == b.Message
+			if isBootstrap && !c.Unchecked && !c.Entry.Unreadable {
 				all = append(all, newBootstrapFile(b))
 			}
 		}
@@ -66,9 +68,11 @@ func (s *holdings) staticListenersByName() map[string]*listener {
 // likeness counts the names that a proxy's bootstrap shares with the file. It is 0 if the file is for another proxy.
 func (b *bootstrapFile) likeness(s *snapshot) (shared int) {
 	node := b.Message.GetNode()
-	if s.bootstrapText == nil || node.GetCluster() != "" && s.node.GetCluster() != "" && node.GetCluster() != s.node.GetCluster() {
+	inOtherCluster := node.GetCluster() != "" && s.node.GetCluster() != "" && node.GetCluster() != s.node.GetCluster()
+	if s.bootstrapText == nil || inOtherCluster {
 		return 0
 	}
+
 	for name := range b.hosts {
 		if s.isStatic(name) {
 			shared++
@@ -110,7 +114,8 @@ func (s *snapshot) ownBootstrap(all []*bootstrapFile) (own *bootstrapFile) {
 func (s *snapshot) expectBootstrap(b *bootstrapFile) {
 	for name, hosts := range b.hosts {
 		own := s.config(name)
-		if !s.selects(name, name) || own != nil && !s.isStatic(name) {
+		isFromCDS := own != nil && !s.isStatic(name)
+		if isFromCDS || !s.selects(name, name) {
 			continue
 		}
 		s.offer.bootstrap[clusterNamed(name)] = b.File
@@ -118,12 +123,14 @@ func (s *snapshot) expectBootstrap(b *bootstrapFile) {
 			s.expected[name] = hosts
 		}
 	}
+
 	for name, own := range s.clusters {
 		if s.isStatic(name) && b.hosts[name] == nil && s.selects(name, own.service) {
 			s.offer.bootstrap[clusterNamed(name)] = b.File
 			s.expectNoCluster(name)
 		}
 	}
+
 	if !s.showsListeners || len(s.names) > 0 {
 		return
 	}

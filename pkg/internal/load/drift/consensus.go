@@ -23,6 +23,7 @@ func expectConsensus(snapshots []*snapshot) {
 			}
 		}
 	}
+
 	for name, all := range holders {
 		peers := edsHolders(name, all)
 		if len(peers) == 0 {
@@ -38,6 +39,7 @@ func expectConsensus(snapshots []*snapshot) {
 			expectPresence(winner, group)
 		}
 	}
+
 	for _, group := range groups {
 		expectReplicas(group)
 	}
@@ -66,7 +68,8 @@ func edsHolders(name string, holders []*snapshot) []*snapshot {
 // voters leaves out proxies that are known to miss updates of the cluster, unless all of them do.
 func voters(name string, proxies []*snapshot) []*snapshot {
 	trusted := slices.DeleteFunc(slices.Clone(proxies), func(s *snapshot) bool {
-		return s.missesUpdates(wholeProxy) || s.missesUpdates(clusterNamed(name)) || s.clusters[name] == nil && s.missesUpdates(allCDS)
+		missedCreation := s.clusters[name] == nil && s.missesUpdates(allCDS)
+		return missedCreation || s.missesUpdates(wholeProxy) || s.missesUpdates(clusterNamed(name))
 	})
 	if len(trusted) == 0 {
 		return proxies

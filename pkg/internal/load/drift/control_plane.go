@@ -60,6 +60,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 			return err
 		}
 	}
+
 	s.offer.isServer = true
 	s.isDelta = o.Transport == xds.Delta
 	fetched, list, err := cp.fetch(ctx, s, o)
@@ -72,6 +73,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	cp.expectRouting(s, fetched)
 	s.findRejected(fetched, cp.Name)
 	s.probeOwnStreams(ctx, o)
+
 	switch version, hasClusters := fetched.Versions[served.Clusters]; {
 	case s.offer.unanswered != nil:
 		return errNoAnswer
@@ -90,6 +92,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		}
 		return serverError(ctx, o, err)
 	}
+
 	if err != nil && ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
 		return serverError(ctx, o, err)
 	}
@@ -102,12 +105,13 @@ func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options) (
 	node := &corev3.Node{Id: o.Node.GetId(), Cluster: cmp.Or(o.Node.GetCluster(), "unknown"), Locality: o.Node.GetLocality()}
 	server := &source.Server{
 		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(node, s.bootstrapText), IsRunning: true, Targets: s.targets,
-		SkipRouting: len(s.names) > 0 && !s.hasRoutingFault() && len(s.targets) == 0 || s.client == diag.GRPC && len(s.targets) == 0,
+		SkipRouting: !s.needsRouting(),
 		OnSilence:   cp.OnSilence,
 	}
 	list := server.Proxy.Subscriptions
 	list.Overrides = cp.Overrides
 	s.addSubscriptions(list, o.Dial.Target)
+
 	fetched, err := server.Fetch(ctx, func(ev *xds.Event) error {
 		s.noteResponse(ev)
 		if !ev.IsCDS() {
@@ -117,12 +121,24 @@ func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options) (
 		}
 		return nil
 	})
+
 	if _, hasClusters := fetched.Versions[served.Clusters]; list.Asks(list.Clusters) && !hasClusters && isUnimplemented(err) {
 		s.note("the control plane does not serve CDS, so only the endpoints of EDS clusters were compared")
 		s.offer.lacksCDS = true
 		return cp.fetch(ctx, s, o)
 	}
 	return fetched, list, err
+}
+
+// needsRouting reports whether the comparison needs the server's listeners and routes.
+func (s *snapshot) needsRouting() bool {
+	switch {
+	case len(s.targets) > 0:
+		return true
+	case s.client == diag.GRPC:
+		return false
+	}
+	return len(s.names) == 0 || s.hasRoutingFault()
 }
 
 func isUnimplemented(err error) bool {
@@ -144,9 +160,11 @@ func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 	o := cp.Options
 	o.Transport = cmp.Or(o.Transport, s.adsTransport, s.transport())
 	o.Client = s.client
-	if s.adsTransport != "" && o.Service == xds.ServiceAuto && (o.Transport == xds.SotW || o.Transport == xds.Delta) {
+	isStream := o.Transport == xds.SotW || o.Transport == xds.Delta
+	if isStream && s.adsTransport != "" && o.Service == xds.ServiceAuto {
 		o.Service = xds.ServiceADS
 	}
+
 	if s.node.GetId() != "" {
 		o.Node = s.node
 	} else {

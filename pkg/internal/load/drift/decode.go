@@ -62,6 +62,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 			return err
 		}
 	}
+
 	configs, err := d.decodeConfigs(s, dump)
 	if err != nil {
 		return err
@@ -70,10 +71,24 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 	if err != nil {
 		return err
 	}
+
 	usesEDS := func(c clusterConfig) bool { return c.isEDS() }
-	if p.Hosts == nil && len(dumped) == 0 && (!dump.CDS.Present || slices.ContainsFunc(slices.Collect(maps.Values(configs)), usesEDS)) {
+	needsEndpoints := !dump.CDS.Present || slices.ContainsFunc(slices.Collect(maps.Values(configs)), usesEDS)
+	if needsEndpoints && p.Hosts == nil && len(dumped) == 0 {
 		return errors.New("no endpoints found; save /config_dump?include_eds or /clusters")
 	}
+
+	d.decodeClusters(s, p, configs, dumped)
+	d.decodeRoutes(s, dump)
+	d.decodeListeners(s, dump)
+	s.takeState(admindump.Inspect(p))
+	s.noteDrops()
+	s.noteDraining()
+	return nil
+}
+
+// decodeClusters joins each cluster with its hosts, from /clusters or else from the dumped assignments.
+func (d *decoder) decodeClusters(s *snapshot, p *admindump.Pages, configs map[string]clusterConfig, dumped map[string]*endpointv3.ClusterLoadAssignment) {
 	if p.Hosts != nil {
 		for _, status := range p.Hosts.GetClusterStatuses() {
 			config, ok := configs[status.GetName()]
@@ -87,6 +102,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 			}
 		}
 	}
+
 	if len(configs) == 0 && len(s.clusters) == 0 { // only the endpoints section was saved
 		for name := range dumped {
 			configs[name] = clusterConfig{name: name, service: name, viaCDS: true}
@@ -97,12 +113,6 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 			s.clusters[name] = d.fromDump(config, cla)
 		}
 	}
-	d.decodeRoutes(s, dump)
-	d.decodeListeners(s, dump)
-	s.takeState(admindump.Inspect(p))
-	s.noteDrops()
-	s.noteDraining()
-	return nil
 }
 
 func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]clusterConfig, error) {
@@ -113,6 +123,7 @@ func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]c
 			entries = append(entries, &list[i])
 		}
 	}
+
 	for i, entry := range entries {
 		sum := sha256.Sum256(entry.Cluster)
 		shared := d.configs.get(sum, func() *clusterConfig {
@@ -127,6 +138,7 @@ func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]c
 			return nil, fmt.Errorf("cluster %d of the config dump is not valid", i+1)
 		}
 		entry.Settings = d.settings.get(sum, func() *admindump.ClusterSettings { return admindump.ReadCluster(entry.Cluster) })
+
 		if i >= len(dump.Static)+len(dump.Active) {
 			s.warming[shared.name] = shared
 			continue
@@ -203,6 +215,7 @@ func (d *decoder) fromHosts(config clusterConfig, dumped *endpointv3.ClusterLoad
 			shown &^= eds.ShowsPlacement
 		}
 	}
+
 	var hash maphash.Hash
 	hash.SetSeed(d.seed)
 	endpoints := make([]endpoint, len(status.GetHostStatuses()))
@@ -214,6 +227,7 @@ func (d *decoder) fromHosts(config clusterConfig, dumped *endpointv3.ClusterLoad
 		}
 		maphash.WriteComparable(&hash, endpoints[i])
 	}
+
 	return d.clusters.get(clusterKey{config, dumped, shown, hash.Sum64()}, func() *cluster {
 		set := reportedSet(dumped, shown)
 		inDump := set.byAddress()

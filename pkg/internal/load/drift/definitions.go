@@ -96,9 +96,11 @@ func (d *definitions) cdsFileOf(s *snapshot) string {
 		own := s.config(c.message.GetName())
 		return own != nil && own.viaCDS
 	}
+
 	var names []string
 	for name, clusters := range d.cdsFiles {
-		if s.cds.IsFile() && slices.ContainsFunc(clusters, isHeld) || s.awaitsCDSFile(name) {
+		mayHaveLoaded := s.cds.IsFile() && slices.ContainsFunc(clusters, isHeld)
+		if mayHaveLoaded || s.awaitsCDSFile(name) {
 			names = append(names, name)
 		}
 	}

@@ -46,6 +46,7 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 	if o.Step == nil {
 		o.Step = func() {}
 	}
+
 	d := newDecoder(o.Observe > 0)
 	bySource := make([][]*snapshot, len(sources))
 	parallel.For(len(sources), o.Concurrency, func(i int) {
@@ -61,6 +62,7 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 		}
 		o.awaitPolls(ctx, sources[i], bySource[i][0], d)
 	})
+
 	snapshots := slices.Concat(bySource...)
 	if o.Reference == nil {
 		expectConsensus(snapshots)
@@ -68,6 +70,7 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 	if err := cmp.Or(ctx.Err(), checkNames(snapshots)); err != nil {
 		return nil, err
 	}
+
 	report := &Report{Summary: map[State]int{}}
 	if o.Observe > 0 {
 		report.Observations = o.observe(ctx, sources, bySource, d)
@@ -84,13 +87,16 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 
 // compare reads a source and asks the reference what it should hold.
 func (o *Options) compare(ctx context.Context, source Source, d *decoder) []*snapshot {
+	cp, isServer := o.Reference.(*ControlPlane)
+	keepsServed := isServer && cp.KeepServed
+
 	snapshots := o.read(ctx, source, d)
 	for _, s := range snapshots {
 		if o.Reference != nil && !s.unreadable {
 			s.err = o.withTimeout(ctx, func(ctx context.Context) error { return o.Reference.expect(ctx, s) })
 			s.compared = time.Now()
 		}
-		if cp, ok := o.Reference.(*ControlPlane); ok && cp.KeepServed && s.unreadable && s.node != nil {
+		if keepsServed && s.unreadable && s.node != nil {
 			// Only what the server sent is used, and the proxy's own error stands.
 			_ = o.withTimeout(ctx, func(ctx context.Context) error { return cp.expect(ctx, s) })
 		}

@@ -58,11 +58,14 @@ func reportedHealth(h corev3.HealthStatus) corev3.HealthStatus {
 func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d eds.Detail) *endpointSet {
 	set := reportedSet(cla, d)
 	seen := map[string]bool{}
-	set.endpoints = slices.DeleteFunc(set.endpoints, func(e endpoint) bool {
-		isCopy := seen[e.address]
-		seen[e.address] = true
-		return isCopy
-	})
+	unique := set.endpoints[:0]
+	for _, e := range set.endpoints {
+		if !seen[e.address] {
+			seen[e.address] = true
+			unique = append(unique, e)
+		}
+	}
+	set.endpoints = unique
 	return set
 }
 
@@ -129,12 +132,15 @@ func (s *endpointSet) assignment() *endpointv3.ClusterLoadAssignment {
 
 // canonical returns what EDS sent, sorted and reduced to the given detail. Equal content gives equal messages.
 func (s *endpointSet) canonical(d eds.Detail) *endpointv3.ClusterLoadAssignment {
+	listsOnlyReady := d.Has(eds.ShowsHealth) && !d.Has(eds.ShowsUnready)
 	out := &endpointSet{}
 	for _, e := range s.endpoints {
 		ready := e.health == corev3.HealthStatus_HEALTHY || e.health == corev3.HealthStatus_DEGRADED
-		if e.pendingRemoval || !ready && d&(eds.ShowsHealth|eds.ShowsUnready) == eds.ShowsHealth {
+		isUnlisted := listsOnlyReady && !ready
+		if e.pendingRemoval || isUnlisted {
 			continue
 		}
+
 		reduced := endpoint{host: &endpointv3.Endpoint{Address: opaqueAddress(e.address)}, address: e.address}
 		if d.Has(eds.ShowsHealth) && d.Has(eds.ShowsUnready) {
 			reduced.effective = e.health
@@ -150,6 +156,7 @@ func (s *endpointSet) canonical(d eds.Detail) *endpointv3.ClusterLoadAssignment 
 		}
 		out.endpoints = append(out.endpoints, reduced)
 	}
+
 	slices.SortStableFunc(out.endpoints, func(a, b endpoint) int { return cmp.Compare(a.address, b.address) })
 	if d.Has(eds.ShowsPolicy) && len(out.endpoints) > 0 {
 		out.localityWeights, out.policy = s.localityWeights, canonicalPolicy(s.policy)

@@ -46,17 +46,7 @@ func (s *snapshot) explain(r *Reason) {
 	of := subject{r.Kind, r.Subject}
 	switch r.Code {
 	case CodeDiffers:
-		through := s.subscriptionOf(of, r.Changes)
-		r.File = cmp.Or(s.offer.files[through], s.offer.files[of])
-		if file := s.offer.bootstrap[of]; file != "" && through != of { // endpoints from EDS need no restart
-			r.File, r.Explanation = file, delivery.NeedsRestart()
-			return
-		}
-		if s.offer.isServer {
-			r.HeldVersion = s.versions[through]
-			r.SourceVersion = s.offer.versions[through]
-		}
-		r.Explanation = s.explainDifference(of, through, r)
+		s.explainChanges(of, r)
 	case CodeNoListeners:
 		r.Explanation = s.offer.noListeners
 	case CodeNotReceived, CodeWarming:
@@ -76,13 +66,33 @@ func (s *snapshot) explain(r *Reason) {
 	}
 }
 
+// explainChanges adds the file, the versions and the explanation of a difference to its reason.
+func (s *snapshot) explainChanges(of subject, r *Reason) {
+	through := s.subscriptionOf(of, r.Changes)
+	r.File = cmp.Or(s.offer.files[through], s.offer.files[of])
+	if file := s.offer.bootstrap[of]; file != "" && through != of { // endpoints from EDS need no restart
+		r.File, r.Explanation = file, delivery.NeedsRestart()
+		return
+	}
+
+	if s.offer.isServer {
+		r.HeldVersion = s.versions[through]
+		r.SourceVersion = s.offer.versions[through]
+	}
+	r.Explanation = s.explainDifference(of, through, r)
+}
+
 // subscriptionOf returns the subject whose version covers some changes. For a cluster, that is CDS for all but the endpoints from EDS.
 func (s *holdings) subscriptionOf(of subject, changes []Change) subject {
 	if of.kind == admindump.OfListener && s.client == diag.Envoy {
 		return allLDS
 	}
+	if of.kind != admindump.OfCluster {
+		return of
+	}
+
 	c := s.clusters[of.name]
-	if of.kind == admindump.OfCluster && (c == nil || c.kind == kindOther || slices.ContainsFunc(changes, Change.isOfCluster)) {
+	if c == nil || c.kind == kindOther || slices.ContainsFunc(changes, Change.isOfCluster) {
 		return allCDS
 	}
 	return of
@@ -121,6 +131,8 @@ func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Exp
 	isExtra := func(c Change) bool { return c.Kind == ExtraCluster || c.Kind == ExtraListener }
 	polls := s.link.Polls
 	warming := slices.DeleteFunc(slices.Sorted(maps.Keys(s.warming)), func(name string) bool { return !s.found.has(clusterNamed(name), CodeWarming) })
+	sameVersion := r.HeldVersion != "" && r.HeldVersion == r.SourceVersion
+
 	switch {
 	case !s.offer.isServer:
 		return delivery.NotDeployed(s.watchedFile(through))
@@ -128,17 +140,18 @@ func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Exp
 		return delivery.ReadsFile(s.watchedFile(through))
 	case polls != nil && polls.TimedOut > 0:
 		return delivery.PollsTimeOut(polls.TimedOut, polls.Timeout)
-	case polls != nil && !s.sawPoll && (r.HeldVersion == "" || r.HeldVersion != r.SourceVersion):
+	case polls != nil && !s.sawPoll && !sameVersion:
 		return delivery.NotPolled(polls.Delay)
 	case through == allCDS && len(warming) > 0:
 		return delivery.ClustersPaused(warming[0])
 	case s.isDelta && slices.ContainsFunc(r.Changes, isExtra):
 		return delivery.RemovalNotSent()
-	case r.HeldVersion != "" && r.HeldVersion == r.SourceVersion && !s.offer.isIstiod:
+	case sameVersion && !s.offer.isIstiod:
 		return delivery.VersionReused(r.HeldVersion)
 	case polls != nil:
 		return delivery.PollsMissIt()
 	}
+
 	if missing := s.unservedAssignments(); len(missing) > 0 && through.kind == admindump.OfCluster && !s.isDelta {
 		return delivery.WithheldForMissing(missing)
 	}
@@ -150,11 +163,17 @@ func (s *snapshot) unservedAssignments() (names []string) {
 	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(s.clusters)), maps.Keys(s.warming)) {
 		c := s.config(name)
 		_, isSent := s.offer.versions[clusterNamed(name)]
-		isRemoved := s.hasAllClusters && !s.isStatic(name) && s.served[name] == nil && s.selects(name, c.service)
-		if c.kind == kindEDS && !isSent && (isRemoved || s.offer.absent[clusterNamed(name)] != nil) {
+		if c.kind != kindEDS || isSent {
+			continue
+		}
+
+		wouldBeServed := s.hasAllClusters && !s.isStatic(name) && s.selects(name, c.service)
+		isRemoved := wouldBeServed && s.served[name] == nil
+		if isRemoved || s.offer.absent[clusterNamed(name)] != nil {
 			names = append(names, c.service)
 		}
 	}
+
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -19,6 +19,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string, listers
 	if err != nil {
 		return nil, err
 	}
+
 	var files []*workspace.File
 	var endpointSlices []k8s.Slice
 	routes := &gatewayRoutes{inFiles: routeObjects{}, listers: listers}
@@ -39,28 +40,13 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string, listers
 		}
 		files = append(files, ws.Parse(in.Name, data, in.Named))
 	}
+
 	workspace.Link(files)
-	var resources []*eds.Resource
-	var limitations []string
-	for _, f := range files {
-		if f.Err != nil {
-			return nil, f.Err
-		}
-		if f.Referenced {
-			continue
-		}
-		if f.Unevaluated() {
-			limitations = append(limitations, f.Limitations().Format(nil)...)
-		}
-		for _, r := range f.Used() {
-			if r.Unreadable {
-				return nil, workspace.AbsentError(r)
-			}
-			if r.Kind() == eds.KindAssignment {
-				resources = append(resources, r)
-			}
-		}
+	resources, limitations, err := assignmentsIn(files)
+	if err != nil {
+		return nil, err
 	}
+
 	switch {
 	case len(resources) > 0 && len(endpointSlices) > 0:
 		return nil, errors.New("found both assignments and EndpointSlices; compare with one kind at a time")
@@ -74,4 +60,29 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string, listers
 		return withDefinitions(reference, files), nil
 	}
 	return nil, hint.With(fmt.Errorf("no assignment or EndpointSlice found in %s", listNames(paths)), limitations...)
+}
+
+// assignmentsIn returns the assignments in linked files, and the limitations of the templates that were not evaluated.
+func assignmentsIn(files []*workspace.File) (resources []*eds.Resource, limitations []string, err error) {
+	for _, f := range files {
+		if f.Err != nil {
+			return nil, nil, f.Err
+		}
+		if f.Referenced {
+			continue
+		}
+
+		if f.Unevaluated() {
+			limitations = append(limitations, f.Limitations().Format(nil)...)
+		}
+		for _, r := range f.Used() {
+			if r.Unreadable {
+				return nil, nil, workspace.AbsentError(r)
+			}
+			if r.Kind() == eds.KindAssignment {
+				resources = append(resources, r)
+			}
+		}
+	}
+	return resources, limitations, nil
 }

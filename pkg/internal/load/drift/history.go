@@ -57,7 +57,9 @@ func (s *snapshot) isConfirmed(of subject) bool {
 	case admindump.OfRoutes:
 		return s.expectedRoutes[of.name] != nil && !s.partlyCompared[of]
 	}
-	return of == allCDS && s.hasAllClusters && len(s.names) == 0 && !s.partlyCompared[allCDS]
+
+	comparedAllClusters := s.hasAllClusters && len(s.names) == 0 && !s.partlyCompared[allCDS]
+	return of == allCDS && comparedAllClusters
 }
 
 // offersValid reports whether the source has an update of a subject that the proxy cannot have rejected. Envoy rejects clusters

@@ -106,14 +106,17 @@ func (s *snapshot) expectListeners(all []*listener) {
 	if !s.showsListeners || len(s.names) > 0 {
 		return
 	}
+
 	// Envoy makes up a name for a listener that has none.
 	if !slices.ContainsFunc(all, func(l *listener) bool { return l.name == "" }) {
 		for name := range s.listeners {
 			s.expectedListeners[name] = nil
 		}
 	}
+
 	for _, l := range all {
-		envoyAddsIt := s.client == diag.Envoy && l.name != "" && !l.isAPI && !slices.Contains(s.staticListeners, l.name)
+		isDynamic := l.name != "" && !slices.Contains(s.staticListeners, l.name)
+		envoyAddsIt := s.client == diag.Envoy && isDynamic && !l.isAPI
 		if envoyAddsIt || s.listeners[l.name] != nil {
 			s.expectedListeners[l.name] = l
 		}

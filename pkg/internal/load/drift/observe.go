@@ -35,43 +35,51 @@ func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snap
 	bySource := make([][]*observation.Cluster, len(sources))
 	parallel.For(len(sources), o.Concurrency, func(i int) {
 		defer o.Step()
-		before := first[i][0]
-		if before.unreadable {
-			return
-		}
-		if live, ok := sources[i].(Live); !ok || live.Kind != diag.Envoy {
-			before.note("requests can be observed only through a live admin interface")
-			return
-		}
-		select {
-		case <-time.After(time.Until(before.taken.Add(o.Observe))):
-		case <-ctx.Done():
-			return
-		}
-		after := o.read(ctx, sources[i], d)[0]
-		if after.unreadable {
-			before.err = fmt.Errorf("second sample: %w", after.err)
-			return
-		}
-		if before.started != after.started {
-			before.note("the proxy restarted during the observation")
-		}
-		usages := after.usages()
-		for _, name := range slices.Sorted(maps.Keys(after.requests)) {
-			if c := after.clusters[name]; after.selects(name, c.service) {
-				if observed := observeCluster(before, after, c); observed != nil {
-					observed.CountsConnections = usages[name].OnlyTCP()
-					bySource[i] = append(bySource[i], observed)
-				}
-			}
-		}
-		if len(bySource[i]) == 0 {
-			before.note("no requests were observed; a TCP proxy counts only new connections")
-		}
+		bySource[i] = o.observeProxy(ctx, sources[i], first[i][0], d)
 	})
+
 	observations := slices.Concat(bySource...)
 	observation.FlagDeviations(observations)
 	return observations
+}
+
+// observeProxy reads a proxy again, and returns the clusters that have had requests since the first reading.
+func (o *Options) observeProxy(ctx context.Context, source Source, before *snapshot, d *decoder) (clusters []*observation.Cluster) {
+	if before.unreadable {
+		return nil
+	}
+	if live, ok := source.(Live); !ok || live.Kind != diag.Envoy {
+		before.note("requests can be observed only through a live admin interface")
+		return nil
+	}
+
+	select {
+	case <-time.After(time.Until(before.taken.Add(o.Observe))):
+	case <-ctx.Done():
+		return nil
+	}
+	after := o.read(ctx, source, d)[0]
+	if after.unreadable {
+		before.err = fmt.Errorf("second sample: %w", after.err)
+		return nil
+	}
+	if before.started != after.started {
+		before.note("the proxy restarted during the observation")
+	}
+
+	usages := after.usages()
+	for _, name := range slices.Sorted(maps.Keys(after.requests)) {
+		if c := after.clusters[name]; after.selects(name, c.service) {
+			if observed := observeCluster(before, after, c); observed != nil {
+				observed.CountsConnections = usages[name].OnlyTCP()
+				clusters = append(clusters, observed)
+			}
+		}
+	}
+	if len(clusters) == 0 {
+		before.note("no requests were observed; a TCP proxy counts only new connections")
+	}
+	return clusters
 }
 
 // observeCluster returns nil if the cluster had no requests or cannot be simulated.
@@ -84,6 +92,7 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 	if out.Requests == 0 {
 		return nil
 	}
+
 	result, err := after.predict(c)
 	if err != nil {
 		before.note(err.Error(), c.name)
@@ -92,6 +101,7 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 	for _, note := range result.Notes {
 		before.note(note, c.name)
 	}
+
 	balancer := observation.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
 	untested, assumption := balancer.Limits()
 	switch {
@@ -112,9 +122,12 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 // detected by their timestamps, since a new counter may already have passed the old value.
 func requestsBetween(before, after *snapshot, c *cluster) (counts map[string]uint64, reset bool) {
 	was, now := before.requests[c.name], after.requests[c.name]
-	if before.started != after.started || len(was) > 0 && before.created[c.name] != after.created[c.name] {
+	restarted := before.started != after.started
+	recreated := len(was) > 0 && before.created[c.name] != after.created[c.name]
+	if restarted || recreated {
 		return now, true
 	}
+
 	counts = map[string]uint64{}
 	for _, e := range c.endpoints {
 		if now[e.address] < was[e.address] {

@@ -16,6 +16,7 @@ func (o *Options) awaitPolls(ctx context.Context, source Source, s *snapshot, d 
 	if polls := s.link.Polls; polls != nil && polls.Delay > maxWatchedDelay {
 		return
 	}
+
 	undecided := func() []reasonKey {
 		return slices.DeleteFunc(slices.Collect(maps.Keys(s.found)), func(key reasonKey) bool {
 			return key.code != CodePollsFailed || !s.concerns(key)
@@ -28,6 +29,7 @@ func (o *Options) awaitPolls(ctx context.Context, source Source, s *snapshot, d 
 		case <-ctx.Done():
 			return
 		}
+
 		later := o.read(ctx, source, d)[0]
 		if later.unreadable {
 			return
@@ -44,6 +46,7 @@ func (o *Options) awaitPolls(ctx context.Context, source Source, s *snapshot, d 
 			break
 		}
 	}
+
 	for _, key := range undecided() {
 		if r := failing[key]; r != nil {
 			delete(s.found, key)

@@ -102,6 +102,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 		s.noteLimits(name, actual.detail&expected.detail)
 		expected = s.withDropLimit(expected, actual)
 	}
+
 	c := comparison{actual, expected}
 	changes := ps.differences.get(c, c.changes)
 	if len(changes) == 0 {
@@ -110,6 +111,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 	if actual.kind == kindOther && eds.ClusterType(actual.definition.Message) != eds.TypeStatic {
 		return changes, nil
 	}
+
 	result := ps.impacts.get(s.impactKey(c), func() impact { return s.impact(c) })
 	for _, note := range result.notes {
 		s.remark(note, name)
@@ -150,33 +152,40 @@ func (c comparison) changes() []Change {
 	if expected.GetPolicy() == nil || actual.GetPolicy() == nil {
 		expected.Policy, actual.Policy = nil, nil
 	}
+
 	var out []Change
 	for _, change := range diff.Compare(diff.Pair{Old: &eds.Resource{Assignment: expected}, New: &eds.Resource{Assignment: actual}}).Changes {
-		next := Change{Kind: Changed, Address: change.Address, Field: cmp.Or(change.Field, string(change.Kind)), Actual: change.New, Expected: change.Old}
-		switch change.Kind {
-		case diff.Removed:
-			next = Change{Kind: Missing, Address: change.Address}
-		case diff.Added:
-			next = Change{Kind: Extra, Address: change.Address}
-		case diff.Moved:
-			next.Field = fieldPlacement
-		case diff.LocalityWeight:
-			next.Locality, next.Actual, next.Expected = change.Locality.String(), cmp.Or(change.New, "unset"), cmp.Or(change.Old, "unset")
-		case diff.Metadata:
-			next.Actual, next.Expected = "", "" // free-form, and may hold credentials
-		}
-		out = append(out, next)
+		out = append(out, changeOf(change))
 	}
 	for _, e := range c.actual.endpoints {
 		if e.pendingRemoval && !e.isLeaving() {
 			out = append(out, Change{Kind: PendingRemoval, Address: e.address})
 		}
 	}
+
 	order := []ChangeKind{Missing, Extra, PendingRemoval, Changed}
 	slices.SortStableFunc(out, func(a, b Change) int {
 		return cmp.Or(slices.Index(order, a.Kind)-slices.Index(order, b.Kind), cmp.Compare(a.Address, b.Address))
 	})
 	return out
+}
+
+// changeOf converts a change from the expected assignment to the actual one.
+func changeOf(change diff.Change) Change {
+	next := Change{Kind: Changed, Address: change.Address, Field: cmp.Or(change.Field, string(change.Kind)), Actual: change.New, Expected: change.Old}
+	switch change.Kind {
+	case diff.Removed:
+		return Change{Kind: Missing, Address: change.Address}
+	case diff.Added:
+		return Change{Kind: Extra, Address: change.Address}
+	case diff.Moved:
+		next.Field = fieldPlacement
+	case diff.LocalityWeight:
+		next.Locality, next.Actual, next.Expected = change.Locality.String(), cmp.Or(change.New, "unset"), cmp.Or(change.Old, "unset")
+	case diff.Metadata:
+		next.Actual, next.Expected = "", "" // free-form, and may hold credentials
+	}
+	return next
 }
 
 const fieldPlacement = "placement"

@@ -13,7 +13,8 @@ func expectReplicas(group []*snapshot) {
 	clusters, routes := map[string][]*snapshot{}, map[string][]*snapshot{}
 	for _, s := range group {
 		for name, c := range s.clusters {
-			if c.isEDS() && c.viaCDS && c.definition != nil && s.selects(name, c.service) {
+			hasComparableSettings := c.isEDS() && c.viaCDS && c.definition != nil
+			if hasComparableSettings && s.selects(name, c.service) {
 				clusters[name] = append(clusters[name], s)
 			}
 		}
@@ -23,12 +24,14 @@ func expectReplicas(group []*snapshot) {
 			}
 		}
 	}
+
 	expectSameListeners(group)
 	for name, holders := range clusters {
 		if len(holders) > 1 {
 			expectSettings(name, holders)
 		}
 	}
+
 	for name, holders := range routes {
 		if len(holders) < 2 {
 			continue
@@ -82,11 +85,13 @@ func expectSettings(name string, holders []*snapshot) {
 // its updates do not vote, unless all do.
 func mostCommon[T comparable](of subject, holders []*snapshot, held func(*snapshot) T, equal func(a, b T) bool) T {
 	trusted := slices.DeleteFunc(slices.Clone(holders), func(s *snapshot) bool {
-		return s.missesUpdates(wholeProxy) || s.missesUpdates(of) || of.kind == admindump.OfCluster && s.missesUpdates(allCDS)
+		missesSettings := of.kind == admindump.OfCluster && s.missesUpdates(allCDS)
+		return missesSettings || s.missesUpdates(wholeProxy) || s.missesUpdates(of)
 	})
 	if len(trusted) == 0 {
 		trusted = holders
 	}
+
 	var versions []T
 	var votes []int
 	versionOf := map[T]int{}
@@ -104,6 +109,7 @@ func mostCommon[T comparable](of subject, holders []*snapshot, held func(*snapsh
 		versionOf[own] = i
 		votes[i]++
 	}
+
 	first := slices.Index(votes, slices.Max(votes))
 	if len(versions) > 1 {
 		message := "a control plane may give proxies different settings and routes on purpose; use --against xds://HOST:PORT to be sure"

@@ -137,10 +137,12 @@ func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 		return err
 	}
 	data = []byte(text)
+
 	if isStats {
 		p.Stats = data
 		return nil
 	}
+
 	if admindump.IsEmptyPage(data) && p.Dump.HasNoClusters() {
 		p.Hosts, err = admindump.Clusters([]byte("{}"))
 		return err
@@ -148,6 +150,7 @@ func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	if strings.TrimSpace(text) == "" {
 		return errors.New("the file is empty")
 	}
+
 	if dump, err := splitDump(data); !errors.Is(err, admindump.ErrNotDump) {
 		p.Dump = dump
 		return err

@@ -15,7 +15,10 @@ func (cp *ControlPlane) expectAssignments(s *snapshot, fetched *source.Fetched, 
 	var unanswered []string
 	for name, service := range services {
 		own, absent := s.clusters[name], fetched.Absent[service]
-		switch answer := tracker.Answer(service); {
+		isKnownAbsent := absent.Why != nil && !absent.Silent
+		answer := tracker.Answer(service)
+		isSubscribed := own != nil && (own.kind == kindEDS || answer != nil)
+		switch {
 		case answer != nil && answer.Resource != nil && answer.Resource.Assignment != nil:
 			s.offer.versions[clusterNamed(name)] = s.offer.assignmentVersions[service]
 			s.expectServedTarget(name, service, cp.target(answer.Resource))
@@ -26,13 +29,14 @@ func (cp *ControlPlane) expectAssignments(s *snapshot, fetched *source.Fetched, 
 			s.expected[name] = &endpointSet{}
 		case tracker.EDSResponses > 0 && (len(own.endpoints) == 0 || own.kind == kindUnknown):
 			s.note("not compared, because the control plane sent no assignment", name)
-		case absent.Why != nil && !absent.Silent && len(own.endpoints) > 0 && (own.kind == kindEDS || answer != nil):
+		case isKnownAbsent && isSubscribed && len(own.endpoints) > 0:
 			absent.Why = delivery.Withdrawn(service, absent.Others)
 			s.offer.withdrawn[clusterNamed(name)] = absent.Why
 			s.expected[name] = &endpointSet{detail: eds.ShowsAll}
 		default:
 			unanswered = append(unanswered, name)
 		}
+
 		if why := absent.Why; why != nil {
 			s.offer.absent[clusterNamed(name)] = why
 		}

@@ -28,22 +28,34 @@ var serviceNames = map[served.Type]string{served.Listeners: "LDS", served.Routes
 // expectRouting records the listeners and routes that a server has sent, and why it has not sent others.
 func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 	cp.expectServedListeners(s, fetched)
+	cp.expectServedRoutes(s, fetched)
+	s.recordUnsentRouting(fetched)
+	s.recordRefusedType(fetched)
+}
+
+func (cp *ControlPlane) expectServedRoutes(s *snapshot, fetched *source.Fetched) {
 	for _, r := range fetched.Served.Routes {
 		if m, ok := r.Message.(*routev3.RouteConfiguration); ok {
 			s.offer.versions[routesNamed(r.Name)] = fetched.Versions[served.Routes]
 			s.expectRoutes(r.Name, cp.routes.get(sha256.Sum256(r.Any.GetValue()), func() *routeConfig { return newRouteConfig(m, true) }))
 		}
 	}
+
 	for name := range s.routes {
 		if len(s.names) == 0 && s.expectedRoutes[name] == nil && s.routeFiles[name] == "" {
 			s.note("not compared, because "+cmp.Or(fetched.Unread[served.Routes], "the control plane sent no route configuration"), name)
 		}
 	}
+}
+
+// recordUnsentRouting records what the server has not sent, and leaves in fetched only what is a fault of its routing.
+func (s *snapshot) recordUnsentRouting(fetched *source.Fetched) {
 	for _, m := range fetched.Served.Missing {
 		if fetched.Refusals[m.Type] == nil && m.Type != served.Assignments { // a refusal says more
 			s.addMissing(m)
 		}
 	}
+
 	// Routes that only the proxy's outdated listeners ask for are no fault in the server's resources, and expectAssignments
 	// reports the assignments.
 	current := fetched.Served.RouteNames()
@@ -53,23 +65,33 @@ func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 		}
 	}
 	fetched.Served.Missing = slices.DeleteFunc(fetched.Served.Missing, func(m served.Missing) bool {
-		return m.Type == served.Assignments || m.Type == served.Routes && !slices.Contains(current, m.Name)
+		isOutdated := m.Type == served.Routes && !slices.Contains(current, m.Name)
+		return m.Type == served.Assignments || isOutdated
 	})
+
 	for _, m := range fetched.Served.Missing {
+		isWithdrawn := m.Type == served.Routes && !m.Silent && !m.Withheld
 		switch {
 		case m.Type == served.Listeners && m.Why != nil:
 			s.found.add(CodeNoListeners, allLDS)
 			s.offer.noListeners = m.Why
 		case s.found.has(routesNamed(m.Name), CodeNotReceived):
-		case m.Type == served.Routes && !m.Silent && !m.Withheld && s.routes[m.Name] != nil && len(s.names) == 0:
+		case isWithdrawn && s.routes[m.Name] != nil && len(s.names) == 0:
 			s.found.add(CodeDiffers, routesNamed(m.Name)).Changes = []Change{{Kind: Extra}} // the proxy keeps withdrawn routes
 		}
 	}
+}
+
+// recordRefusedType records the first type that an ADS server refuses although it serves others.
+func (s *snapshot) recordRefusedType(fetched *source.Fetched) {
+	if s.adsTransport == "" || len(fetched.Versions) == 0 {
+		return
+	}
+
 	for _, t := range []served.Type{served.Listeners, served.Routes, served.Clusters} {
-		refusal := fetched.Refusals[t]
-		if refusal != nil && refusal.Code != codes.Unavailable && len(fetched.Versions) > 0 && s.adsTransport != "" {
+		if refusal := fetched.Refusals[t]; refusal != nil && refusal.Code != codes.Unavailable {
 			s.offer.refused[wholeProxy] = delivery.TypeRefused(serviceNames[t], refusal.Text)
-			break
+			return
 		}
 	}
 }
@@ -83,6 +105,7 @@ func (cp *ControlPlane) expectServedListeners(s *snapshot, fetched *source.Fetch
 	if !isAnswered {
 		return
 	}
+
 	s.offer.versions[allLDS] = version
 	if s.client == diag.Envoy && len(served.APIListeners(sent)) == len(sent) {
 		if len(s.listeners) > 0 { // they may come from another server
@@ -91,6 +114,7 @@ func (cp *ControlPlane) expectServedListeners(s *snapshot, fetched *source.Fetch
 		}
 		s.offer.noListeners = delivery.NoListeners(s.node.GetId(), len(fetched.Served.Clusters) > 0 || !s.cds.IsRemote())
 	}
+
 	var all []*listener
 	for _, r := range sent {
 		m, ok := r.Message.(*listenerv3.Listener)
@@ -102,6 +126,7 @@ func (cp *ControlPlane) expectServedListeners(s *snapshot, fetched *source.Fetch
 		all = append(all, cp.listeners.get(sha256.Sum256(r.Any.GetValue()), func() *listener { return decodedListener(m) }))
 	}
 	s.expectListeners(all)
+
 	// Each channel of a gRPC process asks for its own listener, whereas edsctl has asked for all of them together.
 	if len(s.targets) > 1 && len(s.listeners) == 0 && len(sent) == len(s.targets) {
 		for i, name := range s.targets {

@@ -58,19 +58,23 @@ func (s *snapshot) expectClusters(clusters []*servedCluster) {
 		if !s.selects(name, serviceName(served.message)) {
 			continue
 		}
+
 		own := s.config(name)
 		if own != nil && own.definition != nil {
 			s.served[name] = served
 		} else if own != nil {
 			s.partlyCompared[allCDS] = true
 		}
-		if own == nil && s.expected[name] == nil || eds.ClusterType(served.message) != eds.TypeEDS {
+		isNew := own == nil && s.expected[name] == nil
+		if isNew || eds.ClusterType(served.message) != eds.TypeEDS {
 			s.expected[name] = served.inline
 		}
 	}
+
 	for name, own := range s.clusters {
 		// A dynamic forward proxy adds clusters of its own.
-		if own.viaCDS && !offered[name] && !strings.HasPrefix(name, "DFPCluster:") && s.selects(name, own.service) {
+		isFromServer := own.viaCDS && !strings.HasPrefix(name, "DFPCluster:")
+		if isFromServer && !offered[name] && s.selects(name, own.service) {
 			s.expectNoCluster(name)
 		}
 	}

@@ -129,12 +129,16 @@ func (x *doubts) keepOnly(others []difference) {
 	for _, d := range others {
 		remaining[d] = true
 	}
-	x.differences = slices.DeleteFunc(x.differences, func(d difference) bool {
-		if !remaining[d] {
+
+	var lasting []difference
+	for _, d := range x.differences {
+		if remaining[d] {
+			lasting = append(lasting, d)
+		} else {
 			x.snapshot.caughtUp[d] = true
 		}
-		return !remaining[d]
-	})
+	}
+	x.differences = lasting
 }
 
 // compareWith dismisses the faults that a later reading does not show.
@@ -144,6 +148,7 @@ func (x *doubts) compareWith(later *snapshot) {
 	if x.updated && x.earlier != nil { // both sides keep changing, so only a lasting difference counts
 		x.keepOnly(x.earlier.differences)
 	}
+
 	x.history.add(s, later)
 	later.expectLike(s)
 	x.keepOnly(slices.DeleteFunc(x.problems.differencesOf(later), func(d difference) bool { return s.settingChanged(d, later) }))
@@ -152,18 +157,39 @@ func (x *doubts) compareWith(later *snapshot) {
 			s.caughtUp[difference{clusterNamed(name), Change{Kind: Warming}}] = true
 		}
 	}
+
 	isHeld := func(name string) bool { return later.config(name) != nil }
 	if names := s.offer.unansweredClusters; len(names) > 0 && !slices.ContainsFunc(names, isHeld) { // they were being removed
 		s.offer.unansweredClusters = nil
 		s.err = nil
 	}
-	x.reasons = slices.DeleteFunc(x.reasons, func(key reasonKey) bool {
-		if later.found[key] == nil {
-			delete(s.found, key)
+
+	x.keepLastingReasons(later)
+	x.keepOngoingRejections(later)
+}
+
+// keepLastingReasons dismisses the reasons that a later reading does not have.
+func (x *doubts) keepLastingReasons(later *snapshot) {
+	var lasting []reasonKey
+	for _, key := range x.reasons {
+		if later.found[key] != nil {
+			lasting = append(lasting, key)
+		} else {
+			delete(x.snapshot.found, key)
 		}
-		return later.found[key] == nil
-	})
-	x.rejections = slices.DeleteFunc(x.rejections, func(key reasonKey) bool { return !s.countRejections(key, later) })
+	}
+	x.reasons = lasting
+}
+
+// keepOngoingRejections stops watching the rejections whose count has not risen by a later reading.
+func (x *doubts) keepOngoingRejections(later *snapshot) {
+	var ongoing []reasonKey
+	for _, key := range x.rejections {
+		if x.snapshot.countRejections(key, later) {
+			ongoing = append(ongoing, key)
+		}
+	}
+	x.rejections = ongoing
 }
 
 // settingChanged reports whether a difference is in a cluster's setting that has another value in a later reading. A Change may

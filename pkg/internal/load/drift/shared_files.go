@@ -63,8 +63,16 @@ func (s *holdings) dynamicNames() map[string]bool {
 }
 
 func (s *snapshot) sharesResource(f *workspace.File, dynamic map[string]bool) bool {
+	isInCDS := func(r *eds.Resource) bool {
+		return r.Cluster != nil && r.Origin == eds.OriginCDS && isInResponse(r.Cluster)
+	}
+	if slices.ContainsFunc(f.Used(), isInCDS) && s.awaitsCDSFile(f.Name) {
+		return true
+	}
+
 	isHeld := func(r *eds.Resource) bool {
-		return dynamic[r.Name] || r.Cluster != nil && dynamic[r.Cluster.Message.GetName()]
+		holdsCluster := r.Cluster != nil && dynamic[r.Cluster.Message.GetName()]
+		return holdsCluster || dynamic[r.Name]
 	}
 	hasRouting := func(c *eds.Config) bool {
 		switch m := c.Message.(type) {
@@ -74,12 +82,6 @@ func (s *snapshot) sharesResource(f *workspace.File, dynamic map[string]bool) bo
 			return s.listeners[m.GetName()] != nil
 		}
 		return false
-	}
-	isInCDS := func(r *eds.Resource) bool {
-		return r.Cluster != nil && r.Origin == eds.OriginCDS && isInResponse(r.Cluster)
-	}
-	if slices.ContainsFunc(f.Used(), isInCDS) && s.awaitsCDSFile(f.Name) {
-		return true
 	}
 	mayBeOwn := func(b *bootstrapFile) bool { return b.likeness(s) > 0 }
 	return slices.ContainsFunc(bootstrapsIn([]*workspace.File{f}), mayBeOwn) ||

@@ -88,9 +88,11 @@ func (svc *service) endpointsOn(node string) portEndpoints {
 func readyEndpoints(slice k8s.Slice, port uint32, node string) []*endpointv3.LocalityLbEndpoints {
 	var out []*endpointv3.LocalityLbEndpoints
 	for _, e := range slice.Endpoints {
-		if len(e.Addresses) == 0 || e.Health() != corev3.HealthStatus_HEALTHY || node != "" && e.NodeName != node {
+		onOtherNode := node != "" && e.NodeName != node
+		if len(e.Addresses) == 0 || e.Health() != corev3.HealthStatus_HEALTHY || onOtherNode {
 			continue
 		}
+
 		region, zone := e.Locality()
 		socket := &corev3.SocketAddress{Address: e.Addresses[0], PortSpecifier: &corev3.SocketAddress_PortValue{PortValue: port}}
 		host := &endpointv3.Endpoint{Address: &corev3.Address{Address: &corev3.Address_SocketAddress{SocketAddress: socket}}}
@@ -125,10 +127,11 @@ func (r *sliceReference) endpointsFor(ctx context.Context, s *snapshot, c *clust
 			return r.ruleEndpoints(ctx, s, c, rule)
 		}
 	}
-	// Envoy Gateway lists the proxies themselves in the cluster NAMESPACE/GATEWAY, and a service may have the same name.
-	if paired == nil && strings.Count(c.name, "/") == 1 && s.clusters["xds_cluster"] != nil && (!c.viaCDS || c.name == s.node.GetCluster()) {
+
+	if paired == nil && s.listsGatewayProxies(c) { // a service may have the same name
 		return nil, nil
 	}
+
 	for _, name := range []string{c.service, c.name} {
 		if svc, port := r.find(name); svc != nil {
 			return svc.endpointsFor(s, c, port)
@@ -143,12 +146,20 @@ func (r *sliceReference) endpointsFor(ctx context.Context, s *snapshot, c *clust
 	return nil, nil
 }
 
+// listsGatewayProxies recognizes the cluster NAMESPACE/GATEWAY, in which Envoy Gateway lists the proxies themselves.
+func (s *snapshot) listsGatewayProxies(c *cluster) bool {
+	isEnvoyGateway := s.clusters["xds_cluster"] != nil
+	mayBeLocal := !c.viaCDS || c.name == s.node.GetCluster()
+	return isEnvoyGateway && mayBeLocal && strings.Count(c.name, "/") == 1
+}
+
 // endpointsFor returns the endpoints that a cluster of the service should have. port is a name, a number or empty.
 func (svc *service) endpointsFor(s *snapshot, c *cluster, port string) (*endpointSet, error) {
 	if names := svc.spec.PortNames[port]; len(names) == 1 {
 		port = names[0]
 	}
 	ports := svc.ports.named(port)
+
 	// Of the control planes whose names are known, only istiod applies internalTrafficPolicy. It uses this node.
 	fromIstio := strings.HasPrefix(c.name, "outbound|")
 	node := s.node.GetMetadata().GetFields()["NODE_NAME"].GetStringValue()
@@ -167,11 +178,13 @@ func (svc *service) endpointsFor(s *snapshot, c *cluster, port string) (*endpoin
 	case isLocal:
 		ports = svc.endpointsOn(node).named(port)
 	}
+
 	expected := ports.closestPort(c)
 	if svc.ports.usesPort(port) && len(c.endpoints) > 0 && !c.usesPort(port) {
 		s.note("the name and the endpoints have different ports of the service's pods; the port of the endpoints is assumed to be right", c.name)
 	}
-	if fromIstio && svc.spec.InternalTrafficPolicy == "" && node != "" && len(c.endpoints) < len(expected.endpoints) {
+	mayBeLocal := fromIstio && svc.spec.InternalTrafficPolicy == "" && node != ""
+	if mayBeLocal && len(c.endpoints) < len(expected.endpoints) {
 		if local := svc.endpointsOn(node).named(port).closestPort(c); slices.Equal(local.addresses(), c.addresses()) {
 			s.note("the proxy has just the endpoints of its node, which is right for internalTrafficPolicy: Local; "+
 				"the Service, which would tell, was not read with the EndpointSlices", c.name)
@@ -198,6 +211,7 @@ func (all services) find(name string) (svc *service, port string) {
 		}
 		name, port = parts[3], parts[1]
 	}
+
 	switch parts := strings.Split(name, "/"); {
 	case len(parts) >= 4 && parts[0] == "service" && portNumber.MatchString(parts[3]):
 		// Envoy Gateway: service/NAMESPACE/SERVICE/PORT[/PROTOCOL]
@@ -207,12 +221,14 @@ func (all services) find(name string) (svc *service, port string) {
 	case len(parts) > 1: // Contour's cluster, NAMESPACE/SERVICE/PORT/HASH, or its assignment for a port without a name
 		return all.lookup(parts[1], parts[0]), ""
 	}
+
 	switch parts := strings.Split(name, "_"); {
 	case len(parts) == 7 && parts[0] == "kri" && parts[1] == "msvc": // Kuma: kri_msvc_MESH_ZONE_NAMESPACE_SERVICE_PORT
 		return all.lookup(parts[5], parts[4]), parts[6]
 	case len(parts) == 6 && parts[4] == "msvc": // before that: MESH_SERVICE_NAMESPACE_ZONE_msvc_PORT
 		return all.lookup(parts[1], parts[2]), parts[5]
 	}
+
 	name, _, _ = strings.Cut(name, ":")
 	switch parts := strings.Split(strings.ReplaceAll(name, "_", "."), "."); { // DNS, or Kuma's SERVICE_NAMESPACE_svc_PORT
 	case len(parts) == 1:

@@ -17,6 +17,7 @@ import (
 func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 	l.SelectServer(server)
 	l.LacksListeners = l.LacksListeners && len(s.listeners)+len(s.bootstrapListeners) == 0
+
 	switch {
 	case s.offer.lacksCDS:
 		l.Clusters = subscription.Entry{}
@@ -25,6 +26,7 @@ func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 	case l.Clusters.Assumed:
 		l.Clusters = subscription.Entry{}
 	}
+
 	if l.Listeners.Assumed {
 		l.Listeners = subscription.Entry{}
 	} else if l.Asks(l.Listeners) && len(s.listeners) == 0 { // the proxy has already waited for them
@@ -33,6 +35,7 @@ func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 	for _, held := range slices.Concat(s.bootstrapListeners, s.replacedListeners, slices.Collect(maps.Values(s.listeners))) {
 		l.Routes = append(l.Routes, held.routes()...)
 	}
+
 	for _, c := range s.subscribers() {
 		switch isFromCDS := !s.isStatic(c.name); {
 		case isFromCDS && l.Asks(l.Clusters): // the server's version decides
@@ -50,8 +53,12 @@ func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 // although it can be compared by nothing else.
 func (s *snapshot) isCopyOfInlineClusters(l *subscription.List) bool {
 	for _, c := range s.clusters {
-		isInline := c.viaCDS && !l.IsStatic(c.name) && c.kind == kindOther && c.definition != nil
-		if !isInline || !proto.Equal(c.definition.Message, source.AsInConfigDump(c.definition.Message)) {
+		isFromCDS := c.viaCDS && !l.IsStatic(c.name)
+		isInline := c.kind == kindOther && c.definition != nil
+		if !isFromCDS || !isInline {
+			return false
+		}
+		if !proto.Equal(c.definition.Message, source.AsInConfigDump(c.definition.Message)) {
 			return false
 		}
 	}

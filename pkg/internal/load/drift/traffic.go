@@ -56,16 +56,21 @@ func (c comparison) updated() *endpointSet {
 	if d.Has(eds.ShowsPolicy) {
 		out.localityWeights, out.policy = c.expected.localityWeights, canonicalPolicy(c.expected.policy)
 	}
+
 	held := c.actual.byAddress()
 	for _, e := range c.expected.endpoints {
 		if e.pendingRemoval {
 			continue
 		}
+
 		old, isHeld := takeFirst(held, e.address)
+		sameHealth := !d.Has(eds.ShowsHealth) || old.health == e.health
+		failsChecks := old.effective == corev3.HealthStatus_UNHEALTHY && old.health != old.effective
 		e.effective = e.health
-		if isHeld && (!d.Has(eds.ShowsHealth) || old.health == e.health || old.effective == corev3.HealthStatus_UNHEALTHY && old.health != old.effective) {
+		if isHeld && (sameHealth || failsChecks) {
 			e.effective = old.effective
 		}
+
 		if !isHeld {
 			old = c.actual.neighbor(e)
 		}

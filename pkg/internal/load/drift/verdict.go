@@ -24,14 +24,17 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		p.Reasons = []*Reason{{Code: CodeUnreachable, State: Unreachable, Detail: p.Reason}}
 		return p
 	}
+
 	s.addDifferences(stale, hasReference)
 	lacksListeners := s.offer.isServer && s.lacksListeners() // which is the answer
-	if p.Err == nil && len(p.Aspects) == 0 && hasReference && !lacksListeners {
+	comparedNothing := hasReference && len(p.Aspects) == 0
+	if p.Err == nil && comparedNothing && !lacksListeners {
 		p.Err = ErrNothingCompared
 	}
 	if p.Err != nil {
 		s.found.add(CodeComparisonFailed, wholeProxy).Detail = p.Err.Error()
 	}
+
 	s.dropPastRejections()
 	p.Reasons = s.standingReasons(hasReference)
 	for _, r := range p.Reasons {
@@ -42,6 +45,7 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 	if p.State == InSync && len(p.Aspects) == 0 {
 		p.Reasons = append(p.Reasons, s.found.add(CodeNotCompared, wholeProxy))
 	}
+
 	clauses := describe(p.Reasons)
 	p.Unchecked = slices.Sorted(slices.Values(s.unchecked))
 	if len(p.Unchecked) > 0 {
@@ -96,8 +100,8 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 	var out []*Reason
 	for key, r := range s.found {
 		differs := s.found.has(key.subject, CodeDiffers)
-		// The reference confirms that the cluster holds the right endpoints, even if that is none.
-		confirmed := hasReference && key.kind == admindump.OfCluster && s.expected[key.name] != nil && !differs
+		wasCompared := hasReference && key.kind == admindump.OfCluster && s.expected[key.name] != nil
+		confirmed := wasCompared && !differs // the cluster holds the right endpoints, even if that is none
 		switch {
 		case !s.concerns(key):
 		case r.Code == CodeExpired && confirmed:
@@ -106,7 +110,8 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 		case r.Code == CodeNotReceived && s.found.has(key.subject, CodeRejected, CodeFileUnparsable):
 		default:
 			// Listeners, routes and secrets may have nothing to do with the selected clusters.
-			if len(s.names) > 0 && key.kind != admindump.OfCluster && key.subject != wholeProxy && key.subject != allCDS {
+			affectsClusters := key.kind == admindump.OfCluster || key.subject == wholeProxy || key.subject == allCDS
+			if len(s.names) > 0 && !affectsClusters {
 				r.State = ""
 			}
 			out = append(out, r)
@@ -115,6 +120,7 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 	slices.SortFunc(out, func(a, b *Reason) int {
 		return cmp.Or(a.Code.rank()-b.Code.rank(), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Subject, b.Subject))
 	})
+
 	rejections := slices.DeleteFunc(slices.Clone(out), func(r *Reason) bool { return r.State != Rejected })
 	if len(rejections) > 0 && !slices.ContainsFunc(rejections, func(r *Reason) bool { return r.Detail != "" }) {
 		s.remark("Envoy counts rejected updates since it started; its log has their time and reason")
