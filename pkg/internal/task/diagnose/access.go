@@ -50,7 +50,16 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 	if len(all) == 0 {
 		return
 	}
-	clusters, owners := map[string]*workspace.Assignment{}, map[string][]string{}
+
+	clusters, owners := d.indexClusters()
+	byDestination := d.attributeRequests(all, clusters, owners)
+	d.addFailedRequests(byDestination, clusters)
+	d.addLoggedShares(byDestination, clusters)
+}
+
+// indexClusters returns the assignment of each cluster, and the clusters that have each address.
+func (d *diagnosis) indexClusters() (clusters map[string]*workspace.Assignment, owners map[string][]string) {
+	clusters, owners = map[string]*workspace.Assignment{}, map[string][]string{}
 	for i := range d.inv.Assignments {
 		a := &d.inv.Assignments[i]
 		name := clusterName(a.Resource)
@@ -63,6 +72,11 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 			}
 		}
 	}
+	return clusters, owners
+}
+
+// attributeRequests groups the requests that the question is about by their destination, and reports those without a cluster.
+func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]*workspace.Assignment, owners map[string][]string) map[string][]loggedRequests {
 	byDestination := map[string][]loggedRequests{}
 	unattributed := 0
 	for _, r := range all {
@@ -79,12 +93,17 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 			byDestination[r.destination()] = append(byDestination[r.destination()], r)
 		}
 	}
+
 	if unattributed > 0 {
 		d.gap(escape.Count(unattributed, "logged request")+" whose cluster is not known; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
 	} else if len(byDestination) == 0 {
 		d.note("no-logged-request", "the access log has no request that the question is about")
 	}
-	d.addFailedRequests(byDestination, clusters)
+	return byDestination
+}
+
+// addLoggedShares compares the share of each host in the logged requests with the expected one.
+func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, clusters map[string]*workspace.Assignment) {
 	var observations []*observation.Cluster
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
@@ -100,6 +119,7 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 			observations = append(observations, o)
 		}
 	}
+
 	observation.FlagDeviations(observations)
 	for _, o := range observations {
 		d.explainObservation(o, clusters[byDestination[o.Cluster][0].cluster] != nil)
@@ -113,11 +133,12 @@ func useSameHosts(requests []loggedRequests) bool {
 }
 
 func (d *diagnosis) asksAboutLogged(r loggedRequests) bool {
+	isExamined := r.cluster != "" && d.examined[r.cluster]
 	switch {
 	case d.Request != nil:
-		return strings.EqualFold(r.Authority, d.Request.Host) || r.cluster != "" && d.examined[r.cluster]
+		return isExamined || strings.EqualFold(r.Authority, d.Request.Host)
 	case d.Name != "" || d.selected:
-		return r.cluster == "" || d.examined[r.cluster]
+		return isExamined || r.cluster == ""
 	}
 	return true
 }
@@ -143,6 +164,7 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 			o.Requests += uint64(r.Count)
 		}
 	}
+
 	var predicted map[string]observation.Endpoint
 	if a != nil && o.Requests > 0 {
 		predicted, o.Untested = d.predict(a, slices.Sorted(maps.Keys(rows)))
@@ -150,6 +172,7 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 	for address, share := range predicted {
 		row(address).Predicted = &share.Predicted
 	}
+
 	for _, address := range slices.Sorted(maps.Keys(rows)) {
 		t := rows[address]
 		d.Traffic = append(d.Traffic, t)
@@ -160,6 +183,7 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 			o.Endpoints = append(o.Endpoints, e)
 		}
 	}
+
 	if a == nil {
 		for i := range o.Endpoints {
 			o.Endpoints[i].Predicted = 1 / float64(len(o.Endpoints))

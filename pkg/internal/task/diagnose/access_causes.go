@@ -51,6 +51,7 @@ func describeFailures(destination string, failed []loggedRequests, end logEnd, w
 	code, what := failed[0].symptom()
 	meaning := failed[0].reason.about("the host")
 	c := Cause{Code: code, Effect: w.effect(), Subject: destination, Fix: failed[0].reason.fix, stage: atResponse, flag: failed[0].flag}
+
 	var period envoylog.Period
 	count := 0
 	slices.SortStableFunc(failed, func(a, b loggedRequests) int { return b.Count - a.Count })
@@ -60,6 +61,7 @@ func describeFailures(destination string, failed []loggedRequests, end logEnd, w
 		period.Extend(r.Last)
 		c.Evidence = append(c.Evidence, r.evidence(destination))
 	}
+
 	to := ""
 	if destination != "" {
 		to = fmt.Sprintf(" to %q", destination)
@@ -77,6 +79,7 @@ func describeFailures(destination string, failed []loggedRequests, end logEnd, w
 		c.Message = fmt.Sprintf("%s%s ended with %s%s: %s; the last %s of the log have no request%s",
 			ofAll, to, what, during(period), meaning, recentMinutes(), to)
 	}
+
 	if w == inconclusive {
 		c.Message += tooFewRequests
 	}

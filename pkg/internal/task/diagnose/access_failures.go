@@ -15,6 +15,7 @@ func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests,
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		all = append(all, byDestination[name]...)
 	}
+
 	type symptom struct{ destination, flag string }
 	ofSources := map[symptom][]Cause{}
 	sources := bySource(all)
@@ -26,13 +27,17 @@ func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests,
 			}
 		}
 	}
+
 	for _, c := range d.judgeLog(all, clusters, 0) {
 		key := symptom{c.Subject, c.flag}
-		if n := len(ofSources[key]); n == 0 || c.Effect != Warning && n >= len(bySource(byDestination[c.Subject])) {
+		affected := len(ofSources[key])
+		failsForAll := c.Effect != Warning && affected >= len(bySource(byDestination[c.Subject]))
+		if affected == 0 || failsForAll {
 			delete(ofSources, key)
 			d.add(c)
 		}
 	}
+
 	for _, key := range slices.SortedFunc(maps.Keys(ofSources), func(a, b symptom) int {
 		return cmp.Or(cmp.Compare(a.destination, b.destination), cmp.Compare(a.flag, b.flag))
 	}) {
@@ -61,7 +66,10 @@ type destination struct {
 }
 
 func (to destination) isFault(r loggedRequests) bool {
-	return r.failed() && !r.reason.deliberate || r.givenUp() && to.stalled
+	if r.givenUp() && to.stalled {
+		return true
+	}
+	return r.failed() && !r.reason.deliberate
 }
 
 func isRefusal(r loggedRequests) bool { return r.reason != nil && r.reason.deliberate }
@@ -69,8 +77,10 @@ func isRefusal(r loggedRequests) bool { return r.reason != nil && r.reason.delib
 // judgeLog returns the causes for some requests. further is the number of samples of other proxies.
 func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspace.Assignment, further int) []Cause {
 	isUnrouted := func(r loggedRequests) bool {
-		return r.cluster == "" && r.Host == "" && (r.flag == "NR" || r.flag == "DPE")
+		reachedNothing := r.cluster == "" && r.Host == ""
+		return reachedNothing && (r.flag == "NR" || r.flag == "DPE")
 	}
+
 	byDestination := groupBy(all, loggedRequests.destination)
 	unrouted := destination{end: endOf(all, endRequests)}
 	var destinations []destination
@@ -87,6 +97,7 @@ func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspac
 		destinations = append(destinations, to)
 		samples = append(samples, now)
 	}
+
 	j := &logJudge{diagnosis: d, clusters: clusters, rule: newEvidenceRule(samples, further)}
 	j.refusals = j.rule.weighRefusals(unrouted.end.samples(only(all, isRefusal)))
 	var causes []Cause
@@ -98,11 +109,14 @@ func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspac
 
 func (j *logJudge) causesOf(to destination) (causes []Cause) {
 	givenUp := only(to.requests, loggedRequests.givenUp)
-	if now, earlier := to.end.samples(givenUp); !to.stalled && (now.reaches(failingPercent) || now.plus(earlier).reaches(failingPercent)) {
+	now, earlier := to.end.samples(givenUp)
+	manyGiveUp := now.reaches(failingPercent) || now.plus(earlier).reaches(failingPercent)
+	if manyGiveUp && !to.stalled {
 		c := describeFailures(to.name, givenUp, to.end, minor)
 		c.Fix = fixCancelled
 		causes = append(causes, c)
 	}
+
 	faults := only(to.requests, to.isFault)
 	for i, group := range byReason(faults, to.end) {
 		weighed := group
@@ -111,6 +125,7 @@ func (j *logJudge) causesOf(to destination) (causes []Cause) {
 		}
 		causes = append(causes, j.faultCause(to, group, j.rule.weigh(to.end.samples(weighed))))
 	}
+
 	refusals := only(to.requests, isRefusal)
 	for i, group := range byReason(refusals, to.end) {
 		weighed := group
@@ -119,7 +134,9 @@ func (j *logJudge) causesOf(to destination) (causes []Cause) {
 		}
 		causes = append(causes, describeFailures(to.name, group, to.end, j.weighRefusals(to.end.samples(weighed))))
 	}
-	for _, group := range byReason(only(to.requests, func(r loggedRequests) bool { return r.unclear() && !isRefusal(r) }), to.end) {
+
+	unclear := only(to.requests, func(r loggedRequests) bool { return r.unclear() && !isRefusal(r) })
+	for _, group := range byReason(unclear, to.end) {
 		w := j.rule.weigh(to.end.samples(group))
 		switch {
 		case group[0].reason != sentNothing:

@@ -49,7 +49,10 @@ func (d *diagnosis) meshEffect(f *diag.Finding) Effect {
 
 // isMeshFinding reports whether a finding is about a Kubernetes or Istio object, which is not one of Envoy's resources.
 func isMeshFinding(f *diag.Finding) bool {
-	return strings.HasPrefix(f.Rule, "istio-") || f.Rule == string(routeShadowed) && f.ResourceIndex < 0
+	if f.Rule == string(routeShadowed) {
+		return f.ResourceIndex < 0
+	}
+	return strings.HasPrefix(f.Rule, "istio-")
 }
 
 func (d *diagnosis) wasExamined(cluster string) bool { return d.examined[cluster] }

@@ -172,13 +172,16 @@ func (w *walk) examineCalls(p *workspace.Proxy, found *calls, o *simulate.Option
 			w.gap(fmt.Sprintf("cluster %q, which filter %q calls and the bootstrap may define", c.cluster, c.filter), "")
 			continue
 		}
+
 		from, before := origin{proxy: w.runningProxy(p.File), call: &c, routed: true}, len(w.Causes)
 		if err := w.examineTarget(simulate.Target{Cluster: c.cluster, Share: 1}, o, from); err != nil {
 			return err
 		}
+
 		for i, cause := range w.Causes {
-			about := i >= before || cause.proxy == from.proxy && cause.kind == admindump.OfCluster && cause.Subject == c.cluster
-			if about && cause.Effect == c.effect {
+			isNew := i >= before
+			isAboutCluster := cause.proxy == from.proxy && cause.isAbout(admindump.OfCluster, c.cluster)
+			if (isNew || isAboutCluster) && cause.Effect == c.effect {
 				cause.Message += "; " + c.consequence()
 				cause.absorb(&Cause{Effect: c.effect, Evidence: from.evidence()})
 			}

@@ -73,28 +73,17 @@ func (p *part) place(path diag.Path, name, value string) Evidence {
 
 func (w *walk) examine(p *part) {
 	w.visit(p)
+
 	r := p.resource
 	switch {
 	case p.elsewhere:
 		w.elsewhere = append(w.elsewhere, p.Name)
-	case p.Untraced > 0 && (r == nil || !simulate.WithoutEndpoints(r) || r.Kind() != eds.KindCluster):
-		if c := w.find(p.proxy, admindump.OfCluster, p.Name, notReceived); c != nil {
-			c.raise(p.failure())
-		}
-		w.endpointsMissing[p.Name] = true
 	case p.Untraced > 0:
-		if w.narrowed() {
-			w.gap(fmt.Sprintf("the hosts of cluster %q, which it finds at run time", p.Name), saveAccessLog)
-		}
-	case r == nil && p.call != nil:
-		w.add(p.cause(clusterMissing, p.failure(), atCluster, fmt.Sprintf("the proxy does not have cluster %q", p.Name), "define the cluster, or correct its name in the filter"))
-	case r == nil && w.Client == diag.GRPC && w.find(p.proxy, admindump.OfCluster, p.Name, rejected, notReceived) != nil: // that is why
+		w.explainUnknownHosts(p)
 	case r == nil:
-		if p.Share > 0 && p.flow != nil && !w.findings.unknownCluster[p.flow.File()] {
-			w.explainMissing(p)
-		}
+		w.explainMissing(p)
 	case w.findings.rejected[resourceKey{r.File, r.Name}]:
-	case countHosts(r.Assignment) == 0 && p.proxy == "" && w.Client == diag.Envoy && usesLEDS(r.Assignment):
+	case countHosts(r.Assignment) == 0 && w.lacksLEDSEndpoints(p):
 		w.endpointsMissing[p.Name] = true
 	case countHosts(r.Assignment) == 0:
 		w.explainEmpty(p)
@@ -108,14 +97,50 @@ func (w *walk) examine(p *part) {
 	}
 }
 
-// explainMissing accounts for a route to a cluster that its deployment lacks.
+// lacksLEDSEndpoints reports whether a cluster is in a file, and Envoy would get its hosts from LEDS.
+func (w *walk) lacksLEDSEndpoints(p *part) bool {
+	return p.proxy == "" && w.Client == diag.Envoy && usesLEDS(p.resource.Assignment)
+}
+
+// explainUnknownHosts accounts for a cluster whose hosts the input does not show.
+func (w *walk) explainUnknownHosts(p *part) {
+	r := p.resource
+	findsOwnHosts := r != nil && simulate.WithoutEndpoints(r) && r.Kind() == eds.KindCluster
+	if findsOwnHosts {
+		if w.narrowed() {
+			w.gap(fmt.Sprintf("the hosts of cluster %q, which it finds at run time", p.Name), saveAccessLog)
+		}
+		return
+	}
+
+	if c := w.find(p.proxy, admindump.OfCluster, p.Name, notReceived); c != nil {
+		c.raise(p.failure())
+	}
+	w.endpointsMissing[p.Name] = true
+}
+
+// explainMissing accounts for a cluster that the deployment lacks.
 func (w *walk) explainMissing(p *part) {
+	switch {
+	case p.call != nil:
+		w.add(p.cause(clusterMissing, p.failure(), atCluster, fmt.Sprintf("the proxy does not have cluster %q", p.Name), "define the cluster, or correct its name in the filter"))
+	case w.Client == diag.GRPC && w.find(p.proxy, admindump.OfCluster, p.Name, rejected, notReceived) != nil: // that is why
+	case p.Share > 0 && p.flow != nil && !w.findings.unknownCluster[p.flow.File()]:
+		w.explainMissingTarget(p)
+	}
+}
+
+// explainMissingTarget accounts for a route to a cluster that its deployment lacks.
+func (w *walk) explainMissingTarget(p *part) {
 	c := p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
 		"define the cluster, or correct its name in the route", p.evidence()...)
 	if p.lacksCDS {
 		c.Fix = subscription.AddCDS
 	}
-	if p.lacksBootstrap && controlplane.OfPlaceholder(p.Name) == nil && p.proxy == "" && w.Client == diag.Envoy {
+
+	inEnvoyFile := p.proxy == "" && w.Client == diag.Envoy
+	mayBeStatic := p.lacksBootstrap && controlplane.OfPlaceholder(p.Name) == nil
+	if inEnvoyFile && mayBeStatic {
 		for _, running := range w.proxies {
 			if running.hasStaticCluster(p.Name) {
 				return
@@ -136,6 +161,7 @@ func (w *walk) explainEmpty(p *part) {
 	if p.Unavailable == 0 { // a member of an aggregate cluster, or the target of a weight of 0
 		effect = Warning
 	}
+
 	if c := w.find(p.proxy, admindump.OfCluster, p.Name, warming, rejected, notReceived, expired); c != nil {
 		c.raise(effect)
 		if c.Code == warming && usesDNS(r) && !c.namesLookup { // several routes may lead here
@@ -144,11 +170,14 @@ func (w *walk) explainEmpty(p *part) {
 		}
 		return
 	}
+
 	state := w.proxies[p.proxy]
-	if idle := state != nil && state.ShowsListeners && !state.listens; (idle || !p.routed) && !w.narrowed() {
+	idle := state != nil && state.ShowsListeners && !state.listens
+	if (idle || !p.routed) && !w.narrowed() {
 		w.emptyUnused = append(w.emptyUnused, p.Name)
 		return
 	}
+
 	c := p.cause(noHosts, effect, atCluster, fmt.Sprintf("cluster %q has no hosts, because its assignment lists none", p.Name),
 		"add endpoints; in Kubernetes, check that the Service's selector and port, and the labels of any subset, match ready pods",
 		append([]Evidence{p.place(nil, "hosts", "0")}, p.evidence()...)...)
@@ -171,7 +200,9 @@ func (w *walk) explainEmpty(p *part) {
 		c.Message = fmt.Sprintf("cluster %q has no hosts: its assignment is empty, was rejected or has never arrived", p.Name)
 		w.gap("whether the assignments of clusters without hosts have arrived", saveLog)
 	}
-	if state != nil && c.Effect != Warning && !w.narrowed() && !state.narrowed && state.isUnused(p.Name) {
+
+	asksAboutWholeProxy := state != nil && !state.narrowed && !w.narrowed()
+	if c.Effect != Warning && asksAboutWholeProxy && state.isUnused(p.Name) {
 		c.Effect = Warning
 		c.Message += "; it has never had a request"
 	}

@@ -53,6 +53,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	if inv == nil {
 		return nil, inputErr
 	}
+
 	d := &diagnosis{
 		Question: q, Report: &Report{Causes: []*Cause{}, Unchecked: []Gap{}, Notes: []string{}}, inv: inv,
 		proxies: map[string]*proxy{}, causes: map[causeKey]*Cause{}, examined: map[string]bool{}, filters: map[string]bool{},
@@ -68,9 +69,13 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	d.addFindings()
 	d.applyDoubts()
 	d.addLogs()
-	if d.Checked == (Checked{}) && len(d.Causes) == 0 && (len(d.Unchecked) == 0 || len(inv.Templates) > 0) {
+
+	examinedNothing := d.Checked == (Checked{}) && len(d.Causes) == 0
+	gapsSayWhy := len(d.Unchecked) > 0 && len(inv.Templates) == 0
+	if examinedNothing && !gapsSayWhy {
 		return nil, cmp.Or(inputErr, d.nothingFound(ws.UnreadLogs(ctx, args)))
 	}
+
 	d.gapForLogs(ws.UnreadLogs(ctx, args))
 	for _, f := range inv.Files {
 		if f.Log == nil {
@@ -79,6 +84,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	}
 	d.addNotes(inv.Mesh.Notes...)
 	d.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller("edsctl why PATH...")...)
+
 	d.linkUpdates()
 	d.narrow()
 	d.raiseRoots()
@@ -138,19 +144,25 @@ func (d *diagnosis) note(code, format string, args ...any) {
 	d.addNotes(diag.Notef(code, format, args...))
 }
 
+func (c *Cause) isAbout(kind admindump.SubjectKind, subject string) bool {
+	return c.kind == kind && c.Subject == subject
+}
+
 // raiseRoots makes a cause as severe as its consequences, so that it is listed before them.
 func (d *diagnosis) raiseRoots() {
 	for _, c := range d.Causes {
 		// Envoy asks for listeners after clusters, so if both are missing, the control plane has sent nothing.
-		if c.Code == clusterMissing || c.Code == notReceived && c.kind == admindump.OfType && c.Subject == "LDS" {
-			d.raiseAll(c, func(root *Cause) bool { return root.Subject == "CDS" && root.kind == admindump.OfType })
-		}
-		if c.Code == initializing || c.Code == warming && c.kind == admindump.OfListener {
-			d.raiseAll(c, func(root *Cause) bool {
-				return root.Code == notReceived && (root.kind != admindump.OfCluster || c.Code == initializing)
-			})
+		lacksListeners := c.Code == notReceived && c.isAbout(admindump.OfType, "LDS")
+		switch {
+		case c.Code == clusterMissing, lacksListeners:
+			d.raiseAll(c, func(root *Cause) bool { return root.isAbout(admindump.OfType, "CDS") })
+		case c.Code == initializing:
+			d.raiseAll(c, func(root *Cause) bool { return root.Code == notReceived })
+		case c.Code == warming && c.kind == admindump.OfListener:
+			d.raiseAll(c, func(root *Cause) bool { return root.Code == notReceived && root.kind != admindump.OfCluster })
 		}
 	}
+
 	for _, c := range d.Causes {
 		if c.Effect == Failing && (c.stage == atDelivery || c.stage == atWarming) {
 			d.raiseAll(c, func(root *Cause) bool { return root.Code == disconnected })
@@ -160,7 +172,8 @@ func (d *diagnosis) raiseRoots() {
 
 func (d *diagnosis) raiseAll(consequence *Cause, isRoot func(*Cause) bool) {
 	for _, root := range d.Causes {
-		if root.Effect == NotApplied && (root.proxy == consequence.proxy || root.proxy == "") && isRoot(root) {
+		appliesToProxy := root.proxy == consequence.proxy || root.proxy == ""
+		if root.Effect == NotApplied && appliesToProxy && isRoot(root) {
 			root.raise(consequence.Effect)
 		}
 	}
@@ -177,26 +190,40 @@ func (d *diagnosis) sortAndMerge() {
 			cmp.Compare(b.weight(), a.weight()),
 			int(a.stage-b.stage))
 	})
+
 	first := map[string]*Cause{}
-	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool {
-		key := cmp.Or(c.group, c.Message) + c.PartOf
-		if m := c.Measured; m != nil && !m.joined {
-			key = fmt.Sprint(key, m.ledger.target, m.period.kind, c.Effect)
+	merged := d.Causes[:0]
+	for _, c := range d.Causes {
+		key := c.mergeKey()
+		if known := first[key]; known != nil {
+			known.absorb(c)
+			known.Measured.add(c.Measured)
+			continue
 		}
-		known := first[key]
-		if known == nil {
-			first[key] = c
-			c.Evidence = c.Evidence[:min(len(c.Evidence), maxEvidence)]
-			return false
-		}
-		known.absorb(c)
-		if sum, m := known.Measured, c.Measured; sum != nil && m != nil && sum.period.kind == m.period.kind {
-			sum.Failed += m.Failed
-			sum.Total += m.Total
-			sum.severalTargets = sum.severalTargets || sum.ledger.target != m.ledger.target
-		}
-		return true
-	})
+		first[key] = c
+		c.Evidence = c.Evidence[:min(len(c.Evidence), maxEvidence)]
+		merged = append(merged, c)
+	}
+	d.Causes = merged
+}
+
+// mergeKey is the same for the causes that are listed as one.
+func (c *Cause) mergeKey() string {
+	key := cmp.Or(c.group, c.Message) + c.PartOf
+	if m := c.Measured; m != nil && !m.joined {
+		key = fmt.Sprint(key, m.ledger.target, m.period.kind, c.Effect)
+	}
+	return key
+}
+
+// add includes another measurement if it is for the same kind of period. Either may be nil.
+func (m *Measurement) add(other *Measurement) {
+	if m == nil || other == nil || m.period.kind != other.period.kind {
+		return
+	}
+	m.Failed += other.Failed
+	m.Total += other.Total
+	m.severalTargets = m.severalTargets || m.ledger.target != other.ledger.target
 }
 
 // completeTexts finishes the messages and fixes, which must wait until equal causes have been merged.

@@ -32,12 +32,15 @@ func (d *diagnosis) applyDoubts() {
 			doubts[f.File] = cmp.Or(d.doubtFrom(f, file), doubts[f.File])
 		}
 	}
+
 	for _, c := range d.Causes {
 		if c.proxy != "" || !c.Effect.atLeast(NotApplied) || len(c.Evidence) == 0 {
 			continue
 		}
-		aboutAPI := plays(string(c.Code), ofNewAPI)
-		if x := doubts[c.Evidence[0].File]; x.wholeFile || x.condition != "" && aboutAPI {
+
+		x := doubts[c.Evidence[0].File]
+		dependsOnVersion := x.condition != "" && plays(string(c.Code), ofNewAPI)
+		if x.wholeFile || dependsOnVersion {
 			c.Effect, c.Message, c.gap = Possible, c.Message+" (may not apply if "+x.condition+")", x.Gap
 		} else if c.verdict && !d.VersionKnown && !d.hasLogs() {
 			d.note("other-version", "another version or a custom build may differ from %s; its own log settles that", d.clientVersion())
@@ -50,7 +53,7 @@ func (d *diagnosis) doubtFrom(f *diag.Finding, file *workspace.File) doubt {
 	case d.Client == diag.Envoy && !d.VersionKnown && f.RemovedAPI:
 		what := fmt.Sprintf("what an older Envoy does with %s, which uses an API that %s no longer has; pass the proxy's log or admin address, or its --envoy-version", f.File, d.clientVersion())
 		return doubt{"the proxy is older", Gap{what, askProxy}, plays(f.Rule, losesField)}
-	case file.Named && !file.Referenced && file.Log == nil && suggestsExcerpt(f, file):
+	case file.IsNamedDocument() && suggestsExcerpt(f, file):
 		return doubt{"the file is an excerpt", Gap{"the rest of the configuration, because " + f.File + " looks like an excerpt", saveDump}, true}
 	}
 	return doubt{}

@@ -68,9 +68,11 @@ func (w *walk) explainOverloadDrops(p *part) {
 
 // explainMaintenance accounts for maintenance mode, which the router checks only for the cluster that an HTTP route names.
 func (w *walk) explainMaintenance(t simulate.Target, r *eds.Resource, from origin) {
-	if r == nil || t.TCP || t.Share == 0 || w.Client != diag.Envoy || !w.asksAbout(t.Cluster, r) {
+	passesRouter := w.Client == diag.Envoy && !t.TCP && t.Share != 0
+	if r == nil || !passesRouter || !w.asksAbout(t.Cluster, r) {
 		return
 	}
+
 	var bootstrap *bootstrapv3.Bootstrap
 	if b := r.Surroundings(); b != nil {
 		key := admindump.MaintenanceKey(t.Cluster)
@@ -82,6 +84,7 @@ func (w *walk) explainMaintenance(t simulate.Target, r *eds.Resource, from origi
 		}
 		bootstrap = b.Message
 	}
+
 	if p := w.proxies[from.proxy]; p != nil {
 		w.addCountedMaintenance(p, t.Cluster, p.ClusterStats(t.Cluster)[admindump.MaintenanceRefused], bootstrap, from.failure())
 	}

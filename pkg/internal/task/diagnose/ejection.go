@@ -80,17 +80,18 @@ func joinSteps(steps []string) string {
 
 // countedObstacle is configuredObstacle for a cluster whose settings are not in the input.
 func (q *inquiry) countedObstacle() (because string, steps []string) {
+	neverEjected := q.stats.now(ejectionsEnforced) == 0
+	listsZeroCounters := q.stats.shows(chosenInPanic) && q.stats.now(chosenInPanic) == 0
 	switch {
 	case q.stats.now(ejectionsRefused) > 0:
 		return "outlier detection has reached max_ejection_percent", []string{"raise max_ejection_percent"}
-	case q.stats.now(ejectionsDetected) > 0 && q.stats.now(ejectionsEnforced) == 0:
+	case q.stats.now(ejectionsDetected) > 0 && neverEjected:
 		return "outlier detection finds the errors, but is not enforced", []string{"set enforcing_consecutive_5xx: 100"}
-	case q.stats.now(gatewayDetections) > 0 && q.stats.now(ejectionsEnforced) == 0:
+	case q.stats.now(gatewayDetections) > 0 && neverEjected:
 		return "outlier detection finds the gateway failures, but is not enforced", []string{"set enforcing_consecutive_gateway_failure: 100"}
-	case q.stats.now(percentageDetections) > 0 && q.stats.now(ejectionsEnforced) == 0:
+	case q.stats.now(percentageDetections) > 0 && neverEjected:
 		return "outlier detection finds the failure percentage, but is not enforced", []string{"set enforcing_failure_percentage: 100"}
-	case len(q.hosts) > 0 && q.stats.shows(chosenInPanic) && q.stats.now(chosenInPanic) == 0 && !q.stats.shows(ejectionsActive):
-		// The page lists even the counters that are 0.
+	case len(q.hosts) > 0 && listsZeroCounters && !q.stats.shows(ejectionsActive):
 		return "the cluster has no outlier_detection", []string{"add outlier_detection with a max_ejection_percent that allows it"}
 	}
 	return "", nil
@@ -103,6 +104,7 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 		obstacles = append(obstacles, obstacle)
 		steps = append(steps, step)
 	}
+
 	cluster, runtime := q.settings(), q.assignment.Surroundings().Runtime()
 	hosts := max(countHosts(q.assignment.Assignment), len(q.hosts))
 	trigger, enforced := failover.OutlierTriggerFor(q.failure, cluster, failing, len(q.hosts), runtime)
@@ -120,18 +122,22 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 	if q.reason == clientGaveUp {
 		add("outlier detection does not count requests that clients give up", "give the route a timeout below that of the clients")
 	}
+
 	needed := min(hosts, q.ejected()+failing)
 	if limit := failover.MaxEjections(cluster, hosts, runtime); needed > limit.Limit {
 		add(limit.String(), fmt.Sprintf("set max_ejection_percent to at least %d", (100*needed+hosts-1)/hosts))
 	}
-	if 2*needed > hosts && cluster.GetCommonLbConfig().GetHealthyPanicThreshold() == nil && len(steps) > 0 {
+	wouldPanic := 2*needed > hosts && cluster.GetCommonLbConfig().GetHealthyPanicThreshold() == nil
+	if wouldPanic && len(steps) > 0 {
 		steps = append(steps, "set common_lb_config.healthy_panic_threshold to 0, since Envoy uses ejected hosts in panic")
 	}
+
 	ejections := q.stats.now(ejectionsEnforced)
 	wasEjected := ejections > int64(q.ejected())
 	if checksEndEjections(cluster) && (len(obstacles) > 0 || wasEjected) {
 		add(checksUneject+"; the cluster has had "+escape.Count(int(ejections), "ejection"), fixUneject)
 	}
+
 	switch {
 	case len(obstacles) > 0:
 	case wasEjected:

@@ -140,7 +140,10 @@ func (r evidenceRule) isDead(latest, longer sample) bool {
 	convinces := func(s sample) bool {
 		return s.failed >= several && s.reaches(nearlyAll) && r.exceeds(s, backgroundRate)
 	}
-	return convinces(latest) || latest.reaches(nearlyAll) && convinces(longer)
+	if !latest.reaches(nearlyAll) {
+		return false
+	}
+	return convinces(latest) || convinces(longer)
 }
 
 const nearlyAll = 90 // percent

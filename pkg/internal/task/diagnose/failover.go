@@ -23,6 +23,7 @@ func (d *diagnosis) explainNoFailover() {
 	if len(failing) == 0 {
 		return
 	}
+
 	explained := map[[2]string]bool{}
 	for _, p := range d.inv.Proxies() {
 		proxy, siblings := d.runningProxy(p.File), siblingsIn(p)
@@ -30,17 +31,20 @@ func (d *diagnosis) explainNoFailover() {
 			fails := func(c *Cause) bool { return c.proxy == proxy && c.Subject == s.cluster }
 			return !slices.ContainsFunc(failing, fails) && slices.ContainsFunc(candidatesOf(p.Assignment(s.cluster), nil), candidate.isAlive)
 		}
+
 		for _, c := range failing {
 			key, r := [2]string{proxy, c.Subject}, p.Assignment(c.Subject)
 			if c.proxy != proxy || r == nil || explained[key] {
 				continue
 			}
+
 			if standby := standbyMember(p, r, c); standby != "" {
 				explained[key] = true
 				c.Message += fmt.Sprintf("; the aggregate cluster does not fail over to cluster %q while Envoy counts the failing hosts as healthy", standby)
 				c.Fix += "; for failover, " + markUnhealthy
 				continue
 			}
+
 			text := standbyWithin(r, c)
 			if i := slices.IndexFunc(siblings[c.Subject], works); i >= 0 && c.isOfWholeCluster() {
 				text = siblings[c.Subject][i].String()

@@ -41,24 +41,21 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	}
 	named := map[string]bool{}
 	for _, f := range d.inv.Files {
-		named[f.Name] = f.Named && !f.Referenced && f.Log == nil
+		named[f.Name] = f.IsNamedDocument()
 	}
 	for _, r := range v.Resources {
 		if kind := obstacle.OwnVerdicts(&r)[d.Client].Kind; d.proxies[r.File] == nil && (kind == diag.Rejected || kind == diag.Crashes) {
 			x.rejected[resourceKey{r.File, r.Name}] = true
 		}
 	}
+
 	var errs []error
 	for _, f := range v.Findings {
 		effect := f.Clients[d.Client].Effect
 		switch {
 		case plays(f.Rule, overLimitOfInput), named[f.File] && plays(f.Rule, mayBeCutOff):
 			if !x.unreadable[f.File] {
-				place := f.File
-				if f.Span.IsKnown() {
-					place += ":" + f.Span.Start.String()
-				}
-				errs = append(errs, hint.With(fmt.Errorf("%s: %s", place, f.Message), cmp.Or(f.Hint, "if Envoy is given this file as it is, it cannot read it either")))
+				errs = append(errs, inputError(&f))
 			}
 			x.unreadable[f.File] = true
 		case plays(f.Rule, unrendered):
@@ -76,14 +73,25 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	return errors.Join(errs...)
 }
 
+// inputError turns a finding into the error for a file that cannot be read.
+func inputError(f *diag.Finding) error {
+	place := f.File
+	if f.Span.IsKnown() {
+		place += ":" + f.Span.Start.String()
+	}
+	return hint.With(fmt.Errorf("%s: %s", place, f.Message), cmp.Or(f.Hint, "if Envoy is given this file as it is, it cannot read it either"))
+}
+
 // effectOf returns the effect of a finding as a cause, or "" if it is none.
 func (d *diagnosis) effectOf(f *diag.Finding) Effect {
-	// A running proxy has accepted what it holds, and its control plane sends many settings that have no effect.
-	effect, running := f.Clients[d.Client].Effect, d.proxies[f.File] != nil
 	if isMeshFinding(f) {
 		return d.meshEffect(f)
 	}
-	askedAbout := d.selected || plays(f.Rule, ignoresWeights) && (d.Name != "" || d.hasWrittenWeights(f))
+
+	// A running proxy has accepted what it holds, and its control plane sends many settings that have no effect.
+	effect, running := f.Clients[d.Client].Effect, d.proxies[f.File] != nil
+	stopsCalls := plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject
+	isAdviceOnFile := effect == diag.None && !running
 	switch {
 	case plays(f.Rule, simulated), plays(f.Rule, unrendered), plays(f.Rule, foundByWalk) && effect < diag.Reject:
 		return ""
@@ -91,9 +99,9 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return ""
 	case f.MissingCluster != "" && effect < diag.Reject && d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) != nil:
 		return "" // that cause also says what becomes of the requests
-	case plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject && len(d.proxies) > 0 && !running: // the client may have an earlier version
+	case stopsCalls && len(d.proxies) > 0 && !running: // the client may have an earlier version
 		return NotApplied
-	case plays(f.Rule, stopsRequests), plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject:
+	case stopsCalls, plays(f.Rule, stopsRequests):
 		return Failing
 	case plays(f.Rule, notServed) && !running && d.find("", admindump.OfCluster, f.Resource, clusterMissing) == nil:
 		return Failing
@@ -102,18 +110,27 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	case plays(f.Rule, looksLikeHosts) && f.Severity == diag.Warning:
 		return Warning
 	case plays(f.Rule, idlesHosts):
-		if running && (!d.selected || f.ResourceIndex < 0 || d.findings.Resources[f.ResourceIndex].Cluster == nil) {
+		asksAboutHosts := d.selected && f.ResourceIndex >= 0 && d.findings.Resources[f.ResourceIndex].Cluster != nil
+		if running && !asksAboutHosts {
 			return ""
 		}
 		return Warning
-	case admindump.IsStateRule(f.Rule), running && (effect >= diag.Reject || !askedAbout):
+	case admindump.IsStateRule(f.Rule), running && (effect >= diag.Reject || !d.asksAboutSetting(f)):
 		return ""
 	case f.Severity == diag.Error:
 		return NotApplied
-	case f.Severity == diag.Warning && (effect >= diag.Rewrite || effect == diag.None && !running):
+	case f.Severity == diag.Warning && (effect >= diag.Rewrite || isAdviceOnFile):
 		return Warning
 	}
 	return ""
+}
+
+// asksAboutSetting reports whether a finding about a setting that a running proxy has accepted matters to the question.
+func (d *diagnosis) asksAboutSetting(f *diag.Finding) bool {
+	if d.selected {
+		return true
+	}
+	return plays(f.Rule, ignoresWeights) && (d.Name != "" || d.hasWrittenWeights(f))
 }
 
 // nodeComesFromFlags reports whether a running proxy uses xDS although its own bootstrap lacks the node that this needs.
@@ -124,8 +141,9 @@ func (d *diagnosis) nodeComesFromFlags() bool {
 				return false
 			}
 			b := r.Dumped.Message
-			usesXDS := b.GetDynamicResources() != nil || r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
-			return usesXDS && (b.GetNode().GetId() == "" || b.GetNode().GetCluster() == "")
+			usesXDS := b.GetDynamicResources() != nil || usesEDS(r)
+			hasNode := b.GetNode().GetId() != "" && b.GetNode().GetCluster() != ""
+			return usesXDS && !hasNode
 		})
 	})
 }
@@ -134,7 +152,10 @@ func (d *diagnosis) nodeComesFromFlags() bool {
 // writes weights means them.
 func (d *diagnosis) hasWrittenWeights(f *diag.Finding) bool {
 	r := d.findings.assignments[resourceKey{f.File, f.Resource}]
-	return r != nil && r.Cluster != nil && eds.ClusterType(r.Cluster.Message) != eds.TypeEDS && meshService(clusterName(r)) == ""
+	if r == nil || r.Cluster == nil {
+		return false
+	}
+	return !usesEDS(r) && meshService(clusterName(r)) == ""
 }
 
 func (d *diagnosis) addFindings() {
@@ -146,48 +167,66 @@ func (d *diagnosis) addFindings() {
 			continue
 		}
 		effect := d.effectOf(f)
-		if effect == "" || d.findings.unreadable[f.File] {
-			continue
+		if effect != "" && !d.findings.unreadable[f.File] {
+			d.addFinding(f, effect)
 		}
-		c := Cause{
-			Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: f.Message, Fix: d.fixFor(f), stage: atSetting,
-			Evidence: []Evidence{{File: f.File, Line: f.Span.Start.Line}},
-		}
-		if !f.Span.IsKnown() {
-			c.Evidence[0].Name = f.Path.String()
-		}
-		outcome := f.Clients[d.Client]
-		if f.Severity == diag.Error && (effect == NotApplied || plays(f.Rule, stopsGRPCCalls)) {
-			verb := cmp.Or(map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], "does not fully apply")
-			if len(d.proxies) > 0 && outcome.Effect == diag.Reject { // the file may never have been deployed
-				verb = "would reject"
-			}
-			c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, f.Message)
-			c.verdict = true
-		}
-		if effect != Warning {
-			c.stage = atRejection
-		}
-		if f.ResourceIndex >= 0 {
-			inBootstrap := len(f.Path) > 0 && f.Path[0].Name == "bootstrap"
-			switch r := &d.findings.Resources[f.ResourceIndex]; {
-			case outcome.Effect >= diag.Reject && (inBootstrap || r.Source == eds.FromBootstrap) && d.Client == diag.Envoy:
-				c.Effect, c.stage = Failing, atStartUp // it stops the whole proxy, whatever the question is about
-			case outcome.Effect >= diag.Reject && r.Source == eds.FromCDS: // it may fail the whole update
-			case plays(f.Rule, looksLikeHosts) && r.Cluster != nil: // the unused assignment may have any name
-				c.kind = admindump.OfCluster
-				c.Subject = r.Cluster.Name
-			case r.Kind == "" && r.Name != "":
-				c.kind = admindump.OfCluster
-			case effect == Warning && d.narrowed() && (d.Request == nil || d.path.routed): // about listeners and routes that work
-				continue
-			}
-		}
-		if c.kind == admindump.OfCluster {
-			c.Message = withName(c.Subject, c.Message)
-		}
-		d.add(c)
 	}
+}
+
+// addFinding adds the cause for a finding, at the stage and with the subject that its resource implies.
+func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
+	c := d.describeFinding(f, effect)
+	if effect != Warning {
+		c.stage = atRejection
+	}
+	if f.ResourceIndex < 0 {
+		d.add(c)
+		return
+	}
+
+	r := &d.findings.Resources[f.ResourceIndex]
+	isFatal := f.Clients[d.Client].Effect >= diag.Reject
+	inDumpedBootstrap := len(f.Path) > 0 && f.Path[0].Name == "bootstrap"
+	inBootstrap := inDumpedBootstrap || r.Source == eds.FromBootstrap
+	routingWorks := d.Request == nil || d.path.routed
+	switch {
+	case isFatal && inBootstrap && d.Client == diag.Envoy:
+		c.Effect, c.stage = Failing, atStartUp // it stops the whole proxy, whatever the question is about
+	case isFatal && r.Source == eds.FromCDS: // it may fail the whole update
+	case plays(f.Rule, looksLikeHosts) && r.Cluster != nil: // the unused assignment may have any name
+		c.kind = admindump.OfCluster
+		c.Subject = r.Cluster.Name
+	case r.Kind == "" && r.Name != "":
+		c.kind = admindump.OfCluster
+	case effect == Warning && d.narrowed() && routingWorks: // it is about listeners and routes
+		return
+	}
+
+	if c.kind == admindump.OfCluster {
+		c.Message = withName(c.Subject, c.Message)
+	}
+	d.add(c)
+}
+
+func (d *diagnosis) describeFinding(f *diag.Finding, effect Effect) Cause {
+	c := Cause{
+		Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: f.Message, Fix: d.fixFor(f), stage: atSetting,
+		Evidence: []Evidence{{File: f.File, Line: f.Span.Start.Line}},
+	}
+	if !f.Span.IsKnown() {
+		c.Evidence[0].Name = f.Path.String()
+	}
+
+	outcome := f.Clients[d.Client]
+	if f.Severity == diag.Error && (effect == NotApplied || plays(f.Rule, stopsGRPCCalls)) {
+		verb := cmp.Or(map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], "does not fully apply")
+		if len(d.proxies) > 0 && outcome.Effect == diag.Reject { // the file may never have been deployed
+			verb = "would reject"
+		}
+		c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, f.Message)
+		c.verdict = true
+	}
+	return c
 }
 
 // withName makes a message name its cluster once.

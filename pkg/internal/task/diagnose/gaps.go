@@ -76,10 +76,12 @@ func (d *diagnosis) addGeneralGaps() {
 	if d.Failed() || d.selected {
 		return
 	}
+
 	d.pointToIgnoredWeights()
 	if len(d.filters) > 0 {
 		d.gap("whether these filters refuse or reroute requests: "+phrase.List(slices.Sorted(maps.Keys(d.filters)), phrase.Many), "")
 	}
+
 	switch {
 	case d.Client == diag.GRPC && len(d.proxies) > 0:
 		calls := Gap{What: "whether calls succeed: CSDS shows only configuration, so read the status of a failed call"}
@@ -89,13 +91,16 @@ func (d *diagnosis) addGeneralGaps() {
 	case len(d.proxies) == 0:
 		d.gap("what a running proxy holds, and the health of its hosts", askProxy)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(d.proxies)) {
 		d.gapForSources(d.proxies[name])
 	}
 	for _, g := range d.idle {
 		d.gap(g.What, g.Command)
 	}
-	if len(d.Traffic) == 0 && len(d.idle) == 0 && !d.sawResponses && d.Client == diag.Envoy {
+
+	coversResponses := len(d.Traffic) > 0 || len(d.idle) > 0 || d.sawResponses
+	if !coversResponses && d.Client == diag.Envoy {
 		d.gap("the responses to real requests, which an access log shows", saveAccessLog)
 	}
 }
@@ -107,8 +112,7 @@ func (d *diagnosis) gapForSources(p *proxy) {
 	}
 	var clusters []string
 	for _, r := range p.Used() {
-		usesEDS := r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
-		if usesEDS && r.Kind() == eds.KindAssignment && d.examined[clusterName(r)] {
+		if usesEDS(r) && r.Kind() == eds.KindAssignment && d.examined[clusterName(r)] {
 			clusters = append(clusters, clusterName(r))
 		}
 	}

@@ -92,7 +92,8 @@ func (p *part) noCheckHasFailed() bool {
 func (p *part) mayAwaitFirstCheck(h host) bool {
 	used := slices.ContainsFunc(h.status.GetStats(), func(s *adminv3.SimpleMetric) bool { return s.GetValue() > 0 })
 	failsNow := p.stats.of(checksFailed) > 0 && p.stats.of(checksFailed) < p.stats.now(checksFailed)
-	return !used && !failsNow && p.stats.shows(checksPassed) && p.stats.now(checksBegun) > p.stats.now(checksPassed, checksFailed)
+	isChecking := p.stats.shows(checksPassed) && p.stats.now(checksBegun) > p.stats.now(checksPassed, checksFailed)
+	return isChecking && !used && !failsNow
 }
 
 // withIdleInterval adds to the explanation of a failed check that it may be long out of date. Until a cluster makes its first

@@ -19,6 +19,7 @@ func (d *diagnosis) addHostEvents() {
 			symptoms = append(symptoms, c)
 		}
 	}
+
 	reasons := map[string][]*Cause{} // by cluster; DNS events name none
 	for _, f := range d.inv.Files {
 		if f.Log == nil {
@@ -37,6 +38,7 @@ func (d *diagnosis) addHostEvents() {
 			}
 		}
 	}
+
 	for _, c := range symptoms {
 		if c.Effect != Warning {
 			explainSymptom(c, reasons)
@@ -64,6 +66,7 @@ func explainSymptom(c *Cause, reasons map[string][]*Cause) {
 func (d *diagnosis) describeHostEvent(f *workspace.File, e *envoylog.Event) (c Cause, ok bool) {
 	c = Cause{Effect: Warning, Subject: e.Cluster, kind: admindump.OfCluster, stage: atHost, Evidence: []Evidence{evidenceOf(f.Name, e)}}
 	c.Evidence[0].Name = e.Name
+
 	host := fmt.Sprintf("%s in cluster %q", e.Name, e.Cluster)
 	end := ""
 	switch e.Kind {
@@ -97,12 +100,16 @@ func (d *diagnosis) describeHostEvent(f *workspace.File, e *envoylog.Event) (c C
 	default:
 		return c, false
 	}
-	if e.Recovered.Line > 0 {
+
+	recovered := e.Recovered.Line > 0
+	if recovered {
 		c.Message += "; " + end + cmp.Or(at(e.Recovered), " later")
 		c.Evidence = append(c.Evidence, Evidence{File: f.Name, Line: e.Recovered.Line})
 	}
-	// The pages of a proxy show its hosts as they are now.
-	if e.Recovered.Line > 0 || e.Old && e.Kind != envoylog.CheckFailed || d.examined[e.Cluster] && len(d.proxies) > 0 {
+
+	isOutdated := e.Old && e.Kind != envoylog.CheckFailed
+	pagesShowHosts := d.examined[e.Cluster] && len(d.proxies) > 0 // as they are now
+	if recovered || isOutdated || pagesShowHosts {
 		c.Effect = Warning
 		c.gap = Gap{}
 	}

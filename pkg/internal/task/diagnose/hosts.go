@@ -55,14 +55,14 @@ type explanation struct {
 func (p *part) health(h host) (x explanation, flag string) {
 	const fixCheck = "make the host pass the cluster's health_checks; an event_logger there records why they fail"
 	const fixDegraded = "make the host stop sending x-envoy-degraded"
+	awaitsCheck := explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}
+
 	s := h.status.GetHealthStatus()
 	switch {
-	case s.GetPendingActiveHc(), s.GetFailedActiveHealthCheck() && p.noCheckHasFailed():
-		flag = "failed_active_hc" // as every new host has it, unless ignore_new_hosts_until_first_hc is set
-		if s.GetPendingActiveHc() {
-			flag = "pending_active_hc"
-		}
-		return explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}, flag
+	case s.GetPendingActiveHc():
+		return awaitsCheck, "pending_active_hc"
+	case s.GetFailedActiveHealthCheck() && p.noCheckHasFailed():
+		return awaitsCheck, "failed_active_hc" // as every new host has it, unless ignore_new_hosts_until_first_hc is set
 	case s.GetActiveHcTimeout() && s.GetFailedActiveHealthCheck():
 		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " timed out", fixCheck}), "failed_active_hc/active_hc_timeout"
 	case s.GetExcludedViaImmediateHcFail():

@@ -88,7 +88,13 @@ func (l *ledger) recordGivenUp(n int64, evidence ...Evidence) {
 	l.cancelled = entry{n: n, evidence: evidence}
 }
 
-func negligible(n, beside int64) bool { return 20*n < beside || n <= 10 && 4*n < beside }
+func negligible(n, beside int64) bool {
+	const few = 10
+	if n <= few && 4*n < beside {
+		return true
+	}
+	return 20*n < beside
+}
 
 func (l *ledger) largest() *entry {
 	if len(l.entries) == 0 {

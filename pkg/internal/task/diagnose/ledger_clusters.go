@@ -23,6 +23,7 @@ func (a *accounts) addClusters() {
 	for _, scope := range slices.Sorted(maps.Keys(byScope)) {
 		a.addCountedCluster(a.scope(ofCluster, scope), byScope[scope])
 	}
+
 	byService := map[string][]string{}
 	for _, name := range unlisted {
 		if service := meshService(name); a.to.stats[admindump.MeshScope][service] != nil {
@@ -31,15 +32,18 @@ func (a *accounts) addClusters() {
 			a.addHostCounters(name)
 		}
 	}
+
 	counted := map[string]bool{}
 	for _, names := range byScope {
 		counted[meshService(names[0])] = true
 	}
 	for _, service := range a.to.stats.Names(admindump.MeshScope) {
-		if len(byService[service]) > 0 || !counted[service] && !a.proxy.narrowed {
+		isOnlyInMesh := !counted[service] && !a.proxy.narrowed
+		if len(byService[service]) > 0 || isOnlyInMesh {
 			a.addService(service, byService[service])
 		}
 	}
+
 	for _, l := range a.clusters {
 		a.recordUnsent(l)
 	}
@@ -61,6 +65,7 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 	if !responds && a.proxy.isMember[names[0]] {
 		return
 	}
+
 	members := a.proxy.members[names[0]]
 	l := a.openCluster(slices.Concat(names, members)...)
 	l.stats = own
@@ -71,6 +76,7 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 		a.countWithoutStatuses(l)
 		return
 	}
+
 	c := l.stats
 	balance := c.of(outcomes...) - own.of(completed, retries) // no statistic counts drops, but they make this negative
 	front := a.frontBefore(l.clusters)
@@ -83,7 +89,9 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 			hostErrors -= e.n
 		}
 	}
-	showsAttempts := c.shows(attempts) || c.shows(totalHosts) && own.shows(completed) // usedonly hides a counter that is 0
+
+	hidesZeroAttempts := c.shows(totalHosts) && own.shows(completed) // usedonly hides a counter that is 0
+	showsAttempts := c.shows(attempts) || hidesZeroAttempts
 	if showsAttempts && c.now(totalHosts) > 0 {
 		drops := min(-balance, left-max(0, hostErrors))
 		if !negligible(drops, left) {
@@ -98,10 +106,12 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 	default:
 		l.recordDerived(unknownReason, left, a.evidence(own, serverErrors)...)
 	}
+
 	surplus := max(0, hostErrors-left)
 	erred := a.errorsWithStatus200(l, own, surplus)
 	l.recordDerived(hostErred, erred)
 	l.unexplained = surplus - erred
+
 	uncharged := a.recordUncharged(l, own)
 	givenUp := max(0, min(balance-c.of(durationReached)-max(0, c.change(activeAttempts)), front.givenUp))
 	l.record(connectFailed, c.of(tcpUnconnected), a.evidence(c, tcpUnconnected)...)
@@ -135,22 +145,27 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 			byStatus[status] = new(left)
 		}
 	}
+
 	unconnected := l.stats.of(unconnectable)
 	for _, r := range reasons {
 		if r.scope != ofCluster || r.uncharged {
 			continue
 		}
+
 		n := l.stats.of(r.stats...)
 		if r.hostStat == hostRefusals { // these count connections, some of which no request waited for
 			n = take(&unconnected, n)
 		}
 		// It counts connections too, and one with HTTP/2 carries many requests.
-		if opened := l.stats.of(http2Count); r == protocolViolated && opened > 0 && n >= several && 2*n > opened {
+		opened := l.stats.of(http2Count)
+		hitMostConnections := opened > 0 && n >= several && 2*n > opened
+		if r == protocolViolated && hitMostConnections {
 			n = left
 		}
 		if r.status >= 500 {
 			n = take(&left, take(byStatus[r.status], n))
 		}
+
 		evidence := a.evidence(l.stats, r.stats...)
 		if r.blame != nil {
 			evidence = append(evidence, a.evidence(own, retriesRefused)...)
@@ -228,6 +243,7 @@ func (a *accounts) limitEffects() {
 			spare -= front.of(r.stats...)
 		}
 	}
+
 	var unclear []*ledger
 	for _, l := range a.clusters {
 		use := a.proxy.useOf(l.clusters)
@@ -248,6 +264,7 @@ func (a *accounts) limitEffects() {
 			l.limit = weaker(l.limit, Possible)
 		}
 	}
+
 	for _, l := range unclear {
 		l.limit = Warning
 		if 2*spare >= l.failed() {

@@ -102,44 +102,53 @@ func (a *accounts) addManagers() {
 			cmp.Compare(entrances[x].breadth(), entrances[y].breadth()),
 			cmp.Compare(a.scope(ofManager, x).of(directError.stats...), a.scope(ofManager, y).of(directError.stats...)))
 	})
+
 	a.unclaimed = a.clusters
 	limited := a.assignFilters(names, entrances)
 	a.addStrayFilters(limited[""], "request", limited[""].of(limitConsulted))
 	for _, name := range names {
-		f := a.frontOf(name)
-		l := a.openListener(name, entrances[name].listener, "request")
-		left := f.of(answered5xx) + f.reset + a.unansweredAt(f, entrances[name])
-		clientErrors := f.of(answered4xx)
-		for _, r := range reasons {
-			c := map[admindump.ScopeKind]counts{ofManager: f.counts, ofFilter: limited[name]}[r.scope]
-			n := c.of(r.stats...) - c.of(r.less)
-			switch {
-			case r == directError, r.scope == ofFilter && r.status == 0:
-				continue
-			case r.status == 0:
-				n = take(&left, n)
-			case r.status >= 500: // a refusal counts in full, because gRPC gets it with status 200, and filters can set another
-				take(&clientErrors, n-take(&left, n))
-			default:
-				take(&left, n-take(&clientErrors, n))
-			}
-			evidence := a.evidence(c, r.stats...)
-			if r == tokenDenied && 2*c.of(keysUnavailable.stats...) >= n { // without keys, each request tries to fetch them
-				r = keysUnavailable
-				evidence = append(evidence, a.evidence(c, r.stats...)...)
-			}
-			l.record(r, n, evidence...)
-		}
-		a.claim(l, entrances[name], &left)
-		l.record(directError, take(&left, f.of(directError.stats...)), a.evidence(f.counts, directError.stats...)...)
-		l.recordDerived(unknownReason, left, a.evidence(f.counts, answered5xx, resetByProxy, resetByClient)...)
-		l.total = max(f.of(answered)+f.givenUp, l.failed())
+		a.addManager(name, entrances[name], limited[name])
+	}
+}
+
+// addManager accounts for the requests of one connection manager, given the statistics of its filters.
+func (a *accounts) addManager(name string, e entrance, filters counts) {
+	f := a.frontOf(name)
+	l := a.openListener(name, e.listener, "request")
+	left := f.of(answered5xx) + f.reset + a.unansweredAt(f, e)
+	clientErrors := f.of(answered4xx)
+
+	for _, r := range reasons {
+		c := map[admindump.ScopeKind]counts{ofManager: f.counts, ofFilter: filters}[r.scope]
+		n := c.of(r.stats...) - c.of(r.less)
 		switch {
-		case !f.shows(answered, received):
-			l.total += a.passedOn(entrances[name])
-		case !f.shows(answered):
-			l.total = max(l.total, f.of(received))
+		case r == directError, r.scope == ofFilter && r.status == 0:
+			continue
+		case r.status == 0:
+			n = take(&left, n)
+		case r.status >= 500: // a refusal counts in full, because gRPC gets it with status 200, and filters can set another
+			take(&clientErrors, n-take(&left, n))
+		default:
+			take(&left, n-take(&clientErrors, n))
 		}
+		evidence := a.evidence(c, r.stats...)
+		if r == tokenDenied && 2*c.of(keysUnavailable.stats...) >= n { // without keys, each request tries to fetch them
+			r = keysUnavailable
+			evidence = append(evidence, a.evidence(c, r.stats...)...)
+		}
+		l.record(r, n, evidence...)
+	}
+
+	a.claim(l, e, &left)
+	l.record(directError, take(&left, f.of(directError.stats...)), a.evidence(f.counts, directError.stats...)...)
+	l.recordDerived(unknownReason, left, a.evidence(f.counts, answered5xx, resetByProxy, resetByClient)...)
+
+	l.total = max(f.of(answered)+f.givenUp, l.failed())
+	switch {
+	case !f.shows(answered, received):
+		l.total += a.passedOn(e)
+	case !f.shows(answered):
+		l.total = max(l.total, f.of(received))
 	}
 }
 
@@ -156,8 +165,10 @@ func (a *accounts) unansweredAt(f front, e entrance) int64 {
 		return l.cancelled.n
 	})
 	rest := f.givenUp - cancelled
+
 	// While streams close, a request that has only just arrived looks like one that was given up.
-	if rest < several && rest < f.of(answered) || negligible(rest, cancelled) {
+	mayHaveJustArrived := rest < several && rest < f.of(answered)
+	if mayHaveJustArrived || negligible(rest, cancelled) {
 		return 0
 	}
 	return max(0, rest)
@@ -172,10 +183,16 @@ func (a *accounts) claim(l *ledger, e entrance, left *int64) {
 		if *left == 0 {
 			return
 		}
-		use := a.proxy.useOf(cluster.clusters)
-		if cluster.limit == Warning || cluster.unit != l.unit || use.known && !use.called && !e.reaches(cluster.clusters) {
+		if cluster.limit == Warning || cluster.unit != l.unit {
 			continue
 		}
+
+		use := a.proxy.useOf(cluster.clusters)
+		isOnlyRouted := use.known && !use.called
+		if isOnlyRouted && !e.reaches(cluster.clusters) {
+			continue
+		}
+
 		if n := take(left, cluster.failed()-cluster.claimed); n > 0 {
 			cluster.claimed += n
 			main := cluster.largest()

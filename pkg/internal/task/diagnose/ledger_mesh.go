@@ -36,6 +36,7 @@ func (a *accounts) addService(service string, clusters []string) {
 			l.target = "the proxy's own workload"
 		}
 	}
+
 	c := a.scope(admindump.MeshScope, service)
 	var givenUp entry
 	for _, name := range slices.Sorted(maps.Keys(c[0].to)) {
@@ -56,6 +57,7 @@ func (a *accounts) addService(service string, clusters []string) {
 			l.record(serviceAnswered, n, evidence)
 		}
 	}
+
 	l.recordGivenUp(givenUp.n, givenUp.evidence...)
 	if l.failed() == 0 {
 		l.hidden = sumOf(l.hosts, hostCounts.errors) + sumOf(l.hosts, hostCounts.unconnected)

@@ -52,6 +52,7 @@ func (l *ledger) weighEntries(rule evidenceRule) {
 			main[e.deliberate] = e
 		}
 	}
+
 	earlierFaults, earlierRefusals := l.earlier.faults(), l.earlier.refusals()
 	for _, e := range l.entries {
 		switch {
@@ -64,7 +65,10 @@ func (l *ledger) weighEntries(rule evidenceRule) {
 		default:
 			e.weight = rule.weigh(sample{e.n, l.total}, earlierFaults)
 		}
-		if n := l.failuresOfDeadHosts(rule, e); n >= several || n > 0 && e == main[false] {
+
+		onDeadHosts := l.failuresOfDeadHosts(rule, e)
+		isMainFault := e == main[false]
+		if onDeadHosts >= several || (isMainFault && onDeadHosts > 0) {
 			e.weight = outage
 		}
 		l.weight = max(l.weight, e.weight)

@@ -109,6 +109,7 @@ func findOutages(hosts []locatedHost) map[[2]string]*localityOutage {
 	for _, h := range slices.Concat(suspects...) {
 		elsewhere[h.cluster][h.state]--
 	}
+
 	outages := map[[2]string]*localityOutage{}
 	for _, suspect := range suspects {
 		o := newOutage(suspect)
@@ -124,6 +125,7 @@ func findOutages(hosts []locatedHost) map[[2]string]*localityOutage {
 				o.elsewhere[state] += n
 			}
 		}
+
 		if o.isConvincing(explained) {
 			for _, h := range explained {
 				outages[[2]string{h.cluster, h.address}] = o

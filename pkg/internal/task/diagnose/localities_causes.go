@@ -74,15 +74,17 @@ func (d *diagnosis) localityCause(o *localityOutage, parts []*Cause) *Cause {
 	if worst.toEject != "" {
 		c.Fix += fmt.Sprintf("; Envoy can also eject such hosts: in cluster %q, for example, %s", worst.Subject, worst.toEject)
 	}
+
 	var failed int64
 	for _, part := range parts {
 		part.PartOf = o.name
 		c.failures += part.weight()
 		c.absorb(&Cause{Effect: part.Effect, Evidence: part.Evidence[:min(len(part.Evidence), max(1, maxEvidence/len(parts)))]})
-		if m, like := part.Measured, worst.Measured; m != nil && like != nil && m.period == like.period && m.ledger.unit == like.ledger.unit {
-			failed += m.Failed
+		if part.Measured.isComparableTo(worst.Measured) {
+			failed += part.Measured.Failed
 		}
 	}
+
 	affected := fmt.Sprintf("cluster %q", worst.Subject)
 	if n := len(grouping.By(parts, func(c *Cause) string { return c.Subject })); n > 1 {
 		affected = escape.Count(n, "cluster")
@@ -95,6 +97,14 @@ func (d *diagnosis) localityCause(o *localityOutage, parts []*Cause) *Cause {
 		c.Message += fmt.Sprintf(", where %s failed %s, mostly because %s", escape.Count(int(failed), m.ledger.unit), m.period, m.reason.about("a host"))
 	}
 	return c
+}
+
+// isComparableTo reports whether two measurements have the same period and unit. Either may be nil.
+func (m *Measurement) isComparableTo(other *Measurement) bool {
+	if m == nil || other == nil {
+		return false
+	}
+	return m.period == other.period && m.ledger.unit == other.ledger.unit
 }
 
 func (o *localityOutage) String() string {

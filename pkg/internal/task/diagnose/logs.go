@@ -101,6 +101,7 @@ func joinRejections(events []*envoylog.Event) (repeated, unusable map[*envoylog.
 			latest[e.Source+e.Type] = e
 		}
 	}
+
 	for _, e := range events {
 		if e.Kind == envoylog.Unusable {
 			reported[e.Source+e.Detail] = true
@@ -110,12 +111,17 @@ func joinRejections(events []*envoylog.Event) (repeated, unusable map[*envoylog.
 			repeated[e] = reported[e.Source+e.Detail]
 		case e.Kind == envoylog.Rejected && e.GRPC:
 			latest[e.Source+e.Type] = e
-		case e.Kind == envoylog.Unusable && e.Detail != "" && rejection != nil && strings.Contains(rejection.Detail, e.Detail):
+		case e.Kind == envoylog.Unusable && repeatsReason(e, rejection):
 			repeated[e] = true
 			unusable[rejection] = e.Recovered.Line == 0 && rejection.Recovered.Line == 0
 		}
 	}
 	return repeated, unusable
+}
+
+// repeatsReason reports whether an event gives the reason of a rejection, which may be nil.
+func repeatsReason(e, rejection *envoylog.Event) bool {
+	return rejection != nil && e.Detail != "" && strings.Contains(rejection.Detail, e.Detail)
 }
 
 // describeEvent returns the cause for an event if that still applied. It returns false for events about hosts.
@@ -127,6 +133,7 @@ func describeEvent(e *envoylog.Event) (c Cause, ok bool) {
 	if e.GRPC {
 		client = "the gRPC client"
 	}
+
 	switch e.Kind {
 	case envoylog.Rejected:
 		c.Code, c.stage, c.Fix = rejected, atRejection, fixRejected
@@ -224,31 +231,48 @@ func (d *diagnosis) addToState(event *Cause, state []*Cause) (found bool) {
 	if len(d.proxies) != 1 {
 		return false
 	}
+
+	for _, c := range state {
+		if c.showsEvent(event) {
+			c.takeEvent(event)
+			found = true
+		}
+	}
+	return found
+}
+
+// showsEvent reports whether a cause from a proxy's pages is the same fault as an event in its log.
+func (c *Cause) showsEvent(event *Cause) bool {
 	types := map[admindump.SubjectKind]string{
 		admindump.OfCluster: "EDS", admindump.OfListener: "LDS", admindump.OfRoutes: "RDS", admindump.OfSecret: "SDS",
 	}
-	for _, c := range state {
-		if c.Code != event.Code || c.Code != disconnected && cmp.Or(types[c.kind], c.Subject) != event.Subject {
-			continue
-		}
-		evidence := event.Evidence[0]
-		switch {
-		case c.Code == disconnected:
-			c.Fix = event.Fix
-			evidence.Value = event.Message
-		case c.validated:
-		case c.stage == atCountedRejection:
-			c.stage = atRejection
-			c.Fix = fixRejected
-			c.reason = event.reason
-			c.Message += "; its log gives the reason: " + event.reason
-		case c.Code == rejected && !sameRejection(c.reason, event.reason):
-			continue // another rejection
-		}
-		c.Evidence = append(c.Evidence, evidence)
-		found = true
+	switch {
+	case c.Code != event.Code:
+		return false
+	case c.Code == disconnected:
+		return true
+	case cmp.Or(types[c.kind], c.Subject) != event.Subject:
+		return false
 	}
-	return found
+
+	hasRecordedReason := c.Code == rejected && !c.validated && c.stage != atCountedRejection
+	return !hasRecordedReason || sameRejection(c.reason, event.reason)
+}
+
+// takeEvent completes a cause with what the log says about it.
+func (c *Cause) takeEvent(event *Cause) {
+	evidence := event.Evidence[0]
+	switch {
+	case c.Code == disconnected:
+		c.Fix = event.Fix
+		evidence.Value = event.Message
+	case c.stage == atCountedRejection && !c.validated:
+		c.stage = atRejection
+		c.Fix = fixRejected
+		c.reason = event.reason
+		c.Message += "; its log gives the reason: " + event.reason
+	}
+	c.Evidence = append(c.Evidence, evidence)
 }
 
 // sameRejection reports whether a log repeats a known reason. Only its last part is compared, because Envoy begins the
@@ -265,8 +289,13 @@ func (d *diagnosis) contradicted(event *Cause, state []*Cause) bool {
 			return false
 		}
 	}
-	related := func(c *Cause) bool { return c.Code == event.Code || event.Code == notReceived && c.Code == noHosts }
-	return len(d.proxies) > 0 && (event.Effect == NotApplied || event.Effect == Possible) && !slices.ContainsFunc(state, related)
+
+	isTrace := func(c *Cause) bool {
+		leftClusterEmpty := event.Code == notReceived && c.Code == noHosts
+		return c.Code == event.Code || leftClusterEmpty
+	}
+	wouldLeaveTrace := event.Effect == NotApplied || event.Effect == Possible
+	return len(d.proxies) > 0 && wouldLeaveTrace && !slices.ContainsFunc(state, isTrace)
 }
 
 // isRoutine reports whether a stream ended as it does when a server limits the age of its connections.
@@ -275,7 +304,8 @@ func isRoutine(e *envoylog.Event) bool {
 	if e.GRPC && (e.Status == canceled || e.Detail == "EOF") { // the client or the server has finished
 		return true
 	}
-	return e.Status == ok || e.Status == internal && e.Detail == ""
+	wasResetSilently := e.Status == internal && e.Detail == ""
+	return e.Status == ok || wasResetSilently
 }
 
 func fixForStream(e *envoylog.Event) string {
@@ -285,6 +315,7 @@ func fixForStream(e *envoylog.Event) string {
 	}
 	// These texts are from the gRPC libraries of servers. In a gRPC client's log, they may be about its own limit.
 	serverRefusedSize := !e.GRPC && has("grpc: received message", "SERVER: Received message larger", "gRPC message exceeds maximum size")
+
 	switch {
 	case serverRefusedSize:
 		return "raise the control plane's limit on received messages (MaxRecvMsgSize in grpc-go), because the server refused the proxy's request as too large"

@@ -139,7 +139,8 @@ func (o Observer) judge(x *Observation, state *admindump.State, asked []string, 
 // serving returns the ledgers whose failures reach clients. If some clusters were named, it returns only theirs.
 func (a *accounts) serving(asked []string) []*ledger {
 	return slices.DeleteFunc(slices.Concat(a.clusters, a.listeners), func(l *ledger) bool {
-		return l.limit == Warning || len(asked) > 0 && !a.isAbout(l, asked)
+		isAskedAbout := len(asked) == 0 || a.isAbout(l, asked)
+		return l.limit == Warning || !isAskedAbout
 	})
 }
 
@@ -179,25 +180,31 @@ func (a *accounts) isAbout(l *ledger, clusters []string) bool {
 // hasUntestedPanic reports whether a cluster seems to be in panic, and has had too few requests to show whether its hosts work.
 func (l *ledger) hasUntestedPanic() bool {
 	mostlyUnhealthy := 2*l.stats.now(healthyHosts) < l.stats.now(totalHosts)
-	return l.total < enoughRequests && (l.wasInPanic() || mostlyUnhealthy && l.stats.now(chosenInPanic) > 0)
+	mayStillPanic := mostlyUnhealthy && l.stats.now(chosenInPanic) > 0
+	return l.total < enoughRequests && (l.wasInPanic() || mayStillPanic)
 }
 
 // mayBeDown reports whether a cluster or one of its hosts has mostly failed, and the window has too few requests to tell
 // whether it still does.
 func (a *accounts) mayBeDown(l *ledger) bool {
 	now, earlier := sample{l.failed(), l.total}, sample{l.earlier.failed(), l.earlier.total}
+	wasDown := earlier.mostlyFailed() || l.earlier.weight == outage
 	recovered := now.failed == 0 && math.Pow(1-earlier.rate(), float64(now.total)) < falseAlarmRate
-	if l.total < enoughRequests && (now.mostlyFailed() || (earlier.mostlyFailed() || l.earlier.weight == outage) && !recovered) {
+	mayStillBeDown := wasDown && !recovered
+	if l.total < enoughRequests && (now.mostlyFailed() || mayStillBeDown) {
 		return true
 	}
+
 	isQuiet := l.total < max(enoughRequests, int64(several*len(l.hosts)))
 	return slices.ContainsFunc(l.hosts, func(h hostCounts) bool {
 		latest, all := h.attempts(nil), h.sinceStart().attempts(nil)
 		if !h.inService || latest.total >= several || latest.failed < latest.total {
 			return false
 		}
-		gone := h.now(hostRefusals) >= several && h.now(hostConnected) == 0
-		return latest.failed > 0 || all.failed >= several && all.mostlyFailed() || gone && isQuiet
+
+		hasMostlyFailed := all.failed >= several && all.mostlyFailed()
+		seemsGone := isQuiet && h.now(hostRefusals) >= several && h.now(hostConnected) == 0
+		return latest.failed > 0 || hasMostlyFailed || seemsGone
 	})
 }
 

@@ -16,6 +16,19 @@ func (d *diagnosis) notePastEvents() {
 	if !every(d.Causes, isAdvice) {
 		return
 	}
+
+	byStat := d.describePastEvents()
+	var events []string
+	for _, e := range pastEvents {
+		events = append(events, byStat[e.stat]...)
+	}
+	if len(events) > 0 {
+		d.note("past-events", "at some time since the start, %s", phrase.List(events, phrase.Few))
+	}
+}
+
+// describePastEvents returns a phrase for each event that an examined cluster has counted, by statistic.
+func (d *diagnosis) describePastEvents() map[string][]string {
 	byStat := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(d.proxies)) {
 		p := d.proxies[name]
@@ -23,6 +36,7 @@ func (d *diagnosis) notePastEvents() {
 			if !d.examined[cluster] {
 				continue
 			}
+
 			subject := fmt.Sprintf("cluster %q", cluster)
 			if len(d.proxies) > 1 {
 				subject += " of " + name
@@ -35,11 +49,5 @@ func (d *diagnosis) notePastEvents() {
 			}
 		}
 	}
-	var events []string
-	for _, e := range pastEvents {
-		events = append(events, byStat[e.stat]...)
-	}
-	if len(events) > 0 {
-		d.note("past-events", "at some time since the start, %s", phrase.List(events, phrase.Few))
-	}
+	return byStat
 }

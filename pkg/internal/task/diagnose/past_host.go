@@ -47,14 +47,17 @@ func (q *inquiry) settings() *clusterv3.Cluster {
 
 // complete adds to a cause why its hosts fail or stay in service, if they fail far more than the others.
 func (q *inquiry) complete(c *Cause) {
-	failing := slices.DeleteFunc(slices.Clone(q.hosts), func(h hostLoad) bool { return !h.blamed || !h.dead && !q.rule.convinces(h.sample) })
+	fails := func(h hostLoad) bool { return h.blamed && (h.dead || q.rule.convinces(h.sample)) }
+	failing := slices.DeleteFunc(slices.Clone(q.hosts), func(h hostLoad) bool { return !fails(h) })
 	if len(failing) == 0 {
 		return
 	}
+
 	worst := slices.MaxFunc(failing, func(a, b hostLoad) int { return cmp.Compare(a.failed, b.failed) })
 	if q.reason == connectFailed {
 		q.explainAddressFamily(c, worst)
 	}
+
 	works := func(h hostLoad) bool { return h.failed == 0 || 2*h.rate() < worst.rate() }
 	if !slices.ContainsFunc(q.hosts, works) { // no other host could take the requests
 		return
@@ -67,9 +70,12 @@ func (q *inquiry) complete(c *Cause) {
 // explainAddressFamily points out that DNS has returned an IPv6 address, on which many servers do not listen.
 func (q *inquiry) explainAddressFamily(c *Cause, h hostLoad) {
 	address, err := netip.ParseAddrPort(h.address)
-	if err != nil || !address.Addr().Is6() || q.assignment == nil || !usesDNS(q.assignment.Resource) {
+	isIPv6 := err == nil && address.Addr().Is6()
+	isFromDNS := q.assignment != nil && usesDNS(q.assignment.Resource)
+	if !isIPv6 || !isFromDNS {
 		return
 	}
+
 	lookup := lookupOf(q.assignment.Cluster)
 	if len(lookup.names) > 0 {
 		c.Message += "; DNS returned that IPv6 address for " + lookup.String()
@@ -82,12 +88,14 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 	if q.assignment == nil || q.assignment.HasSubsets() || !q.isFarAbove(busy, q.hosts) {
 		return false
 	}
+
 	p := q.simulated()
 	own := slices.IndexFunc(p.hosts, func(h host) bool { return h.Address == busy.address })
 	if own < 0 {
 		return false
 	}
 	predicted := p.hosts[own]
+
 	inPriority := map[string]bool{}
 	for _, h := range p.hosts {
 		inPriority[h.Address] = h.Priority == predicted.Priority
@@ -96,6 +104,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 	if !q.isFarAbove(busy, peers) {
 		return false
 	}
+
 	even := 1 / float64(len(peers))
 	observed := float64(busy.total) / float64(sumOf(peers, func(h hostLoad) int64 { return h.total }))
 	x, evidence := (&walk{diagnosis: q.diagnosis}).explainShare(p, predicted, p.followsWeights())
@@ -108,6 +117,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 		x.because = "of something that the assignment does not show"
 		x.fix = "look for sticky sessions, a hash policy or a filter that chooses the host"
 	}
+
 	c.Message += fmt.Sprintf("; %s may be overloaded: it gets %s of the requests, against an even share of %s, because %s",
 		busy.address, phrase.Percent(observed), phrase.Percent(even), x.because)
 	c.outage = nil // overload is a cause of its own

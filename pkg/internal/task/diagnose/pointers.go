@@ -49,12 +49,15 @@ func (w *walk) addUnreachedClusters() {
 	if w.narrowed() {
 		return
 	}
+
 	for _, f := range w.inv.Files {
-		if f.Referenced || f.Log != nil || w.proxies[f.Name] != nil || f.IsTranslation() {
+		isFromProxy := f.Log != nil || w.proxies[f.Name] != nil
+		if isFromProxy || f.Referenced || f.IsTranslation() {
 			continue
 		}
 		for _, r := range f.Used() {
-			if r.Kind() == eds.KindCluster && r.NamedBy == nil && !simulate.WithoutEndpoints(r) && !w.examined[clusterName(r)] {
+			lacksEndpoints := r.Kind() == eds.KindCluster && r.NamedBy == nil && !simulate.WithoutEndpoints(r)
+			if lacksEndpoints && !w.examined[clusterName(r)] {
 				w.clusters.add("", clusterName(r), 1)
 				w.endpointsMissing[clusterName(r)] = true
 			}
@@ -108,7 +111,8 @@ func (d *diagnosis) pointToIgnoredWeights() {
 	for i := range d.findings.Findings {
 		f := &d.findings.Findings[i]
 		r := d.findings.assignments[resourceKey{f.File, f.Resource}]
-		if r == nil || !plays(f.Rule, ignoresWeights) || f.Severity != diag.Warning || d.effectOf(f) != "" {
+		warnsOfWeights := plays(f.Rule, ignoresWeights) && f.Severity == diag.Warning
+		if r == nil || !warnsOfWeights || d.effectOf(f) != "" {
 			continue
 		}
 		if name := clusterName(r); d.examined[name] && meshService(name) == "" {
@@ -116,6 +120,7 @@ func (d *diagnosis) pointToIgnoredWeights() {
 			rules = union(rules, []string{f.Rule})
 		}
 	}
+
 	if len(clusters) > 0 {
 		d.note("ignored-weights", "validate warns that the weights in %s do not give the split that they ask for [%s]; ask why with --name %s",
 			nameClusters(clusters), strings.Join(rules, ", "), clusters[0])

@@ -12,7 +12,8 @@ import (
 // joinFilePredictions makes the prediction from a file part of the same one from a proxy, so that the proxy's counters test both.
 func (d *diagnosis) joinFilePredictions(p *proxy) {
 	for _, c := range slices.Clone(d.Causes) {
-		if c.proxy != "" || c.Code != panicMode && c.Code != noUsableHost {
+		isPrediction := c.Code == panicMode || c.Code == noUsableHost
+		if c.proxy != "" || !isPrediction {
 			continue
 		}
 		if own := d.find(p.Name, c.kind, c.Subject, c.Code); own != nil {
@@ -90,6 +91,7 @@ func (a *auditor) subordinatePanic(l *ledger) {
 	if len(ofHosts) == 0 {
 		return
 	}
+
 	main := slices.MaxFunc(ofHosts, func(x, y *entry) int { return cmp.Compare(x.n, y.n) })
 	blamed := l.blamed(main.blame)
 	for _, cluster := range l.clusters {
@@ -97,8 +99,10 @@ func (a *auditor) subordinatePanic(l *ledger) {
 		if inPanic == nil || inPanic.Measured != nil {
 			continue
 		}
+
 		isUnhealthy := func(h hostCounts) bool { return h.cluster == cluster && !h.inService }
-		confirms := inPanic.Effect != Warning && slices.ContainsFunc(blamed, isUnhealthy) && (a.kind != history || main.weight == outage)
+		isConvincing := a.kind != history || main.weight == outage
+		confirms := isConvincing && inPanic.Effect != Warning && slices.ContainsFunc(blamed, isUnhealthy)
 		if confirms || main.cause.Effect == Failing {
 			main.cause.takeContext(inPanic, a.kind == window)
 			a.remove(inPanic)

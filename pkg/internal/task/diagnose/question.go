@@ -76,10 +76,11 @@ func (e QuestionError) Unwrap() error { return e.error }
 
 // asksAbout reports whether the question's name and selector allow a cluster. r may be nil.
 func (w *walk) asksAbout(cluster string, r *eds.Resource) bool {
-	if w.Name != "" && w.Name != cluster && (r == nil || w.Name != r.Name) {
-		return false
+	if w.Name != "" {
+		namesAssignment := r != nil && w.Name == r.Name
+		return w.Name == cluster || namesAssignment
 	}
-	if w.Endpoints == nil || w.Name != "" || w.Request != nil {
+	if w.Endpoints == nil || w.Request != nil {
 		return true
 	}
 	return r != nil && len(w.matching(cluster, r)) > 0
@@ -168,12 +169,15 @@ func (d *diagnosis) narrow() {
 
 // concerns reports whether the question leads to a cause. waits is set if one of its clusters is warming.
 func (d *diagnosis) concerns(c *Cause, waits bool) bool {
-	if !d.narrowed() || d.Request == nil && d.Name == "" && !d.selected {
+	selectsHosts := d.Endpoints != nil && d.selected
+	if d.Request == nil && d.Name == "" && !selectsHosts {
 		return true
 	}
+
 	switch c.kind {
 	case admindump.OfCluster:
-		return d.examined[c.Subject] || d.Request != nil && !d.path.followed
+		mayLeadAnywhere := d.Request != nil && !d.path.followed
+		return d.examined[c.Subject] || mayLeadAnywhere
 	case admindump.OfListener, admindump.OfRoutes: // one that was not applied may be what the request lacks
 		return d.Request != nil && (!d.path.routed || slices.Contains(d.path.resources, c.Subject))
 	case admindump.OfSecret: // the pages do not show who waits for it

@@ -36,10 +36,16 @@ func (w *walk) addRemovedHosts(p *part) {
 	if len(removed) == 0 {
 		return
 	}
+
+	w.add(w.removalCause(p, removed[0], listed, usable))
+}
+
+// removalCause describes removed hosts, given how many hosts the new assignment lists and how many of those are usable.
+func (w *walk) removalCause(p *part, g *hostGroup, listed, usable int) Cause {
 	const keep = "; keep the removed hosts running until then"
-	g := removed[0]
-	c := p.cause(pendingRemoval, NotApplied, atHost, describeRemoval(p, g), "", g.evidence...)
 	const stays = "a host stays in use while it passes health checks"
+	c := p.cause(pendingRemoval, NotApplied, atHost, describeRemoval(p, g), "", g.evidence...)
+
 	isListed := func(h hostCounts) bool { return h.inService && !h.status.GetHealthStatus().GetPendingDynamicRemoval() }
 	tried, newHostsFail := w.proxies[p.proxy].attemptsAfterFix(p.Name, isListed)
 	switch wouldPanic := 2*usable < listed; {
@@ -61,7 +67,7 @@ func (w *walk) addRemovedHosts(p *part) {
 			c.Fix += ", after checking that the new hosts can serve requests"
 		}
 	}
-	w.add(c)
+	return c
 }
 
 // describeRemoval says what the control plane did to some hosts. The user may still find their addresses in the assignment.

@@ -63,15 +63,19 @@ func (w *walk) explainTargets(shares routeShares, proxy string) {
 	if proxy == "" { // the earlier ones are about other files
 		causes = causes[shares.earlier:]
 	}
+
 	for _, c := range causes {
 		target, routed := shares.clusters[c.Subject]
-		if !routed || c.kind != admindump.OfCluster || c.proxy != proxy || c.stage > atCluster || c.Effect != Failing {
+		clusterFails := c.kind == admindump.OfCluster && c.stage <= atCluster && c.Effect == Failing
+		if !routed || c.proxy != proxy || !clusterFails {
 			continue
 		}
+
 		if plane := controlplane.OfPlaceholder(c.Subject); plane != nil && c.Code == clusterMissing {
 			c.Message = fmt.Sprintf("a route leads to cluster %q, which %s writes in place of a backend that it cannot use", c.Subject, plane.Name)
 			c.Fix = fixBackendRefs
 		}
+
 		owners := shares.owners[c.Subject]
 		if len(owners) > 0 {
 			c.Fix = controlplane.ReadStatus(w.KubectlFlags, owners...)

@@ -31,7 +31,9 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	o := w.options(p.SimulationOptions(nil))
 	runtime, seen := route.Runtime(p.Bootstrap, o), map[string]bool{}
 	flows, found := p.Flows(""), &calls{seen: map[chainFilter]bool{}}
-	w.routesKnown[p.Deployment] = len(flows) > 0 || p.HasRoutes() && w.proxies[p.File] != nil
+	showsRunningRoutes := p.HasRoutes() && w.proxies[p.File] != nil
+	w.routesKnown[p.Deployment] = len(flows) > 0 || showsRunningRoutes
+
 	shares := w.newRouteShares()
 	for _, flow := range flows {
 		w.routes.add(w.runningProxy(p.File), flow.Name, 1)
@@ -42,19 +44,22 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 		if !flow.Known() && !w.narrowed() {
 			w.missingRoutes(p, flow)
 		}
+
 		from := w.originOf(p, flow)
-		if split.Unavailable > 0 && !w.narrowed() {
-			w.explainSplit(split, from)
-		}
 		if !w.narrowed() {
+			if split.Unavailable > 0 {
+				w.explainSplit(split, from)
+			}
 			w.explainWholeRoute(split, from)
 		}
 		shares.add(flow, split, w.Client)
 		w.passFilters(p, split, found)
+
 		allAborted := w.explainAborts(split, from) > 1-1e-9 // the route still leads to its clusters
 		for _, t := range split.Targets {
 			key := fmt.Sprint(t.Cluster, t.MetadataMatch, t.TCP)
-			if t.Share == 0 && !allAborted || seen[key] || istio.IsBuiltIn(t.Cluster) {
+			isUnused := t.Share == 0 && !allAborted
+			if isUnused || seen[key] || istio.IsBuiltIn(t.Cluster) {
 				continue
 			}
 			seen[key], t.Share, t.Hash = true, 1, nil
@@ -63,6 +68,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 			}
 		}
 	}
+
 	w.explainTargets(shares, w.runningProxy(p.File))
 	if w.proxies[p.File] != nil && !w.narrowed() { // validate does not check the routes of a running proxy
 		w.addShadowedRoutes(p, nil)
@@ -96,10 +102,13 @@ func (w *walk) addShadowedRoutes(p *workspace.Proxy, taken *simulate.Route) {
 	seen := map[string]bool{}
 	for _, chain := range p.Chains() {
 		name := chain.Config.GetName()
-		if seen[name] && name != "" || taken != nil && name != taken.RouteConfig {
+		isRepeated := name != "" && seen[name]
+		isOffPath := taken != nil && name != taken.RouteConfig
+		if isRepeated || isOffPath {
 			continue
 		}
 		seen[name] = true
+
 		for _, host := range chain.Config.GetVirtualHosts() {
 			for _, s := range route.Shadowed(host.GetRoutes()) {
 				if taken != nil && (host.GetName() != taken.VirtualHost || !s.Took(taken)) {
@@ -120,6 +129,7 @@ func (w *walk) explainShadowedCluster(p *part) bool {
 	if p.flow == nil || p.call != nil || w.Request != nil {
 		return false
 	}
+
 	leadsHere := func(r *routev3.Route) bool {
 		names := destinations(r.GetRoute())
 		return slices.Contains(names, p.Name) || slices.Contains(names, p.Aggregate) // "" is a cluster that is chosen at run time
@@ -132,20 +142,21 @@ func (w *walk) explainShadowedCluster(p *part) bool {
 			}
 			shadows := route.Shadowed(host.GetRoutes())
 			for i, r := range host.GetRoutes() {
-				own := slices.IndexFunc(shadows, func(s route.Shadow) bool { return s.Index == i })
-				switch {
-				case !leadsHere(r):
-				case own < 0:
-					return false
-				default:
-					hidden = append(hidden, shadows[own])
+				if !leadsHere(r) {
+					continue
 				}
+				own := slices.IndexFunc(shadows, func(s route.Shadow) bool { return s.Index == i })
+				if own < 0 {
+					return false
+				}
+				hidden = append(hidden, shadows[own])
 			}
 		}
 	}
 	if len(hidden) == 0 {
 		return false
 	}
+
 	message := fmt.Sprintf("no route that can match leads to cluster %q: %s", p.Name, hidden[0])
 	w.add(p.cause(routeShadowed, Share, atRoute, message, fixOf(string(routeShadowed)), p.evidence()...))
 	return true
@@ -171,10 +182,12 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	if flow == nil {
 		return nil
 	}
+
 	w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 	o := w.options(p.SimulationOptions(nil))
 	split := flow.Split(w.Client, route.Runtime(p.Bootstrap, o), o)
-	w.path.followed, w.path.routed = true, w.path.routed || len(split.Route.Matches) > 0
+	w.path.followed = true
+	w.path.routed = w.path.routed || len(split.Route.Matches) > 0
 	for _, part := range flow.Parts() {
 		if m, ok := part.Message.(interface{ GetName() string }); ok {
 			w.path.resources = append(w.path.resources, m.GetName())
@@ -185,6 +198,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 		w.missingRoutes(p, flow)
 		return nil
 	}
+
 	from := w.originOf(p, flow)
 	shares := w.newRouteShares()
 	w.explainSplit(split, from)
@@ -192,6 +206,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	if !p.IsTranslation() { // its objects have the finding
 		w.addShadowedRoutes(p, split.Route)
 	}
+
 	for _, t := range split.Targets {
 		w.examined[t.Cluster] = true
 		w.explainMaintenance(t, o.Clusters.Assignment(t.Cluster), from)
@@ -199,6 +214,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	if err := w.examineSplit(split, o, from); err != nil || w.Endpoints != nil { // the hosts of a filter have no share of the request
 		return err
 	}
+
 	shares.add(flow, split, w.Client)
 	w.explainTargets(shares, from.proxy)
 	found := &calls{seen: map[chainFilter]bool{}}
@@ -219,9 +235,11 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 		}
 		return w.add(c)
 	}
+
 	if v := split.Verdict; v != nil {
 		add(requestRefused, NotApplied, fmt.Sprintf("%s does not use this route: %s", w.clientVersion(), v.Message), "remove what the client does not support")
 	}
+
 	explained := false
 	for _, n := range split.TypedNotes {
 		switch {
@@ -246,6 +264,7 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 	if split.Unavailable > 0 && !explained {
 		add(requestRefused, Failing, phrase.Percent(split.Unavailable)+" of the requests fail before they reach a cluster", "run 'edsctl simulate --explain' with the same request to see each step")
 	}
+
 	if split.LocalReply == 0 {
 		return
 	}

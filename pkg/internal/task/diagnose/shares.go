@@ -18,11 +18,13 @@ func (w *walk) explainShares(p *part) {
 	if len(refs) == 0 {
 		return
 	}
+
 	w.selected = true
 	if !w.explainShadowedCluster(p) && !p.routed {
 		w.add(p.cause(clusterUnused, Share, atRoute, fmt.Sprintf("no route or TCP proxy sends requests to cluster %q", p.Name),
 			"add a route to the cluster, or give it a weight above 0", p.place(nil, "cluster", p.Name)))
 	}
+
 	var groups hostGroups
 	weighted := p.followsWeights()
 	counted := w.countShares(p)
@@ -42,6 +44,7 @@ func (w *walk) explainShares(p *part) {
 		groups.add(x, h.Address, h.Share, evidence)
 		busy[x] += h.ShareUnderLoad()
 	}
+
 	slices.SortStableFunc(groups, func(a, b *hostGroup) int {
 		return cmp.Compare(a.share/float64(len(a.addresses)), b.share/float64(len(b.addresses)))
 	})
@@ -54,6 +57,7 @@ func (w *walk) explainShares(p *part) {
 		if every(g.addresses, counted.has) {
 			subject = g.subject(p.Name, "got", "together got") + " " + counted.describe(g.addresses) + "; the prediction is"
 		}
+
 		message := fmt.Sprintf("%s %s, because %s", subject, w.describePrediction(p, g.share, busy[g.explanation]), g.because)
 		w.add(p.cause(g.code, Share, atShare, message, g.advice(), g.evidence...))
 	}
@@ -95,6 +99,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 			return evidence
 		}
 	}
+
 	priority, locality := p.placeOf(h)
 	zones := p.result.ZoneAware
 	switch {

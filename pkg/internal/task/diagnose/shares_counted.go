@@ -96,6 +96,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		}
 		return x
 	}
+
 	if h.Share == 0 {
 		x.because += "; the count includes earlier traffic and that of any other route"
 		if isTCP {
@@ -103,6 +104,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		}
 		return x
 	}
+
 	direction, culprit := "lower", "this host"
 	if row.Observed > row.Predicted {
 		direction, culprit = "higher", "another host"
@@ -114,6 +116,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 			fixes = append(fixes, fix)
 		}
 	}
+
 	add(c.resource.HasSubsets(), "other routes select other subsets", "compare the host with others of the same subset")
 	add(isTCP, connectionsStay,
 		"have clients reconnect, or set max_downstream_connection_duration in the TCP proxy")
@@ -125,6 +128,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time",
 		"pass the proxy's admin address, to count only its present traffic")
 	add(len(reasons) == 0, "hosts, their health or their weights changed meanwhile, or requests were retried", "count again")
+
 	x.because += fmt.Sprintf("; the count may be %s because %s", direction, strings.Join(reasons, ", or because "))
 	x.fix = fixes[0]
 	return x

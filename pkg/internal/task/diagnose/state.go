@@ -44,38 +44,18 @@ func (d *diagnosis) readProxies() (err error) {
 	for _, f := range d.inv.Files {
 		live := d.Live[f.Name]
 		status := savedClientStatus(f)
-		if f.Err != nil || live == nil && f.Pages == nil && status == nil {
+		isProxy := live != nil || f.Pages != nil || status != nil
+		if f.Err != nil || !isProxy {
 			continue
 		}
-		p := &proxy{File: f, live: live != nil || status != nil, listens: len(f.Listeners()) > 0, wiring: newWiring()}
-		p.narrowed = live != nil && len(live.Names) > 0
-		if live != nil && live.Dial.Plaintext && f.Name == "admin://"+live.Dial.Target {
-			p.plainAddress = live.Dial.Target
-		}
-		p.readCounters(d.Observed[f.Name])
-		switch {
-		case status != nil:
-			p.State = *status
-			p.client = diag.GRPC
-			d.hasClientStatus = true
-		case f.LoneStats() != nil:
-			p.State = *admindump.Inspect(&admindump.Pages{Stats: f.LoneStats()})
-		case p.live:
-			p.State = *live.State()
-			p.client = live.Kind
-		default:
-			p.State = *f.State()
-		}
-		if f.Pages != nil && isV2Dump(f.Pages.Dump.Data) {
-			p.ShowsListeners = false
-			d.gap("the parts of "+f.Name+" that use the v2 API, which edsctl does not read", "")
-		}
-		p.dropMonitoring(p.period)
+
+		p := d.readProxy(f, status)
 		d.proxies[f.Name] = p
 		d.Checked.Proxies++
 		if p.client == diag.GRPC {
 			d.Checked.GRPCClients++
 		}
+
 		p.takeVerdict(d.comparisons[f.Name])
 		p.findSharedFaults()
 		for _, fact := range p.Facts {
@@ -91,6 +71,38 @@ func (d *diagnosis) readProxies() (err error) {
 		d.addStateGaps(p)
 	}
 	return err
+}
+
+// readProxy returns the state and the counters of the client that a file stands for. status is its saved CSDS response, or nil.
+func (d *diagnosis) readProxy(f *workspace.File, status *admindump.State) *proxy {
+	live := d.Live[f.Name]
+	p := &proxy{File: f, live: live != nil || status != nil, listens: len(f.Listeners()) > 0, wiring: newWiring()}
+	p.narrowed = live != nil && len(live.Names) > 0
+	if live != nil && live.Dial.Plaintext && f.Name == "admin://"+live.Dial.Target {
+		p.plainAddress = live.Dial.Target
+	}
+	p.readCounters(d.Observed[f.Name])
+
+	switch {
+	case status != nil:
+		p.State = *status
+		p.client = diag.GRPC
+		d.hasClientStatus = true
+	case f.LoneStats() != nil:
+		p.State = *admindump.Inspect(&admindump.Pages{Stats: f.LoneStats()})
+	case p.live:
+		p.State = *live.State()
+		p.client = live.Kind
+	default:
+		p.State = *f.State()
+	}
+
+	if f.Pages != nil && isV2Dump(f.Pages.Dump.Data) {
+		p.ShowsListeners = false
+		d.gap("the parts of "+f.Name+" that use the v2 API, which edsctl does not read", "")
+	}
+	p.dropMonitoring(p.period)
+	return p
 }
 
 // savedClientStatus returns the state in the saved CSDS response of a gRPC process, or nil for any other file.
@@ -111,7 +123,10 @@ func (d *diagnosis) runningProxy(file string) string {
 
 // selects reports whether a subject can matter to the clusters or assignments with the given names, or to all if there are none.
 func selects(names []string, f *workspace.File, of admindump.Subject) bool {
-	return len(names) == 0 || of.Kind != admindump.OfCluster || slices.Contains(names, of.Name) ||
+	if len(names) == 0 || of.Kind != admindump.OfCluster {
+		return true
+	}
+	return slices.Contains(names, of.Name) ||
 		slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return clusterName(r) == of.Name })
 }
 
@@ -133,6 +148,7 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 	if p.isHistory(f) {
 		return
 	}
+
 	c := Cause{
 		Code: Code(f.Code.Names().Cause), Effect: NotApplied, Subject: f.Name, Message: f.Message, Evidence: p.evidenceOf(f.Evidence),
 		kind: f.Kind, proxy: p.Name, passed: p.hasPassed(f),
@@ -140,6 +156,7 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 	if f.Line > 0 && !p.live {
 		c.Evidence = append(c.Evidence, Evidence{File: p.Name, Line: f.Line})
 	}
+
 	switch c.Code {
 	case disconnected:
 		p.describeDisconnection(&c, f)
@@ -189,6 +206,7 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 		d.addRemark(f)
 		return
 	}
+
 	if f.Unusable && c.Code != notReceived {
 		c.Effect = Failing
 		c.Message += "; it has no valid version, so the calls that need it fail"
@@ -213,6 +231,10 @@ func usesDNS(r *eds.Resource) bool {
 	return r.Cluster != nil && slices.Contains([]string{eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(r.Cluster.Message))
 }
 
+func usesEDS(r *eds.Resource) bool {
+	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+}
+
 // completeState adds the limits of a proxy's pages, and what its configuration says about the causes in its state.
 func (d *diagnosis) completeState(p *proxy) {
 	for _, r := range p.Resources {
@@ -228,9 +250,11 @@ func (d *diagnosis) completeState(p *proxy) {
 			c.Fix = "check that the proxy's DNS resolver answers, or set wait_for_warm_on_init to false"
 		}
 	}
+
 	if p.ShowsListeners && !p.listens {
 		for _, c := range d.Causes {
-			if c.proxy == p.Name && (c.kind == admindump.OfListener || c.kind == admindump.OfType && c.Subject == "LDS") {
+			isAboutListeners := c.kind == admindump.OfListener || c.isAbout(admindump.OfType, "LDS")
+			if c.proxy == p.Name && isAboutListeners {
 				c.raise(Failing)
 			}
 		}

@@ -46,17 +46,22 @@ func (d *diagnosis) addClusterStats(p *proxy) {
 	if p.live {
 		return
 	}
+
 	for _, name := range p.clusterNames(p.period.to) {
 		c, r := p.clusterCounts(name), p.resource(name)
 		scope := c[0].to
 		if r == nil && scope != nil {
 			d.addCountedMaintenance(p, name, scope[admindump.MaintenanceRefused], nil, Failing)
 		}
+
 		healthy, total := c.now(healthyHosts), c.now(totalHosts)
-		if !c.shows(healthyHosts) || healthy >= total || r != nil && len(r.Hosts) > 0 ||
-			d.find(p.Name, admindump.OfCluster, name, healthStatus, noUsableHost, panicMode) != nil {
+		hasUnhealthy := c.shows(healthyHosts) && healthy < total
+		showsHosts := r != nil && len(r.Hosts) > 0
+		isReported := d.find(p.Name, admindump.OfCluster, name, healthStatus, noUsableHost, panicMode) != nil
+		if !hasUnhealthy || showsHosts || isReported {
 			continue
 		}
+
 		cause := Cause{
 			Code: healthStatus, Effect: Warning, Subject: name, kind: admindump.OfCluster, stage: atHost, proxy: p.Name,
 			Message: fmt.Sprintf("cluster %q has %d of %d hosts healthy", name, healthy, total),
@@ -71,9 +76,14 @@ func (d *diagnosis) addClusterStats(p *proxy) {
 
 // examineCountedClusters records that the question leads to the clusters of which only statistics are known.
 func (d *diagnosis) examineCountedClusters(p *proxy) {
+	if p.live {
+		return
+	}
+
+	asksAboutAll := d.Name == "" && d.Request == nil
 	asked := p.period.to.stats.ScopeName(ofCluster, d.Name)
 	for _, name := range p.clusterNames(p.period.to) {
-		if !p.live && p.resource(name) == nil && (d.Name == "" && d.Request == nil || name == asked) {
+		if p.resource(name) == nil && (asksAboutAll || name == asked) {
 			d.examined[name] = true
 			d.examined[d.Name] = true
 			d.Checked.Clusters++

@@ -43,6 +43,7 @@ func (d *diagnosis) addTraffic() (err error) {
 			p.addChains(configured.Chains())
 		}
 	}
+
 	assignments := map[string]map[string]*workspace.Assignment{}
 	for i, a := range d.inv.Assignments {
 		if assignments[a.File] == nil {
@@ -50,6 +51,7 @@ func (d *diagnosis) addTraffic() (err error) {
 		}
 		assignments[a.File][clusterName(a.Resource)] = &d.inv.Assignments[i]
 	}
+
 	for _, f := range d.inv.Files {
 		p := d.proxies[f.Name]
 		if p == nil {
@@ -58,6 +60,7 @@ func (d *diagnosis) addTraffic() (err error) {
 		if x := d.Observed[p.Name]; x != nil && x.err != nil {
 			err = errors.Join(err, fmt.Errorf("%s: reading its counters: %w", p.Name, x.err))
 		}
+
 		d.addClusterStats(p)
 		d.joinFilePredictions(p)
 		now, before := accountsOf(p, p.period)
@@ -99,6 +102,7 @@ func (a *auditor) audit() {
 		a.addCancelled(l)
 		a.addSilentHosts(l)
 	}
+
 	a.beforeClusters = slices.DeleteFunc(slices.Clone(a.Causes), func(c *Cause) bool {
 		ofRoutedCluster := c.kind == admindump.OfCluster && c.Code != clusterMissing && !a.proxy.uses[c.Subject].called
 		return c.proxy != a.proxy.Name || ofRoutedCluster
@@ -110,8 +114,19 @@ func (a *auditor) audit() {
 		}
 	}
 	a.addRareFailures()
+
+	if a.kind == window {
+		a.markWatched()
+	}
+}
+
+// markWatched marks the causes that the proxy's responses or counters have shown.
+func (a *auditor) markWatched() {
 	for _, c := range a.Causes {
-		c.watched = c.watched || a.kind == window && c.proxy == a.proxy.Name && (c.stage == atResponse || c.Measured != nil)
+		isFromTraffic := c.stage == atResponse || c.Measured != nil
+		if c.proxy == a.proxy.Name && isFromTraffic {
+			c.watched = true
+		}
 	}
 }
 
@@ -187,21 +202,28 @@ func (a *auditor) isOver(l *ledger, e *entry) bool {
 	case len(l.hosts) == 0:
 		return e.hostStat == hostRefusals && l.stats.now(totalHosts) == 1 && l.stats.now(activeAttempts) > 0
 	}
+
 	blamed := l.blamed(e.blame)
 	return len(blamed) > 0 && every(blamed, func(h hostCounts) bool {
 		connected := e.hostStat == hostRefusals && h.now(hostActive) > 0
-		return connected || !h.inService && l.stats.now(chosenInPanic) == 0
+		getsNoRequests := !h.inService && l.stats.now(chosenInPanic) == 0
+		return connected || getsNoRequests
 	})
 }
 
 // stillFails returns what gauges say about a failure that is too recent to weigh in the totals of a lifetime.
 func (a *auditor) stillFails(l *ledger, e *entry) Effect {
 	unreachable := func(h hostCounts) bool {
+		if !h.inService || h.now(hostConnected) != 0 {
+			return false
+		}
 		connections := sample{h.of(hostRefusals), h.of(hostConnections)}
-		return h.inService && h.now(hostConnected) == 0 && connections.mostlyFailed() && a.rule.convinces(connections)
+		return connections.mostlyFailed() && a.rule.convinces(connections)
 	}
+	allUnhealthy := l.stats.shows(healthyHosts) && l.stats.now(healthyHosts) == 0
+
 	switch {
-	case e.reason == noHealthyHost && l.stats.shows(healthyHosts) && l.stats.now(healthyHosts) == 0 && !a.proxy.findsHostsLate(l.subject):
+	case e.reason == noHealthyHost && allUnhealthy && !a.proxy.findsHostsLate(l.subject):
 		return Failing
 	case e.hostStat == hostRefusals && slices.ContainsFunc(l.blamed(e.blame), unreachable):
 		return Possible

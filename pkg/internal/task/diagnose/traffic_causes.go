@@ -92,6 +92,7 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 	if a.kind == history && a.isReportedNow(l, e) {
 		return
 	}
+
 	if !joined {
 		c = a.newCause(l, e, effect, nameHosts(blamed))
 		c.outage = a.commonOutage(blamed)
@@ -99,6 +100,7 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 	}
 	e.cause = c
 	c.absorb(&Cause{Effect: effect, Evidence: evidence})
+
 	switch {
 	case joined && e.reason == authzFailed && c.stage == atResponse:
 		c.Message += "; it is the authorization service, and clients are refused if their call to it fails"
@@ -117,7 +119,10 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 		stat := l.stats[0].to[healthyHosts]
 		c.Evidence = append(c.Evidence, Evidence{File: a.proxy.fileOf("/stats"), Name: stat.Name, Value: stat.Value})
 	}
-	c.counted = c.counted || a.kind == lifetime && !joined
+
+	if a.kind == lifetime && !joined {
+		c.counted = true
+	}
 	switch {
 	case c.Measured == nil:
 		c.Measured = &Measurement{Failed: e.n, Total: l.total, Seconds: a.seconds(), ledger: l, period: a.period, reason: e.reason, joined: joined}
@@ -169,6 +174,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		Code: e.code, Effect: effect, Subject: l.subject, Message: e.about(hosts), Fix: e.fix,
 		kind: l.kind, stage: atResponse, proxy: a.proxy.Name,
 	}
+
 	switch {
 	case e.reason == noHealthyHost && a.proxy.findsHostsLate(l.subject):
 		c.Message = "they had no original destination, from which the cluster takes its host"
@@ -187,6 +193,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		c.Message += "; the cluster or a subset of it was in panic, in which unhealthy hosts get requests too"
 		c.Evidence = a.evidence(l.stats, chosenInPanic)
 	}
+
 	switch {
 	case effect != Possible:
 	case e.weight != outage:
@@ -196,6 +203,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		c.Message += "; retries may have hidden that from clients"
 		c.gap = Gap{"whether the retries succeed, which the counters of hosts do not show", saveAccessLog}
 	}
+
 	a.Causes = append(a.Causes, c)
 	return c
 }
@@ -205,6 +213,7 @@ func (a *auditor) addHidden(l *ledger) {
 	if l.hidden <= 0 {
 		return
 	}
+
 	reported := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.code != hostFailing || e.cause == nil })
 	blamed := l.blamed(func(h hostCounts) int64 {
 		if slices.ContainsFunc(reported, func(e *entry) bool { return e.blame(h) > 0 }) {
@@ -215,6 +224,7 @@ func (a *auditor) addHidden(l *ledger) {
 	if len(blamed) == 0 && len(reported) > 0 {
 		return
 	}
+
 	c := Cause{
 		Code: hostErrors, Effect: Warning, Subject: l.subject, kind: l.kind, stage: atResponse, proxy: a.proxy.Name,
 		counted: a.kind == lifetime,
@@ -224,12 +234,14 @@ func (a *auditor) addHidden(l *ledger) {
 		Fix:      "repair or remove the host",
 	}
 	c.outage = a.commonOutage(blamed)
+
 	r := hostAnswered
 	if sumOf(blamed, hostCounts.unconnected) > sumOf(blamed, hostCounts.errors) {
 		r = connectFailed
 	}
 	c.blame(r, blamed)
 	a.lookPastHosts(&c, l, r, blamed)
+
 	if a.kind != history || a.isOnlySignOfShortEjections(l, &c) {
 		a.add(c)
 	}

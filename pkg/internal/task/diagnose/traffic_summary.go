@@ -15,8 +15,10 @@ func (a *auditor) summarize() {
 		a.addRestart()
 		return
 	}
+
 	serving := slices.DeleteFunc(slices.Clone(a.clusters), func(l *ledger) bool {
-		return l.limit == Warning || a.narrowed() && !a.examined[l.subject]
+		isAskedAbout := !a.narrowed() || a.examined[l.subject]
+		return l.limit == Warning || !isAskedAbout
 	})
 	ended := map[string]int64{}
 	for _, l := range serving {
@@ -24,29 +26,36 @@ func (a *auditor) summarize() {
 	}
 	requests, connections := ended["request"], ended["connection"]
 	failed := sumOf(serving, (*ledger).failed) + sumOf(serving, (*ledger).closedSilently)
-	if !a.narrowed() && !a.proxy.narrowed {
+	ofWholeProxy := !a.narrowed() && !a.proxy.narrowed
+	if ofWholeProxy {
 		if a.front().shows(answered) { // the clusters also count the calls of filters
 			requests = a.front().of(answered)
 		}
 		failed += sumOf(a.listeners, (*ledger).failed)
 	}
+
 	who, which := "the proxy", ""
 	if len(a.proxies) > 1 {
 		who = a.proxy.Name
 	}
-	if a.narrowed() || a.proxy.narrowed {
+	if !ofWholeProxy {
 		which = " to these clusters"
 	}
+
 	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
 	unexplained := sumOf(serving, func(l *ledger) int64 { return l.unexplained })
 	if unexplained > 0 && (a.kind != window || failed == 0) {
 		a.note("uncounted-errors", "the hosts of %s have %s that no cluster counted: either gRPC calls failed, or /clusters and /stats were read at different times",
 			who, escape.Count(int(unexplained), "error"))
 	}
-	if a.kind != window || failed > 0 {
-		a.sawResponses = a.sawResponses || a.kind == window && !blind
+	if a.kind != window {
 		return
 	}
+	if failed > 0 {
+		a.sawResponses = a.sawResponses || !blind
+		return
+	}
+
 	if connections > 0 {
 		a.note("connections-passed", "%s passed %s%s to a host %s; its counters do not show whether each was answered",
 			who, escape.Count(int(connections), "connection"), which, a.period)

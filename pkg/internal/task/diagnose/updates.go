@@ -53,7 +53,10 @@ type comparison struct {
 func HasProxy(files []*workspace.File) bool { return slices.ContainsFunc(files, hasPages) }
 
 func hasPages(f *workspace.File) bool {
-	return f.Err == nil && f.Pages != nil && (f.Pages.Dump.Name != "" || f.Pages.Hosts.Name != "")
+	if f.Err != nil || f.Pages == nil {
+		return false
+	}
+	return f.Pages.Dump.Name != "" || f.Pages.Hosts.Name != ""
 }
 
 // compareSources compares each running proxy with the servers, and then with the files that define its resources.
@@ -63,10 +66,11 @@ func (d *diagnosis) compareSources(ctx context.Context) {
 		switch {
 		case hasPages(f), f.Err == nil && d.Live[f.Name] != nil:
 			proxies = append(proxies, f)
-		case f.Err == nil && !f.Referenced && !f.Skipped && f.Pages == nil && f.Log == nil && !f.IsTranslation() && !f.Unevaluated():
+		case f.IsDesiredState():
 			files = append(files, f)
 		}
 	}
+
 	sources := slices.Clone(d.Sources.Servers)
 	if len(proxies) > 0 {
 		sources = append(sources, d.sourcesIn(files)...)
@@ -74,12 +78,14 @@ func (d *diagnosis) compareSources(ctx context.Context) {
 	if len(d.Sources.Servers) > 0 && d.Sources.Wait != nil {
 		defer d.Sources.Wait()()
 	}
+
 	results := make([][]*comparison, len(proxies))
 	parallel.For(len(proxies), source.MaxConnections, func(i int) {
 		for _, s := range sources {
 			results[i] = append(results[i], d.compare(ctx, proxies[i], s))
 		}
 	})
+
 	d.comparisons = map[string][]*comparison{}
 	for i, f := range proxies {
 		d.comparisons[f.Name] = results[i]
@@ -90,23 +96,23 @@ func (d *diagnosis) compareSources(ctx context.Context) {
 func (d *diagnosis) sourcesIn(files []*workspace.File) (sources []Server) {
 	var all []k8s.Slice
 	var names []string
-	files = slices.DeleteFunc(files, func(f *workspace.File) bool {
-		if !k8s.MentionsSlices(f.Data) {
-			return false
-		}
-		found, _ := k8s.ReadSlices(f.Data) // loading the file has reported its errors
-		if len(found) > 0 {
+	var configs []*workspace.File
+	for _, f := range files {
+		if found := endpointSlicesIn(f); len(found) > 0 {
 			all = append(all, found...)
 			names = append(names, f.Name)
+		} else {
+			configs = append(configs, f)
 		}
-		return len(found) > 0
-	})
-	if len(files) > 0 {
-		sources = append(sources, Server{Reference: drift.SharedFiles(files)})
+	}
+
+	if len(configs) > 0 {
+		sources = append(sources, Server{Reference: drift.SharedFiles(configs)})
 	}
 	if len(all) == 0 {
 		return sources
 	}
+
 	reference, err := drift.Slices(all)
 	if err != nil {
 		d.gap("whether the proxy holds what the EndpointSlices list: "+err.Error(), "")
@@ -117,6 +123,14 @@ func (d *diagnosis) sourcesIn(files []*workspace.File) (sources []Server) {
 		name = names[0]
 	}
 	return append(sources, Server{Reference: reference, slicesIn: name})
+}
+
+func endpointSlicesIn(f *workspace.File) []k8s.Slice {
+	if !k8s.MentionsSlices(f.Data) {
+		return nil
+	}
+	found, _ := k8s.ReadSlices(f.Data) // loading the file has reported its errors
+	return found
 }
 
 func (d *diagnosis) compare(ctx context.Context, f *workspace.File, s Server) *comparison {
@@ -181,7 +195,8 @@ func (p *proxy) isHistory(f *admindump.Fact) bool {
 // hasPassed reports whether a fact belonged to an update or a reconnection that had ended when the proxy was read again.
 func (p *proxy) hasPassed(f *admindump.Fact) bool {
 	passing := []Code{disconnected, notReceived, warming}
-	return p.live && p.verdict != nil && p.reasonFor(f) == nil && slices.Contains(passing, Code(f.Code.Names().Cause))
+	wasReadAgain := p.live && p.verdict != nil
+	return wasReadAgain && p.reasonFor(f) == nil && slices.Contains(passing, Code(f.Code.Names().Cause))
 }
 
 // explanationOf returns why an update has not arrived, or nil if neither the proxy nor its source shows that.
@@ -273,6 +288,7 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 	if len(verdict.Unanswered) > 0 {
 		where = " in " + nameClusters(verdict.Unanswered)
 	}
+
 	why := r.Explanation
 	isAnswer := func(other *drift.Reason) bool {
 		return other != r && other.Explanation != nil && other.Explanation.Code == why.Code
@@ -291,6 +307,7 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 		d.add(cause)
 		return nil
 	}
+
 	d.gap("whether "+d.nameOf(p)+" holds what "+c.source+" has"+where, "")
 	switch {
 	case !c.isServer, errors.Is(verdict.Err, drift.ErrNothingCompared):

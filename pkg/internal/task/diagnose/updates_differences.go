@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
@@ -23,6 +22,7 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 		name = "its control plane"
 	}
 	text := describeDifference(of, r.Changes, clientNoun(p.client), name)
+
 	if r.Follows != nil {
 		if root := d.find(p.Name, r.Follows.Kind, r.Follows.Name, rejected, notReceived, warming); root != nil {
 			if root.Code != notReceived {
@@ -35,6 +35,7 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 	if known := d.find(p.Name, r.Kind, r.Subject, differs); known != nil && !c.isServer { // a server has shown the same
 		return
 	}
+
 	cause := Cause{
 		Code: differs, Effect: NotApplied, Subject: r.Subject, Message: text, Fix: "deliver the update again",
 		kind: r.Kind, stage: atDelivery, proxy: p.Name, stale: []admindump.Subject{of},
@@ -46,6 +47,7 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 	if cause.Explanation == delivery.CodeNotPolled {
 		cause.Effect = Possible
 	}
+
 	if c.isServer {
 		cause.Evidence = []Evidence{
 			{File: p.fileOf("/stats"), Name: "version", Value: cmp.Or(r.HeldVersion, "not shown")},
@@ -54,12 +56,20 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 	} else {
 		cause.Evidence = []Evidence{{File: origin}, {File: p.Name}}
 	}
-	for _, problem := range c.Problems {
-		if t := problem.Traffic; t != nil && t.Max > 0 && r.Kind == admindump.OfCluster && problem.Cluster == r.Subject {
-			cause.Evidence = append(cause.Evidence, Evidence{Name: "share of the cluster's traffic that is affected", Value: phrase.Percent(t.Max)})
-		}
+	if r.Kind == admindump.OfCluster {
+		cause.Evidence = append(cause.Evidence, c.affectedShares(r.Subject)...)
 	}
 	d.add(cause)
+}
+
+// affectedShares returns how much of a cluster's traffic its differences affect.
+func (c *comparison) affectedShares(cluster string) (evidence []Evidence) {
+	for _, problem := range c.Problems {
+		if t := problem.Traffic; problem.Cluster == cluster && t != nil && t.Max > 0 {
+			evidence = append(evidence, Evidence{Name: "share of the cluster's traffic that is affected", Value: phrase.Percent(t.Max)})
+		}
+	}
+	return evidence
 }
 
 // describeDifference says how a client differs from a source. Both have these names in a sentence.
@@ -82,6 +92,7 @@ func describeDifference(of admindump.Subject, changes []drift.Change, client, so
 			changed = append(changed, describeChange(c, source))
 		}
 	}
+
 	if len(extra) > 0 {
 		clauses = append(clauses, fmt.Sprintf("still holds %s, which %s no longer lists", phrase.List(extra, phrase.Few), source))
 	}
@@ -133,6 +144,7 @@ func (d *diagnosis) linkUpdates() {
 		}
 		d.suggestComparison(c)
 	}
+
 	for _, c := range d.Causes {
 		for _, of := range c.stale {
 			at := place{c.proxy, of}
@@ -141,6 +153,7 @@ func (d *diagnosis) linkUpdates() {
 			}
 			c.explains = stronger(cmp.Or(c.explains, Warning), cmp.Or(worst[at], Warning))
 		}
+
 		if !c.verdict {
 			continue
 		}
@@ -157,11 +170,17 @@ func (d *diagnosis) linkUpdates() {
 // suggestComparison names the command that shows whether a host from EDS, which refuses connections, is still meant to be there.
 func (d *diagnosis) suggestComparison(c *Cause) {
 	p := d.proxies[c.proxy]
-	isRefusal := func(e Evidence) bool { return strings.HasSuffix(e.Name, "::"+hostRefusals) }
-	if p == nil || p.verdict != nil || len(d.Sources.Servers) > 0 || !slices.ContainsFunc(c.Evidence, isRefusal) {
+	if p == nil {
 		return
 	}
-	if d.concerns(c, false) && p.knowsSettings(c.Subject) && eds.ClusterType(p.resource(c.Subject).Cluster.Message) == eds.TypeEDS {
+
+	wasCompared := p.verdict != nil || len(d.Sources.Servers) > 0
+	isRefusal := func(e Evidence) bool { return strings.HasSuffix(e.Name, "::"+hostRefusals) }
+	if wasCompared || !slices.ContainsFunc(c.Evidence, isRefusal) {
+		return
+	}
+
+	if d.concerns(c, false) && p.knowsSettings(c.Subject) && usesEDS(p.resource(c.Subject)) {
 		d.gap("whether the source of the assignment still lists the host that refuses connections", p.compareCommand(c.Subject))
 	}
 }

@@ -37,7 +37,8 @@ func (p *proxy) findSharedFaults() {
 // isInSharedResponse reports whether a fact is a rejection of assignments from a server, which Envoy counts for every cluster
 // of the response.
 func (p *proxy) isInSharedResponse(f *admindump.Fact) bool {
-	return f.Code == admindump.RejectionCounted && f.Kind == admindump.OfCluster && !p.readsFile(f.Name) && !p.isHistory(f)
+	rejectsAssignment := f.Code == admindump.RejectionCounted && f.Kind == admindump.OfCluster
+	return rejectsAssignment && !p.readsFile(f.Name) && !p.isHistory(f)
 }
 
 func ruleEvidence(rule string) Evidence { return Evidence{Name: "rule", Value: rule} }
@@ -192,6 +193,7 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 		c.group = fmt.Sprint(p.Name, rejected)
 		others = p.shared.rejected
 	}
+
 	r := cmp.Or(p.reasonFor(f), &drift.Reason{})
 	c.stage = atCountedRejection
 	switch {
@@ -224,7 +226,10 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 		c.Fix = "pass the proxy's log too, which has the time and the reason; then " + fixRejected
 	}
 	c.explain(r.Explanation)
-	if r.Detail == "" && r.Explanation == nil && (p.verdict == nil || p.readsFile(f.Name)) {
+
+	isUnexplained := r.Detail == "" && r.Explanation == nil
+	needsComparison := p.verdict == nil || p.readsFile(f.Name)
+	if isUnexplained && needsComparison {
 		c.gap = Gap{"whether a later update has replaced the rejected one", p.compareCommand(f.Name)}
 	}
 }
@@ -234,6 +239,7 @@ func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
 	c.Fix = fixNotServed
 	c.Message = clientNoun(p.client) + " has never received " + f.Subject.String()
 	why := p.explanationOf(f)
+
 	switch {
 	case f.Code == admindump.NoLEDSEndpoints:
 		c.Message = f.Message
@@ -253,6 +259,7 @@ func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
 	case f.Kind == admindump.OfType:
 		c.Fix = "make the control plane serve them to this node's id and cluster"
 	}
+
 	if f.Detail != "" {
 		c.Message += ": " + f.Detail
 	}

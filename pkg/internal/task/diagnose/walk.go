@@ -78,6 +78,7 @@ func (d *diagnosis) followTraffic() error {
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
 	w.shownByProxies = map[string]bool{}
 	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
+
 	follow := w.followRoutes
 	if d.Request != nil {
 		follow = w.followRequest
@@ -88,6 +89,7 @@ func (d *diagnosis) followTraffic() error {
 		}
 		w.examineTargets(p)
 	}
+
 	if d.Request == nil {
 		if err := w.examineUnrouted(inv.Assignments); err != nil {
 			return err
@@ -97,6 +99,7 @@ func (d *diagnosis) followTraffic() error {
 			return err
 		}
 	}
+
 	w.addUnreachedClusters()
 	w.pointToIdleHosts()
 	w.summarize()
@@ -128,9 +131,11 @@ func (w *walk) examineUnrouted(all []workspace.Assignment) error {
 		for i := range all {
 			a := &all[i]
 			name := clusterName(a.Resource)
-			if w.reached[a.Resource] || a.Resource.IsAggregate() != aggregates || istio.IsBuiltIn(name) && name != w.Name {
+			isUnaskedBuiltIn := istio.IsBuiltIn(name) && name != w.Name
+			if w.reached[a.Resource] || a.Resource.IsAggregate() != aggregates || isUnaskedBuiltIn {
 				continue
 			}
+
 			o := w.options(a.SimulationOptions(nil))
 			o.Clusters = withCluster{a.Deployment, a.Resource}
 			from := origin{proxy: w.runningProxy(a.File), routed: !w.routesKnown[a.Deployment]}
@@ -171,8 +176,14 @@ func (w *walk) plainlyHealthy(r *eds.Resource) bool {
 			}
 		}
 	}
-	return hosts > 0 && len(r.Assignment.GetPolicy().GetDropOverloads()) == 0 && !w.findings.losesTraffic[resourceKey{r.File, r.Name}] && !r.HasSubsets() &&
-		(r.Cluster == nil || r.Cluster.Message.GetUpstreamConnectionOptions() == nil)
+
+	losesRequests := len(r.Assignment.GetPolicy().GetDropOverloads()) > 0 || w.findings.losesTraffic[resourceKey{r.File, r.Name}]
+	if hosts == 0 || losesRequests {
+		return false
+	}
+
+	hasConnectionOptions := r.Cluster != nil && r.Cluster.Message.GetUpstreamConnectionOptions() != nil
+	return !r.HasSubsets() && !hasConnectionOptions
 }
 
 // mayHaveIneffectiveSettings reports whether a route and its cluster may not fit together, which only a simulation shows.
@@ -180,9 +191,17 @@ func mayHaveIneffectiveSettings(t simulate.Target, r *eds.Resource, clusters sim
 	if r.Cluster == nil {
 		return false
 	}
-	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
+	if len(t.MetadataMatch) > 0 {
+		return true
+	}
+
 	routes, known := clusters.(interface{ Usage(string) deployment.Usage })
-	return len(t.MetadataMatch) > 0 || known && routes.Usage(t.Cluster).Hashed != (policy.Picker().Hash != nil)
+	if !known {
+		return false
+	}
+	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
+	clusterHashes := policy.Picker().Hash != nil
+	return routes.Usage(t.Cluster).Hashed != clusterHashes
 }
 
 func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from origin) error {
@@ -190,29 +209,45 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 	if err != nil {
 		return fmt.Errorf("%s: %w", split.Name, err)
 	}
+
 	before := len(w.Causes)
 	for _, share := range result.Clusters {
 		p := &part{ClusterShare: share, origin: from, result: result, resource: o.Clusters.Assignment(share.Name)}
 		p.elsewhere = p.resource == nil && o.MayBeElsewhere != nil && o.MayBeElsewhere(share.Name)
-		if w.Name != "" && w.Name == share.Aggregate || w.asksAbout(share.Name, p.resource) {
+		asksAboutAggregate := w.Name != "" && w.Name == share.Aggregate
+		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) {
 			p.collect(split)
 			w.examine(p)
 		} else if p.resource != nil {
 			w.reached[p.resource] = true
 		}
 	}
+
 	if result.Unavailable > split.Unavailable && (w.Name == "" || w.Name == split.Name) {
 		w.explainAggregates(result.TypedNotes(), from)
 	}
-	if w.Request != nil && from.call == nil || len(w.Causes) > before {
+	isAskedRequest := w.Request != nil && from.call == nil
+	if isAskedRequest || len(w.Causes) > before {
 		w.addAssumptions(result)
 	}
+
 	for _, n := range result.TypedNotes() { // ignored weights are findings, and so causes
-		if n.Code == "no-effect" || n.Code == "hash-ineffective" || n.Code == "unresolved" && (w.Endpoints != nil || w.Name != "") {
+		if w.needsNote(n) {
 			w.addNotes(n)
 		}
 	}
 	return nil
+}
+
+// needsNote reports whether a note of a simulation belongs in the answer to the question.
+func (q *Question) needsNote(n diag.Note) bool {
+	switch n.Code {
+	case "no-effect", "hash-ineffective":
+		return true
+	case "unresolved":
+		return q.Endpoints != nil || q.Name != ""
+	}
+	return false
 }
 
 // explainAggregates adds the aggregate clusters that can serve no request.
