@@ -80,8 +80,6 @@ func (r *Result) displayed(reason Reason, i int) Reason {
 	switch reason.Kind {
 	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered, reasonUncompared, templateFile:
 		d.Unjudged = true
-	case reasonKept:
-		d.Advice = "mark it DRAINING in this change and remove it in the next, or set ignore_health_on_host_removal"
 	case reasonWarmUp:
 		d.Advice = "to avoid that, add the new hosts first and take the old ones out in a later change"
 	case reasonDropAlone, reasonBlindSpot:

@@ -52,15 +52,17 @@ func (r *Result) reviewLeftovers(u *hostload.Update) {
 	if len(u.Kept) > 0 {
 		message := fmt.Sprintf("%s no longer lists %s, but Envoy sends requests to a removed host until it fails its health checks",
 			theSubject, phrase.List(u.Kept, phrase.Few))
-		check := "no removed host is stopped while it serves: mark it DRAINING in this change and remove it in the next, " +
-			"or set ignore_health_on_host_removal"
-		r.advise(reasonKept, r.changeOfHost(u.Kept[0]), message, check)
+		advice := "mark it DRAINING in this change and remove it in the next, or set ignore_health_on_host_removal"
+		reason := newReason(reasonKept, r.Name, r.changeOfHost(u.Kept[0]), message)
+		reason.Display.Advice = advice
+		r.addReason(reason.asAdvice("no removed host is stopped while it serves: " + advice))
 	}
 
 	if len(u.Doubled) > 0 {
 		message := fmt.Sprintf("a running Envoy keeps a second copy of %s in %s, which ignores a drain while it passes its health checks",
 			phrase.List(u.Doubled, phrase.Few), theSubject)
-		r.advise(reasonKept, r.changeOfHost(u.Doubled[0]), message, "Envoy restarts after this change, or set ignore_health_on_host_removal")
+		reason := newReason(reasonKept, r.Name, r.changeOfHost(u.Doubled[0]), message)
+		r.addReason(reason.asAdvice("Envoy restarts after this change, or set ignore_health_on_host_removal").withCheckShown())
 	}
 }
 
