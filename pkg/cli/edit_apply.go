@@ -197,13 +197,17 @@ func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 		r.Remarks = e.remarks
 		return r
 	}
-	r.Remarks = t.OldAPIWarning(e.File)
+
 	judged, after := t.File, e.File
 	if t.linked != nil {
 		judged = t.linked
 		after = judged.Parse(e.Data)
 	}
-	r.Unapplied = o.unapplied(judged, after)
+
+	r.Remarks = t.OldAPIWarning(e.File)
+	if isRejected := len(r.Remarks) > 0; !isRejected { // or a running Envoy applies no part of the edit
+		r.Unapplied = o.unapplied(judged, after)
+	}
 	judged.Judge(r, after, o.settings, o.sync.limit())
 	r.Remarks = append(r.Remarks, e.remarks...)
 	return r

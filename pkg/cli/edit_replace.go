@@ -29,7 +29,7 @@ func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope
 		return usageError(fmt.Errorf("replace: %w", err))
 	}
 	err = o.applyTo(ctx, env, scope, selectors[:1], true, func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: o.settings}
+		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: t.PlanningSettings(o.settings)}
 		e, err := o.plan(t, selectors.RefuseNamed(t.ReplaceVerb(request)))
 		if err == nil {
 			e.remarks = request.Remarks

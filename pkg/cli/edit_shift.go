@@ -16,10 +16,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // editClientFlags are the flags of simulate that describe the client, and so apply to the shares of an edit.
@@ -46,10 +44,7 @@ func (o *editOptions) shiftPlanner(paths []string, args []string) (planner, erro
 		return nil, usageError(fmt.Errorf("shift: %w", err))
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Shift{Selector: selection, Share: share, Settings: o.settings}
-		if t.ToleratesOldAPI() {
-			request.Settings = o.documentedSettings
-		}
+		request := &rewrite.Shift{Selector: selection, Share: share, Settings: t.PlanningSettings(o.settings)}
 		e, err := o.plan(t, t.ShiftVerb(request))
 		if err != nil {
 			return nil, o.shiftError(err, args[0], args[1])
@@ -61,13 +56,6 @@ func (o *editOptions) shiftPlanner(paths []string, args []string) (planner, erro
 		}
 		return e, t.CheckComputedWeights(e.Data)
 	}, nil
-}
-
-// documentedSettings give shares to an assignment that is rejected for using the original API.
-func (o *editOptions) documentedSettings(a *workspace.Assignment) *simulate.Options {
-	options := *o.settings(a)
-	options.AsDocumented = oldapi.IsUsedBy(a.Resource)
-	return &options
 }
 
 // drainHints returns the command that gives a selection none or all of the traffic, if there is one.

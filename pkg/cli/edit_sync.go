@@ -63,7 +63,7 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, paths []string, 
 		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint+o.commandLine(paths, "remove", "all"))}
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: o.settings}
+		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: t.PlanningSettings(o.settings)}
 		allHosts := rewrite.Selectors{{}}
 		e, err := o.plan(t, allHosts.RefuseNamed(t.SyncVerb(request)))
 		if err != nil {

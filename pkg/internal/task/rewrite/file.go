@@ -30,7 +30,8 @@ type File struct {
 	withRoutes bool             // the edit changes routes
 	accepted   *eds.File        // a version that Review found every client to accept
 
-	toleratesOldAPI bool
+	toleratesOldAPI     bool
+	isRejectedForOldAPI map[string]bool // by the name of the assignment
 }
 
 // Read loads a file. A caller that will save it should hold its atomicfile lock.

@@ -6,7 +6,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
+	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -21,14 +23,29 @@ func (f *File) TolerateOldAPI() {
 		return
 	}
 
-	if slices.ContainsFunc(f.Resources, oldapi.HasOldVersion) || len(f.oldAPIErrors(f.Parse(f.Data))) > 0 {
+	f.isRejectedForOldAPI = map[string]bool{}
+	for _, x := range f.oldAPIErrors(f.Parse(f.Data)) {
+		f.isRejectedForOldAPI[x.Resource] = true
+	}
+
+	if len(f.isRejectedForOldAPI) > 0 || slices.ContainsFunc(f.Resources, oldapi.HasOldVersion) {
 		f.toleratesOldAPI = true
 		f.report = nil
 	}
 }
 
-// ToleratesOldAPI reports whether TolerateOldAPI had an effect.
-func (f *File) ToleratesOldAPI() bool { return f.toleratesOldAPI }
+// PlanningSettings returns the settings for a verb that decides by shares. A rejected assignment has those only as documented.
+func (f *File) PlanningSettings(settings Settings) Settings {
+	if !f.toleratesOldAPI {
+		return settings
+	}
+
+	return func(a *workspace.Assignment) *simulate.Options {
+		options := *settings(a)
+		options.AsDocumented = f.isRejectedForOldAPI[a.Name]
+		return &options
+	}
+}
 
 // validate returns the report by which a version is reviewed.
 func (f *File) validate(version *eds.File) validate.Report {
