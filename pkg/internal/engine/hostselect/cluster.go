@@ -41,7 +41,7 @@ func labelled(cla *endpointv3.ClusterLoadAssignment, cluster, assignment string)
 	label := &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{
 		clusterNamespace: {Fields: map[string]*structpb.Value{"name": structpb.NewStringValue(cluster), "assignment": structpb.NewStringValue(assignment)}},
 	}}
-	view := &endpointv3.ClusterLoadAssignment{ClusterName: cla.GetClusterName(), Policy: cla.GetPolicy()}
+	view := &endpointv3.ClusterLoadAssignment{ClusterName: cla.GetClusterName(), Policy: cla.GetPolicy(), NamedEndpoints: cla.GetNamedEndpoints()}
 	for _, g := range cla.GetEndpoints() {
 		view.Endpoints = append(view.Endpoints, &endpointv3.LocalityLbEndpoints{
 			Locality: g.GetLocality(), Priority: g.GetPriority(), LoadBalancingWeight: g.GetLoadBalancingWeight(),

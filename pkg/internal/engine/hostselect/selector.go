@@ -129,6 +129,7 @@ func (t *term) matchAddress(group *endpointv3.LocalityLbEndpoints, endpoint *end
 // So that a typing error cannot select everything, KEY!=VALUE matches nothing in an assignment in which KEY=VALUE matches
 // nothing, unless the key is health.
 func (s Selector) Select(cla *endpointv3.ClusterLoadAssignment) ([]Ref, error) {
+	cla = s.withNamedEndpoints(cla)
 	if s.mixesKinds(cla) {
 		s.terms, s.list = slices.Concat(s.terms, s.list), nil
 	}
