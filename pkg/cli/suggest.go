@@ -81,12 +81,12 @@ var flagGuesses = map[string][]string{
 	"ignore": {"--rule ID=off", "--accept"},
 	"to":     {"--to-format", "--to-shape", "--to-api-version"},
 	"down":   {"--fail SELECTOR", "--unreachable SELECTOR"},
-	"zone":   {"--node-locality REGION/ZONE"},
+	"zone":   {"edit zone=ZONE", "edit add HOST,zone=ZONE", "create HOST:PORT,zone=ZONE", "--node-locality REGION/ZONE"},
 	"path":   {"--route HOST/PATH"},
 	"port": {
 		"serve --listen HOST:PORT", "--listener PORT",
 		"fetch HOST:PORT", "watch HOST:PORT",
-		"validate xds://HOST:PORT", "validate admin://HOST:PORT", "diff admin://HOST:PORT", "why HOST:PORT", "status HOST:PORT",
+		"validate xds://HOST:PORT", "validate admin://HOST:PORT", "diff admin://HOST:PORT", "why --listener PORT", "why HOST:PORT", "status HOST:PORT",
 	},
 }
 
@@ -127,18 +127,22 @@ func formatSpelling(cmd *cobra.Command, format string) string {
 	return ""
 }
 
-// applicable returns the spellings of flagGuesses that work in a command.
+// applicable returns the spellings of flagGuesses that work in a command. Its own ones replace those for any command.
 func applicable(cmd *cobra.Command, spellings []string) []string {
-	var out []string
+	var own, general []string
 	for _, spelling := range spellings {
 		first, rest, _ := strings.Cut(spelling, " ")
 		if name, isFlag := strings.CutPrefix(first, "--"); isFlag && cmd.Flags().Lookup(name) != nil {
-			out = append(out, spelling)
+			general = append(general, spelling)
 		} else if first == cmd.Name() {
-			out = append(out, rest)
+			own = append(own, rest)
 		}
 	}
-	return out
+
+	if len(own) > 0 {
+		return own
+	}
+	return general
 }
 
 // suggestAny returns the hint that offers the spellings, and no hint if there are none.
