@@ -16,11 +16,15 @@ func (r *Result) Share(s selector.Selector) (float64, error) {
 	for _, ref := range refs {
 		selected[ref] = true
 	}
-	sum := 0.0
+
+	// Kahan summation keeps the error within the tolerance of assertions, however many hosts there are.
+	var sum, excess float64
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
 		if selected[selector.Ref{Group: e.Group, Index: e.Index}] {
-			sum += e.Share
+			term := e.Share - excess
+			next := sum + term
+			sum, excess = next, (next-sum)-term
 		}
 	}
 	return min(sum, 1), nil

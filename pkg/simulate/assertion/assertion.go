@@ -1,5 +1,5 @@
 // Package assertion evaluates CEL expressions over simulation results: the fields of the JSON output by their names, and
-// share(SELECTOR), the share of the endpoints that a selector picks.
+// share(SELECTOR), the share of the endpoints that a selector picks. Numbers within 1e-12 compare as equal.
 package assertion
 
 import (
@@ -12,12 +12,11 @@ import (
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
-
-// shareFunction is the name of the function that adds up the shares of a selection.
-const shareFunction = "share"
 
 // Assertion is a compiled expression.
 type Assertion struct {
@@ -38,7 +37,7 @@ func Compile(texts []string) ([]*Assertion, error) {
 	for _, text := range texts {
 		checked, err := compile(env, text)
 		if err != nil {
-			return nil, fmt.Errorf("assertion %q: %w", text, err)
+			return nil, hint.With(fmt.Errorf("assertion %q: %w", text, err), expression.PercentHints(text)...)
 		}
 		if t := checked.OutputType(); !t.IsExactType(types.BoolType) && !t.IsExactType(types.DynType) {
 			return nil, fmt.Errorf("assertion %q: must be true or false, but has type %s", text, t)
@@ -97,18 +96,18 @@ func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome
 }
 
 func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, error) {
-	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState))
+	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), expression.TolerantComparisons())
 	if err != nil {
 		return Outcome{}, err
 	}
 	value, details, err := program.Eval(fields)
 	for _, name := range []string{"fleet", "failures", "capacity"} {
-		if err != nil && fields[name] == nil && a.uses(name) {
+		if err != nil && fields[name] == nil && expression.Uses(a.text, name) {
 			return Outcome{}, fmt.Errorf("%s is available only with --%s", name, name)
 		}
 	}
 	switch {
-	case err != nil && fields["outcome"] == nil && a.uses("outcome"):
+	case err != nil && fields["outcome"] == nil && expression.Uses(a.text, "outcome"):
 		return Outcome{}, errors.New("outcome is available only with --unreachable or --max-failed")
 	case err != nil && strings.Contains(err.Error(), "no such overload"):
 		return Outcome{}, fmt.Errorf("%w (numbers in a result are doubles: write 2.0 instead of 2)", err)
@@ -124,16 +123,6 @@ func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, erro
 		out.Values = explain(a.ast.NativeRep(), details.State())
 	}
 	return out, nil
-}
-
-// uses reports whether the expression refers to a variable.
-func (a *Assertion) uses(variable string) bool {
-	for _, reference := range a.ast.NativeRep().ReferenceMap() {
-		if reference.Name == variable {
-			return true
-		}
-	}
-	return false
 }
 
 func (s *Scope) share(r *simulate.Result, arg ref.Val) ref.Val {

@@ -6,6 +6,8 @@ import (
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/functions"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 )
 
 // newEnvironment declares the fields of a result and the share function. All are dynamically typed, so that they can
@@ -13,7 +15,7 @@ import (
 func newEnvironment(share functions.UnaryOp) (*cel.Env, error) {
 	options := []cel.EnvOption{
 		cel.CrossTypeNumericComparisons(true),
-		cel.Function(shareFunction, cel.Overload("share_string", []*cel.Type{cel.StringType}, cel.DynType, cel.UnaryBinding(share))),
+		cel.Function(expression.ShareFunction, cel.Overload("share_string", []*cel.Type{cel.StringType}, cel.DynType, cel.UnaryBinding(share))),
 	}
 	for _, name := range fieldNames() {
 		options = append(options, cel.Variable(name, cel.DynType))

@@ -4,6 +4,7 @@ import (
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/ast"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -32,7 +33,7 @@ func (s *Scope) Add(assertions []*Assertion, r *simulate.Result) {
 // literalSelectors returns the quoted arguments of share. Invalid ones are reported when the expression is evaluated.
 func literalSelectors(checked *cel.Ast) map[string]selector.Selector {
 	selectors := map[string]selector.Selector{}
-	for _, call := range ast.MatchDescendants(ast.NavigateAST(checked.NativeRep()), ast.FunctionMatcher(shareFunction)) {
+	for _, call := range ast.MatchDescendants(ast.NavigateAST(checked.NativeRep()), ast.FunctionMatcher(expression.ShareFunction)) {
 		if arg := call.AsCall().Args()[0]; arg.Kind() == ast.LiteralKind {
 			text, _ := arg.AsLiteral().Value().(string)
 			if selection, err := selector.Parse(text); err == nil {
