@@ -80,10 +80,13 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 		c.result.Dropped += via.Share * (1 - pass)
 		via.Share *= pass
 	}
-	if rate := float64(min(own.MaintenancePercent, 100)) / 100; !t.TCP && rate > 0 {
+	if t.skipsRouter(u.name, c.set) {
+		own.MaintenancePercent, own.Drops = 0, nil
+	}
+	if rate := float64(min(own.MaintenancePercent, 100)) / 100; rate > 0 {
 		drop([]Drop{{Category: "maintenance_mode", Configured: rate, Share: rate}}, 1-rate)
 	}
-	if !t.TCP && len(own.Drops) > 0 {
+	if len(own.Drops) > 0 {
 		drop(composedDrops(u.resource.Assignment))
 	}
 	c.noteEnvoyMembers(u)

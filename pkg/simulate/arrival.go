@@ -28,12 +28,17 @@ type arrival struct {
 // applyArrival adapts Envoy's input to the way in which requests reach the cluster.
 func (s *run) applyArrival(in *envoy.Input) {
 	in.Choice = s.arrival.choice
-	if s.arrival.TCP || s.arrival.aggregate != nil { // only the router checks it, and only for the cluster that the route names
+	if len(in.Drops) == 0 && in.MaintenancePercent == 0 {
+		return
+	}
+
+	skipsRouter := s.arrival.skipsRouter(s.cluster().GetName(), s.o.Clusters)
+	if skipsRouter || s.arrival.aggregate != nil { // only the router checks it, and only for the cluster that the route names
 		in.MaintenancePercent = 0
 	}
 	switch {
 	case len(in.Drops) == 0:
-	case s.arrival.TCP:
+	case skipsRouter:
 		in.Drops = nil
 		s.result.note("drops-skipped", "drop_overloads does not apply to a TCP proxy")
 	case s.arrival.aggregate != nil:

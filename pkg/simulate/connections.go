@@ -37,6 +37,23 @@ func (t *Target) unit(cluster string, client diag.Client, clusters ClusterSet) U
 	return UnitRequests
 }
 
+// skipsRouter reports whether a target sends only the connections of TCP proxies, which ignore drops and maintenance mode.
+// Without a route, the input has to show that nothing else uses the cluster.
+func (t *Target) skipsRouter(cluster string, clusters ClusterSet) bool {
+	if t.TCP {
+		return true
+	}
+	listeners, known := clusters.(interface{ MayGetRequests(string) bool })
+	return known && t.unit(cluster, diag.Envoy, clusters) == UnitConnections && !listeners.MayGetRequests(cluster)
+}
+
+// correctUnit accounts for drops in a cluster that may have other users than TCP proxies: what is dropped are their requests.
+func (r *Result) correctUnit() {
+	if r.Unit == UnitConnections && r.Dropped > 0 {
+		r.Unit = UnitMixed
+	}
+}
+
 // noteOpenConnections says that a share of 0 does not empty a host that was taken out of service behind a TCP proxy.
 func (s *run) noteOpenConnections() {
 	drained := func(e Endpoint) bool {

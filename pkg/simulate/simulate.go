@@ -55,6 +55,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 			return nil, err
 		}
 	}
+	s.result.correctUnit()
 	s.noteIneffective(r)
 	s.applyRequestHash()
 	s.addOutcome()

@@ -175,6 +175,7 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 		return c.withoutShares(), nil
 	}
 	c.finish()
+	c.result.correctUnit()
 	c.keepRouting(targets)
 	c.o.Cache.shareEndpoints(c.result)
 	return c.result, nil

@@ -54,6 +54,12 @@ type routing struct {
 	chains []*Chain
 	usages map[string]Usage
 
+	indexSenders sync.Once
+	senders      map[string][]Sender
+
+	findOthers sync.Once
+	others     otherRequests
+
 	identify   sync.Once
 	controller *controlplane.Plane
 }

@@ -46,23 +46,8 @@ func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 	all := map[string]Usage{}
 	add := func(name string, u Usage) { all[name] = all[name].union(u) }
 	for _, c := range chains {
-		tcp := Usage{TCP: true, Hashed: len(c.TCP.GetHashPolicy()) > 0}
-		add(c.TCP.GetCluster(), tcp)
-		for _, weighted := range c.TCP.GetWeightedClusters().GetClusters() {
-			add(weighted.GetName(), tcp)
-		}
-		for _, host := range c.Config.GetVirtualHosts() {
-			for _, r := range host.GetRoutes() {
-				action := r.GetRoute()
-				u := Usage{
-					HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
-					RetriesOtherPriorities: RetriesOtherPriorities(host, action),
-				}
-				add(action.GetCluster(), u)
-				for _, weighted := range action.GetWeightedClusters().GetClusters() {
-					add(weighted.GetName(), u)
-				}
-			}
+		for _, s := range c.senders() {
+			add(s.Cluster, s.usage())
 		}
 	}
 	for _, aggregate := range aggregates {
@@ -72,6 +57,17 @@ func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 		}
 	}
 	return all
+}
+
+func (s Sender) usage() Usage {
+	if s.Route == nil {
+		return Usage{TCP: true, Hashed: len(s.Chain.TCP.GetHashPolicy()) > 0}
+	}
+	action := s.Route.GetRoute()
+	return Usage{
+		HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
+		RetriesOtherPriorities: RetriesOtherPriorities(s.Host, action),
+	}
 }
 
 // RetriesOtherPriorities looks at the route's retry policy, which replaces that of the virtual host entirely.

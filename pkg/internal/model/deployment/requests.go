@@ -1,0 +1,53 @@
+package deployment
+
+import (
+	"slices"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
+)
+
+// otherRequests are those that Usage does not show.
+type otherRequests struct {
+	toAnyCluster bool            // some routes are not in the input, or choose their cluster at run time
+	clusters     map[string]bool // that mirrors and filters call
+}
+
+// MayGetRequests reports whether anything but a TCP proxy may use a cluster. d may be nil.
+func (d *Deployment) MayGetRequests(cluster string) bool {
+	if !d.Usage(cluster).OnlyTCP() {
+		return true
+	}
+	d.routing.findOthers.Do(func() { d.routing.others = d.findOtherRequests() })
+	return d.routing.others.toAnyCluster || d.routing.others.clusters[cluster]
+}
+
+func (d *Deployment) findOtherRequests() otherRequests {
+	if d.LacksListeners() || slices.ContainsFunc(d.Chains(), (*Chain).mayRouteAnywhere) {
+		return otherRequests{toAnyCluster: true}
+	}
+
+	called := map[string]bool{}
+	for _, c := range d.Chains() {
+		for _, reference := range slices.Concat(clusterref.Within(c.HTTP), clusterref.Within(c.Config)) {
+			if reference.Use != clusterref.Health {
+				called[reference.Cluster] = true
+			}
+		}
+	}
+	return otherRequests{clusters: called}
+}
+
+// LacksVirtualHosts reports whether the chain has virtual hosts that are not in the input.
+func (c *Chain) LacksVirtualHosts() bool {
+	if c.Config == nil {
+		return c.HTTP != nil
+	}
+	return c.Config.GetVhds() != nil
+}
+
+func (c *Chain) mayRouteAnywhere() bool {
+	hasMatcher := slices.ContainsFunc(c.Config.GetVirtualHosts(), func(h *routev3.VirtualHost) bool { return h.GetMatcher() != nil })
+	return hasMatcher || c.LacksVirtualHosts() || slices.ContainsFunc(c.senders(), Sender.choosesAtRunTime)
+}
