@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // maxEditItems is how many changes of an assignment an edit names without -v.
@@ -89,6 +90,9 @@ func editNotes(r *rewrite.Report) []noted {
 			all = append(all, noted{notes: []partNote{{Note: unknown}}})
 		} else if movesTraffic(e) {
 			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(e.TypedNotes())})
+		} else if e.Unit == simulate.UnitConnections { // say why a new drop moves nothing
+			skipped, _ := partition(e.TypedNotes(), func(n diag.Note) bool { return n.Code == "drops-skipped" })
+			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(skipped)})
 		}
 	}
 	return all

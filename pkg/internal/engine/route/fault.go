@@ -23,7 +23,7 @@ func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate flo
 	if !matches || cmp.Or(fault.GetUpstreamCluster(), cluster) != cluster {
 		return 0, true
 	}
-	key := cmp.Or(fault.GetAbortPercentRuntime(), "fault.http.abort.abort_percent")
+	key := abortKey(fault)
 	switch r, nodes := s.request, fault.GetDownstreamNodes(); {
 	case r == nil:
 		decided = decided && len(nodes) == 0
@@ -47,6 +47,11 @@ func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate flo
 		s.abortsUncertain = true
 	}
 	return readFraction(&corev3.RuntimeFractionalPercent{DefaultValue: abort.GetPercentage(), RuntimeKey: key}, s.runtime).value(), true
+}
+
+// abortKey returns the runtime key that overrides the percentage of aborts.
+func abortKey(fault *faultv3.HTTPFault) string {
+	return cmp.Or(fault.GetAbortPercentRuntime(), "fault.http.abort.abort_percent")
 }
 
 // drop records that a fraction of a share is dropped, and returns how much of all requests that is.

@@ -41,13 +41,14 @@ const (
 
 // fieldTable is the content of fields.txt.
 type fieldTable struct {
-	classes map[string]map[string]Class // by section and name
-	limits  map[protoreflect.FullName]limit
-	selects map[protoreflect.FullName]bool
+	classes  map[string]map[string]Class // by section and name
+	limits   map[protoreflect.FullName]limit
+	selects  map[protoreflect.FullName]bool
+	purposes map[string]Purpose // by FilterKind
 }
 
 var table = sync.OnceValue(func() fieldTable {
-	t := fieldTable{map[string]map[string]Class{}, map[protoreflect.FullName]limit{}, map[protoreflect.FullName]bool{}}
+	t := fieldTable{map[string]map[string]Class{}, map[protoreflect.FullName]limit{}, map[protoreflect.FullName]bool{}, map[string]Purpose{}}
 	var section string
 	for line := range strings.Lines(tableText) {
 		switch words := strings.Fields(line); {
@@ -71,6 +72,8 @@ func (t fieldTable) add(section, keyword, entry string) {
 		t.limits[field] = limit{unset: unset, zeroDisables: keyword == "timeouts"}
 	case "selects":
 		t.selects[field] = true
+	case string(Pins), string(Aborts), string(Throttles):
+		t.purposes[name] = Purpose(keyword)
 	default:
 		if t.classes[section] == nil {
 			t.classes[section] = map[string]Class{}

@@ -32,6 +32,7 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 			if err := j.run(f); err != nil {
 				r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 			}
+			r.Notes = append(r.Notes, j.sessionNotes()...)
 			r.Effects = append(r.Effects, j.effects...)
 			warnings = append(summarize(j.concerns), socketWarnings(p)...)
 		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
