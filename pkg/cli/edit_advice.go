@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/engine/localityweight"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -73,7 +74,9 @@ func (o *editOptions) unapplied(f *rewrite.File, after *eds.File) (findings []di
 func localityRemarks(edited *author.Edited, text string) (remarks []rewrite.Remark) {
 	s, _ := selector.Parse(text) // the verb has parsed it already
 	for _, c := range edited.Changes {
-		isMeant := func(r *eds.Resource) bool { return r.Name == c.Name && rewrite.PicksWeightedLocality(s, r.Assignment) }
+		isMeant := func(r *eds.Resource) bool {
+			return r.Name == c.Name && localityweight.MayBeMeant(s, r.Assignment.GetEndpoints())
+		}
 		if slices.ContainsFunc(edited.File.Resources, isMeant) {
 			n := diag.Notef("locality-has-weight", "this changes the weight of each host in %s; to change the locality's own weight, use --locality", text)
 			remarks = append(remarks, rewrite.Warning(n.About(c.Name)))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
@@ -16,7 +17,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
 type simulateOptions struct {
@@ -70,7 +70,9 @@ of all its clusters. --routes shows every route and TCP proxy.
 the sidecar of that Pod or Deployment. It needs the program edsctl-istio.
 
 --fleet sums the traffic of all callers. --failures fails each zone, region,
-priority or endpoint in turn and ranks the outcomes.
+priority or endpoint in turn and ranks the outcomes. An assertion covers only the
+state before those failures, unless it uses the list of them:
+  --assert ` + assertFailuresExample + `
 
 Exits 1 if the client rejects an assignment, an assertion is false, a host
 exceeds --capacity, or more requests fail than --max-failed allows.`,
@@ -152,10 +154,14 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	if err := o.check(args); err != nil {
 		return err
 	}
-	assertions, err := assertion.Compile(o.assertions)
+	assertions, err := compileAssertions(env, "--assert", o.assertions)
 	if err != nil {
-		return usagef("--assert: %w", err)
+		return err
 	}
+	if o.failures != "" {
+		warnOfUncheckedFailures(env, o.assertions)
+	}
+
 	options, err := o.simulation(cmd, env)
 	if err != nil {
 		return err
@@ -224,6 +230,11 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 	if err := resolveNodeLocality(shared, in); err != nil {
 		return nil, nil, err
 	}
+	if len(in) > 1 && o.rps > 0 {
+		const text = "each cluster is assumed to receive the whole --rps; to divide it as a route does, use --route"
+		o.gaps.addNotes(diag.Note{Code: "rps-per-cluster", Text: text})
+	}
+
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
@@ -242,6 +253,7 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 	progress := newProgress(env, "simulating")
 	defer progress.finish()
 	plan := scenario.Plan{Compare: o.compare, Failures: scenario.Domain(o.failures), Capacity: o.capacity, Progress: progress.set}
+	plan.HasAssertions = len(o.assertions) > 0
 	plan.WhatIfs = describeWhatIfs(cmd.Flags())
 	if o.maxFailed.set {
 		plan.MaxFailed = &o.maxFailed.fraction

@@ -71,7 +71,7 @@ To gate a rollout, combine --until with --timeout, which exits 4.`,
 }
 
 func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) error {
-	until, err := compileUntil(o.until)
+	until, err := compileUntil(env, o.until)
 	if err != nil {
 		return err
 	}
@@ -176,13 +176,9 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 	return errors.Join(recordErr, recorder.Close(), err)
 }
 
-func compileUntil(expr string) ([]*assertion.Assertion, error) {
+func compileUntil(env *Env, expr string) ([]*assertion.Assertion, error) {
 	if expr == "" {
 		return nil, nil
 	}
-	until, err := assertion.Compile([]string{expr})
-	if err != nil {
-		return nil, usagef("--until: %w", err)
-	}
-	return until, nil
+	return compileAssertions(env, "--until", []string{expr})
 }

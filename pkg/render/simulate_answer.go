@@ -24,6 +24,7 @@ type answer struct {
 	// consequence describes the shares, and is empty without them. It is notable unless it only says where the requests go.
 	consequence problem
 	notable     bool
+	figure      figure
 	reasons     []string   // sentences that follow the headline
 	notes       diag.Notes // without those that the headline states
 }
@@ -51,6 +52,7 @@ func newAnswer(r, before *simulate.Result, context scenario.ResultContext, o Opt
 	a := &answer{Result: r, before: before, context: context, refusal: refusalOf(r, context, o)}
 	if substitute := context.Substitute; substitute != nil && hasShares(substitute.Result) {
 		a.Result, a.before = substitute.Result, substitute.Before
+		a.context.Weighted = substitute.Weighted
 	}
 	if a.mayNeedNoHosts() {
 		a.Result, a.before = asUntraced(a.Result), asUntraced(a.before)
@@ -136,14 +138,16 @@ const unlessHostless = "unless the type is ORIGINAL_DST or aggregate"
 // describe sets the consequence and its reasons.
 func (a *answer) describe() {
 	r := a.Result
+	a.figure = a.chooseFigure()
 	a.consequence = worstFailure(r).and(a.present())
 	if a.mayNeedNoHosts() {
 		a.consequence = problem{status: "no hosts listed", details: "no hosts are listed, so requests fail " + unlessHostless}
 	}
-	a.notable = a.consequence.details != ""
-	if !a.notable {
-		a.consequence.details = destinations(r)
+	a.notable = a.consequence.details != "" || a.figure.kind == ofWeighted
+	if a.consequence.details == "" {
+		a.consequence.details = a.figure.describeAlone(r)
 	}
+
 	a.consequence.status = cmp.Or(a.consequence.status, detours(r), escape.Count(len(r.Endpoints), "endpoint"))
 	if reason := lossReason(r); reason != "" {
 		a.reasons = append(a.reasons, reason)
@@ -157,52 +161,94 @@ func (a *answer) describe() {
 	}
 }
 
-// present describes the traffic without any of the ranked failures. It is empty if nothing is notable.
+// present describes the traffic without any of the ranked failures. It is empty if nothing but the figure is notable.
 func (a *answer) present() problem {
 	r := a.Result
-	p := worstProblem(r)
 	if len(r.Failures) > 0 {
-		p.details = labelled("already,", joinNonEmpty("; ", p.details, describePortions(r, []portion{untraced(r)})))
-		if r.LocalityWeighted != nil {
-			p.details = joinNonEmpty("; ", p.details, "this differs if the cluster uses locality weights")
-		}
-		return p
+		return a.beforeFailures()
 	}
+
+	p := worstProblem(r)
 	p.details = joinNonEmpty("; ", p.details, detours(r))
-	if a.before != nil && hasShares(a.before) {
-		p.details = a.comparedWithBefore(p.details)
+	pendingFigure := a.figure.describe(r)
+	hasOnlyFigure := a.figure.kind != noFigure && detours(r) == "" && !isDisrupted(r)
+	switch {
+	case a.before == nil || !hasShares(a.before):
+	case hasOnlyFigure && r.LocalityWeighted == nil:
+		p.details = cmp.Or(p.details, a.figure.describeAlone(r)) + "; " + a.describeMoved(phrase.Percent(a.moved())+" move")
+		pendingFigure = ""
+	default:
+		p.details = a.comparedWithBefore()
 	}
-	if r.Fleet != nil {
-		crossing := describePortions(r, []portion{{r.Fleet.CrossZone, "cross zones"}})
-		p.details = joinNonEmpty("; ", p.details, cmp.Or(crossing, "no "+unitOf(r)+" cross zones"))
-	}
-	if local := keptInZone(r, a.context.NodeLocality); local != "" {
-		if p.details == "" && len(r.Clusters) > 1 {
-			p.details = destinations(r)
-		}
-		p.details = joinNonEmpty("; ", p.details, local)
-	}
+
+	p.details = a.withZones(p.details)
 	if r.LocalityWeighted != nil {
-		p = p.and(a.localityMode())
+		p.details = joinNonEmpty("; ", p.details, labelled("by default,", pendingFigure))
+		return p.and(a.localityMode())
+	}
+	if p.details != "" {
+		p.details = joinNonEmpty("; ", p.details, pendingFigure)
 	}
 	return p
 }
 
-// comparedWithBefore puts the requests that move in front of a consequence that the what-ifs do not change.
-func (a *answer) comparedWithBefore(details string) string {
-	isUnchanged := slices.Equal(notablePortions(a.before), notablePortions(a.Result))
+// beforeFailures is what follows the worst of the ranked failures.
+func (a *answer) beforeFailures() problem {
+	r := a.Result
+	p := worstProblem(r)
+	p.details = labelled("already,", joinNonEmpty("; ", p.details, describePortions(r, []portion{untraced(r)})))
+	if a.figure.kind == ofWeighted {
+		p.details = joinNonEmpty("; ", p.details, "before any failure, "+a.figure.describe(r))
+	}
+	if r.LocalityWeighted != nil {
+		p.details = joinNonEmpty("; ", p.details, "this differs if the cluster uses locality weights")
+	}
+	return p
+}
+
+// withZones adds how many requests leave the zone of their caller, if that is known.
+func (a *answer) withZones(details string) string {
+	r := a.Result
+	if r.Fleet != nil {
+		crossing := describePortions(r, []portion{{r.Fleet.CrossZone, "cross zones"}})
+		return joinNonEmpty("; ", details, cmp.Or(crossing, "no "+unitOf(r)+" cross zones"))
+	}
+
+	local := keptInZone(r, a.context.NodeLocality)
+	if local != "" && details == "" && len(r.Clusters) > 1 {
+		details = destinations(r)
+	}
+	return joinNonEmpty("; ", details, local)
+}
+
+// comparedWithBefore puts the requests that move in front of the losses and detours, if the what-ifs do not change those.
+func (a *answer) comparedWithBefore() string {
+	r := a.Result
+	details := joinNonEmpty("; ", describePortions(r, losses(r)), detours(r))
+	overloaded := overload(r).details
+	isUnchanged := slices.Equal(notablePortions(a.before), notablePortions(r))
 	if details != "" && !isUnchanged {
-		return details
+		return joinNonEmpty("; ", details, overloaded)
 	}
-	moved := describePortions(a.Result, []portion{{diff.MovedTraffic(a.before, a.Result), "move to other endpoints"}})
-	if moved == "" && a.LocalityWeighted != nil {
-		return labelled("as before,", details)
+
+	moved := ""
+	if a.moved() > 0 || a.LocalityWeighted == nil {
+		moved = a.describeMoved(describePortions(r, []portion{{a.moved(), "move to other endpoints"}}))
 	}
-	moved = cmp.Or(moved, "no "+unitOf(a.Result)+" move")
+	return joinNonEmpty("; ", moved, overloaded, labelled("as before,", details))
+}
+
+func (a *answer) moved() float64 { return diff.MovedTraffic(a.before, a.Result) }
+
+// describeMoved completes a clause about the requests that move, or replaces it if none do.
+func (a *answer) describeMoved(clause string) string {
+	if a.moved() == 0 {
+		clause = "no " + unitOf(a.Result) + " move"
+	}
 	if a.before.LocalityWeighted != nil && a.LocalityWeighted == nil { // otherwise localityMode says so
-		moved += ", unless the cluster is locality-weighted"
+		clause += ", unless the cluster is locality-weighted"
 	}
-	return joinNonEmpty("; ", moved, labelled("as before,", details))
+	return clause
 }
 
 // localityMode says that the missing cluster decides the split, and names a loss that only locality weights cause.
@@ -210,6 +256,9 @@ func (a *answer) localityMode() problem {
 	p := problem{status: "depends on whether locality weights are used", details: "the split depends on whether the cluster uses locality weights"}
 	if weighted := worstProblem(a.LocalityWeighted); weighted.severity > worstProblem(a.Result).severity+roundingError {
 		p.details += ", with which " + weighted.details
+	} else if len(a.context.Weighted) > 0 && len(a.LocalityWeighted.Endpoints) == len(a.Endpoints) {
+		alternative := answer{Result: a.LocalityWeighted, context: a.context}
+		p.details += ", with which " + alternative.weightedFigure().describe(a.LocalityWeighted)
 	}
 	p.details += "; pass --cluster FILE"
 	return p

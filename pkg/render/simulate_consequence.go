@@ -57,11 +57,17 @@ func worstProblem(r *simulate.Result) problem {
 	case r.Dropped > 0:
 		p.severity, p.status = drops+r.Dropped, phrase.PercentColumn(r.Dropped)+" dropped"
 	}
-	if c := r.Capacity; c != nil && c.Overloaded > 0 {
-		hosts := escape.Count(c.Overloaded, "host")
-		p = p.and(problem{overloads, hosts + " overloaded", fmt.Sprintf("%s above the capacity of %g requests/s", hosts, c.RPS)})
+	return p.and(overload(r))
+}
+
+// overload describes the hosts above their capacity, before any of the ranked failures.
+func overload(r *simulate.Result) problem {
+	c := r.Capacity
+	if c == nil || c.Overloaded == 0 {
+		return problem{}
 	}
-	return p
+	share := cmp.Or(c.Hottest, &simulate.HostLoad{}).Share
+	return problem{overloads + min(share, 1), escape.Count(c.Overloaded, "host") + " overloaded", describeCapacity(r, share, c.Overloaded)}
 }
 
 // and joins the details of two problems in their order, and keeps the rank of the worse one.

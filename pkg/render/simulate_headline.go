@@ -170,6 +170,8 @@ func describeUntroubled(answers []*answer) string {
 		}
 		return fmt.Sprintf(" in %d of them", len(some))
 	}
+
+	worst := worstFigure(traced)
 	var text string
 	switch {
 	case len(traced) == 0:
@@ -181,12 +183,11 @@ func describeUntroubled(answers []*answer) string {
 		if len(unknown) > 0 {
 			text += scope(traced)
 		}
-	default:
+	case worst == nil:
 		text = describeSpread(served) + scope(served)
 	}
-	if i := slices.IndexFunc(traced, func(a *answer) bool { return a.notable && len(a.Endpoints) > 0 }); i >= 0 {
-		text += "; in " + traced[i].name() + ", " + traced[i].consequence.details
-	}
+	text = joinNonEmpty("; ", text, describeNotable(traced, worst))
+
 	hostless, unknown := partition(unknown, (*answer).mayNeedNoHosts)
 	if len(hostless) > 0 {
 		text += "; no hosts are listed for " + phrase.List(grouping.Map(hostless, (*answer).name), phrase.Few) + ", where requests fail " + unlessHostless
@@ -195,6 +196,24 @@ func describeUntroubled(answers []*answer) string {
 		text += "; not traced to an endpoint: " + phrase.List(grouping.Map(unknown, (*answer).name), phrase.Few)
 	}
 	return text
+}
+
+// describeNotable describes the first answer that has more to say than its figure, and the worst one, which may be nil.
+func describeNotable(answers []*answer, worst *answer) string {
+	isNotable := func(a *answer) bool {
+		hasOnlyFigure := a.figure.kind != noFigure && len(a.reasons) == 0 && detours(a.Result) == ""
+		return a.notable && len(a.Endpoints) > 0 && !hasOnlyFigure
+	}
+	clause := func(a *answer) string { return "in " + a.name() + ", " + a.consequence.details }
+
+	text := ""
+	if i := slices.IndexFunc(answers, isNotable); i >= 0 && answers[i] != worst {
+		text = clause(answers[i])
+	}
+	if worst == nil {
+		return text
+	}
+	return joinNonEmpty("; ", text, clause(worst))
 }
 
 // describeSpread says how many endpoints get the requests of each result.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -39,14 +37,18 @@ func worstFailure(r *simulate.Result) (p problem) {
 		p.details = worstCase + untilMarked + "; then " + survivorLoad(r, first)
 	case failsUntilMarked:
 		p.details = fmt.Sprintf("%s%s; if %s fails, %s", otherCase, untilMarked, first.Name, survivorLoad(r, first))
-	case first.Hottest != nil && first.Untraced == 0:
+	case first.Hottest != nil && first.Untraced == 0 && r.Capacity == nil:
 		p.details = worstCase + "no " + unitOf(r) + " are lost once that is detected, and " + survivorLoad(r, first)
 	default:
 		p.details = worstCase + survivorLoad(r, first)
 	}
-	if i := slices.IndexFunc(r.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 }); i >= 0 {
-		details := fmt.Sprintf("losing %s overloads %s", r.Failures[i].Name, escape.Count(r.Failures[i].Overloaded, "host"))
-		p = p.and(problem{mayOverload, "one failure can overload a host", details})
+
+	hottest := hottestFailure(r)
+	if lost > 0 && r.Capacity != nil && hottest.Hottest != nil { // without a loss, it is the worst case
+		p.details += fmt.Sprintf("; if %s fails, %s", hottest.Name, survivorLoad(r, hottest))
+	}
+	if hottest.Overloaded > 0 {
+		p = p.and(problem{severity: mayOverload + min(survivorShare(hottest), 1), status: "one failure can overload a host"})
 	}
 	if failsUntilMarked {
 		p = p.and(problem{severity: mayFailUnreported + unreported, status: "a failure can lose requests until hosts are marked down"})
@@ -58,5 +60,8 @@ func survivorLoad(r *simulate.Result, f simulate.Failure) string {
 	if f.Hottest == nil {
 		return "no request reaches an endpoint"
 	}
-	return fmt.Sprintf("the hottest survivor, %s, gets %s of %s", f.Hottest.Address, phrase.Percent(f.Hottest.Share), unitOf(r))
+	if r.Capacity != nil {
+		return describeCapacity(r, f.Hottest.Share, f.Overloaded)
+	}
+	return fmt.Sprintf("the hottest survivor, %s, gets %s", f.Hottest.Address, loadWithUnit(r, f.Hottest.Share))
 }

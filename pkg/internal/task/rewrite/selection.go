@@ -97,17 +97,6 @@ func (all Selectors) AnyMatches(r *eds.Resource) bool {
 	return len(all) == 0 || slices.ContainsFunc(all, matches)
 }
 
-// PicksWeightedLocality reports whether a selector picks endpoints by a locality that has a weight of its own.
-func PicksWeightedLocality(s selector.Selector, cla *endpointv3.ClusterLoadAssignment) bool {
-	matchesWhole := func(g *endpointv3.LocalityLbEndpoints) bool {
-		return s.Match(g, &endpointv3.LbEndpoint{}) && every(g.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool { return s.Match(g, e) })
-	}
-	picked := where(cla.GetEndpoints(), matchesWhole)
-	hasWeight := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight() != nil }
-	picksAnything := len(picked) == len(cla.GetEndpoints()) && matchesWhole(&endpointv3.LocalityLbEndpoints{})
-	return !picksAnything && slices.ContainsFunc(picked, hasWeight)
-}
-
 // noMatchError names the nearest values among the endpoints of all the assignments.
 func noMatchError(s selector.Selector, assignments []*eds.Resource) error {
 	first := assignments[0]

@@ -27,6 +27,9 @@ type Condition struct {
 type ResultContext struct {
 	InBootstrap bool
 	FailsHosts  bool // a what-if does
+	// IsUnselected is set if all what-ifs select hosts, and none of this result.
+	IsUnselected bool
+	Weighted     []Weighted
 	// NodeLocality is where the proxy runs. It is zero if that is unknown.
 	NodeLocality simulate.LocalityID
 	// MayNeedNoHosts is set if a proxy reports no hosts for a cluster of unknown type. Some types serve requests without any.

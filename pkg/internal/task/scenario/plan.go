@@ -20,6 +20,8 @@ type Plan struct {
 	Capacity float64            // requests per second that one host can serve; 0 for no limit
 	// MaxFailed, if set, is the share of requests that may fail, as simulated and after each of the Failures.
 	MaxFailed *float64
+	// HasAssertions is set if assertions will be applied to the results.
+	HasAssertions bool
 	// WhatIfs describes the what-ifs in the options of the subjects. Each result and sweep repeats it.
 	WhatIfs []string
 	// Progress, if set, receives an estimate of the fraction of the work that is done.
@@ -186,7 +188,27 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	if p.MaxFailed != nil && result.Untraced > 0 {
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
+
 	resultContext := &out.contexts[len(out.Results)-1]
+	resultContext.IsUnselected = isUnselected(s.Options, result)
+	if resultContext.Weighted, err = examineWeights(s, result); err != nil {
+		return err
+	}
+	if err := p.measureUndetected(s, result, resultContext); err != nil {
+		return err
+	}
+	p.noteOmissions(s, result, resultContext)
+	return nil
+}
+
+func isUnselected(o *simulate.Options, r *simulate.Result) bool {
+	others := *o
+	others.Changes = nil
+	return len(o.Changes) > 0 && len(r.Missed) == len(o.Changes) && !HasWhatIfs(&others)
+}
+
+// measureUndetected sets ResultContext.FailUndetected if it is needed.
+func (p *Plan) measureUndetected(s *Subject, result *simulate.Result, resultContext *ResultContext) error {
 	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), resultContext.DeniesFailover) {
 		return nil
 	}
@@ -218,6 +240,7 @@ func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
 		out.NotSwept = append(out.NotSwept, first)
 	default:
 		sweep.WhatIfs = p.WhatIfs
+		sweep.AddNotes(filterNotes(frontOf(s, first))...)
 		out.Sweeps = append(out.Sweeps, sweep)
 	}
 	out.Results = append(out.Results, first)

@@ -18,6 +18,7 @@ import (
 // a part of the API that the client does not implement. Its result has shares, or the next error.
 type Substitute struct {
 	Result, Before *simulate.Result
+	Weighted       []Weighted
 	AsDocumented   bool // otherwise only names were added
 }
 
@@ -53,7 +54,7 @@ func (p *Plan) runWithNames(ctx context.Context, s Subject, asDocumented bool) *
 	if err != nil {
 		return nil
 	}
-	found := &Substitute{Result: out.Results[0], AsDocumented: asDocumented}
+	found := &Substitute{Result: out.Results[0], Weighted: out.contexts[0].Weighted, AsDocumented: asDocumented}
 	if p.Compare {
 		found.Before = out.Before[0]
 	}

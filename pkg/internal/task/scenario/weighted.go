@@ -1,0 +1,95 @@
+package scenario
+
+import (
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/localityweight"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Weighted is a part of a result's hosts to which a what-if gives a new weight.
+type Weighted struct {
+	Name      string // an address or a selector
+	Endpoints []int  // positions in Result.Endpoints
+}
+
+// examineWeights returns what the what-ifs of a result have weighted, and notes a weight that was meant for a locality.
+func examineWeights(s *Subject, r *simulate.Result) (all []Weighted, err error) {
+	for i, change := range s.Options.Changes {
+		setsWeight := change.Kind == simulate.SetWeight || change.Kind == simulate.SetLocalityWeight
+		isMissed := slices.ContainsFunc(r.Missed, func(m simulate.Missed) bool { return m.Change == i })
+		if !setsWeight || isMissed {
+			continue
+		}
+
+		w := weightedBy(change, r)
+		isPart := len(w.Endpoints) > 0 && len(w.Endpoints) < len(r.Endpoints)
+		isRepeated := slices.ContainsFunc(all, func(other Weighted) bool { return slices.Equal(other.Endpoints, w.Endpoints) })
+		if isPart && !isRepeated {
+			all = append(all, w)
+		}
+		if err := noteLocalityWeight(s, r, i); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func weightedBy(change simulate.Change, r *simulate.Result) Weighted {
+	selected := Weighted{Name: change.Selector.String()}
+	groups := map[int]bool{}
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; change.Selector.Match(r.Definition(e)) {
+			selected.Endpoints = append(selected.Endpoints, i)
+			groups[e.Group] = true
+		}
+	}
+	if change.Kind == simulate.SetWeight {
+		if len(selected.Endpoints) == 1 {
+			selected.Name = r.Endpoints[selected.Endpoints[0]].Address
+		}
+		return selected
+	}
+
+	whole := Weighted{Name: "the locality of " + selected.Name}
+	for i := range r.Endpoints {
+		if groups[r.Endpoints[i].Group] {
+			whole.Endpoints = append(whole.Endpoints, i)
+		}
+	}
+	if len(whole.Endpoints) == len(selected.Endpoints) {
+		return selected
+	}
+	return whole
+}
+
+// noteLocalityWeight adds a note if the what-if at a position weights all hosts of a weighted locality, and moves nothing.
+func noteLocalityWeight(s *Subject, r *simulate.Result, position int) error {
+	change := s.Options.Changes[position]
+	if change.Kind != simulate.SetWeight || !localityweight.MayBeMeant(change.Selector, groupsOf(r)) {
+		return nil
+	}
+
+	options := sharesOnly(s.Options)
+	options.Changes = slices.Delete(slices.Clone(options.Changes), position, position+1)
+	without, err := s.Simulate(options)
+	if err != nil {
+		return err
+	}
+	if without.SameShares(r) {
+		const text = "the new weight of each host in %s moves no traffic; to change the locality's own weight, use --set-locality-weight"
+		r.AddNotes(diag.Notef("locality-has-weight", text, change.Selector))
+	}
+	return nil
+}
+
+func groupsOf(r *simulate.Result) []*endpointv3.LocalityLbEndpoints {
+	groups := make([]*endpointv3.LocalityLbEndpoints, len(r.Endpoints))
+	for i := range r.Endpoints {
+		groups[i], _ = r.Definition(&r.Endpoints[i])
+	}
+	return slices.Compact(groups)
+}

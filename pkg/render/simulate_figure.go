@@ -1,0 +1,147 @@
+package render
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// figureKind says which number a run asks for. Among several results, a later kind takes precedence.
+type figureKind int
+
+const (
+	noFigure figureKind = iota
+	ofBusiestHost
+	ofWeighted
+	ofCapacity
+)
+
+// figure is the number that answers a what-if or a rate, before any of the ranked failures.
+type figure struct {
+	kind   figureKind
+	parts  []figurePart // one for each what-if that sets a weight, or else the busiest host
+	isEven bool         // every host that gets requests is as busy
+}
+
+type figurePart struct {
+	name   string
+	share  float64
+	before *float64 // nil unless it is compared
+}
+
+// chooseFigure decides what the first line gives besides losses and detours.
+func (a *answer) chooseFigure() figure {
+	r := a.Result
+	isAsked := len(r.WhatIfs) > 0 || r.RPS > 0 || len(r.Failures) > 0
+	if !isAsked {
+		return figure{}
+	}
+
+	switch busiest := scenario.Hottest(r); {
+	case busiest == nil:
+		return figure{}
+	case r.Capacity != nil:
+		return figure{kind: ofCapacity, parts: []figurePart{{name: busiest.Address, share: busiest.Share}}}
+	case isDisrupted(r), r.LocalityWeighted != nil:
+		return figure{}
+	case len(a.context.Weighted) > 0:
+		return a.weightedFigure()
+	default:
+		return a.busiestFigure(busiest)
+	}
+}
+
+// isDisrupted reports whether requests are lost, spill over, or go to draining hosts in a panic. That is then the answer.
+func isDisrupted(r *simulate.Result) bool {
+	toDraining := shareOf(r, func(e *simulate.Endpoint) bool { return e.Health == "DRAINING" })
+	isLosing := slices.ContainsFunc(losses(r), func(p portion) bool { return p.share > 0 })
+	return isLosing || toDraining > 0 || spillover(r).share > 0
+}
+
+// isCompared reports whether there is a state before the what-ifs that has the same hosts.
+func (a *answer) isCompared() bool {
+	return a.before != nil && len(a.before.Endpoints) == len(a.Endpoints)
+}
+
+func (a *answer) weightedFigure() figure {
+	f := figure{kind: ofWeighted}
+	for _, w := range a.context.Weighted {
+		part := figurePart{name: w.Name, share: shareAt(a.Result, w.Endpoints)}
+		if a.isCompared() {
+			part.before = new(shareAt(a.before, w.Endpoints))
+		}
+		f.parts = append(f.parts, part)
+	}
+	return f
+}
+
+func shareAt(r *simulate.Result, positions []int) (share float64) {
+	for _, i := range positions {
+		share += r.Endpoints[i].Share
+	}
+	return share
+}
+
+func (a *answer) busiestFigure(busiest *simulate.HostLoad) figure {
+	isEven := a.servingHostsGet(busiest.Share, a.Result)
+	part := figurePart{name: busiest.Address, share: busiest.Share}
+	if a.isCompared() {
+		before := shareOf(a.before, func(e *simulate.Endpoint) bool { return e.Address == busiest.Address })
+		if !isEven || a.servingHostsGet(before, a.before) {
+			part.before = &before
+		}
+	}
+	return figure{kind: ofBusiestHost, parts: []figurePart{part}, isEven: isEven}
+}
+
+// servingHostsGet reports whether each host that gets requests now has a certain share in a state.
+func (a *answer) servingHostsGet(share float64, state *simulate.Result) bool {
+	for i := range a.Endpoints {
+		if a.Endpoints[i].Share > 0 && math.Abs(state.Endpoints[i].Share-share) > roundingError {
+			return false
+		}
+	}
+	return true
+}
+
+// worstFigure returns the answer with the largest figure, or nil if none has one. Only a capacity concerns the results that
+// the what-ifs do not select.
+func worstFigure(answers []*answer) *answer {
+	candidates, _ := partition(answers, func(a *answer) bool {
+		if a.context.IsUnselected && len(a.Failures) == 0 {
+			return a.figure.kind == ofCapacity
+		}
+		return a.figure.kind != noFigure
+	})
+	if len(candidates) == 0 {
+		return nil
+	}
+
+	return slices.MaxFunc(candidates, func(a, b *answer) int {
+		return cmp.Or(cmp.Compare(a.figure.kind, b.figure.kind), cmp.Compare(a.peakShare(), b.peakShare()))
+	})
+}
+
+// peakShare is the share of the figure, or the largest after any of the ranked failures.
+func (a *answer) peakShare() float64 {
+	if len(a.Failures) > 0 {
+		return survivorShare(hottestFailure(a.Result))
+	}
+	return a.figure.parts[0].share
+}
+
+// hottestFailure returns the first of the ranked failures that put the most load on a host.
+func hottestFailure(r *simulate.Result) simulate.Failure {
+	hottest := r.Failures[0]
+	for _, f := range r.Failures {
+		if survivorShare(f) > survivorShare(hottest)+roundingError {
+			hottest = f
+		}
+	}
+	return hottest
+}
+
+func survivorShare(f simulate.Failure) float64 { return cmp.Or(f.Hottest, &simulate.HostLoad{}).Share }
