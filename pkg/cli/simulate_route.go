@@ -32,7 +32,7 @@ func (o *routeOptions) bind(cmd *cobra.Command) {
 
 func (o *routeOptions) bindRequest(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.route, "route", "", "follow a request for `HOST/PATH` from the listener to the endpoints")
+	flags.StringVar(&o.route, "route", "", "follow a request for `HOST/PATH` from the listener to the endpoints; /PATH is enough for one virtual host")
 	flags.StringVar(&o.method, "method", "GET", "HTTP `METHOD` of the --route request")
 	// Headers are parsed later, because the error for a flag's value would print it, and it may be a credential.
 	listVar(flags, &o.requestHeaders, "request-header", "NAME=VALUE", "header of the --route request (repeatable)", func(s string) (string, error) { return s, nil })

@@ -23,7 +23,8 @@ type entry struct {
 }
 
 // Find returns the flow of a request, or nil if no listener has the given name, address or port. An empty listener
-// stands for the only one that can receive the request. An empty host stands for the target of an API listener.
+// stands for the only one that can receive the request. An empty host stands for the target of an API listener,
+// or else for the first domain of the only virtual host.
 func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	if r.Host == "" {
 		return t.findByTarget(r, listener)

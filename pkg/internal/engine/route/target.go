@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
-// ErrNoHost is returned for a request without a host if there is no gRPC target to take it from.
+// ErrNoHost is returned for a request without a host if there is no gRPC target or single virtual host to take it from.
 var ErrNoHost = errors.New("the host is missing; use HOST/PATH, such as example.com/api")
 
 func (c *chain) isAPIListener() bool { return c.Listener.GetApiListener() != nil }
@@ -69,7 +69,7 @@ func (t *Table) findByTarget(r Request, listener string) (*Flow, error) {
 	}
 	switch len(targets) {
 	case 0:
-		return nil, ErrNoHost
+		return t.findByOnlyHost(r, listener)
 	case 1:
 		r.Host = targets[0]
 		return t.Find(r, r.Host)

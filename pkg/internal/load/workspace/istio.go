@@ -244,7 +244,7 @@ func (p *Proxy) Find(r route.Request, listener string) (flow *route.Flow, err er
 	}
 	flow, err = p.Routes().Find(r, listener)
 	if s := p.sidecar(); s != nil && flow != nil {
-		flow.OtherRoutes = s.OtherRoutes(r.Host)
+		flow.OtherRoutes = s.OtherRoutes(flow.Host())
 	}
 	return flow, err
 }

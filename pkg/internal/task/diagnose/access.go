@@ -135,9 +135,9 @@ func useSameHosts(requests []loggedRequests) bool {
 func (d *diagnosis) asksAboutLogged(r loggedRequests) bool {
 	isExamined := r.cluster != "" && d.examined[r.cluster]
 	switch {
-	case d.Request != nil:
+	case d.Request != nil && d.Request.Host != "":
 		return isExamined || strings.EqualFold(r.Authority, d.Request.Host)
-	case d.Name != "" || d.selected:
+	case d.Request != nil || d.Name != "" || d.selected:
 		return isExamined || r.cluster == ""
 	}
 	return true
