@@ -174,6 +174,7 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 	if c.incomplete || !c.result.Accepted() && !c.o.Force {
 		return c.withoutShares(), nil
 	}
+
 	c.finish()
 	c.result.correctUnit()
 	c.keepRouting(targets)
