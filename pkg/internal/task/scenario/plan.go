@@ -204,7 +204,18 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 func isUnselected(o *simulate.Options, r *simulate.Result) bool {
 	others := *o
 	others.Changes = nil
-	return len(o.Changes) > 0 && len(r.Missed) == len(o.Changes) && !HasWhatIfs(&others)
+	if HasWhatIfs(&others) {
+		return false
+	}
+
+	for i, change := range o.Changes {
+		isMissed := slices.ContainsFunc(r.Missed, func(m simulate.Missed) bool { return m.Change == i })
+		matches := func(e simulate.Endpoint) bool { return change.Selector.Match(r.Definition(&e)) }
+		if !isMissed || slices.ContainsFunc(r.Endpoints, matches) { // a list can be missed in part
+			return false
+		}
+	}
+	return len(o.Changes) > 0
 }
 
 // measureUndetected sets ResultContext.FailUndetected if it is needed.

@@ -19,9 +19,7 @@ type Weighted struct {
 // examineWeights returns what the what-ifs of a result have weighted, and notes a weight that was meant for a locality.
 func examineWeights(s *Subject, r *simulate.Result) (all []Weighted, err error) {
 	for i, change := range s.Options.Changes {
-		setsWeight := change.Kind == simulate.SetWeight || change.Kind == simulate.SetLocalityWeight
-		isMissed := slices.ContainsFunc(r.Missed, func(m simulate.Missed) bool { return m.Change == i })
-		if !setsWeight || isMissed {
+		if change.Kind != simulate.SetWeight && change.Kind != simulate.SetLocalityWeight {
 			continue
 		}
 
