@@ -36,7 +36,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, error) {
 		if resourcesKey.Match(data) { // a damaged file is a common reason to create it again
 			o.shape = string(eds.ShapeResponse)
 		}
-	case r.Embedded || r.Shape != "" && !slices.Contains(convert.Shapes(), r.Shape):
+	case r.Embedded, r.Shape != "" && !slices.Contains(convert.Shapes(), r.Shape):
 		return nil, hint.With(usagef("create: cannot write the shape that %s has", o.file),
 			"to replace it, choose a shape with --to-shape", "to change only its hosts, use 'edsctl edit FILE sync LIST'")
 	case r.Shape != "":

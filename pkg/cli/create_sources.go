@@ -78,6 +78,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creat
 			return err
 		}
 	}
+
 	list, err = list.Select(o.tableService(list), c.Name)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -88,6 +89,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creat
 	if err := list.FillPort(""); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+
 	switch {
 	case len(list.Hosts) > 0 || isSlices:
 	case list.HasHeader:

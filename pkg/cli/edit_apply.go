@@ -72,6 +72,7 @@ func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner
 	if err := resolveNodeLocality(o.shared, assignments); err != nil {
 		return err
 	}
+
 	var edits []*plannedEdit
 	var noMatch error
 	for _, t := range files {
@@ -89,6 +90,7 @@ func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner
 		e.remarks = append(e.remarks, t.TemplateRemarks(e.Data)...)
 		edits = append(edits, e)
 	}
+
 	if len(edits) == 0 {
 		return noMatch
 	}

@@ -37,6 +37,7 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 		}
 		return nil, hint.With(usagef("%s: the edit applies to %s; %s", s.name(), escape.Count(len(chosen), "file"), advice), "files: "+someNames(names))
 	}
+
 	nearby := s.neighboursOf(ctx, chosen)
 	var files editedFiles
 	var opened []os.FileInfo
@@ -80,6 +81,7 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearb
 	if _, err := s.ws.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
+
 	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, nearby.Files))
 	if s.isSingle && in.Named { // one of them may have the cluster
 		others := slices.DeleteFunc(slices.Clone(nearby.Files), func(f *workspace.File) bool { return f.Name == in.Name })
@@ -87,6 +89,7 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearb
 			return nil, err
 		}
 	}
+
 	validating := s.ws
 	if linked {
 		if linkErr != nil {
@@ -98,6 +101,7 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearb
 	if err != nil {
 		return nil, err
 	}
+
 	t.isImplied = !s.isSingle || !in.Named
 	t.FillPlaceholders()
 	if linked {

@@ -18,16 +18,19 @@ import (
 // runReplace replaces one address with another. It is meant to be repeated, so it also succeeds if only the new one is left.
 func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope, old, next string) error {
 	for _, address := range []string{old, next} {
-		if address == "all" || strings.ContainsAny(address, "=,/*") && !strings.HasPrefix(address, "unix:") {
+		isSelector := address == "all" || strings.ContainsAny(address, "=,/*")
+		if isSelector && !strings.HasPrefix(address, "unix:") {
 			return hint.With(usagef("replace: %q is not an address; expected HOST or HOST:PORT", address),
 				"to change the locality or weight too, use move or set-weight afterwards")
 		}
 	}
+
 	host, hostErr := hostlist.ParseHost(next)
 	selectors, err := parseSelectors([]string{"address=" + strings.TrimPrefix(old, "unix:"), "address=" + strings.TrimPrefix(next, "unix:")})
 	if err := errors.Join(hostErr, err); err != nil {
 		return usageError(fmt.Errorf("replace: %w", err))
 	}
+
 	err = o.applyTo(ctx, env, scope, selectors[:1], true, func(t *editedFile) (*plannedEdit, error) {
 		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: t.PlanningSettings(o.settings)}
 		e, err := o.plan(t, selectors.RefuseNamed(t.ReplaceVerb(request)))
@@ -39,6 +42,7 @@ func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope
 	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok {
 		return err
 	}
+
 	findNew := author.Verb{Steps: []author.Step{func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
 		_, err := selectors[1].Select(cla)
 		return &author.Outcome{Messages: []string{fmt.Sprintf("%s is already an endpoint, and %s is not", next, old)}}, err

@@ -43,6 +43,7 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, paths []string, 
 			return nil, err
 		}
 	}
+
 	list, isSlices, err := o.sync.readList(cmd.Context(), env, name, o.maxBytes)
 	if err != nil {
 		return nil, err
@@ -57,11 +58,13 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, paths []string, 
 			return nil, err
 		}
 	}
+
 	name = listName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
 		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint+o.commandLine(paths, "remove", "all"))}
 	}
+
 	return func(t *editedFile) (*plannedEdit, error) {
 		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: t.PlanningSettings(o.settings)}
 		allHosts := rewrite.Selectors{{}}

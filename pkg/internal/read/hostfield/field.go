@@ -146,7 +146,8 @@ func findPath(name string, owner Owner) (path []protoreflect.FieldDescriptor) {
 // endsPaths reports whether a path cannot name a single value in a field. lb_config has LEDS, and a list of endpoints.
 func endsPaths(field protoreflect.FieldDescriptor) bool {
 	oneof := field.ContainingOneof()
-	return field.Cardinality() == protoreflect.Repeated || oneof != nil && oneof.Name() == "lb_config"
+	isLBConfig := oneof != nil && oneof.Name() == "lb_config"
+	return field.Cardinality() == protoreflect.Repeated || isLBConfig
 }
 
 // scalarOf returns the field that holds the value: the field itself, the one inside a wrapper, or nil for another message.
