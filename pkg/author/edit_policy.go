@@ -268,12 +268,7 @@ func (d *draft) changeDrop(at int, s DropSetting) {
 	drop.DropPercentage = s.Percent
 	d.policy().DropOverloads[at] = drop
 	path := policyPath("drop_overloads").Index(at).Field("drop_percentage")
-
-	if old == nil { // it is absent, or a plain number as in the API's example
-		d.changes.Set(path, percentValue(s.Percent))
-		return
-	}
-	if old.GetNumerator() != s.Percent.GetNumerator() {
+	if old == nil || old.GetNumerator() != s.Percent.GetNumerator() {
 		d.changes.Set(path.Field("numerator"), literal.Uint(s.Percent.GetNumerator()))
 	}
 	if old.GetDenominator() != s.Percent.GetDenominator() {

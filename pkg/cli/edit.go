@@ -358,6 +358,9 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, paths []string, name
 	return func(t *editedFile) (*plannedEdit, error) {
 		verb, _ := parseVerb(o, name, args) // for each file, because a verb keeps state between its steps
 		e, err := o.plan(t, verb)
+		if err != nil && name == "set-drop" && t.HasPlainPercentages() {
+			err = hint.With(err, "to rewrite the plain percentages first, run: "+o.fixCommand(t))
+		}
 		if err != nil || name != "scale-weights" {
 			return e, err
 		}

@@ -17,6 +17,11 @@ func (f *File) HasBootstrap() bool {
 	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Bootstrap != nil })
 }
 
+// HasPlainPercentages reports whether a drop_percentage is a number, as in the API's example.
+func (f *File) HasPlainPercentages() bool {
+	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.WithPlainPercentages() != r })
+}
+
 // TolerateOldAPI makes Review accept the parts of the original API in a file of an old version, or one that is rejected for them.
 func (f *File) TolerateOldAPI() {
 	if !slices.ContainsFunc(f.Resources, oldapi.IsUsedBy) {
