@@ -65,14 +65,19 @@ func entriesOf(f *workspace.File) (entries []entry) {
 	if !isConfiguration(f) || hasDump(f) || f.Data == nil {
 		return nil
 	}
+
 	for _, r := range f.Used() {
-		if r.Kind() == eds.KindAssignment && !r.Reported() {
+		if r.Reported() {
+			continue
+		}
+		if r.Kind() == eds.KindAssignment {
 			entries = append(entries, entry{r.Assignment, assignmentPlace(r)})
 		}
-		if r.Cluster != nil && r.Cluster.Message != nil && slices.Contains(namesOf(f), r.Cluster.File) && !r.Reported() {
+		if r.Cluster != nil && r.Cluster.Message != nil && slices.Contains(namesOf(f), r.Cluster.File) {
 			entries = append(entries, entry{r.Cluster.Message, clusterPlace(r)})
 		}
 	}
+
 	isBootstrap := func(e entry) bool {
 		_, ok := e.message.(*bootstrapv3.Bootstrap)
 		return ok
@@ -89,22 +94,27 @@ func entriesOf(f *workspace.File) (entries []entry) {
 // other version. Only directories and revisions are held to that: of two single files, one may well have less, and notes say so.
 func (c *comparison) reviewUnaccounted(p filePair) {
 	before, after := c.was.entries[p.Old], c.now.entries[p.New]
+	hasReview := func(file string) bool {
+		return isUncompared(c.report.Results, file) || isUncompared(c.report.Results, c.files.newNames[file])
+	}
 	unaccounted := func(own, others []entry) []entry {
 		return slices.DeleteFunc(slices.Clone(own), func(e entry) bool {
-			return c.compared[e.message] || isUncompared(c.report.Results, e.at.file) || isUncompared(c.report.Results, c.files.newNames[e.at.file]) ||
-				slices.ContainsFunc(others, func(other entry) bool { return proto.Equal(e.message, other.message) })
+			isEqual := func(other entry) bool { return proto.Equal(e.message, other.message) }
+			return c.compared[e.message] || hasReview(e.at.file) || slices.ContainsFunc(others, isEqual)
 		})
 	}
 	was, now := unaccounted(before, after), unaccounted(after, before)
 	if len(was)+len(now) == 0 {
 		return
 	}
+
 	var names []string
 	for _, e := range slices.Concat(now, was) {
 		if !slices.Contains(names, e.String()) {
 			names = append(names, e.String())
 		}
 	}
+
 	first := func(entries []entry) place { return append(entries, entry{})[0].at }
 	u := uncompared(c.located(diff.Change{Field: reasonUncompared}, first(was), first(now)))
 	c.add(u.reviewBecause(cmp.Or(p.New, p.Old).Name, "edsctl cannot compare "+phrase.List(names, phrase.Few)))

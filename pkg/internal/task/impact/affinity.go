@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // clusterOf returns the cluster of a resource. Both may be nil.
@@ -42,17 +43,22 @@ func (r *Result) checkAffinity(p diff.Pair, before, after *deployment.Deployment
 	if was == nil || now == nil {
 		return
 	}
+
 	r.unhashed = before.NeverHashed(was) && after.NeverHashed(now)
 	keyRemoved := hashesItself(was) && !hashesItself(now) && !after.Usage(now.GetName()).Hashed
-	if !usesHashes(was) || before.NeverHashed(was) || usesHashes(now) && !keyRemoved {
+	hadAffinity := usesHashes(was) && !before.NeverHashed(was)
+	keepsAffinity := usesHashes(now) && !keyRemoved
+	if !hadAffinity || keepsAffinity {
 		return
 	}
+
 	i := slices.IndexFunc(r.Changes, func(c diff.Change) bool {
 		return slices.Contains([]string{"lb_policy", "load_balancing_policy", "typed_extension_protocol_options"}, c.Field)
 	})
 	if i < 0 {
 		return
 	}
+
 	reason := r.affinityReason(&r.Changes[i], after, now.GetName())
 	if !hashesItself(was) && !before.Usage(was.GetName()).Hashed {
 		reason.Message = theSubject + " no longer keeps a session on one host, " +
@@ -68,11 +74,13 @@ func (c *chainComparison) checkRouteAffinity(r *Result, was, now node) {
 	if i < 0 || was.Flow == nil || now.Flow == nil {
 		return
 	}
+
 	before, after := c.proxies.Old, c.proxies.New
-	hadAffinity := false
-	for _, t := range was.Flow.Split(diag.Envoy, before.runtime, before.options).Targets {
-		hadAffinity = hadAffinity || !t.RandomHash && usesHashes(clusterOf(before.Assignment(t.Cluster)))
-	}
+	oldTargets := was.Flow.Split(diag.Envoy, before.runtime, before.options).Targets
+	hadAffinity := slices.ContainsFunc(oldTargets, func(t simulate.Target) bool {
+		return !t.RandomHash && usesHashes(clusterOf(before.Assignment(t.Cluster)))
+	})
+
 	for _, t := range now.Flow.Split(diag.Envoy, after.runtime, after.options).Targets {
 		if hadAffinity && t.RandomHash && !hashesItself(clusterOf(after.Assignment(t.Cluster))) {
 			r.addReason(r.affinityReason(&r.Changes[i], after.Deployment, t.Cluster))

@@ -36,9 +36,12 @@ func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Dif
 			out, detailed = append(out, withUndecoded(c.clusterChanges(p, true), changes)...), true
 		}
 	}
+
 	for _, d := range rest {
-		switch change := c.changeOf(diff.Endpoint, &d, assignmentPlace(p.Old), assignmentPlace(p.New)); {
-		case !d.Added && !d.Removed || !d.Through("endpoints"):
+		change := c.changeOf(diff.Endpoint, &d, assignmentPlace(p.Old), assignmentPlace(p.New))
+		isEdited := !d.Added && !d.Removed
+		switch {
+		case isEdited || !d.Through("endpoints"):
 			out = append(out, change)
 		case len(d.Fields) == 1 && !slices.ContainsFunc(out, movesEndpoints) && isEmptyLocality(d.Elements[0]):
 			change.Kind = diff.Locality
@@ -53,9 +56,11 @@ func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Dif
 
 // remainingDifferences returns a function that finds, once, what diff.Compare does not look at. Any goroutine may call it.
 func (c *comparison) remainingDifferences(p diff.Pair) func() []protodiff.Difference {
-	if c.AssignmentsOnly || p.Old == nil || p.New == nil || p.Old.Reported() || p.New.Reported() {
+	isConfigured := func(r *eds.Resource) bool { return r != nil && !r.Reported() }
+	if c.AssignmentsOnly || !isConfigured(p.Old) || !isConfigured(p.New) {
 		return func() []protodiff.Difference { return nil }
 	}
+
 	was, now := withContainers(p.Old.Assignment, "policy"), withContainers(p.New.Assignment, "policy")
 	return sync.OnceValue(func() []protodiff.Difference {
 		return protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}.Compare(was, now)
@@ -66,7 +71,8 @@ func (c *comparison) remainingDifferences(p diff.Pair) func() []protodiff.Differ
 func withUndecoded(detailed, coarse []diff.Change) []diff.Change {
 	for i := range detailed {
 		for _, change := range coarse {
-			if change.Kind == diff.Cluster && change.Field == detailed[i].Field && (change.Old == invalidValue || change.New == invalidValue) {
+			isUndecoded := change.Old == invalidValue || change.New == invalidValue
+			if isUndecoded && change.Kind == diff.Cluster && change.Field == detailed[i].Field {
 				detailed[i].Old, detailed[i].New = change.Old, change.New
 			}
 		}
@@ -217,9 +223,15 @@ func subsetUseOf(r *eds.Resource, p *proxy, o *simulate.Options) subsetUse {
 
 // viewNote says whose traffic is shown if the shares depend on the caller's zone.
 func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) diag.Notes {
-	if t.Before == nil || cmp.Or(t.Before.ZoneAware.Mode, "off") == "off" && cmp.Or(t.After.ZoneAware.Mode, "off") == "off" {
+	if t.Before == nil {
 		return nil
 	}
+
+	isZoneAware := func(r *simulate.Result) bool { return cmp.Or(r.ZoneAware.Mode, "off") != "off" }
+	if !isZoneAware(t.Before) && !isZoneAware(t.After) {
+		return nil
+	}
+
 	l := cmp.Or(o.NodeLocality, cmp.Or(b, &eds.Bootstrap{}).NodeLocality)
 	if l == nil {
 		return nil

@@ -32,10 +32,12 @@ func (c *comparison) pairAssignments() (updates []*update) {
 	c.report.Notes = append(c.report.Notes, notes...)
 	before, after = c.withoutUnreached(before, c.was, c.now), c.withoutUnreached(after, c.now, c.was)
 	before, after = c.now.withoutUnasked(before), c.was.withoutUnasked(after)
+
 	known := map[*eds.Resource]*workspace.Assignment{}
 	resources := func(side []workspace.Assignment) (out []*eds.Resource) {
 		for i := range side {
-			known[side[i].Resource], out = &side[i], append(out, side[i].Resource)
+			known[side[i].Resource] = &side[i]
+			out = append(out, side[i].Resource)
 		}
 		return out
 	}
@@ -44,11 +46,13 @@ func (c *comparison) pairAssignments() (updates []*update) {
 	for _, pair := range slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate) {
 		updates = append(updates, &update{Pair: pair, was: known[pair.Old], now: known[pair.New]})
 	}
+
 	for _, u := range updates { // the range does not grow with the list
 		for _, use := range workspace.OtherUses(u.was, u.now, c.Profile) { // further clusters that load the same file
 			updates = append(updates, &update{Pair: diff.Pair{Old: use[0].Resource, New: use[1].Resource}, was: use[0], now: use[1]})
 		}
 	}
+
 	for _, u := range updates {
 		c.compared.recordAssignment(c.was, u.Old, u.New)
 		c.compared.recordAssignment(c.now, u.New, u.Old)
@@ -239,6 +243,7 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 	if u.subsets == subsetsUnknown { // the shares may be those of no real request
 		groups = nil
 	}
+
 	r.hasFactors = c.addLoads(r, groups)
 	r.reviewReplacements(groups)
 	p, name := u.proxies.New, clusterOf(u.routed.New).GetName()
@@ -248,6 +253,7 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 	if !u.inPlace {
 		return nil
 	}
+
 	model := hostload.NewUpdate(u.sent.Old, u.routed.New, c.Profile.Validation.EnvoyVersion)
 	if p != nil && len(model.Kept) > 0 {
 		p.running[name] = model.Running
@@ -331,9 +337,13 @@ func lendCluster(pair diff.Pair, p workspace.Profile) {
 
 // aggregateChanges reports an aggregate cluster whose members get other shares, which a change in a member can cause.
 func aggregateChanges(p diff.Pair, clients []diag.Client, before, after *simulate.Options) ([]diff.Change, error) {
-	if !p.Old.IsAggregate() || !p.New.IsAggregate() || before.Clusters == nil || after.Clusters == nil { // a lent cluster has no members
+	if !p.Old.IsAggregate() || !p.New.IsAggregate() {
 		return nil, nil
 	}
+	if before.Clusters == nil || after.Clusters == nil { // a lent cluster has no members
+		return nil, nil
+	}
+
 	for _, client := range clients {
 		was, oldErr := simulate.FromResource(p.Old, client, before)
 		now, err := simulate.FromResource(p.New, client, after)

@@ -24,30 +24,15 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 	before, after := c.was.bootstrapOf(p.Old), c.now.bootstrapOf(p.New)
 	was, now := c.was.places[before], c.now.places[after]
 	r := newResult("bootstrap", was.file, now.file)
+
+	hasBoth := before != nil && after != nil
+	hasNeither := before == nil && after == nil
 	switch {
-	case before == nil && after == nil || !slices.Contains(c.clients(), diag.Envoy):
-	case before != nil && after != nil && (c.hasServedSide() || c.was.isFullDump() != c.now.isFullDump()):
+	case hasNeither || !slices.Contains(c.clients(), diag.Envoy):
+	case hasBoth && (c.hasServedSide() || c.was.isFullDump() != c.now.isFullDump()):
 		c.note(codeNotCompared, "not compared, because one side has it only as context: the bootstrap")
-	case before != nil && after != nil:
-		skip := []string{"StaticResources.listeners", "StaticResources.clusters", "RuntimeLayer.static_layer"}
-		if c.was.dumped(p.Old) || c.now.dumped(p.New) { // Envoy describes its build in the node
-			skip = append(skip, "Node.user_agent_name", "Node.user_agent_build_version", "Node.extensions")
-		}
-		if hasOnlyStaticLayers(before) && hasOnlyStaticLayers(after) { // only the resulting values matter
-			skip = append(skip, "LayeredRuntime.layers")
-		}
-		old, current := c.alignSecrets(p, before, after)
-		for _, d := range protodiff.Compare(comparableBootstrap(old), comparableBootstrap(current), skip...) {
-			change := c.changeOf(diff.Bootstrap, &d, was, now)
-			if p.New.Complete() && (d.Through("node") && d.Through("locality") || d.Through("local_cluster_name")) {
-				change.Effect = diff.Computed
-			} else if d.Through("node") && c.was.dumped(p.Old) && c.now.dumped(p.New) { // they show what each node was sent
-				change.Effect = diff.NoEffect
-			}
-			r.Changes = append(r.Changes, change)
-		}
-		r.Changes = append(r.Changes, c.runtimeChanges(p, now.field("layered_runtime"))...)
-		r.Changes = slices.DeleteFunc(r.Changes, c.listedWithCluster)
+	case hasBoth:
+		r.Changes = append(r.Changes, c.bootstrapChanges(p, before, after)...)
 	case !c.whole():
 		c.note(codeNotCompared, "not compared, because only one side has it: the bootstrap")
 	case before == nil:
@@ -59,9 +44,39 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 	c.add(r)
 }
 
+// bootstrapChanges lists the differences between two bootstraps, except those that are listed with a cluster.
+func (c *comparison) bootstrapChanges(p proxyPair, before, after *bootstrapv3.Bootstrap) (changes []diff.Change) {
+	skip := []string{"StaticResources.listeners", "StaticResources.clusters", "RuntimeLayer.static_layer"}
+	if c.was.dumped(p.Old) || c.now.dumped(p.New) { // Envoy describes its build in the node
+		skip = append(skip, "Node.user_agent_name", "Node.user_agent_build_version", "Node.extensions")
+	}
+	if hasOnlyStaticLayers(before) && hasOnlyStaticLayers(after) { // only the resulting values matter
+		skip = append(skip, "LayeredRuntime.layers")
+	}
+
+	was, now := c.was.places[before], c.now.places[after]
+	old, current := c.alignSecrets(p, before, after)
+	for _, d := range protodiff.Compare(comparableBootstrap(old), comparableBootstrap(current), skip...) {
+		change := c.changeOf(diff.Bootstrap, &d, was, now)
+		movesNode := d.Through("node") && d.Through("locality")
+		affectsZones := movesNode || d.Through("local_cluster_name")
+		if affectsZones && p.New.Complete() {
+			change.Effect = diff.Computed
+		} else if d.Through("node") && c.was.dumped(p.Old) && c.now.dumped(p.New) { // they show what each node was sent
+			change.Effect = diff.NoEffect
+		}
+		changes = append(changes, change)
+	}
+
+	changes = append(changes, c.runtimeChanges(p, now.field("layered_runtime"))...)
+	return slices.DeleteFunc(changes, c.listedWithCluster)
+}
+
 // bootstrapRemoved reports whether a whole proxy is gone, which is one reason for the gate and not one for each part.
 func (c *comparison) bootstrapRemoved(p proxyPair) bool {
-	return p.New == nil && c.was.bootstrapOf(p.Old) != nil && c.whole() && c.comparesAll() && slices.Contains(c.clients(), diag.Envoy)
+	isGone := p.New == nil && c.was.bootstrapOf(p.Old) != nil
+	comparesBootstraps := c.comparesAll() && slices.Contains(c.clients(), diag.Envoy)
+	return isGone && c.whole() && comparesBootstraps
 }
 
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.
@@ -73,9 +88,14 @@ func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was
 		}
 		return was, now
 	}
-	if c.was.dumped(p.Old) == c.now.dumped(p.New) || !redact.Applied(before) && !redact.Applied(after) {
+
+	if c.was.dumped(p.Old) == c.now.dumped(p.New) {
 		return before, after
 	}
+	if !redact.Applied(before) && !redact.Applied(after) {
+		return before, after
+	}
+
 	c.note(codeNotCompared, "not compared, because a config dump hides them: secrets and the values of headers")
 	return redact.Message(before), redact.Message(after)
 }
@@ -105,7 +125,8 @@ func (c *comparison) runtimeChanges(p proxyPair, at place) (changes []diff.Chang
 	for _, d := range protodiff.Compare(&structpb.Struct{Fields: was}, &structpb.Struct{Fields: now}) {
 		key := d.NewPath[0].Name
 		change := diff.Change{Kind: diff.Bootstrap, Field: "runtime key " + key, Old: d.Old, New: d.New, Effect: diff.NotComputed}
-		if p.New.Complete() && slices.Contains(simulate.RuntimeKeys(), key) || p.New.routesRead(key) {
+		isSimulated := p.New.Complete() && slices.Contains(simulate.RuntimeKeys(), key)
+		if isSimulated || p.New.routesRead(key) {
 			change.Effect = diff.Computed
 		} else if fieldclass.RuntimeKey(key) == fieldclass.Irrelevant {
 			change.Effect = diff.NoEffect
@@ -135,16 +156,20 @@ func runtimePath(p *proxy, key string) diag.Path {
 }
 
 // routesRead reports whether a runtime key sets a route's fraction or weights, whose effect the route shows.
-func (p *proxy) routesRead(key string) (found bool) {
+func (p *proxy) routesRead(key string) bool {
 	for _, ch := range p.Chains() {
 		for _, host := range ch.Config.GetVirtualHosts() {
 			for _, r := range host.GetRoutes() {
 				prefix := r.GetRoute().GetWeightedClusters().GetRuntimeKeyPrefix()
-				found = found || r.GetMatch().GetRuntimeFraction().GetRuntimeKey() == key || prefix != "" && strings.HasPrefix(key, prefix+".")
+				setsWeight := prefix != "" && strings.HasPrefix(key, prefix+".")
+				setsFraction := r.GetMatch().GetRuntimeFraction().GetRuntimeKey() == key
+				if setsWeight || setsFraction {
+					return true
+				}
 			}
 		}
 	}
-	return found
+	return false
 }
 
 // listedWithCluster reports whether a change of a bootstrap is already shown with a cluster whose traffic it moves.

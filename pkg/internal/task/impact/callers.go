@@ -19,10 +19,12 @@ func Compare(before, after Side, o Options) (*Report, error) {
 	if o.meshes == nil {
 		o.meshes = compareMeshes(before, after)
 	}
+
 	inventories := map[*istio.Sidecar]*workspace.Inventory{}
 	for _, s := range slices.Concat(before.Sidecars, after.Sidecars) {
 		inventories[s.Sidecar] = s.Inventory
 	}
+
 	var paired []*istio.Sidecar // the others are compared like files, because the other side may be a dump
 	for i, was := range before.Mesh.Environments {
 		if was.Incomplete || o.meshes[i].HasBoth() {
@@ -34,10 +36,12 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		after.Inventory = after.Without(paired)
 		before.Notes = slices.DeleteFunc(slices.Clone(before.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
 	}
+
 	report, err := compareSides(before, after, o)
 	if err != nil {
 		return nil, err
 	}
+
 	merged := &callerResults{report: report, byContent: map[string]*Result{}}
 	for i, e := range after.Mesh.Environments {
 		mesh := o.meshes[i]
@@ -47,6 +51,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		if !mesh.HasBoth() {
 			continue
 		}
+
 		merged.pairs = map[*Result][]*istio.Pair{}
 		for k, p := range mesh.Pairs {
 			found := &Report{}
@@ -63,12 +68,14 @@ func Compare(before, after Side, o Options) (*Report, error) {
 			merged.add(p, found)
 		}
 		merged.nameCallers(mesh, e.Name)
+
 		for _, changed := range mesh.UnreflectedChanges() {
 			r := uncompared{Field: meshFile, Text: changed.Text}.review(changed.File, "", changed.File)
 			r.moveTo(changed.Place)
 			merged.addOnce(r)
 		}
 	}
+
 	report.foldCharts(o.Checkout)
 	return report, nil
 }

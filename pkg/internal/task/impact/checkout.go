@@ -54,11 +54,13 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 	if c.Checkout == nil {
 		return nil
 	}
+
 	before := rendering.NewAdvisor(c.Checkout.Catalogs[0], configuresProxy)
 	after := rendering.NewAdvisor(c.Checkout.Catalogs[1], configuresProxy)
 	c.needsRendering = map[string]bool{}
 	c.advisors = [2]*rendering.Advisor{before, after}
 	evaluated := evaluatedFiles(slices.Concat(c.was.Files, c.now.Files))
+
 	var found []*unrendered
 	byPath := map[string]*unrendered{}
 	for _, name := range c.Checkout.Changed {
@@ -66,6 +68,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 			c.noteUnusedTemplate(name)
 			continue
 		}
+
 		understood := evaluated[workspace.AbsPath(name)] || reported[name]
 		needs := after.Needs(name, understood)
 		if len(needs) == 0 {
@@ -79,6 +82,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 		if len(needs) == 0 && (understood || !inScope) {
 			continue
 		}
+
 		at, differs := changeIn(c.was, c.now, name)
 		switch {
 		case !differs:
@@ -93,6 +97,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 		if !understood {
 			c.unread = append(c.unread, name)
 		}
+
 		for _, need := range needs {
 			if byPath[need.Path] == nil {
 				byPath[need.Path] = &unrendered{Need: need, first: at}
@@ -101,6 +106,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 			byPath[need.Path].files = append(byPath[need.Path].files, name)
 		}
 	}
+
 	for _, u := range found {
 		c.reportUnrendered(u)
 	}
@@ -168,6 +174,7 @@ func (c *comparison) reviewValues(others []string) []string {
 	if c.Checkout == nil {
 		return others
 	}
+
 	outputs := slices.Concat(c.was.Workspace.Renderings(), c.now.Workspace.Renderings())
 	for _, name := range c.Checkout.Changed {
 		used := c.now.Workspace.Uses(name)
@@ -177,12 +184,17 @@ func (c *comparison) reviewValues(others []string) []string {
 		if c.needsRendering[name] || hasChange(c.report.Results, isReason) {
 			continue
 		}
+
 		// Kustomize prints a HelmRelease as it is, which shows nothing of its chart.
 		shown := func(id k8s.ID) bool { return used && (id.Kind == "" || !outputs.Contain(id)) }
 		need, key := rendering.ValuesNeed(c.advisors[0], c.advisors[1], name, shown)
-		if key == "" || !c.Checkout.InScope(name) && !slices.ContainsFunc(need.Dirs, c.Checkout.InScope) {
+		if key == "" {
 			continue
 		}
+		if !c.Checkout.InScope(name) && !slices.ContainsFunc(need.Dirs, c.Checkout.InScope) {
+			continue
+		}
+
 		at, _ := changeIn(c.was, c.now, name)
 		c.reportUnrendered(&unrendered{Need: need, first: at, files: []string{name}, key: key})
 		others = slices.DeleteFunc(others, func(other string) bool { return other == name })

@@ -42,16 +42,23 @@ func (s *side) clusterKey(r *eds.Resource) pairing.Key {
 // compareClusters compares the clusters that were not compared with an assignment, such as those whose endpoints come from
 // a management server.
 func (c *comparison) compareClusters() error {
-	if c.was.Live.Scheme != "" || c.now.Live.Scheme != "" || !c.whole() && (len(c.was.clusters) == 0 || len(c.now.clusters) == 0) {
+	if c.was.Live.Scheme != "" || c.now.Live.Scheme != "" {
 		return nil
 	}
+	bothHaveClusters := len(c.was.clusters) > 0 && len(c.now.clusters) > 0
+	if !c.whole() && !bothHaveClusters {
+		return nil
+	}
+
 	for _, p := range matchSides(c.was.clusters, c.now.clusters, c.was.clusterKey, c.now.clusterKey) {
 		either := cmp.Or(p.New, p.Old)
-		if (p.Old == nil || c.was.seenClusters[idOf(p.Old)]) && (p.New == nil || c.now.seenClusters[idOf(p.New)]) {
-			if p.Old == nil || p.New == nil || p.Old.Kind() == p.New.Kind() {
-				continue
-			}
+		oldIsCovered := p.Old == nil || c.was.seenClusters[idOf(p.Old)]
+		newIsCovered := p.New == nil || c.now.seenClusters[idOf(p.New)]
+		changesKind := p.Old != nil && p.New != nil && p.Old.Kind() != p.New.Kind()
+		if oldIsCovered && newIsCovered && !changesKind {
+			continue
 		}
+
 		c.compared[clusterOf(p.Old)] = true
 		c.compared[clusterOf(p.New)] = true
 		was, now := clusterPlace(p.Old), clusterPlace(p.New)
@@ -71,6 +78,7 @@ func (c *comparison) compareClusters() error {
 			r.Changes = []diff.Change{c.located(diff.Change{Kind: kindClusterRemoved, Old: r.Name, Effect: diff.Computed}, was, now)}
 			c.checkUnused(r, p.Old)
 		}
+
 		c.clustersChanged = c.clustersChanged || !r.Same()
 		c.add(r)
 	}
@@ -83,11 +91,13 @@ func (c *comparison) clusterChanges(p diff.Pair, hasEndpoints bool) (changes []d
 		if c.meshes.Translated() && isSideEffect(&d, p.Old.Cluster.Message, p.New.Cluster.Message) {
 			continue
 		}
+
 		change := c.changeOf(diff.Cluster, &d, clusterPlace(p.Old), clusterPlace(p.New))
 		if len(d.Fields) > 0 {
 			change.Field = string(d.Fields[0].Name())
 		}
-		if hasEndpoints && change.Effect == diff.NotComputed && (balances(&d) || renamesEDSFile(&d, p)) {
+		canCompute := hasEndpoints && change.Effect == diff.NotComputed
+		if canCompute && (balances(&d) || renamesEDSFile(&d, p)) {
 			change.Effect = diff.Computed
 		}
 		changes = append(changes, change)
@@ -121,8 +131,10 @@ func renamesEDSFile(d *protodiff.Difference, p diff.Pair) bool {
 		config := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
 		return path.Dir(envoyapi.SourceFile(config))
 	}
-	return d.Through("eds_config") && d.Through("path") && !d.Through("watched_directory") &&
-		p.Old.Followed && p.New.Followed && directory(p.Old) == directory(p.New)
+
+	changesPath := d.Through("eds_config") && d.Through("path") && !d.Through("watched_directory")
+	bothRead := p.Old.Followed && p.New.Followed
+	return changesPath && bothRead && directory(p.Old) == directory(p.New)
 }
 
 // deploymentOf returns the deployment of one of the side's clusters, or nil.
@@ -181,11 +193,18 @@ func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
 			return a.Kind() == eds.KindAssignment && a.Name == name && !a.Source.InLoadAssignment()
 		})
 	}
-	was, now := wanted(p.Old), wanted(p.New)
+
 	i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.NewPath == "eds_cluster_config.service_name" })
-	if i < 0 || lacksEDS(p.Old) || lacksEDS(p.New) || p.Old.Kind() != eds.KindAssignment || !has(was) || has(now) {
+	if i < 0 || lacksEDS(p.Old) || lacksEDS(p.New) {
 		return
 	}
+
+	was, now := wanted(p.Old), wanted(p.New)
+	hadAssignment := p.Old.Kind() == eds.KindAssignment && has(was)
+	if !hadAssignment || has(now) {
+		return
+	}
+
 	r.Changes[i].Effect = diff.Computed
 	r.fail(reasonFailures, r.Changes[i], "%s loses its endpoints, because the input has an assignment named %q and none named %q", theSubject, was, now)
 }

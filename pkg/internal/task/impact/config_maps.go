@@ -67,6 +67,7 @@ func (c *comparison) compareMounts() error {
 	if len(before) == 0 {
 		return nil
 	}
+
 	oldPods, err := c.was.workloads(before)
 	if err != nil {
 		return err
@@ -75,23 +76,28 @@ func (c *comparison) compareMounts() error {
 	if err != nil {
 		return err
 	}
+
 	report := func(subject, file string, line int, text string) {
 		c.add(uncompared{Field: kindMount, Text: text, File: file, Line: line}.review(subject, file, file))
 	}
 	uses := func(id k8s.ID) bool {
 		return slices.ContainsFunc(pods, func(w *workload) bool { return slices.Contains(w.sources, id) })
 	}
+
 	added, successors := without(after, before), map[k8s.ID]k8s.ID{}
 	for _, was := range without(before, after) {
 		if len(added) == 0 {
 			break // it was removed, which the comparison of its content shows
 		}
-		now := added[max(0, slices.IndexFunc(added, func(m mount) bool { return m.key == was.key }), slices.IndexFunc(added, func(m mount) bool { return m.ID == was.ID }))]
+		sameKey := slices.IndexFunc(added, func(m mount) bool { return m.key == was.key })
+		sameObject := slices.IndexFunc(added, func(m mount) bool { return m.ID == was.ID })
+		now := added[max(0, sameKey, sameObject)]
 		successors[was.ID] = now.ID
 		if was.key != now.key || uses(was.ID) || !uses(now.ID) {
 			report(was.Name, now.file, now.first, fmt.Sprintf("%s is now %s, and pods may still use the old name", was, now))
 		}
 	}
+
 	for _, p := range pairing.Match(oldPods, pods, func(w *workload) pairing.Key {
 		return pairing.Key{Name: w.Kind + " " + w.Name, Owner: w.Namespace, File: w.file}
 	}) {

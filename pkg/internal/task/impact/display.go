@@ -121,12 +121,14 @@ func (report *Report) subjects(v *Verdict) []Subject {
 			described[report.Results[i].edit] = true
 		}
 	}
+
 	changed := map[string]bool{}
 	for _, p := range report.changed {
 		for _, name := range namesOf(p.New) {
 			changed[name] = true
 		}
 	}
+
 	var subjects []Subject
 	edits := map[edit]int{}
 	for i, r := range report.all() {
@@ -134,10 +136,15 @@ func (report *Report) subjects(v *Verdict) []Subject {
 		if _, seen := edits[key]; !seen || i >= len(report.Results) {
 			edits[key] = i
 		}
+
 		changes := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool {
-			return needsReview(c) && !r.explained ||
-				described[r.edit] && (c.Kind == diff.RouteAdded || c.Kind == diff.RouteRemoved) ||
-				slices.ContainsFunc(reasons[i], func(reason Reason) bool { return r.describes(&reason, &c) })
+			if needsReview(c) && !r.explained {
+				return true
+			}
+			if described[r.edit] && (c.Kind == diff.RouteAdded || c.Kind == diff.RouteRemoved) {
+				return true
+			}
+			return slices.ContainsFunc(reasons[i], func(reason Reason) bool { return r.describes(&reason, &c) })
 		})
 		subjects = append(subjects, Subject{
 			Label: cmp.Or(r.label, r.Name), Result: r.Result, Changes: r.joinDestinations(changes, reasons[i]),
@@ -150,6 +157,7 @@ func (report *Report) subjects(v *Verdict) []Subject {
 
 // describes reports whether the text of a reason says all that a change of its result does.
 func (r *Result) describes(reason *Reason, c *diff.Change) bool {
+	reroutesDomain := c.Field == "domains" && c.Effect == diff.Computed
 	switch {
 	case reason.Change != nil:
 		return false
@@ -157,7 +165,7 @@ func (r *Result) describes(reason *Reason, c *diff.Change) bool {
 		return len(r.Changes) == 2 && (c.Kind == diff.Added || c.Kind == diff.Removed)
 	case c.Kind == kindFile && (len(r.Changes) == 1 || c.Field == reasonRejected):
 		return true
-	case reason.Kind == reasonFailures && c.Field == "domains" && c.Effect == diff.Computed && reason.Line == c.Line:
+	case reroutesDomain && reason.Kind == reasonFailures && reason.Line == c.Line:
 		return true
 	case c.Field == "rerouted":
 		return reason.Kind == reasonShift || reason.Kind == reasonUnblocked || r.unmatched != ""
@@ -211,29 +219,41 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 	rejected, said := map[string]bool{}, map[string]bool{}
 	for _, r := range report.Results {
 		for _, c := range r.Changes {
-			rejected[c.File] = rejected[c.File] || c.Kind == kindFile && c.Field == reasonRejected
+			if c.Kind == kindFile && c.Field == reasonRejected {
+				rejected[c.File] = true
+			}
 		}
 	}
 	v = cmp.Or(v, &Verdict{})
 	for _, e := range v.SetAside {
 		rejected[e.File] = true
 	}
+
 	refused := false
 	warned := map[string]bool{}
 	for _, r := range withRelated(v.Reasons) {
 		said[r.Message] = true
 		warned[r.Kind] = r.fromRule
-		rejected[r.File] = rejected[r.File] || r.Kind == reasonRejected
-		refused = refused || r.Kind == reasonRejected
+		if r.Kind == reasonRejected {
+			rejected[r.File] = true
+			refused = true
+		}
 	}
+
 	simulated := len(v.Reasons) == 0 || slices.ContainsFunc(report.Results, func(r *Result) bool { return len(r.Traffic) > 0 })
 	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
 		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
-		if said[n.Text] || warned[n.Code] || n.Code == codeClientMessage || n.Code == codeUnread {
+		switch {
+		case said[n.Text] || warned[n.Code]:
+			return true
+		case n.Code == codeClientMessage || n.Code == codeUnread:
+			return true
+		case isFinding && rejected[n.File]:
 			return true
 		}
-		return isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)
+		return !simulated && istio.IsAssumption(n)
 	})
+
 	notes = append(notes, unreadNotes(report.relatedUnread)...)
 	if !passes || refused {
 		return notes

@@ -18,26 +18,30 @@ func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePai
 	if before == nil || after == nil {
 		return
 	}
+
 	pairOf := map[*routev3.VirtualHost]nodePair{}
 	var domains []string
 	for _, p := range hosts {
 		unchanged := p.Old != nil && p.New != nil && p.Old.Selector == p.New.Selector
 		for _, n := range []*node{p.Old, p.New} {
-			if n != nil {
-				host := n.Message.(*routev3.VirtualHost)
-				pairOf[host] = p
-				if !unchanged {
-					domains = append(domains, host.GetDomains()...)
-				}
+			if n == nil {
+				continue
+			}
+			host := n.Message.(*routev3.VirtualHost)
+			pairOf[host] = p
+			if !unchanged {
+				domains = append(domains, host.GetDomains()...)
 			}
 		}
 	}
+
 	slices.Sort(domains)
 	for _, domain := range slices.Compact(domains) {
 		from, to := pairOf[route.HostFor(before, domain)], pairOf[route.HostFor(after, domain)]
 		if from.Old == nil || from == to {
 			continue
 		}
+
 		change := diff.Change{Kind: diff.Route, Field: "domains", Old: domain, Effect: diff.Computed}
 		switch {
 		case !servesRequests(from.Old):
@@ -75,8 +79,11 @@ func refusesInstead(from, to *node) bool {
 	if !servesRequests(to) {
 		return true
 	}
+
 	routes := to.children()
 	redirects := func(n *node) bool { return n.route().GetRedirect() != nil }
-	return slices.ContainsFunc(from.children(), forwards) && slices.ContainsFunc(routes, answersWithError) &&
-		!slices.ContainsFunc(routes, forwards) && !slices.ContainsFunc(routes, redirects)
+	if slices.ContainsFunc(routes, forwards) || slices.ContainsFunc(routes, redirects) {
+		return false
+	}
+	return slices.ContainsFunc(from.children(), forwards) && slices.ContainsFunc(routes, answersWithError)
 }

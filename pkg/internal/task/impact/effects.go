@@ -18,7 +18,8 @@ import (
 // effectOf says whether a difference can affect requests. Only the caller knows if the effect is computed.
 func effectOf(d *protodiff.Difference) diff.Effect {
 	// Many filters have a stat_prefix, and the classification does not look inside them.
-	if classOf(d.Fields) == fieldclass.Irrelevant || d.Through("stat_prefix") || inIrrelevantFilter(d.Elements) || spellsOutDefault(d) {
+	isIrrelevant := classOf(d.Fields) == fieldclass.Irrelevant || d.Through("stat_prefix") || inIrrelevantFilter(d.Elements)
+	if isIrrelevant || spellsOutDefault(d) {
 		return diff.NoEffect
 	}
 	return diff.NotComputed
@@ -40,7 +41,8 @@ func limitOf(d *protodiff.Difference) diff.Limit {
 // endsUnlimitedTime reports whether a timeout that was turned off with 0s now applies.
 func endsUnlimitedTime(d *protodiff.Difference) bool {
 	before, after, ok := fieldclass.CompareLimits(d.Fields, d.OldValue, d.NewValue)
-	return ok && d.OldValue.IsValid() && math.IsInf(before, 1) && after < before
+	wasTurnedOff := d.OldValue.IsValid() && math.IsInf(before, 1)
+	return ok && wasTurnedOff && after < before
 }
 
 // needsReview reports whether a change can harm requests in a way that is not computed.
@@ -63,7 +65,9 @@ func spellsOutDefault(d *protodiff.Difference) bool {
 	if len(d.Fields) == 1 && d.Fields[0].FullName() == "envoy.config.cluster.v3.Cluster.type" {
 		return d.Old+d.New == "STATIC"
 	}
-	return d.SpellsOutDefault() || d.Through("resource_api_version", "transport_api_version") && d.Old != "V2" && d.New != "V2"
+
+	staysV3 := d.Through("resource_api_version", "transport_api_version") && d.Old != "V2" && d.New != "V2"
+	return d.SpellsOutDefault() || staysV3
 }
 
 func classOf(fields []protoreflect.FieldDescriptor) fieldclass.Class {

@@ -55,6 +55,7 @@ func (c *comparison) labelFile(p filePair) (file labelledFile) {
 	} else if p.Old != nil {
 		oldFiles = append(oldFiles, p.Old)
 	}
+
 	report := c.now.Workspace.Check(p.New)
 	isTemplate := p.New.Unevaluated() && p.Old.Unevaluated()
 	hasObstacle := slices.ContainsFunc(report.Resources, func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil })
@@ -74,7 +75,12 @@ func (c *comparison) labelFile(p filePair) (file labelledFile) {
 			file.errors = append(file.errors, labelled...)
 			worst = labelled[0].label
 		}
-		file.mayLoad = file.mayLoad || isTemplate && worst != newError || hasObstacle && worst == doubtfulError
+
+		isTemplateNoWorse := isTemplate && worst != newError
+		isInDoubt := hasObstacle && worst == doubtfulError
+		if isTemplateNoWorse || isInDoubt {
+			file.mayLoad = true
+		}
 	}
 	return file
 }
@@ -100,9 +106,19 @@ func labelErrors(client diag.Client, before, after []diag.Finding, oldText, text
 // resembles reports whether a proxy that gets past an old error may get past another one too: it repeats an unknown name,
 // belongs to a removed API, or is another value of a field that is filled in later.
 func resembles(q, old quote) bool {
-	repeatsName := preventsDecoding(q.Finding) && q.text == old.text || q.MissingCluster != "" && q.MissingCluster == old.MissingCluster
+	switch {
+	case q.Rule != old.Rule:
+		return false
+	case preventsDecoding(q.Finding) && q.text == old.text:
+		return true
+	case q.MissingCluster != "" && q.MissingCluster == old.MissingCluster:
+		return true
+	case q.RemovedAPI && old.RemovedAPI:
+		return true
+	}
+
 	isSameField := len(q.Path) > 0 && len(old.Path) > 0 && q.Path[len(q.Path)-1] == old.Path[len(old.Path)-1]
-	return q.Rule == old.Rule && (repeatsName || q.RemovedAPI && old.RemovedAPI || q.Rule == "value-type" && isSameField)
+	return q.Rule == "value-type" && isSameField
 }
 
 // texts returns the sources by which findings are matched. A server has none, so its findings match by rule and path alone.
@@ -129,8 +145,13 @@ func (t errorTable) around(name string) (files []labelledFile) {
 func (t errorTable) labelOf(client diag.Client, f *diag.Finding) (worst label) {
 	for _, file := range t.around(f.File) {
 		for _, e := range file.errors {
-			isThere := e.File == f.File && e.Span == f.Span && (f.Span.IsKnown() || e.Resource == f.Resource && slices.Equal(e.Path, f.Path))
-			if isThere && e.client == client && e.Rule == f.Rule {
+			isSameError := e.client == client && e.Rule == f.Rule
+			if !isSameError || e.File != f.File || e.Span != f.Span {
+				continue
+			}
+
+			isSameField := e.Resource == f.Resource && slices.Equal(e.Path, f.Path)
+			if f.Span.IsKnown() || isSameField {
 				worst = max(worst, e.label)
 			}
 		}

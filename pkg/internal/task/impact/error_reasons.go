@@ -44,21 +44,31 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 		return
 	}
 	c.rejections[key] = true
+
 	showsIt := func(t diff.Traffic) bool {
-		isCause := t.NewCause == nil || t.NewCause.File == f.File && t.NewCause.Span.Start == f.Span.Start
-		return t.Client == client.String() && isCause && (newlyRejected(t) || level == Review && !accepted(&t))
+		if t.Client != client.String() {
+			return false
+		}
+		hasOtherCause := t.NewCause != nil && (t.NewCause.File != f.File || t.NewCause.Span.Start != f.Span.Start)
+		if hasOtherCause {
+			return false
+		}
+		staysRejected := level == Review && !accepted(&t)
+		return newlyRejected(t) || staysRejected
 	}
 	if slices.ContainsFunc(c.report.Results, func(other *Result) bool {
 		return other.NewFile == f.File && slices.ContainsFunc(other.Traffic, showsIt)
 	}) {
 		return
 	}
+
 	version := newVersion
 	if level == Review {
 		version = bothVersions
 	}
 	text := rejection(client.String(), string(diag.Rejected), version, f.Message)
 	change := diff.Change{Kind: kindFile, Field: reasonRejected, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+
 	reason := newReason(reasonRejected, f.File, change, text)
 	reason.Display.Advice = f.Hint
 	if logged := f.Clients[client].Message; logged != "" && r.Same() {
@@ -73,6 +83,7 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 	if f.Rule == ruleSyntax && p.Old != nil && f.File == p.New.Name {
 		reason.Display.Unparsed = p.Old.Name
 	}
+
 	r.Changes = append(r.Changes, change)
 	r.addReason(reason)
 }

@@ -95,11 +95,14 @@ func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client
 			return nil, nil, err
 		}
 	}
+
 	acceptListener := now == nil || !after.Accepted() || current.routing.Rejects(now, client)
 	before, err = old.follow(was, client, acceptListener, func() bool { return false })
-	if err != nil || now == nil || client != diag.Envoy || !after.Accepted() {
+	reachesEnvoy := now != nil && client == diag.Envoy && after.Accepted()
+	if err != nil || !reachesEnvoy {
 		return before, after, err
 	}
+
 	if f := current.routing.Obstacle(); c.isNewObstacle(old.routing.Obstacle(), f) {
 		after = &simulate.Result{Name: after.Name, Unavailable: 1}
 		obstacle.SetVerdict(after, coverage.Rejection(f, client))

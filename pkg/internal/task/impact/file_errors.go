@@ -83,7 +83,9 @@ func preventsDecoding(f *diag.Finding) bool {
 // markHiddenChange marks the error at the first difference between the values that two versions lose to their errors.
 func markHiddenChange(errors []labelledError, was, now []lostValue) {
 	for i := range now {
-		if i >= len(was) || was[i].digest != now[i].digest || i == len(now)-1 && len(was) > len(now) {
+		isChanged := i >= len(was) || was[i].digest != now[i].digest
+		endsEarly := i == len(now)-1 && len(was) > len(now)
+		if isChanged || endsEarly {
 			errors[now[i].finding].hidesChange = true
 			return
 		}
@@ -107,6 +109,10 @@ func lostValues(file *workspace.File, findings []diag.Finding) (values []lostVal
 			at[position{f.File, f.Span}] = i
 		}
 	}
+	if len(at) == 0 {
+		return nil
+	}
+
 	var digester envoyjson.Digester
 	var visit func(name string, parent document.Node)
 	visit = func(name string, parent document.Node) {
@@ -118,6 +124,7 @@ func lostValues(file *workspace.File, findings []diag.Finding) (values []lostVal
 				visit(name, n)
 				continue
 			}
+
 			lost := n
 			if decode.IsUnknownType(diag.Problem{Rule: findings[i].Rule}) {
 				lost = parent
@@ -127,9 +134,7 @@ func lostValues(file *workspace.File, findings []diag.Finding) (values []lostVal
 			values = append(values, lostValue{i, digester.Digest(lost)})
 		}
 	}
-	if len(at) == 0 {
-		return nil
-	}
+
 	for _, text := range documentsOf(file) {
 		for _, doc := range text.Docs {
 			visit(text.Name, doc.Root)

@@ -29,18 +29,21 @@ func pairFiles(before, after Side, origins map[string]string) fileTable {
 	for to, from := range origins {
 		moves[from] = to
 	}
+
 	oldKey := func(f *workspace.File) pairing.Key { return fileKey(f, cmp.Or(moves[f.Name], f.Name)) }
 	newKey := func(f *workspace.File) pairing.Key { return fileKey(f, f.Name) }
 	t := fileTable{newNames: map[string]string{}, oldNames: map[string]string{}}
 	t.roots = matchSides(was, now, oldKey, newKey)
 	for _, p := range t.roots {
-		if p.Old != nil && p.New != nil {
+		hasBoth := p.Old != nil && p.New != nil
+		if hasBoth {
 			t.add(p.Old.Name, p.New.Name)
 		}
-		if p.Old == nil || p.New == nil || !isConfiguration(p.New) || !sameText(p.Old, p.New) {
+		if !hasBoth || !isConfiguration(p.New) || !sameText(p.Old, p.New) {
 			t.changed = append(t.changed, p)
 		}
 	}
+
 	for _, p := range t.roots {
 		if p.Old != nil && p.New != nil {
 			t.addReferenced(p.Old.Followed, p.New.Followed)
@@ -86,11 +89,17 @@ func findRenames(was, now []*workspace.File) map[string]string {
 			byText[string(f.Data)] = append(byText[string(f.Data)], f.Name)
 		}
 	}
+
 	beside := func(name, other string) string { return path.Join(path.Dir(name), path.Base(other)) }
 	renamed := map[string]string{}
 	for _, f := range was {
 		copies := byText[string(f.Data)]
-		if !names[f.Name] && len(copies) == 1 && !oldNames[beside(f.Name, copies[0])] && !names[beside(copies[0], f.Name)] {
+		if names[f.Name] || len(copies) != 1 {
+			continue
+		}
+
+		hasNamesake := oldNames[beside(f.Name, copies[0])] || names[beside(copies[0], f.Name)]
+		if !hasNamesake {
 			renamed[f.Name] = copies[0]
 		}
 	}

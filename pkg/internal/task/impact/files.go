@@ -28,10 +28,11 @@ func (c *comparison) compareFiles() error {
 		shared = append(shared, sharedFiles(p, c.Shared)...)
 		c.compareReferences(p, reported)
 		c.compareLocations(p)
-		if c.whole() && path.Base(p.Old.Name) != path.Base(p.New.Name) && len(p.New.Embedded) == 0 && len(p.Old.Bootstraps()) > 0 && len(p.New.Bootstraps()) > 0 {
+		if c.whole() && renamesBootstrap(p) {
 			renamed = append(renamed, p.New.Name+" for "+path.Base(p.Old.Name))
 		}
 	}
+
 	if c.OnlyRelatedNotes {
 		c.dropUnrelatedNotes()
 	}
@@ -41,6 +42,7 @@ func (c *comparison) compareFiles() error {
 	if len(renamed) > 0 && !c.generated { // callers are not files
 		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: %s", phrase.List(renamed, phrase.Many))
 	}
+
 	others := c.reviewCheckout(reported)
 	compared, err := c.compareUnevaluated(reported)
 	if err != nil {
@@ -52,6 +54,7 @@ func (c *comparison) compareFiles() error {
 	if err := c.compareMounts(); err != nil {
 		return err
 	}
+
 	c.report.changed = c.files.changed
 	for _, p := range c.files.changed {
 		if canValidate(p) {
@@ -62,6 +65,7 @@ func (c *comparison) compareFiles() error {
 			c.reviewUnparsed(p)
 		}
 	}
+
 	c.reviewWarnings()
 	c.reviewPlaceholders()
 	for _, p := range c.files.changed {
@@ -70,6 +74,14 @@ func (c *comparison) compareFiles() error {
 		}
 	}
 	return errors.Join(c.checkLostContent(), c.reviewEmptyBase())
+}
+
+// renamesBootstrap reports whether a file from which Envoy starts gets another name. The pair has both versions.
+func renamesBootstrap(p filePair) bool {
+	if path.Base(p.Old.Name) == path.Base(p.New.Name) || len(p.New.Embedded) > 0 {
+		return false
+	}
+	return len(p.Old.Bootstraps()) > 0 && len(p.New.Bootstraps()) > 0
 }
 
 // compareLocations reports the xDS files that have moved, which the search for a referenced file may still find although
@@ -107,17 +119,27 @@ func (c *comparison) compareLocations(p filePair) {
 func (c *comparison) dropUnrelatedNotes() {
 	var names []string
 	for _, p := range c.files.changed {
-		if p.New != nil && (!p.New.Skipped || len(p.New.Configs) > 0) && (p.Old == nil || !sameText(p.Old, p.New)) {
+		if p.New == nil || isUnreadFile(p.New) {
+			continue
+		}
+		if p.Old == nil || !sameText(p.Old, p.New) {
 			names = append(names, namesOf(p.New)...)
 			c.report.Notes = append(c.report.Notes, workspace.ConfigNotes(p.New)...)
 		}
 	}
+
 	itself := func(note diag.Note) diag.Note { return note }
 	before := grouping.Set(c.was.Notes, itself)
 	after := grouping.Set(c.now.Notes, itself)
 	c.report.Notes = slices.DeleteFunc(c.report.Notes, func(note diag.Note) bool {
-		return before[note] && after[note] && !slices.Contains(names, note.File) && note.Code != workspace.CodeEmptyRendering
+		onBothSides := before[note] && after[note]
+		return onBothSides && !slices.Contains(names, note.File) && note.Code != workspace.CodeEmptyRendering
 	})
+}
+
+// isUnreadFile reports whether the loader took nothing from a file.
+func isUnreadFile(f *workspace.File) bool {
+	return f.Skipped && len(f.Configs) == 0
 }
 
 // isConfiguration reports whether a file was read as Envoy configuration.
@@ -128,10 +150,15 @@ func isConfiguration(f *workspace.File) bool {
 // canValidate reports whether the new file of a pair is configuration, or a changed template of which both versions were
 // read apart from their placeholders.
 func canValidate(p filePair) bool {
-	if p.New == nil || !p.New.Unevaluated() {
-		return p.New != nil && isConfiguration(p.New)
+	if p.New == nil {
+		return false
 	}
-	return p.Old != nil && len(p.Old.Configs) > 0 && len(p.New.Configs) > 0 && !sameText(p.Old, p.New)
+	if !p.New.Unevaluated() {
+		return isConfiguration(p.New)
+	}
+
+	bothRead := p.Old != nil && len(p.Old.Configs) > 0 && len(p.New.Configs) > 0
+	return bothRead && !sameText(p.Old, p.New)
 }
 
 func sameText(a, b *workspace.File) bool {
@@ -155,9 +182,13 @@ func sameFile(was, now *side, p filePair) bool {
 	if p.Old == nil || p.New == nil {
 		return false
 	}
-	if p.Old.Skipped && p.New.Skipped && p.Old.Name == p.New.Name && (p.Old.Unchanged || p.New.Unchanged) { // most files of a repository
+
+	bothSkipped := p.Old.Skipped && p.New.Skipped
+	knownUnchanged := p.Old.Name == p.New.Name && (p.Old.Unchanged || p.New.Unchanged)
+	if bothSkipped && knownUnchanged { // most files of a repository
 		return true
 	}
+
 	before, oldErr := was.text(p.Old)
 	after, err := now.text(p.New)
 	return oldErr == nil && err == nil && bytes.Equal(before, after)

@@ -71,7 +71,8 @@ func (v *Verdict) Uses(a Acceptance) bool {
 // LimitsShiftOf reports whether the traffic of a result moves more, or loads a host more, than the gate allows.
 func (v *Verdict) LimitsShiftOf(name string) bool {
 	return slices.ContainsFunc(withRelated(v.Reasons), func(r Reason) bool {
-		return (r.Kind == reasonShift || r.Kind == reasonLoad) && r.Level == Fail && r.Subject == word(name)
+		isAboutLimit := r.Kind == reasonShift || r.Kind == reasonLoad
+		return isAboutLimit && r.Level == Fail && r.Subject == word(name)
 	})
 }
 
@@ -82,13 +83,16 @@ func (report *Report) joinRejectedValues(reasons []Reason) {
 		if rejected.Kind != reasonRejected || rejected.Level != Fail || rejected.InOld {
 			continue
 		}
+
 		var causes []int
 		for i, r := range reasons {
 			last := max(r.Line, report.lastLines[fileLine{r.File, r.Line}])
-			if r.Change != nil && !r.InOld && r.File == rejected.File && r.Line <= rejected.Line && rejected.Line <= last {
+			surroundsError := r.File == rejected.File && r.Line <= rejected.Line && rejected.Line <= last
+			if r.Change != nil && !r.InOld && surroundsError {
 				causes = append(causes, i)
 			}
 		}
+
 		exact := slices.DeleteFunc(slices.Clone(causes), func(i int) bool { return reasons[i].Line != rejected.Line })
 		if len(exact) == 1 || len(causes) == 1 {
 			reasons[append(exact, causes...)[0]].edit = rejected.group()

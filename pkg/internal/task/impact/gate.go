@@ -24,7 +24,10 @@ const (
 )
 
 func (m Mode) stopsFor(r Reason) bool {
-	return r.Level == Fail || m == Strict || m == LimitOnly && !r.advisory
+	if r.Level == Fail || m == Strict {
+		return true
+	}
+	return m == LimitOnly && !r.advisory
 }
 
 // Policy is what a team asks of the gate.
@@ -94,6 +97,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 	if report.comparedNothing() {
 		v.UnreadFiles = report.unreadFiles
 	}
+
 	var reasons []Reason
 	for i, r := range report.Results {
 		moved, own := r.judge(p)
@@ -108,6 +112,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 			reasons = append(reasons, r.displayed(reason, i))
 		}
 	}
+
 	slices.SortStableFunc(reasons, bySeverity)
 	report.joinRejectedValues(reasons)
 	for _, group := range grouping.By(withoutRepeats(reasons), Reason.group) {
@@ -115,6 +120,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.Reasons = appendFolded(v.Reasons, open)
 		v.Accepted = appendFolded(v.Accepted, accepted)
 	}
+
 	slices.SortStableFunc(v.Reasons, func(a, b Reason) int {
 		return cmp.Or(trueFirst(a.Blocking, b.Blocking), bySeverity(a, b))
 	})
@@ -122,6 +128,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.Level = v.Reasons[0].Level
 	}
 	v.Passed = !slices.ContainsFunc(v.Reasons, isBlocking)
+
 	// The review of a rejected file says that its errors matter, so the same verdict does not list them as set aside.
 	v.SetAside = slices.DeleteFunc(slices.Clone(report.setAside), func(e SharedError) bool {
 		return slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Kind == reasonRejected && r.Level == Review && r.File == e.File })

@@ -25,9 +25,11 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 		recovered := max(0, -t.Unavailable.Delta) // requests that found no endpoint before lose nothing
 		moved := max(0, r.movedShare(t)-recovered)
 		counted := moved
-		if p.MaxLoad != nil && p.MaxShift == nil && r.hasFactors && !r.movesKeys(t) {
+		limitsOnlyLoad := p.MaxLoad != nil && p.MaxShift == nil
+		if limitsOnlyLoad && r.hasFactors && !r.movesKeys(t) {
 			counted = min(moved, movesOf(t).betweenRegions()-recovered)
 		}
+
 		own := r.trafficReasons(t, counted, p.MaxShift)
 		own = r.withBusyShift(own, t, counted, p.MaxShift)
 		if t == traffic.LocalityWeighted {
@@ -36,6 +38,7 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 				own[i].Display = Display{hasDestinations: own[i].Display.hasDestinations}
 			}
 		}
+
 		if moved > largest+negligible {
 			reasons = append(own, reasons...)
 		} else {
@@ -55,11 +58,13 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	if !accepted(t) {
 		return r.rejectionReasons(t, at)
 	}
+
 	client := r.whenSettled()
 	check := r.failureChecks[clientOf(t)]
 	if t.Client != diag.Envoy.String() {
 		client = " with gRPC"
 	}
+
 	failures := hostload.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
 		message := fmt.Sprintf("more requests of %s fail%s: %s -> %s",
@@ -75,6 +80,7 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	if moved <= max(0, failures.After-failures.Before)+negligible { // requests that only fail are reported once
 		return reasons
 	}
+
 	message := fmt.Sprintf("%s of the traffic of %s moves%s", phrase.Percent(moved), theSubject, client)
 	if r.takenFrom != "" {
 		message = fmt.Sprintf("%s takes requests from route %s, and %s of that traffic moves%s",
@@ -86,6 +92,7 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 		shift.Display = r.takeover
 		shift.Display.Text += client
 	}
+
 	switch {
 	case r.reviewedShift != nil:
 		shift.Message = fmt.Sprintf("%s (a shift of %s%s)", r.reviewedShift.cause, phrase.Percent(moved), client)

@@ -157,6 +157,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
+
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.was.newNames = c.files.newNames
 	c.proxies = matchSides(c.was.proxies, c.now.proxies, c.was.proxyKey, c.now.proxyKey)
@@ -167,6 +168,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			c.errors[p.New] = sync.OnceValue(func() labelledFile { return c.labelFile(p) })
 		}
 	}
+
 	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles}
 	switch {
 	case o.Name != "":
@@ -179,6 +181,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
+
 	c.dropUnnamed()
 	c.hideSecretSummaries()
 	return &c.report, nil
@@ -222,13 +225,15 @@ func (c *comparison) add(r *Result) {
 	if c.comparesAll() && slices.ContainsFunc(r.Traffic, newlyRejected) && slices.ContainsFunc(c.errors.around(r.NewFile), mayLoad) {
 		r.doubt = checkLoads
 	}
+
 	var other []diff.Change
-	r.Changes = slices.DeleteFunc(r.Changes, func(ch diff.Change) bool {
+	for _, ch := range r.Changes {
 		if ch.Effect == diff.NoEffect {
 			other = append(other, ch)
 		}
-		return ch.Effect == diff.NoEffect
-	})
+	}
+	r.Changes = slices.DeleteFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect == diff.NoEffect })
+
 	if !r.Same() {
 		c.report.Results = append(c.report.Results, r)
 	}

@@ -44,6 +44,7 @@ func (s *side) listenersOf(p *proxy) (listeners []*listener) {
 	if p == nil || p.routing == nil {
 		return nil
 	}
+
 	for k, o := range p.routing.Routes().Outlines(p.runtime) {
 		linked := p.Chains()[k]
 		first, last := linked.Parts[0].Message, linked.Parts[len(linked.Parts)-1].Message
@@ -51,6 +52,7 @@ func (s *side) listenersOf(p *proxy) (listeners []*listener) {
 		if n := len(listeners); n == 0 || message == nil || listeners[n-1].message != message {
 			listeners = append(listeners, &listener{message: message, name: o.Listener, at: s.places[first]})
 		}
+
 		l := listeners[len(listeners)-1]
 		ch := &chain{Outline: o, filters: linked.Filters, config: linked.Config, tcp: linked.TCP, at: l.at, routes: l.at.field("api_listener.api_listener.route_config")}
 		ch.corsFilter = corsFilterOf(linked.HTTP)
@@ -66,6 +68,7 @@ func (s *side) listenersOf(p *proxy) (listeners []*listener) {
 		}
 		l.chains = append(l.chains, ch)
 	}
+
 	for _, l := range listeners {
 		l.nameChains()
 	}
@@ -78,9 +81,13 @@ func (l *listener) nameChains() {
 	for _, ch := range l.chains {
 		uses[ch.serverName()]++
 	}
+
 	for _, ch := range l.chains {
 		ch.alias = ch.Name
-		if name := ch.serverName(); len(l.chains) > 1 && ch.filters.GetName() == "" && name != "" && uses[name] == 1 {
+		name := ch.serverName()
+		needsAlias := len(l.chains) > 1 && ch.filters.GetName() == ""
+		isDistinct := name != "" && uses[name] == 1
+		if needsAlias && isDistinct {
 			ch.alias = l.name + "/" + name
 		}
 	}
@@ -111,8 +118,10 @@ func (c *comparison) compareProxies() error {
 		if !c.AssignmentsOnly {
 			c.compareBootstraps(p)
 		}
+
 		before, after, oneSided := c.comparedListeners(p)
 		skipped = append(skipped, oneSided...)
+		bothHaveListeners := len(before) > 0 && len(after) > 0
 		for _, pair := range pairListeners(before, after) {
 			switch either := cmp.Or(pair.New, pair.Old); {
 			case pair.Old != nil && pair.New != nil:
@@ -125,13 +134,14 @@ func (c *comparison) compareProxies() error {
 				c.addListener(either, before)
 			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, c.was.dumped(p.Old)):
 				c.removeListener(either, !c.bootstrapRemoved(p))
-			case !c.AssignmentsOnly || len(before) > 0 && len(after) > 0:
+			case !c.AssignmentsOnly || bothHaveListeners:
 				skipped = append(skipped, either.name)
 				continue
 			}
 			c.compared.recordListeners(pair.Old, pair.New)
 		}
 	}
+
 	if slices.Sort(skipped); len(skipped) > 0 {
 		c.note(codeNotCompared, "not compared, because only one side has their routes: %s", phrase.List(slices.Compact(skipped), phrase.Many))
 	}
@@ -160,11 +170,15 @@ func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *list
 		return true // see comparedListeners
 	case fromDump && !s.dumped(p) && bootstrap.GetDynamicResources().GetLdsConfig() != nil:
 		return false // it may come from a management server
-	case c.whole() || bootstrap != nil && !s.dumped(p) && l.message != nil:
+	case c.whole():
+		return true
+	case bootstrap != nil && !s.dumped(p) && l.message != nil:
 		return true
 	}
-	return len(s.proxies)+len(s.Assignments)+len(s.clusters) == 0 && s.Live.Scheme == "" || // a response without resources
-		slices.ContainsFunc(listeners, func(other *listener) bool { return (other.message == nil) == (l.message == nil) })
+
+	isEmptyResponse := len(s.proxies)+len(s.Assignments)+len(s.clusters) == 0 && s.Live.Scheme == ""
+	hasSameForm := func(other *listener) bool { return (other.message == nil) == (l.message == nil) }
+	return isEmptyResponse || slices.ContainsFunc(listeners, hasSameForm)
 }
 
 func (c *comparison) addListener(l *listener, existing []*listener) {
@@ -278,16 +292,23 @@ func separate(added, old *listenerv3.FilterChainMatch) bool {
 	if len(added.GetServerNames()) == 0 || len(old.GetServerNames()) == 0 {
 		return false
 	}
+
 	for _, name := range added.GetServerNames() {
-		if slices.ContainsFunc(old.GetServerNames(), func(other string) bool {
-			suffix, wildcard := strings.CutPrefix(strings.ToLower(other), "*")
-			return strings.EqualFold(name, other) || wildcard && strings.HasSuffix(strings.ToLower(name), suffix)
-		}) {
+		if slices.ContainsFunc(old.GetServerNames(), func(pattern string) bool { return matchesServerName(pattern, name) }) {
 			return false
 		}
 	}
+
 	earlier := func(m *listenerv3.FilterChainMatch) proto.Message { // the criteria that come before the server name
 		return &listenerv3.FilterChainMatch{DestinationPort: m.GetDestinationPort(), PrefixRanges: m.GetPrefixRanges()}
 	}
 	return proto.Equal(earlier(added), earlier(old))
+}
+
+func matchesServerName(pattern, name string) bool {
+	if strings.EqualFold(name, pattern) {
+		return true
+	}
+	suffix, isWildcard := strings.CutPrefix(strings.ToLower(pattern), "*")
+	return isWildcard && strings.HasSuffix(strings.ToLower(name), suffix)
 }

@@ -104,11 +104,13 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 				}
 				return &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load}
 			}
+
 			if busy := underLoad(t); busy != nil {
 				if load, ok := c.highestLoad(busy.Before, busy.After); ok {
 					r.busyLoad = raise(r.busyLoad, load)
 				}
 			}
+
 			load, ok := c.highestLoad(t.Before, t.After)
 			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
 				complete = false
@@ -120,6 +122,7 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 			highest = raise(highest, load)
 		}
 	}
+
 	if highest != nil {
 		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "")
 		reason.Load = highest

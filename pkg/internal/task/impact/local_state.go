@@ -33,6 +33,7 @@ func viewsOf(p diff.Pair) views {
 	if p.Old == nil || p.New == nil || p.Old.Reported() == p.New.Reported() {
 		return v
 	}
+
 	proxy, config := &v.sent.Old, &v.routed.New
 	if p.New.Reported() {
 		proxy, config = &v.sent.New, &v.routed.Old
@@ -44,6 +45,7 @@ func viewsOf(p diff.Pair) views {
 		v.routed = v.sent
 		return v
 	}
+
 	hosts := (*proxy).Hosts
 	failing := map[string]bool{}
 	for _, host := range hosts {
@@ -54,6 +56,7 @@ func viewsOf(p diff.Pair) views {
 	if len(failing) == 0 {
 		return v
 	}
+
 	v.notes = diag.Notes{diag.Notef("local-health", "%s: the proxy's own checks mark %s as not healthy; that is not a change, and the shares assume that it stays so",
 		(*proxy).Name, phrase.List(slices.Sorted(maps.Keys(failing)), phrase.Many))}
 	*proxy = withHealth(*proxy, hosts, func(host *adminv3.HostStatus, _ corev3.HealthStatus) corev3.HealthStatus {
@@ -78,9 +81,11 @@ func unresolved(r *eds.Resource) *eds.Resource {
 // useStaticCluster gives a served assignment the proxy's static EDS cluster in place of a served one with the same name, which
 // Envoy ignores. Envoy Gateway defines its local cluster in both ways.
 func useStaticCluster(config, proxy *eds.Resource) {
-	if config.Cluster == nil || proxy.Cluster == nil || proxy.Dumped == nil || lacksEDS(config) || lacksEDS(proxy) {
+	hasEDSCluster := func(r *eds.Resource) bool { return r.Cluster != nil && !lacksEDS(r) }
+	if !hasEDSCluster(config) || !hasEDSCluster(proxy) || proxy.Dumped == nil {
 		return
 	}
+
 	isServed := config.Origin == eds.OriginCDS && config.Bootstrap == nil
 	if isServed && config.Name == proxy.Name && len(proxy.Dumped.Named(config.Cluster.Message.GetName())) > 0 {
 		config.Cluster = proxy.Cluster
@@ -90,7 +95,16 @@ func useStaticCluster(config, proxy *eds.Resource) {
 // lendBootstrap gives the proxy's locality, runtime and local cluster to a configuration that does not have its own.
 func lendBootstrap(config, proxy *eds.Resource) {
 	own, lent := config.Surroundings(), proxy.Dumped
-	if lent != nil && (own == nil || own.LocalClusterName == "" && len(own.Runtime()) == 0 && proto.Equal(own.NodeLocality, lent.NodeLocality)) {
+	if lent == nil {
+		return
+	}
+	if own == nil {
+		config.Dumped = lent
+		return
+	}
+
+	hasOwnSettings := own.LocalClusterName != "" || len(own.Runtime()) > 0
+	if !hasOwnSettings && proto.Equal(own.NodeLocality, lent.NodeLocality) {
 		config.Dumped = lent
 	}
 }

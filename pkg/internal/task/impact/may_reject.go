@@ -41,12 +41,16 @@ func (report *Report) uncheckedNames(all bool) string {
 			}
 		}
 	}
+
 	isNew := func(value string) bool { return !knownValues[value] }
 	names := map[string]bool{}
 	for _, p := range report.changed {
 		for _, part := range uncheckedParts(p.New) {
+			if known[part.Identity] {
+				continue
+			}
 			isNewExtension := part.IsExtension() && !knownNames[part.Name]
-			if !known[part.Identity] && (all || isNewExtension || slices.ContainsFunc(part.Opaque(), isNew)) {
+			if all || isNewExtension || slices.ContainsFunc(part.Opaque(), isNew) {
 				names[part.Name] = true
 			}
 		}

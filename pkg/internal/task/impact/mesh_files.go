@@ -35,6 +35,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 			return content, false
 		}
 	}
+
 	var d envoyjson.Digester
 	for _, o := range objects {
 		if isMeshObject(o) {
@@ -46,6 +47,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 			content.envoy += d.Digest(o.Node)
 		}
 	}
+
 	for _, doc := range docs {
 		if len(k8s.Objects(doc)) > 0 {
 			continue

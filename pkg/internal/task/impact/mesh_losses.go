@@ -24,13 +24,14 @@ func (r *Result) resourceNames() []string {
 // foldRemovals gives a removed Service or port one reason, with the routes that lead to it as related reasons.
 func (report *Report) foldRemovals(p *istio.Pair) {
 	removalOf := func(loss *istio.Loss) edit { return edit{kind: editRemoval, name: loss.Cluster} }
-	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
+	for _, r := range report.Results {
 		if loss := p.Removal(r.edit.name); r.edit.kind == editRemoval && loss != nil {
 			r.edit = removalOf(loss)
 			r.doubt = loss.Check
 		}
-		return !r.Same() && r.followsFromRemoval(p)
-	})
+	}
+	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool { return !r.Same() && r.followsFromRemoval(p) })
+
 	reported := map[string]bool{}
 	for _, cluster := range p.RemovedClusters() {
 		loss := p.Removal(cluster)
@@ -38,6 +39,7 @@ func (report *Report) foldRemovals(p *istio.Pair) {
 			continue
 		}
 		reported[loss.Cluster] = true
+
 		r := newResult(loss.Cluster, p.Old.Name, "", diff.Change{Kind: kindClusterRemoved, Old: loss.Cluster, Effect: diff.Computed})
 		r.replaceReasons(reasonRemoved, loss)
 		r.reasons[0] = r.reasons[0].causedBy(removalOf(loss)).withAlias(loss.Service)

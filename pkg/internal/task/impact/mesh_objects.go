@@ -50,26 +50,34 @@ func (c *comparison) compareMeshObjects(before, after []*meshObject) {
 
 // foldCharts gives the unevaluated templates of a chart one reason. If the chart has a reason to be rendered, that is enough.
 func (report *Report) foldCharts(checkout *Checkout) {
+	foldsTemplates := checkout != nil && !checkout.KeepTemplates
 	unrendered := map[string]bool{}
 	for _, r := range report.Results {
-		if !r.Same() && r.Changes[0].Field == reasonUnrendered && checkout != nil && !checkout.KeepTemplates {
+		if foldsTemplates && !r.Same() && r.Changes[0].Field == reasonUnrendered {
 			unrendered[r.Name] = true
 		}
 	}
-	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
+
+	kept := report.Results[:0]
+	for _, r := range report.Results {
 		before, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
-		if !isTemplate || !r.ChangesMeshObjects() || rendering.IsName(r.Name) {
-			return false
+		if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) {
+			chart := path.Clean(before)
+			r.edit = edit{kind: editChart, name: chart}
+			r.wholeEdit = true
+			if unrendered[chart] {
+				continue
+			}
 		}
-		chart := path.Clean(before)
-		r.edit = edit{kind: editChart, name: chart}
-		r.wholeEdit = true
-		return unrendered[chart]
-	})
+		kept = append(kept, r)
+	}
+	report.Results = kept
 }
 
 func (m meshChange) isNested() bool {
-	return m.Old != nil && m.Old.nested || m.New != nil && m.New.nested
+	wasNested := m.Old != nil && m.Old.nested
+	isNested := m.New != nil && m.New.nested
+	return wasNested || isNested
 }
 
 // definition returns an object, which may be nil, as the translation knows it.
@@ -130,11 +138,16 @@ func (m meshChange) isHarmless() bool {
 	if m.Old == nil || m.New == nil {
 		return false
 	}
+
 	usesLabels := strings.HasSuffix(m.New.Kind, "Entry") || m.New.Is("gateway.networking.k8s.io", "Gateway")
-	return !slices.ContainsFunc(m.fields, func(d k8s.Difference) bool {
+	for _, d := range m.fields {
 		isLabel := len(d.Path) >= 2 && d.Path[0].Name == "metadata" && d.Path[1].Name == "labels"
-		return d.Path[0].Name != "apiVersion" && (!isLabel || usesLabels || strings.Contains(d.Path.String(), "istio"))
-	})
+		isIgnoredLabel := isLabel && !usesLabels && !strings.Contains(d.Path.String(), "istio")
+		if d.Path[0].Name != "apiVersion" && !isIgnoredLabel {
+			return false
+		}
+	}
+	return true
 }
 
 func (m meshChange) result() *Result {
@@ -144,10 +157,12 @@ func (m meshChange) result() *Result {
 		name += "/" + either.Kind + "/" + either.Ref()
 	}
 	r := newResult(name, cmp.Or(m.Old, &meshObject{}).file, cmp.Or(m.New, &meshObject{}).file)
+
 	add := func(o *meshObject, at document.Node, text string) {
 		u := uncompared{Field: meshFile, Text: either.String() + text, File: o.file, Line: at.Span().Start.Line, InOld: o == m.Old}
 		r.Changes = append(r.Changes, u.change())
 	}
+
 	switch {
 	case m.Old == nil:
 		add(m.New, m.New.Node, " was added")

@@ -19,39 +19,65 @@ import (
 // withoutRoutine drops the doubts that the names and listeners of a new Service or replica take requests from the catch-all routes,
 // those about another route to a Service outside the input that is already in use, and the traffic of clusters that get none.
 func withoutRoutine(p *istio.Pair, results []*Result, outside []string) []*Result {
-	return slices.DeleteFunc(results, func(r *Result) bool {
+	kept := results[:0]
+	for _, r := range results {
 		if r.Same() {
+			kept = append(kept, r)
+			continue
+		}
+		if r.isRoutine(p, outside) {
+			continue
+		}
+
+		r.dropRoutineParts(p, outside)
+		if !r.Same() {
+			kept = append(kept, r)
+		}
+	}
+	return kept
+}
+
+// isRoutine reports whether a result with changes is only about a replica's listener or a Service that moves into the input.
+func (r *Result) isRoutine(p *istio.Pair, outside []string) bool {
+	first := r.Changes[0]
+	isWholeListener := first.Kind == kindListenerAdded || first.Kind == kindListenerRemoved
+	if isWholeListener && p.IsReplicaListener(r.Name) {
+		return true
+	}
+	return first.Field == "clusters" && r.onlyBecomesTraced(outside)
+}
+
+func (r *Result) dropRoutineParts(p *istio.Pair, outside []string) {
+	if p.IsIdle(r.Name) && len(r.Traffic) > 0 && !r.isRejected() {
+		r.Traffic = []diff.Traffic{}
+		r.reasons = nil
+	}
+
+	r.reasons = slices.DeleteFunc(r.reasons, func(reason Reason) bool {
+		return reason.Kind == reasonUnknown && slices.Contains(outside, reason.cluster)
+	})
+
+	r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool {
+		if c.Effect != diff.NotComputed {
 			return false
 		}
-		if kind := r.Changes[0].Kind; (kind == kindListenerAdded || kind == kindListenerRemoved) && p.IsReplicaListener(r.Name) {
-			return true
+		if c.Field == "domains" {
+			return p.IsNewName(c.Old) || p.ServesAlike(c.Old)
 		}
-		if r.Changes[0].Field == "clusters" && r.onlyBecomesTraced(outside) {
-			return true
-		}
-		if p.IsIdle(r.Name) && len(r.Traffic) > 0 && !r.isRejected() {
-			r.Traffic = []diff.Traffic{}
-			r.reasons = nil
-		}
-		r.reasons = slices.DeleteFunc(r.reasons, func(reason Reason) bool {
-			return reason.Kind == reasonUnknown && slices.Contains(outside, reason.cluster)
-		})
-		r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool {
-			keepsRoutes := c.Field == "domains" && (p.IsNewName(c.Old) || p.ServesAlike(c.Old))
-			return c.Effect == diff.NotComputed &&
-				(keepsRoutes || c.Kind == kindListenerAdded && c.Field == "" && p.IsNewListener(r.Name))
-		})
-		return r.Same()
+		return c.Kind == kindListenerAdded && c.Field == "" && p.IsNewListener(r.Name)
 	})
 }
 
 // onlyBecomesTraced reports whether the Service of an unchanged route moves into the input, and serves its requests.
 func (r *Result) onlyBecomesTraced(outside []string) bool {
-	return !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool {
-		wasOutside := func(c simulate.ClusterShare) bool { return slices.Contains(outside, c.Name) }
-		return !accepted(&t) || t.Unavailable.Delta > negligible || t.After.Untraced > t.Before.Untraced ||
-			!slices.ContainsFunc(t.Before.Clusters, wasOutside)
-	})
+	wasOutside := func(c simulate.ClusterShare) bool { return slices.Contains(outside, c.Name) }
+	for _, t := range r.Traffic {
+		getsWorse := !accepted(&t) || t.Unavailable.Delta > negligible || t.After.Untraced > t.Before.Untraced
+		if getsWorse || !slices.ContainsFunc(t.Before.Clusters, wasOutside) {
+			return false
+		}
+	}
+	return true
 }
 
 // reviewMovedListeners lowers the removal of a listener to a review if another one now serves its Service.

@@ -86,7 +86,10 @@ func movedElsewhere(t *diff.Traffic) float64 {
 func (m *moves) joinSuccessors() { m.join(regionOf, (*hostMove).hasLeft) }
 
 func (h *hostMove) hasLeft() bool {
-	return h.now == nil || hostload.IsDown(h.now.Health) && h.after == 0
+	if h.now == nil {
+		return true
+	}
+	return hostload.IsDown(h.now.Health) && h.after == 0
 }
 
 // join gives each new host the past of one host that has left its pool, the busiest to the busiest.

@@ -34,10 +34,13 @@ func narrowToNames(ref source.Ref, side, other []workspace.Assignment) []workspa
 	if ref.Scheme == source.Admin || len(ref.Names) == 0 {
 		return named
 	}
+
 	for _, a := range side {
-		if a.Cluster != nil && slices.ContainsFunc(named, func(b workspace.Assignment) bool {
-			return (a.Name == b.Name || len(named) == 1) && b.Cluster != nil && source.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
-		}) {
+		balancesAlike := func(b workspace.Assignment) bool {
+			isCounterpart := a.Name == b.Name || len(named) == 1
+			return isCounterpart && b.Cluster != nil && source.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
+		}
+		if a.Cluster != nil && slices.ContainsFunc(named, balancesAlike) {
 			a.Cluster = nil
 		}
 	}
@@ -51,16 +54,20 @@ func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool
 	for _, a := range other {
 		names[a.Name] = true
 		isWholeConfig := isServed && a.Deployment.Complete() && len(a.Deployment.Listeners()) > 0
-		onlyEDS = onlyEDS && !a.Reported() && !lacksEDS(a.Resource) && !isWholeConfig
+		if a.Reported() || lacksEDS(a.Resource) || isWholeConfig {
+			onlyEDS = false
+		}
 	}
 	if !onlyEDS && !otherIsServed {
 		return side, nil
 	}
+
 	var static, untyped []string
+	onlyOtherIsServed := otherIsServed && !isServed
 	for _, a := range side {
 		switch {
 		case names[a.Name]:
-		case otherIsServed && !isServed && lacksEDS(a.Resource) && isSavedStatic(a, other):
+		case onlyOtherIsServed && lacksEDS(a.Resource) && isSavedStatic(a, other):
 			static = append(static, a.Name)
 			continue
 		case !a.Reported() && !isServed:
@@ -76,6 +83,7 @@ func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool
 	if len(kept) == 0 || len(other) == 0 { // then these clusters are what was asked about
 		return side, nil
 	}
+
 	if len(static) > 0 {
 		reason := "they do not use EDS and the other side has only EDS assignments"
 		if !onlyEDS {

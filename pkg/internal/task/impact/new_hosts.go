@@ -133,6 +133,7 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 	if len(added) == 0 {
 		return
 	}
+
 	old := hostsOf(p.Old)
 	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
 	for _, trait := range traits {
@@ -148,6 +149,7 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 		}
 	}
 	r.reviewDNSNames(old, added, removed)
+
 	for _, h := range added {
 		if owner := c.otherOwner(h.change.Address, p); owner != "" {
 			message := fmt.Sprintf("%s gets the host %s, which belonged to %s", theSubject, h.change.Address, owner)
@@ -173,13 +175,17 @@ func firstOddHost(old []host, added, removed []hostChange, trait func(host) stri
 	balance := grouping.Growth(removed, added, func(h hostChange) string { return trait(h.host) })
 	lost := maps.Clone(had)
 	maps.DeleteFunc(lost, func(value string, _ bool) bool { return balance[value] >= 0 })
+
 	i := slices.IndexFunc(added, func(h hostChange) bool {
 		value := trait(h.host)
-		return len(had) > 0 && !had[value] || len(lost) > 0 && balance[value] > 0
+		isNewValue := len(had) > 0 && !had[value]
+		replacesValue := len(lost) > 0 && balance[value] > 0
+		return isNewValue || replacesValue
 	})
 	if i < 0 {
 		return nil, ""
 	}
+
 	if len(lost) > 0 {
 		had = lost
 	}

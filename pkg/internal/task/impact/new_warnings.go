@@ -29,7 +29,8 @@ var unreviewedRules = []string{
 func warningsIn(findings []diag.Finding, clients []diag.Client) []diag.Finding {
 	return slices.DeleteFunc(slices.Clone(findings), func(f diag.Finding) bool {
 		rejected := slices.ContainsFunc(clients, func(c diag.Client) bool { return f.Clients[c].Effect >= diag.Reject })
-		return f.Severity < diag.Warning || rejected || slices.Contains(unreviewedRules, f.Rule) || admindump.IsStateRule(f.Rule)
+		isExempt := slices.Contains(unreviewedRules, f.Rule) || admindump.IsStateRule(f.Rule)
+		return f.Severity < diag.Warning || rejected || isExempt
 	})
 }
 

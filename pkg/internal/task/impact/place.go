@@ -93,9 +93,12 @@ func (c *comparison) hasUnknownEnum(at place) bool {
 	if r == nil {
 		return false
 	}
+
 	isHere := func(p diag.Problem) bool { return p.Rule == "enum-name-unknown" && p.Span == c.spanOf(at) }
-	return slices.ContainsFunc(r.Problems, isHere) || slices.ContainsFunc(r.Around, isHere) ||
-		r.Cluster != nil && slices.ContainsFunc(r.Cluster.Problems, isHere)
+	if slices.ContainsFunc(r.Problems, isHere) || slices.ContainsFunc(r.Around, isHere) {
+		return true
+	}
+	return r.Cluster != nil && slices.ContainsFunc(r.Cluster.Problems, isHere)
 }
 
 // changeOf describes a difference between two messages at the given places.

@@ -197,10 +197,13 @@ type Acceptance struct {
 // ParseAcceptance parses KIND or KIND:SUBJECT. A * in the subject matches any text.
 func ParseAcceptance(text string) (Acceptance, error) {
 	kind, subject, limited := strings.Cut(text, ":")
-	if kind == "" || kind != word(kind) || limited && subject == "" {
+	isValidKind := kind != "" && kind == word(kind)
+	lacksSubject := limited && subject == ""
+	if !isValidKind || lacksSubject {
 		return Acceptance{}, fmt.Errorf("must have the form KIND or KIND:SUBJECT, where KIND is %s, %s, %s, %s, %s, %s or the name of a field",
 			reasonShift, reasonFailures, reasonRejected, reasonRemoved, reasonMissing, anyNotComputed)
 	}
+
 	parts := grouping.Map(strings.Split(cmp.Or(subject, "*"), "*"), func(part string) string { return regexp.QuoteMeta(word(part)) })
 	return Acceptance{text, kind, regexp.MustCompile("^" + strings.Join(parts, ".*") + "$")}, nil
 }
@@ -208,6 +211,10 @@ func ParseAcceptance(text string) (Acceptance, error) {
 // Approves reports whether a reason is accepted. The name of a field also approves the fields inside it.
 func (a Acceptance) Approves(r Reason) bool {
 	ofField := r.Change != nil && (a.kind == anyNotComputed || strings.Contains("."+r.Kind+".", "."+a.kind+"."))
-	named := a.subject.MatchString(r.Subject) || r.alias != "" && a.subject.MatchString(r.alias)
-	return (a.kind == r.Kind || ofField) && named
+	if a.kind != r.Kind && !ofField {
+		return false
+	}
+
+	matchesAlias := r.alias != "" && a.subject.MatchString(r.alias)
+	return a.subject.MatchString(r.Subject) || matchesAlias
 }

@@ -25,6 +25,7 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		before := c.was.references(p.Old)
 		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
 	}
+
 	for _, name := range names {
 		if hasReadKey(p.Old, name) && keyText(p.New, name) != "" {
 			continue
@@ -33,13 +34,16 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] {
 			continue
 		}
+
 		newName, after, err := c.now.readReferenced(p.New, name)
 		if err == nil && textDigest(oldName, before) == textDigest(newName, after) {
 			continue
 		}
-		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {
+		comparedOnItsOwn := oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName)
+		if err == nil && comparedOnItsOwn {
 			continue
 		}
+
 		reported[oldName+name], reported[oldName], reported[newName] = true, true, true
 		change := uncompared{Field: reasonReferenced, Text: "changed; " + p.New.Name + " refers to it", File: newName}.change()
 		r := newResult(newName, oldName, newName)
@@ -95,10 +99,13 @@ func hasReadKey(f *workspace.File, name string) bool {
 	for _, config := range f.Configs {
 		entries = append(entries, config.Entry)
 	}
+
 	return slices.ContainsFunc(keysOf(f), func(m mount) bool {
 		inKey := func(r *eds.Resource) bool {
-			return r.File == f.Name && m.covers(r.Start().Line) ||
-				r.Cluster != nil && r.Cluster.File == f.Name && m.covers(r.Cluster.Node.Span().Start.Line)
+			if r.File == f.Name && m.covers(r.Start().Line) {
+				return true
+			}
+			return r.Cluster != nil && r.Cluster.File == f.Name && m.covers(r.Cluster.Node.Span().Start.Line)
 		}
 		return m.key == path.Base(name) && slices.ContainsFunc(entries, inKey)
 	})

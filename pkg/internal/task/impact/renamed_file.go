@@ -11,7 +11,13 @@ import (
 // abandonedLoader returns the file outside the inputs that loaded an assignment, if the assignment's file was renamed and nothing
 // loads it now. A named file can be a copy under any name, so only whole sides count.
 func abandonedLoader(was, now *workspace.Assignment, isWhole bool) string {
-	if was == nil || now == nil || now.Cluster != nil || !isWhole || path.Base(was.File) == path.Base(now.File) {
+	if !isWhole || was == nil || now == nil {
+		return ""
+	}
+
+	isStillLoaded := now.Cluster != nil
+	keepsName := path.Base(was.File) == path.Base(now.File)
+	if isStillLoaded || keepsName {
 		return ""
 	}
 	return was.ContextFile()

@@ -99,6 +99,7 @@ func renderedTemplate(t *textPart) ([]*textPart, []*meshObject, error) {
 	if !ok {
 		return []*textPart{t}, nil, nil
 	}
+
 	docs, _ := k8s.Parse(t.Data, document.Limits{}) // readMesh has parsed it
 	var d envoyjson.Digester
 	var digests []string
@@ -115,12 +116,14 @@ func renderedTemplate(t *textPart) ([]*textPart, []*meshObject, error) {
 			}
 		}
 	}
+
 	delete(variables, "")
 	for _, o := range objects {
 		for _, n := range definitions(o.Node, variables) {
 			digests = append(digests, d.Digest(n))
 		}
 	}
+
 	if len(digests) > 0 {
 		t.Digest = strings.Join(digests, "") + content.quoted
 	}

@@ -26,12 +26,14 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 		}
 	}
 	origins := grouping.Map(after, func(n *node) int { return slices.Index(before, same[n]) })
+
 	reported := map[string]*Result{}
 	for _, h := range route.Handovers(grouping.Map(before, (*node).route), grouping.Map(after, (*node).route), origins) {
 		was, now := before[h.From], &node{}
 		if h.To >= 0 {
 			now = after[h.To]
 		}
+
 		var r *Result
 		switch {
 		case slices.Contains(pairs, nodePair{Old: was, New: now}): // their differences have been reported already
@@ -48,7 +50,9 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 				return err
 			}
 			r.describeHandover(was, now, pairs)
-			isNarrower := h.To >= 0 && origins[h.To] < 0 && !h.All && slices.Contains(origins, h.From)
+
+			isNewMatch := h.To >= 0 && origins[h.To] < 0
+			isNarrower := isNewMatch && !h.All && slices.Contains(origins, h.From)
 			if isNarrower && now.Flow.MayBeHTTPOnly() {
 				r.failureChecks[diag.GRPC] = "none of your gRPC methods matches " + now.Selector
 			}
@@ -59,6 +63,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 				}
 			}
 		}
+
 		key := fmt.Sprint(r.Name, h.To, destination(*was), len(r.Changes))
 		if reported[key] == nil {
 			reported[key] = r
@@ -125,12 +130,15 @@ func (r *Result) checkAnswer(was, now node) {
 	fail := func(format string) {
 		r.addReason(newReason(reasonFailures, r.Name, r.Changes[0], fmt.Sprintf(format, theSubject)).causedBy(r.edit))
 	}
+
 	// A runtime fraction can move requests between a route and one that follows, either of which may refuse them.
-	mayRefuse := answersWithError(&now) || forwards(&now) && slices.ContainsFunc(now.later, isErrorResponse)
+	precedesError := forwards(&now) && slices.ContainsFunc(now.later, isErrorResponse)
+	mayRefuse := answersWithError(&now) || precedesError
 	refusals := 0.0
 	if mayRefuse && was.Settings[route.FractionSetting] != now.Settings[route.FractionSetting] && len(r.Traffic) > 0 {
 		refusals = r.Traffic[0].LocalReply.Delta
 	}
+
 	switch {
 	case answersWithError(&now) && !answersWithError(&was):
 		fail("%s answers with an error where requests were served before")
@@ -157,6 +165,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 			change.Text = "may take requests from route " + labels(&was) // not every expression can be compared
 		}
 	}
+
 	traffic, err := c.between(withFraction(was), after)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.Name, err)
@@ -171,6 +180,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 	if now.Node == nil {
 		return r, nil
 	}
+
 	settings := slices.DeleteFunc(c.settingDifferences(was, now), func(d protodiff.Difference) bool { return effectOf(&d) == diff.NoEffect })
 	for _, d := range settings {
 		other := c.changeOf(diff.Route, &d, was.at, now.at)
@@ -181,6 +191,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		other.Summary = extendSummary(other.Summary, ", for the requests that it takes from route "+routeName(&was))
 		r.Changes = append(r.Changes, other)
 	}
+
 	c.qualifyTraffic(r, after)
 	r.checkAnswer(was, now)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)

@@ -25,12 +25,15 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 			before, after, widened = a, b, true
 		}
 	}
+
 	shown := func(change diff.Change) bool {
-		return r.settings[change.Field].Splits() || widened && change.Field == route.FractionSetting
+		showsFraction := widened && change.Field == route.FractionSetting
+		return r.settings[change.Field].Splits() || showsFraction
 	}
 	if !slices.ContainsFunc(r.Changes, shown) {
 		return c.checkClusters(was, now)
 	}
+
 	var err error
 	r.Traffic, err = c.between(before, after)
 	if err != nil {
@@ -41,6 +44,7 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 			r.Changes[i].Effect = diff.Computed
 		}
 	}
+
 	c.qualifyTraffic(r, after)
 	r.destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
@@ -80,7 +84,9 @@ func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic,
 // renamed returns the two versions of a cluster if the first name is gone and the second is new, and otherwise nil.
 func (c *chainComparison) renamed(from, to string) (was, now *eds.Resource) {
 	was, now = c.proxies.Old.Assignment(from), c.proxies.New.Assignment(to)
-	if clusterOf(was) == nil || clusterOf(now) == nil || c.proxies.New.Assignment(from) != nil || c.proxies.Old.Assignment(to) != nil {
+	isGone := clusterOf(was) != nil && c.proxies.New.Assignment(from) == nil
+	isNew := clusterOf(now) != nil && c.proxies.Old.Assignment(to) == nil
+	if !isGone || !isNew {
 		return nil, nil
 	}
 	return was, now
@@ -174,13 +180,12 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	if c.AssignmentsOnly {
 		return nil
 	}
+
 	targets := now.Flow.Split(diag.Envoy, c.proxies.New.runtime, c.proxies.New.options).Targets
-	if !slices.ContainsFunc(targets, func(t simulate.Target) bool {
-		existed, exists := c.proxies.Old.Assignment(t.Cluster) != nil, c.proxies.New.Assignment(t.Cluster) != nil
-		return c.clustersChanged && len(t.MetadataMatch) > 0 || existed != exists && (c.whole() || c.proxies.Old.Complete() && c.proxies.New.Complete())
-	}) {
+	if !slices.ContainsFunc(targets, c.isAffectedByClusters) {
 		return nil
 	}
+
 	key := destination(now)
 	if known := c.affected[key]; known != nil {
 		known.count++
@@ -189,11 +194,13 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		}
 		return nil
 	}
+
 	c.affected[key] = &affectedRoutes{count: 1}
 	traffic, err := c.between(was.Flow, now.Flow)
 	if err != nil || !slices.ContainsFunc(traffic, differs) {
 		return err
 	}
+
 	change := diff.Change{Kind: diff.Route, Field: "clusters", Text: "its clusters changed", Effect: diff.Computed}
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
@@ -206,6 +213,23 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	c.affected[key].result = r
 	c.add(r)
 	return c.showKeptHosts(r, now.Flow)
+}
+
+// isAffectedByClusters reports whether a target's subset may have changed, or its cluster is known to be added or removed.
+func (c *chainComparison) isAffectedByClusters(t simulate.Target) bool {
+	if c.clustersChanged && len(t.MetadataMatch) > 0 {
+		return true
+	}
+
+	existed := c.proxies.Old.Assignment(t.Cluster) != nil
+	exists := c.proxies.New.Assignment(t.Cluster) != nil
+	if existed == exists {
+		return false
+	}
+	if c.whole() {
+		return true
+	}
+	return c.proxies.Old.Complete() && c.proxies.New.Complete()
 }
 
 // destination is equal for routes that divide their requests in the same way.

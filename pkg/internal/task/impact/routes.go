@@ -153,6 +153,7 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 	if len(described)+len(settings) == 0 {
 		settings = c.hiddenDestinationChanges(was, now)
 	}
+
 	for i, change := range described {
 		change.Effect = diff.NotComputed
 		if slices.Contains([]string{"domains", "order", route.MatchSetting}, change.Field) {
@@ -166,12 +167,14 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 		}
 		described[i] = c.located(change, was.at, at)
 	}
+
 	r.Changes = described
 	if now.Flow != nil {
 		if err := c.addTraffic(r, was, now); err != nil {
 			return err
 		}
 	}
+
 	r.Changes = append(r.Changes, settings...)
 	r.checkAnswer(was, now)
 	c.checkRouteAffinity(r, was, now)
@@ -210,6 +213,7 @@ func (c *chainComparison) compare(was, now node) error {
 	before, after := was.children(), now.children()
 	pairs := pairNodes(before, after)
 	rerouted := c.reroutedEffect()
+
 	switch {
 	case was.Node != nil && now.Node != nil:
 		if err := c.compareVersions(r, was, now, reordered(before, pairs)); err != nil {
@@ -230,12 +234,14 @@ func (c *chainComparison) compare(was, now node) error {
 		r.Changes[0].Summary = "route " + was.requests() + " to " + actionOf(&was) + " removed"
 		r.label = was.parent
 	}
+
 	_, isHost := either.Message.(*routev3.VirtualHost)
 	both := was.Node != nil && now.Node != nil && !c.AssignmentsOnly
 	if both && either.Flow == nil && !isHost {
 		c.checkDomains(r, was, now, pairs)
 	}
 	c.add(r)
+
 	for _, p := range pairs {
 		if err := c.compare(*cmp.Or(p.Old, &node{}), *cmp.Or(p.New, &node{})); err != nil {
 			return err
@@ -267,14 +273,17 @@ func (c *chainComparison) reviewUnknownClusters(r *Result, added node) {
 
 // settingDifferences compares what two nodes do to a request, apart from selecting it and choosing its cluster.
 func (c *chainComparison) settingDifferences(was, now node) []protodiff.Difference {
-	if was.Message == nil || now.Message == nil || proto.MessageName(was.Message) != proto.MessageName(now.Message) || proto.Equal(was.Message, now.Message) {
+	areSameType := was.Message != nil && now.Message != nil && proto.MessageName(was.Message) == proto.MessageName(now.Message)
+	if !areSameType || proto.Equal(was.Message, now.Message) {
 		return nil
 	}
+
 	o := protodiff.Options{Skip: []string{"RouteConfiguration.virtual_hosts", "VirtualHost.domains", "VirtualHost.routes", "Route.match"}}
 	if was.corsFilter == now.corsFilter {
 		o.CORSFilter = now.corsFilter
 	}
 	found := c.differences(c.proxies, withoutDestination(was.Message), withoutDestination(now.Message), o)
+
 	// If only one version forwards requests, the action of the other is a difference, and one is enough.
 	return slices.DeleteFunc(found, func(d protodiff.Difference) bool {
 		return d.Name() == "route" && slices.ContainsFunc(found, func(other protodiff.Difference) bool { return other.Through("direct_response", "redirect") })
@@ -295,15 +304,20 @@ func withoutDestination(m proto.Message) proto.Message {
 		if action == nil {
 			return m
 		}
+
 		action.MetadataMatch = nil
 		if weighted := action.GetWeightedClusters(); weighted != nil {
 			weighted.TotalWeight = nil //nolint:staticcheck // Envoy ignores it
-			weighted.Clusters = slices.DeleteFunc(weighted.Clusters, func(c *routev3.WeightedCluster_ClusterWeight) bool {
+			for _, c := range weighted.Clusters {
 				c.Weight, c.MetadataMatch = nil, nil
+			}
+			weighted.Clusters = slices.DeleteFunc(weighted.Clusters, func(c *routev3.WeightedCluster_ClusterWeight) bool {
 				return proto.Equal(c, &routev3.WeightedCluster_ClusterWeight{Name: c.GetName()})
 			})
 		}
-		if action.GetCluster() != "" || action.GetWeightedClusters() != nil && proto.Size(action.GetWeightedClusters()) == 0 {
+
+		hadOnlyWeights := action.GetWeightedClusters() != nil && proto.Size(action.GetWeightedClusters()) == 0
+		if action.GetCluster() != "" || hadOnlyWeights {
 			action.ClusterSpecifier = nil
 		}
 		return m

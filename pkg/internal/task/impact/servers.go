@@ -39,8 +39,11 @@ func (l *listener) isStatic() bool {
 // other side's, and a bootstrap's listener counts only for one with its name or address.
 func (l *listener) isComparableWith(others []*listener) bool {
 	return slices.ContainsFunc(others, func(other *listener) bool {
+		if !l.isSameKind(other) {
+			return false
+		}
 		areDynamic := !l.isStatic() && !other.isStatic()
-		return l.isSameKind(other) && (areDynamic || l.name == other.name || l.address() == other.address())
+		return areDynamic || l.name == other.name || l.address() == other.address()
 	})
 }
 
@@ -50,9 +53,11 @@ func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, 
 	if !c.hasServedSide() {
 		return was, now, nil
 	}
+
 	keep := func(own, others []*listener, areAllAbsent bool) (kept []*listener) {
 		for _, l := range own {
-			if l.isComparableWith(others) || areAllAbsent && l.message != nil && !l.isStatic() {
+			isKnownAbsent := areAllAbsent && l.message != nil && !l.isStatic()
+			if l.isComparableWith(others) || isKnownAbsent {
 				kept = append(kept, l)
 			} else if !c.AssignmentsOnly {
 				skipped = append(skipped, l.name)
@@ -60,6 +65,7 @@ func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, 
 		}
 		return kept
 	}
+
 	before = keep(was, now, c.now.HasNoListeners && c.was.isServerOrCopy())
 	after = keep(now, was, c.was.HasNoListeners && c.now.isServerOrCopy())
 	return before, after, skipped
@@ -73,8 +79,15 @@ func isStaticIn(b *eds.Bootstrap, a workspace.Assignment) bool {
 // isSavedStatic reports whether fetch saved a cluster from a bootstrap. Older releases did not record that, but the bootstrap
 // with which the server is asked now shows it.
 func isSavedStatic(a workspace.Assignment, served []workspace.Assignment) bool {
+	if a.Dumped == nil {
+		return false
+	}
+	if isStaticIn(a.Surroundings(), a) {
+		return true
+	}
+
 	isStaticThere := func(other workspace.Assignment) bool { return isStaticIn(other.Surroundings(), a) }
-	return a.Dumped != nil && (isStaticIn(a.Surroundings(), a) || source.IsInFullDump(a.Resource) && slices.ContainsFunc(served, isStaticThere))
+	return source.IsInFullDump(a.Resource) && slices.ContainsFunc(served, isStaticThere)
 }
 
 // lendStaticClusters lets a server's routes reach the static clusters of the running proxy that it is compared with.
@@ -96,9 +109,13 @@ func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, o
 		return slices.ContainsFunc(p.Listeners(), func(l eds.Listener) bool { return l.Message.GetApiListener() != nil })
 	}
 	askedAsGRPC := other.Live.Scheme == source.XDS && slices.Equal(c.clients(), []diag.Client{diag.GRPC})
-	if own.isServed() || !askedAsGRPC || !slices.ContainsFunc(other.proxies, hasTarget) || !slices.ContainsFunc(own.proxies, hasTarget) {
+	if own.isServed() || !askedAsGRPC {
 		return assignments
 	}
+	if !slices.ContainsFunc(other.proxies, hasTarget) || !slices.ContainsFunc(own.proxies, hasTarget) {
+		return assignments
+	}
+
 	var kept []workspace.Assignment
 	var unreached []string
 	for _, a := range assignments {
@@ -111,6 +128,7 @@ func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, o
 			unreached = append(unreached, a.Name)
 		}
 	}
+
 	if len(unreached) > 0 {
 		c.note(codeNotCompared, "not compared, because no API listener of the server reaches them: %s", phrase.List(unreached, phrase.Many))
 	}
@@ -123,11 +141,13 @@ func (s *side) withoutUnasked(assignments []workspace.Assignment) []workspace.As
 	if s.Live.Scheme != source.XDS {
 		return assignments
 	}
+
 	missing := s.notReceived()
 	return slices.DeleteFunc(slices.Clone(assignments), func(a workspace.Assignment) bool {
 		isUnknown := func(p *proxy) bool {
 			r := p.Assignment(cmp.Or(clusterOf(a.Resource).GetName(), a.Name))
-			return r != nil && r.Kind() == eds.KindCluster && r.Name == a.Name && clusterOf(r).GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil
+			hasOnlyCluster := r != nil && r.Kind() == eds.KindCluster && r.Name == a.Name
+			return hasOnlyCluster && clusterOf(r).GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil
 		}
 		return slices.ContainsFunc(s.proxies, isUnknown) && !slices.ContainsFunc(missing, func(r *eds.Resource) bool { return r.Name == a.Name })
 	})

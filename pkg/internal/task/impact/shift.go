@@ -27,8 +27,12 @@ func (r *Result) isRejected() bool {
 // differs reports whether any request has another outcome.
 func differs(t diff.Traffic) bool {
 	hostsDiffer := slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool { return e.Delta != 0 })
-	return !accepted(&t) || hostsDiffer || len(t.Clusters)+t.Others.Count > 0 || movesOf(&t).total() > negligible ||
-		math.Abs(hostload.FailingShare(t.After)-hostload.FailingShare(t.Before)) > negligible
+	if !accepted(&t) || hostsDiffer || len(t.Clusters)+t.Others.Count > 0 {
+		return true
+	}
+
+	failureChange := math.Abs(hostload.FailingShare(t.After) - hostload.FailingShare(t.Before))
+	return movesOf(&t).total() > negligible || failureChange > negligible
 }
 
 // movedShare is the share of the traffic that counts as a shift.
@@ -50,7 +54,8 @@ func (r *Result) movedShare(t *diff.Traffic) float64 {
 
 // movesKeys reports whether a request's host depends on its hash key, so that a move ends sessions and empties caches.
 func (r *Result) movesKeys(t *diff.Traffic) bool {
-	return t.KeysMoved != nil && !r.unhashed || slices.ContainsFunc(t.After.Clusters, hashes)
+	isHashed := t.KeysMoved != nil && !r.unhashed
+	return isHashed || slices.ContainsFunc(t.After.Clusters, hashes)
 }
 
 func noLoadRises(t *diff.Traffic) bool {

@@ -68,38 +68,54 @@ func newSide(in Side, routing *simulate.Options) *side {
 			}
 		}
 	}
+
+	s.addProxies(routing)
+	s.addClusters()
+	return s
+}
+
+// addProxies adds a proxy for each deployment that has routing or a bootstrap.
+func (s *side) addProxies(routing *simulate.Options) {
 	routed := map[*deployment.Deployment]*workspace.Proxy{}
-	for _, p := range in.Proxies() {
+	for _, p := range s.Proxies() {
 		routed[p.Deployment] = p
 	}
-	for _, d := range in.Deployments {
+
+	for _, d := range s.Deployments {
 		p := &proxy{Deployment: d, routing: routed[d], lacksFactors: map[string]bool{}, running: map[string]*eds.Resource{}}
 		if p.routing != nil {
 			p.options = p.routing.SimulationOptions(routing)
-			p.options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(in.outside, cluster) }
+			p.options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(s.outside, cluster) }
 			p.runtime = route.Runtime(p.Bootstrap, p.options)
 		} else if s.bootstrapOf(p) == nil {
 			continue
 		}
 		p.splits, p.texts = sync.OnceValue(p.splitRoutes), sync.OnceValue(p.mentionedTexts)
-		s.proxies, s.proxyOf[d] = append(s.proxies, p), p
+		s.proxies = append(s.proxies, p)
+		s.proxyOf[d] = p
 	}
+}
+
+// addClusters lists each cluster once, for the side and for its proxy.
+func (s *side) addClusters() {
 	seen := map[clusterID]bool{}
 	s.pairedByName = map[string][]*eds.Resource{}
 	for _, f := range s.roots() {
 		for _, r := range f.Used() {
-			if r.Cluster != nil && !r.Cluster.FromFlag && !seen[idOf(r)] {
-				if entry := r.NamedBy; entry != nil && slices.ContainsFunc(entry.Problems, isMissingEDSFile) {
-					s.pairedByName[entry.File] = append(s.pairedByName[entry.File], entry)
-				}
-				seen[idOf(r)], s.clusters = true, append(s.clusters, r)
-				if p := s.proxyOf[f.Deployments.Of(r)]; p != nil {
-					p.clusters = append(p.clusters, r)
-				}
+			if r.Cluster == nil || r.Cluster.FromFlag || seen[idOf(r)] {
+				continue
+			}
+			seen[idOf(r)] = true
+
+			s.clusters = append(s.clusters, r)
+			if entry := r.NamedBy; entry != nil && slices.ContainsFunc(entry.Problems, isMissingEDSFile) {
+				s.pairedByName[entry.File] = append(s.pairedByName[entry.File], entry)
+			}
+			if p := s.proxyOf[f.Deployments.Of(r)]; p != nil {
+				p.clusters = append(p.clusters, r)
 			}
 		}
 	}
-	return s
 }
 
 // roots returns the files that no other file references.
@@ -173,7 +189,10 @@ func (s *side) proxyKey(p *proxy) pairing.Key {
 // completely by one file and those that it references.
 func (c *comparison) untouched(p proxyPair) bool {
 	was, now := c.was.ownFile(p.Old), c.now.ownFile(p.New)
-	return was != nil && now != nil && !p.Old.changed && !p.New.changed && sameText(was, now)
+	if was == nil || now == nil {
+		return false
+	}
+	return !p.Old.changed && !p.New.changed && sameText(was, now)
 }
 
 // ownFile returns the file that holds or references all the routing of a proxy, and no other proxy. It may return nil.
@@ -182,9 +201,11 @@ func (s *side) ownFile(p *proxy) *workspace.File {
 		return nil
 	}
 	f := s.files[p.File]
-	if f == nil || len(f.Data) == 0 || len(f.Bootstraps()) != 1 || hasDump(f) {
+	hasText := f != nil && len(f.Data) > 0
+	if !hasText || len(f.Bootstraps()) != 1 || hasDump(f) {
 		return nil
 	}
+
 	elsewhere := func(name string) bool { return name != f.Name && !slices.Contains(f.Followed, name) }
 	for _, ch := range p.Chains() {
 		if slices.ContainsFunc(ch.Parts, func(part deployment.Part) bool { return elsewhere(part.File) }) {
@@ -203,7 +224,8 @@ func (p *proxy) splitRoutes() (splits []*simulate.Split) {
 
 // mayUse reports whether anything in a proxy, which may be nil, can send requests to a cluster.
 func (p *proxy) mayUse(cluster string) bool {
-	if p == nil || len(p.splits()) == 0 || p.texts()[cluster] || p.LacksListeners() {
+	routingIsUnknown := p == nil || len(p.splits()) == 0 || p.LacksListeners()
+	if routingIsUnknown || p.texts()[cluster] {
 		return true
 	}
 	return slices.ContainsFunc(p.splits(), func(s *simulate.Split) bool {
@@ -220,12 +242,14 @@ func (p *proxy) mentionedTexts() map[string]bool {
 	for _, r := range p.clusters {
 		messages[r.Cluster.Message] = true
 	}
+
 	texts := map[string]bool{}
 	add := func(v protoreflect.Value) {
 		for part := range strings.FieldsFuncSeq(v.String(), func(r rune) bool { return r == '"' || r == '\'' }) {
 			texts[part] = true
 		}
 	}
+
 	for m := range messages {
 		walkSettings(m, func(inner proto.Message) {
 			for f, v := range inner.ProtoReflect().Range {

@@ -15,7 +15,12 @@ import (
 func (r *Result) doubtSubsets(isSubsetsFault func(*diff.Traffic) bool) {
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		if t.Client == diag.Envoy.String() && accepted(t) && t.Unavailable.Delta > 0 && t.Dropped.Delta <= 0 && isSubsetsFault(t) {
+		if t.Client != diag.Envoy.String() || !accepted(t) {
+			continue
+		}
+
+		onlyLacksHosts := t.Unavailable.Delta > 0 && t.Dropped.Delta <= 0
+		if onlyLacksHosts && isSubsetsFault(t) {
 			r.failureChecks[diag.Envoy] = "a filter chooses another subset"
 		}
 	}

@@ -100,6 +100,7 @@ func (t *template) visit(n document.Node, sampled *workspace.Sampled, around slo
 			around.Replacement = sample
 			t.slots = append(t.slots, around)
 		}
+
 	case document.Sequence:
 		for item := n.First(); item.IsValid(); item = item.Next() {
 			if slices.Contains(elementLists, key) && around.reach == reachesNothing {
@@ -108,6 +109,7 @@ func (t *template) visit(n document.Node, sampled *workspace.Sampled, around slo
 			}
 			t.visit(item, sampled, around, "")
 		}
+
 	case document.Mapping:
 		for name := n.First(); name.IsValid(); name = name.Next().Next() {
 			inner, field := around, strings.ToLower(strings.ReplaceAll(name.Text(), "_", ""))
@@ -158,18 +160,20 @@ func (t *template) dependencies(r *Result) (slots []slot) {
 
 func (t *template) dependsOn(r *Result, c *diff.Change, s slot) bool {
 	isHere := c.File == t.name && c.InOld == t.isOld
-	removesCluster := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.edit.kind == editRemoval }) ||
-		c.Kind == kindClusterRemoved || c.Kind == diff.AssignmentRemoved || c.Kind == diff.Cluster && c.Field == "name"
+	mayNameCluster := s.reach == reachesClusters && !s.isWeight() && !t.isOld
 	switch {
 	case c.Kind == kindFile:
 		return false
-	case s.reach == reachesClusters && !s.isWeight() && removesCluster && !t.isOld:
+	case mayNameCluster && r.removesCluster(c):
 		return true
 	case c.File == t.name && s.IsDistinct() && replacesSample(r, c, s.Value):
 		return true
-	case !isHere || c.Effect != diff.Computed || c.Kind == kindListenerRemoved && s.reach != reachesSiblings:
+	case !isHere || c.Effect != diff.Computed:
+		return false
+	case c.Kind == kindListenerRemoved && s.reach != reachesSiblings:
 		return false
 	}
+
 	in, _ := t.elementAt(c.Line)
 	switch s.reach {
 	case reachesElement, reachesClusters:
@@ -181,6 +185,15 @@ func (t *template) dependsOn(r *Result, c *diff.Change, s slot) bool {
 		return in.list == s.in.list && !onlyDestination
 	}
 	return s.reach == reachesAll
+}
+
+// removesCluster reports whether a change, or the edit behind its result, takes away a cluster's name.
+func (r *Result) removesCluster(c *diff.Change) bool {
+	isRenamed := c.Kind == diff.Cluster && c.Field == "name"
+	if isRenamed || c.Kind == kindClusterRemoved || c.Kind == diff.AssignmentRemoved {
+		return true
+	}
+	return slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.edit.kind == editRemoval })
 }
 
 // replacesSample reports whether a change puts a value in the place of a sample, or the reverse.

@@ -27,16 +27,19 @@ func (c *comparison) reviewVariables(files []changedFile) (others []changedFile)
 		}
 	}
 	variables := slices.Sorted(maps.Keys(users))
+
 	for _, f := range files {
 		var names []string
 		line := 0
-		if len(users) > 0 && !setsNoVariables.MatchString(path.Base(f.name)) && !isUncompared(c.report.Results, f.name) && !f.isMovedAmong(files) {
+		maySetVariables := len(users) > 0 && !setsNoVariables.MatchString(path.Base(f.name))
+		if maySetVariables && !isUncompared(c.report.Results, f.name) && !f.isMovedAmong(files) {
 			names, line = f.changedVariables(variables)
 		}
 		if len(names) == 0 {
 			others = append(others, f)
 			continue
 		}
+
 		text := fmt.Sprintf("changes %s, which the template %s uses", phrase.List(names, phrase.Few), users[names[0]][0])
 		u := uncompared{Field: templateFile, Text: text, File: f.name, Line: line, InOld: f.after == nil}
 		advice := ""
@@ -74,11 +77,13 @@ func linesSetting(text []byte, name string) (settings []string, first int) {
 	if !bytes.Contains(text, []byte(name)) {
 		return nil, 0
 	}
+
 	pattern := `(^|[^\w.-])%[1]s["']?\s*[:=]|\b(name["']?:|ENV|ARG)\s*["']?%[1]s\b`
 	if placeholder.IsPlainWord(name) {
 		pattern = `^(export )?%s\s*[:=]`
 	}
 	sets := regexp.MustCompile(fmt.Sprintf(pattern, regexp.QuoteMeta(name)))
+
 	depth := -1 // of the line that sets it, while its value lasts
 	isItem := false
 	for i, line := range strings.Split(string(text), "\n") {

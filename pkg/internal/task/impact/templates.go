@@ -22,10 +22,13 @@ import (
 // which is a mistake.
 func UnfitSamples(before, after Side) (names [2][]string) {
 	for oldName, newName := range pairFiles(before, after, nil).newNames {
-		switch was, now := before.Workspace.Sampled(oldName), after.Workspace.Sampled(newName); {
-		case was != nil && now == nil && after.isUnevaluated(newName):
+		was, now := before.Workspace.Sampled(oldName), after.Workspace.Sampled(newName)
+		onlyOldSampled := was != nil && now == nil
+		onlyNewSampled := was == nil && now != nil
+		switch {
+		case onlyOldSampled && after.isUnevaluated(newName):
 			names[0] = append(names[0], oldName)
-		case was == nil && now != nil && (before.isUnevaluated(oldName) || !now.Declared):
+		case onlyNewSampled && (before.isUnevaluated(oldName) || !now.Declared):
 			names[1] = append(names[1], newName)
 		}
 	}
@@ -117,6 +120,7 @@ func (c *comparison) reviewTemplate(was, now *template) {
 	if len(involved) == 0 {
 		return
 	}
+
 	slices.Sort(involved)
 	u := uncompared{Field: templateFile, File: cmp.Or(now.name, was.name), Line: 1, InOld: now.name == ""}
 	placeholders := phrase.List(slices.Compact(involved), phrase.Few)

@@ -76,8 +76,9 @@ func unreadResources(f *workspace.File) (parts []*textPart) {
 
 func isUnreadType(typeURL string) bool {
 	_, err := envoyapi.Types.FindMessageByURL(typeURL)
-	return err != nil && !strings.Contains(typeURL, "/envoy.api.v2.") ||
-		slices.Contains([]string{".Secret", ".Runtime", ".ScopedRouteConfiguration", ".TypedExtensionConfig", ".VirtualHost"}, path.Ext(typeURL))
+	isUnknown := err != nil && !strings.Contains(typeURL, "/envoy.api.v2.")
+	unread := []string{".Secret", ".Runtime", ".ScopedRouteConfiguration", ".TypedExtensionConfig", ".VirtualHost"}
+	return isUnknown || slices.Contains(unread, path.Ext(typeURL))
 }
 
 // documentsOf returns the documents of a file, including the embedded ones, and those of the files that it references.

@@ -49,7 +49,8 @@ func (u uncompared) reviewBecause(name, cause string) *Result {
 // isUncompared reports whether the results already name a whole file as one that the gate cannot judge.
 func isUncompared(results []*Result, name string) bool {
 	return name != "" && hasChange(results, func(r *Result, c *diff.Change) bool {
-		return c.Kind == kindFile && c.Effect == diff.NotComputed && (c.File == name || r.OldFile == name)
+		namesFile := c.File == name || r.OldFile == name
+		return namesFile && c.Kind == kindFile && c.Effect == diff.NotComputed
 	})
 }
 
@@ -68,17 +69,21 @@ func (c *comparison) countFiles(compared map[string]bool) {
 	for _, p := range c.files.changed {
 		f := cmp.Or(p.New, p.Old)
 		switch {
-		case isConfiguration(f) || compared[workspace.AbsPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.was, c.now, p):
+		case isConfiguration(f):
+			c.report.readFiles++
+		case compared[workspace.AbsPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.was, c.now, p):
 			c.report.readFiles++
 		case c.Checkout == nil && f.Rendering == nil && !sameFile(c.was, c.now, p):
 			c.report.unreadFiles++
 		}
 	}
+
 	for _, out := range c.now.Workspace.Renderings() {
 		if len(bytes.TrimSpace(out.Data)) > 0 { // it may depend on files that no argument names
 			c.report.readFiles++
 		}
 	}
+
 	for _, name := range c.unread {
 		if !compared[workspace.AbsPath(name)] || c.needsRendering[name] {
 			c.report.unreadFiles++

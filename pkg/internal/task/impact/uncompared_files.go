@@ -70,14 +70,19 @@ func (c *comparison) unreadFiles(names []string) (files []changedFile) {
 	if c.Checkout != nil || !c.whole() {
 		return files
 	}
+
 	isUnread := func(f *workspace.File) bool {
-		return f == nil || f.Skipped && len(f.Configs) == 0 && f.Rendering == nil
+		if f == nil {
+			return true
+		}
+		return isUnreadFile(f) && f.Rendering == nil
 	}
 	for _, p := range c.files.changed {
 		if isUnread(p.Old) && isUnread(p.New) && !sameFile(c.was, c.now, p) {
 			add(nameOf(p.Old), nameOf(p.New))
 		}
 	}
+
 	for _, p := range c.files.roots { // the search of a directory skips hidden files
 		if p.Old == nil || p.New == nil || len(p.New.Variables()) == 0 {
 			continue
@@ -128,8 +133,12 @@ func unreadNotes(names []string) diag.Notes {
 
 // holdsConfiguration reports whether Envoy's keys are in a file that has changed. loaded is its new version, or nil.
 func holdsConfiguration(f changedFile, loaded *workspace.File) bool {
-	isReport := loaded != nil && loaded.SkipReason == eds.SkippedReport
-	return !isReport && (workspace.DefinesEnvoy(f.before) || workspace.DefinesEnvoy(f.after)) && f.differs()
+	if loaded != nil && loaded.SkipReason == eds.SkippedReport {
+		return false
+	}
+
+	definesEnvoy := workspace.DefinesEnvoy(f.before) || workspace.DefinesEnvoy(f.after)
+	return definesEnvoy && f.differs()
 }
 
 // startsEnvoy matches a line that chooses Envoy's image or its arguments.
@@ -162,7 +171,8 @@ func (c *comparison) reviewUnparsed(p filePair) {
 	for i, problem := range slices.Concat(current, c.was.unreadableParts(p.Old)) {
 		inOld := i >= len(current)
 		f := versionsOf(c.was, c.now, p, problem.File)
-		if !f.differs() || inOld && problem.Rule != ruleSyntax || explains(c.report.all(), f.name, problem.Rule, inOld) {
+		oldIsReadable := inOld && problem.Rule != ruleSyntax
+		if !f.differs() || oldIsReadable || explains(c.report.all(), f.name, problem.Rule, inOld) {
 			continue
 		}
 		if problem.Rule != ruleSyntax && f.keepsObjectAt(problem.Span.Start.Line) {
@@ -222,7 +232,11 @@ func versionsOf(was, now *side, p filePair, name string) changedFile {
 // text, or the problem leaves the rest readable and that has changes.
 func explains(results []*Result, file, rule string, inOld bool) bool {
 	isRejected := func(r *Result) bool { return r.NewFile == file && r.isRejected() }
-	return !inOld && slices.ContainsFunc(results, isRejected) || hasChange(results, func(_ *Result, c *diff.Change) bool {
+	if !inOld && slices.ContainsFunc(results, isRejected) {
+		return true
+	}
+
+	return hasChange(results, func(_ *Result, c *diff.Change) bool {
 		isReason := c.Kind == kindFile && (c.Field == reasonRejected || c.Effect == diff.NotComputed)
 		return c.File == file && (isReason || rule != ruleSyntax)
 	})

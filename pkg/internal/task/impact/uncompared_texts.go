@@ -28,9 +28,11 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 	var files, resources [2][]*textPart
 	var objects [2][]*meshObject
 	for _, p := range c.files.changed {
-		if nameOf(p.Old) == nameOf(p.New) && !isConfiguration(p.Old) && !isConfiguration(p.New) && sameFile(c.was, c.now, p) {
+		isOtherFile := nameOf(p.Old) == nameOf(p.New) && !isConfiguration(p.Old) && !isConfiguration(p.New)
+		if isOtherFile && sameFile(c.was, c.now, p) {
 			continue // as are most files of a repository
 		}
+
 		for i, f := range []*workspace.File{p.Old, p.New} {
 			if f == nil {
 				continue
@@ -51,6 +53,7 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 			}
 		}
 	}
+
 	c.compareMeshObjects(objects[0], objects[1])
 	keyOf := func(t *textPart) pairing.Key { return pairing.Key{Name: t.Kind, Owner: t.Owner, File: t.File} }
 	for _, p := range pairing.Match(files[0], files[1], keyOf) {
@@ -68,6 +71,7 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 			c.add(u.review(cmp.Or(now.Owner, now.File), was.File, now.File))
 		}
 	}
+
 	for _, name := range c.Submodules {
 		u := uncompared{Field: reasonSubmodule, Text: "the submodule changed, and its files are not compared", File: name}
 		c.add(u.review(name, name, name))
@@ -111,6 +115,7 @@ func (s Side) unevaluated(f *workspace.File) ([]*textPart, []*meshObject, error)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	t := &textPart{File: f.Name, Data: data}
 	mayHaveResources := !isConfiguration(f) && f.SkipReason != eds.SkippedReport
 	switch {
@@ -126,6 +131,7 @@ func (s Side) unevaluated(f *workspace.File) ([]*textPart, []*meshObject, error)
 			t.Kind = meshFile
 			break
 		}
+
 		var texts []*textPart
 		if content.quoted != "" {
 			texts = append(texts, &textPart{Kind: meshFile, File: f.Name, Data: data, Digest: content.quoted})
@@ -161,6 +167,7 @@ func (s Side) feedsTemplate(values *textPart) bool {
 	if isValues, _ := path.Match("*values*.y*ml", path.Base(values.File)); !isValues { // the pattern is valid
 		return false
 	}
+
 	docs, err := document.ParseYAML(values.Data, document.Limits{})
 	_, noChart := s.Tree.Stat(path.Join(path.Dir(values.File), "Chart.yaml")) // then it may be given to any chart
 	var d envoyjson.Digester
@@ -168,12 +175,16 @@ func (s Side) feedsTemplate(values *textPart) bool {
 		if !template.Unevaluated() && s.Workspace.Sampled(template.Name) == nil {
 			continue
 		}
+
 		own := strings.HasPrefix(template.Name, path.Join(path.Dir(values.File), "templates")+"/")
 		if own && err != nil {
 			return true
-		} else if len(docs) == 0 || !own && noChart == nil {
+		}
+		isOfOtherChart := !own && noChart == nil
+		if len(docs) == 0 || isOfOtherChart {
 			continue
 		}
+
 		for _, match := range valuesReference.FindAllSubmatch(s.source(template.Name), -1) {
 			n := envoyjson.Descend(docs[0].Root, strings.FieldsFunc(string(match[1]), func(r rune) bool { return r == '.' })...)
 			if n.IsValid() {

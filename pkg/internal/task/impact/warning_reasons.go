@@ -72,8 +72,12 @@ func (report *Report) resultFor(w *warning) *Result {
 		return start.file == w.File && start.line <= line && line <= max(start.line, report.lastLines[start])
 	}
 	isInObject := func(c diff.Change) bool {
-		return w.object.IsKnown() && c.File == w.File && !c.InOld && w.object.Start.Line <= c.Line && c.Line <= w.object.End.Line
+		if !w.object.IsKnown() || c.File != w.File || c.InOld {
+			return false
+		}
+		return w.object.Start.Line <= c.Line && c.Line <= w.object.End.Line
 	}
+
 	own := newResult(cmp.Or(w.Resource, w.File), "", w.File)
 	for _, matches := range []func(*Result) bool{
 		func(r *Result) bool { return r.isAbout(w.about) },
@@ -88,6 +92,7 @@ func (report *Report) resultFor(w *warning) *Result {
 			return report.Results[i]
 		}
 	}
+
 	report.Results = append(report.Results, own)
 	return own
 }

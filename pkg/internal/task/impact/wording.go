@@ -102,9 +102,11 @@ func extendSummary(summary, words string) string {
 
 // describeExistence words the addition or removal of an assignment, which is that of a cluster if it is written inside one.
 func (r *Result) describeExistence(p diff.Pair) {
-	if p.Old != nil && p.New != nil || r.Same() {
+	hasBoth := p.Old != nil && p.New != nil
+	if hasBoth || r.Same() {
 		return
 	}
+
 	either := cmp.Or(p.New, p.Old)
 	kind := "assignment"
 	if either.Source.InLoadAssignment() {
@@ -114,6 +116,7 @@ func (r *Result) describeExistence(p diff.Pair) {
 		r.Changes[0].Summary = kind + " removed"
 		return
 	}
+
 	addresses := grouping.Map(hostsOf(p.New), host.address)
 	r.Changes[0].Summary = "new " + kind
 	if len(addresses) > 0 {

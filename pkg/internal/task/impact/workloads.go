@@ -57,11 +57,13 @@ func (w *workload) readPod(spec document.Node, mounts []mount) {
 				reference := k8s.Child(source, field)
 				name := k8s.Text(reference, "name") + k8s.Text(reference, "secretName")
 				i := slices.IndexFunc(mounts, func(m mount) bool {
-					return m.Kind == kind && m.Name == name && (m.Namespace == w.Namespace || m.Namespace == "" || w.Namespace == "")
+					mayShareNamespace := m.Namespace == w.Namespace || m.Namespace == "" || w.Namespace == ""
+					return m.Kind == kind && m.Name == name && mayShareNamespace
 				})
 				if i < 0 {
 					continue
 				}
+
 				w.sources = append(w.sources, mounts[i].ID)
 				volumes = append(volumes, k8s.Text(volume, "name"))
 				for _, item := range list(reference, "items") {
@@ -70,6 +72,7 @@ func (w *workload) readPod(spec document.Node, mounts []mount) {
 			}
 		}
 	}
+
 	for _, container := range slices.Concat(list(spec, "initContainers"), list(spec, "containers")) {
 		before := len(w.paths)
 		for _, m := range list(container, "volumeMounts") {
