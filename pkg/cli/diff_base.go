@@ -43,6 +43,10 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	isUnchanged := r.revision.Unchanged(changes) // such a file is tracked, and this test needs no system call
 	c.Input.Exclude = func(name string) bool { return excluded(name) || !isUnchanged(name) && !r.revision.Tracks(name) }
 	c.Change = &workspace.Change{Old: r.revision, New: c.Input.Tree, InScope: r.checkout.InScope, IsUnchanged: isUnchanged}
+	if slices.Contains(paths, r.revision.Root()) { // which spares the search a test of each file
+		c.Change.InScope = func(string) bool { return true }
+	}
+
 	was, now := diffSide{name: r.base, config: c, whole: true}, diffSide{name: "working tree", config: c, whole: true}
 	was.config.Input.Tree = r.revision
 	was.config.Variables, err = r.oldVariables(ctx, changes)

@@ -36,21 +36,17 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	config.Compared = true
 	config.Sample = func(string) bool { return true }
 	s := newWorkspace(config.withDefaults()).newSearch(changed...)
-	list := s.listCandidates(ctx, nil)
-	var inputs, others []string
-	for _, name := range list.paths {
-		if c.isInput(name) {
-			inputs = append(inputs, name)
-		} else {
-			others = append(others, name)
-		}
-	}
-
-	others = s.referencing(others)
-	if len(others) == 0 {
+	s.ignores = c.isInput
+	outside := s.listCandidates(ctx, nil)
+	referencing := s.referencing(outside.paths)
+	if len(referencing) == 0 {
 		return
 	}
-	related := s.related(ctx, slices.Concat(changed, s.focus.addLinks(list.links)), slices.Concat(inputs, others))
+
+	s.ignores = func(name string) bool { return !c.isInput(name) }
+	inside := s.listCandidates(ctx, nil) // a bootstrap may lead to a changed file through one of these
+	names := slices.Concat(changed, s.focus.addLinks(slices.Concat(inside.links, outside.links)))
+	related := s.related(ctx, names, slices.Concat(inside.paths, referencing))
 	if !slices.ContainsFunc(related, func(text candidate) bool { return !c.isInput(text.Name) }) {
 		return
 	}
@@ -80,9 +76,9 @@ func (c *Change) mayReachAnyCluster(name string) bool {
 }
 
 // isOutsideSparseCheckout reports whether git has left a file out of the working tree. To read its old version, a partial clone would
-// have to download it. c may be nil.
+// have to download it.
 func (c *Change) isOutsideSparseCheckout(name string) bool {
-	if c == nil || !c.IsUnchanged(name) {
+	if !c.IsUnchanged(name) {
 		return false
 	}
 	_, err := c.New.Stat(name)

@@ -63,6 +63,10 @@ func (w *Workspace) Referrers(ctx context.Context, names ...string) Neighbourhoo
 type search struct {
 	*Workspace
 	names []string
+	// unrelated has the names that show no sign of Envoy. A work tree has thousands, so only what git lists is searched for them.
+	unrelated map[string]bool
+	// ignores reports whether a file is no candidate.
+	ignores func(name string) bool
 	// isPartner reports whether a text belongs with one of the files although it may not load it. It must be safe for
 	// concurrent use.
 	isPartner func(eds.FollowedFile) bool
@@ -70,6 +74,8 @@ type search struct {
 
 func (w *Workspace) newSearch(names ...string) *search {
 	s := &search{Workspace: w.derive(), names: names, isPartner: func(eds.FollowedFile) bool { return false }}
+	s.unrelated = map[string]bool{}
+	s.ignores = func(string) bool { return false }
 	s.focus = newFocus(w.config.Input.Tree, w.scope)
 	s.focus.addFiles(names...)
 	return s

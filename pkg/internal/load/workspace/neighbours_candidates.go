@@ -35,22 +35,34 @@ type candidateList struct {
 func (s *search) listCandidates(ctx context.Context, inputs []string) *candidateList {
 	l := &candidateList{search: s, seen: map[string]bool{}, added: map[string]bool{}, listings: map[string][]fs.DirEntry{}}
 	for _, name := range slices.Concat(inputs, s.names) {
-		l.seen[s.focus.entry(name)] = true
+		if !l.added[name] {
+			l.added[name] = true
+			l.seen[s.focus.entry(name)] = true
+		}
 	}
+
 	visited, workTrees := map[string]bool{}, map[string]bool{}
 	for _, name := range s.names {
-		if dir := path.Dir(name); !visited[dir] {
+		dir := path.Dir(name)
+		if visited[dir] {
+			continue
+		}
+		top := s.scope.WorkTree(name)
+		workTrees[top] = true
+		if top == "" || !s.unrelated[name] {
 			visited[dir] = true
-			workTrees[s.scope.WorkTree(name)] = true
 			l.addAround(dir)
 		}
 	}
+
 	delete(workTrees, "")
 	for _, top := range slices.Sorted(maps.Keys(workTrees)) {
 		l.addWorkTree(ctx, top)
 	}
 
-	l.paths = slices.DeleteFunc(l.paths, s.config.Change.isOutsideSparseCheckout)
+	if c := s.config.Change; c != nil && s.config.Input.Tree == c.Old {
+		l.paths = slices.DeleteFunc(l.paths, c.isOutsideSparseCheckout)
+	}
 	return l
 }
 
@@ -117,7 +129,7 @@ func (l *candidateList) mayBeConfig(name string) bool {
 }
 
 func (l *candidateList) add(name string) {
-	if l.added[name] {
+	if l.added[name] || l.ignores(name) {
 		return
 	}
 

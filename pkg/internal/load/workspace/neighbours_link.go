@@ -131,6 +131,7 @@ func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inpu
 	deployments := map[string]bool{}    // of the other files
 	for _, f := range subjects {
 		s.focus.addSubject(f)
+		s.unrelated[f.Name] = f.Skipped && len(f.Configs) == 0
 		switch {
 		case users[f] != nil:
 			s.focus.addFiles(users[f].name) // so that a finding which both have is reported once
