@@ -287,7 +287,8 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 
 // runVerb applies a verb to the assignments that the flags and its selectors choose.
 func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, verb string, args []string) error {
-	plan, err := o.planner(cmd, env, scope.paths, verb, args)
+	newPlanner := func(args []string) (planner, error) { return o.planner(cmd, env, scope.paths, verb, args) }
+	plan, err := newPlanner(args)
 	if err != nil {
 		return err
 	}
@@ -296,7 +297,7 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 		return usageError(err)
 	}
 	// A cluster in another file cannot follow a new name until this file is written.
-	return o.applyTo(cmd.Context(), env, scope, selectors, verb != "rename", plan)
+	return o.applyTo(cmd.Context(), env, scope, selectors, verb != "rename", plan.withClusterNames(selectors, args, newPlanner))
 }
 
 // applyTo opens the files in which the selectors match, and edits them. linked is as for open.

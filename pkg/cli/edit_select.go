@@ -67,7 +67,7 @@ func (o *editOptions) candidatesIn(s *editScope, chosen []*input.File) (all []*e
 		}
 		all = append(all, o.candidates(f)...)
 	}
-	return all
+	return s.withClusters(all)
 }
 
 // locate fails if a selector matches nothing. If each matches in only one assignment, the edit needs no --name, because
@@ -101,12 +101,17 @@ func filesHolding(files []*input.File, assignments []*eds.Resource) []*input.Fil
 
 // locateIn is locate for the files that are being edited.
 func (o *editOptions) locateIn(files editedFiles, selectors rewrite.Selectors) error {
+	if len(selectors) == 0 {
+		return nil
+	}
+
 	var assignments []*eds.Resource
 	for _, t := range files {
 		assignments = append(assignments, o.candidates(t.File.File)...)
 	}
 	isUnreadable := func(r *eds.Resource) bool { return r.Unreadable }
-	if len(selectors) == 0 || len(selectors) == 1 && (len(assignments) < 2 || slices.ContainsFunc(assignments, isUnreadable)) {
+	needsNoChoice := len(assignments) < 2 || slices.ContainsFunc(assignments, isUnreadable)
+	if needsNoChoice && len(selectors.Members()) == 1 {
 		return nil // the verb reports a selector that matches nothing
 	}
 	_, err := o.locate(selectors, assignments)

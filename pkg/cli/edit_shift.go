@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -63,20 +64,11 @@ func (o *editOptions) drainHints(paths []string, selection string, share float64
 	if share == 0 {
 		return []string{"to send them no traffic, run: " + o.commandLine(paths, "drain", selection)}
 	}
-	var others []string // drain takes the endpoints that any of its selectors matches
-	for term := range strings.SplitSeq(selection, ",") {
-		switch key, value, hasKey := strings.Cut(term, "="); {
-		case term == "all" || key == "cluster" || strings.Contains(term, `"`):
-			return nil
-		case strings.HasSuffix(key, "!"):
-			others = append(others, strings.TrimSuffix(key, "!")+"="+value)
-		case hasKey:
-			others = append(others, key+"!="+value)
-		case strings.ContainsAny(term, ".:@"):
-			others = append(others, "address!="+term)
-		default:
-			others = append(others, "locality!="+term)
-		}
+
+	s, _ := selector.Parse(selection) // the caller reports the error
+	others := hostselect.Complement(s)
+	if len(others) == 0 {
+		return nil
 	}
 	return []string{"to send them all traffic, drain the others: " + o.commandLine(paths, "drain", others...)}
 }

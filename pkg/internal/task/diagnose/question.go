@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -94,7 +95,7 @@ func (w *walk) asksAboutRoute(split *simulate.Split) bool {
 // matching returns the places of the hosts that the question's selector matches.
 func (d *diagnosis) matching(cluster string, r *eds.Resource) map[selector.Ref]bool {
 	refs := map[selector.Ref]bool{}
-	selected, _ := d.Endpoints.Select(selector.InCluster(r.Assignment, cluster)) // checkQuestion reports a selector that matches nothing
+	selected, _ := d.Endpoints.Select(hostselect.View(r, cluster)) // checkQuestion reports a selector that matches nothing
 	for _, ref := range selected {
 		refs[ref] = true
 	}
@@ -108,9 +109,13 @@ func (w *walk) checkQuestion(all []workspace.Assignment) error {
 			return err
 		}
 	}
-	if w.Endpoints == nil || w.selected {
+	if w.Endpoints == nil {
 		return nil
 	}
+	if isList := len(hostselect.Members(*w.Endpoints)) > 1; w.selected && !isList {
+		return nil
+	}
+
 	candidates := w.inQuestion
 	if w.Name == "" && w.Request == nil {
 		for _, a := range all {
@@ -119,9 +124,14 @@ func (w *walk) checkQuestion(all []workspace.Assignment) error {
 	}
 	joined := &endpointv3.ClusterLoadAssignment{}
 	for _, r := range candidates {
-		joined.Endpoints = append(joined.Endpoints, selector.InCluster(r.Assignment, clusterName(r)).GetEndpoints()...)
+		joined.Endpoints = append(joined.Endpoints, hostselect.View(r, clusterName(r)).GetEndpoints()...)
 	}
-	if _, err := w.Endpoints.Select(joined); err != nil && len(candidates) > 0 {
+	if len(candidates) == 0 {
+		return nil
+	}
+
+	_, misses := hostselect.SelectEach(*w.Endpoints, joined)
+	for _, err := range misses {
 		w.add(Cause{
 			Code: endpointAbsent, Effect: Share, stage: atShare, Message: "no such host is in the input's assignments: " + err.Error(),
 			Evidence: []Evidence{{File: candidates[0].File, Name: "hosts", Value: fmt.Sprint(countHosts(joined))}},

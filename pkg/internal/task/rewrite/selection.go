@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -66,19 +67,20 @@ func selectorOf(name string, cla *endpointv3.ClusterLoadAssignment, refs []selec
 }
 
 // Locate returns the assignments in which a selector matches, and whether each selector matches in only one of them.
-// A selector that matches in none is an error.
+// A selector that matches in none is an error. Each member of a list counts as a selector.
 func (all Selectors) Locate(assignments []*eds.Resource) (matched []*eds.Resource, isUnique bool, err error) {
 	isUnique = true
-	for _, s := range all {
+	names := assignmentNamesByFile(assignments)
+	for _, s := range all.Members() {
 		in := map[document.Node]bool{} // clusters can share an assignment
 		for _, r := range assignments {
-			if _, noMatch := s.Select(r.Assignment); noMatch == nil {
+			if _, noMatch := hostselect.ForAssignments(s, names[r.File]).Select(r.Assignment); noMatch == nil {
 				in[r.Node] = true
 				matched = append(matched, r)
 			}
 		}
 		if len(in) == 0 && len(assignments) > 0 {
-			return nil, false, noMatchError(s, assignments)
+			return nil, false, noMatchError(hostselect.ForAssignments(s, assignmentNames(assignments)), assignments)
 		}
 		isUnique = isUnique && len(in) == 1
 	}
@@ -94,7 +96,7 @@ func (all Selectors) AllMatchIn(assignments []*eds.Resource) bool {
 // AnyMatches reports whether a selector matches in an assignment. An edit without selectors applies to any assignment.
 func (all Selectors) AnyMatches(r *eds.Resource) bool {
 	matches := func(s selector.Selector) bool { return Selectors{s}.AllMatchIn([]*eds.Resource{r}) }
-	return len(all) == 0 || slices.ContainsFunc(all, matches)
+	return len(all) == 0 || slices.ContainsFunc(all.Members(), matches)
 }
 
 // noMatchError names the nearest values among the endpoints of all the assignments.
