@@ -91,7 +91,11 @@ func TestBareAddress(t *testing.T) {
 			t.Run(name+"/"+command, func(t *testing.T) {
 				t.Parallel()
 				words := strings.Fields(command + " --timeout=50s " + tt.flag)
-				same := fmt.Sprintf(tt.same, tt.address)
+				access := tt.address
+				if tt.flag == trust {
+					access += " " + strings.Replace(trust, "=", " ", 1)
+				}
+				same := fmt.Sprintf(tt.same, access)
 				stdout, stderr, code := runMain(t, append(words, tt.address)...)
 				if strings.Count(stderr, "note: found ") != 1 || !strings.Contains(stderr, "this is the same as "+same+"\n") {
 					t.Errorf("want one note with %q:\n%s", same, stderr)

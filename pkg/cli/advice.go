@@ -9,7 +9,7 @@ import (
 )
 
 // adviceFor says with which of its flags a command's user supplies what a note needs. It leaves out the inputs for which
-// the command has no flag.
+// the command has no flag, or one that the other flags of the run exclude.
 func adviceFor(cmd *cobra.Command) diag.Advice {
 	advice := diag.Advice{
 		diag.NeedsAddresses:    "--resolve HOST=IP,IP",
@@ -28,15 +28,20 @@ func adviceFor(cmd *cobra.Command) diag.Advice {
 		diag.NeedsRuntime:      "--runtime KEY=VALUE",
 		diag.NeedsZones:        "--node-locality and --local-cluster",
 	}
+
 	for input, usage := range advice {
 		for word := range strings.FieldsSeq(usage) {
-			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && cmd.Flags().Lookup(name) == nil {
+			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && !canAdd(cmd, name) {
 				delete(advice, input)
 			}
 		}
 	}
+
 	if advice[diag.NeedsLocalityMode] == "" && advice[diag.NeedsCluster] != "" {
 		advice[diag.NeedsLocalityMode] = advice[diag.NeedsCluster]
+	}
+	if advice[diag.NeedsZones] == "" && advice[diag.NeedsCallers] != "" { // the callers of a fleet have their localities
+		advice[diag.NeedsZones] = advice[diag.NeedsLocalCluster]
 	}
 	return advice
 }

@@ -2,9 +2,7 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
@@ -24,20 +22,26 @@ func (v *watchedValue) Set(s string) error {
 	return v.onRepeat(previous)
 }
 
-// reportRepeats covers the flags that look repeatable but keep only their last value, which could let a check pass unnoticed.
-func reportRepeats(cmd *cobra.Command, env *Env) {
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if _, repeatable := f.Value.(pflag.SliceValue); repeatable {
-			return
+// reportRepeats makes each flag that keeps only its last value warn of a value that it drops, which could let a check pass unnoticed.
+func reportRepeats(flags *pflag.FlagSet, env *Env) {
+	flags.VisitAll(func(f *pflag.Flag) {
+		onRepeat := func(previous string) error {
+			if f.Name == "route" || f.Name == "failures" {
+				return errors.New("the flag can be given only once")
+			}
+			printLine(env.Stderr, "warning: --%s %q has no effect, because only the last --%[1]s is used", f.Name, printableValue(f.Name, previous))
+			return nil
 		}
-		switch f.Name {
-		case "route", "failures":
-			f.Value = &watchedValue{Value: f.Value, onRepeat: func(string) error { return errors.New("the flag can be given only once") }}
-		case "name", "cluster", "local-cluster", "sweep", "listener", "until":
-			f.Value = &watchedValue{Value: f.Value, onRepeat: func(previous string) error {
-				fmt.Fprintf(env.Stderr, "warning: --%s %q has no effect, because only the last --%[1]s is used\n", f.Name, previous)
-				return nil
-			}}
+
+		switch value := f.Value.(type) {
+		case *targetList:
+			value.onReplace = onRepeat
+		case pflag.SliceValue: // it keeps all values
+		case *countedString: // its command refuses a repeat
+		default:
+			if !isSwitch(f) {
+				wrapValue(f, &watchedValue{Value: value, onRepeat: onRepeat})
+			}
 		}
 	})
 }

@@ -47,11 +47,21 @@ func (c hintCommand) String() string {
 	return shellWords(append(words, c.added...))
 }
 
+// typedFlags returns the words for those of the named flags that the user typed, for a hint that proposes another command.
+func typedFlags(flags *pflag.FlagSet, names ...string) (words []string) {
+	flags.Visit(func(f *pflag.Flag) {
+		if slices.Contains(names, f.Name) {
+			words = append(words, flagWords(f)...)
+		}
+	})
+	return words
+}
+
 // flagWords returns the words that give a flag its current values.
 func flagWords(f *pflag.Flag) []string {
 	name := "--" + f.Name
 	values := []string{f.Value.String()}
-	if isSwitch := f.NoOptDefVal != ""; isSwitch {
+	if isSwitch(f) {
 		if values[0] == f.NoOptDefVal {
 			return []string{name}
 		}
@@ -68,14 +78,19 @@ func flagWords(f *pflag.Flag) []string {
 	return words
 }
 
+// isSwitch reports whether a flag is a boolean or a counter.
+func isSwitch(f *pflag.Flag) bool { return f.NoOptDefVal != "" }
+
 // printableValue returns the value of a flag without its secrets.
 func printableValue(flag, value string) string {
 	switch flag {
 	case "header":
 		name, _, _ := strings.Cut(value, ":")
 		return name + ": ..."
-	case "server", "admin", "csds", "against":
-		return source.RedactURL(value)
+	case "server", "admin", "csds", "against", "authority", "dns-server":
+		if !strings.HasPrefix(value, "unix:") { // there "@" begins an abstract socket
+			return source.RedactURL(value)
+		}
 	case "node-metadata", "var", "request-header", "metadata-match", "istiod-env":
 		if end := strings.IndexAny(value, "=:"); end > 0 && redact.IsSecretHeader(value[:end]) {
 			return value[:end+1] + "..."

@@ -23,7 +23,12 @@ func (l limited) Set(s string) error {
 // limitFlag gives a declared flag limits; allowed says them: "must be <allowed>".
 func limitFlag(fs *pflag.FlagSet, name, allowed string, within func() bool) {
 	f := fs.Lookup(name)
-	f.Value = limited{f.Value, allowed, within}
+	wrapValue(f, limited{f.Value, allowed, within})
+}
+
+// wrapValue replaces the value of a flag with one that contains it.
+func wrapValue(f *pflag.Flag, wrapper pflag.Value) {
+	f.Value = wrapper
 	if f.DefValue == "0s" {
 		f.DefValue = "0" // pflag leaves the zero out of the help of its own durations only
 	}

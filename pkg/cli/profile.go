@@ -42,6 +42,21 @@ type profileFlag struct {
 // The words that choose clients; "all" is both.
 const clientAll = "all"
 
+// clientValue is the value of --client.
+type clientValue struct{ pflag.Value }
+
+func (v clientValue) Set(s string) error { return v.Value.Set(clientWord(s)) }
+
+// clientWord turns a list of both clients into "all", and leaves any other text as it is.
+func clientWord(text string) string {
+	names := strings.Split(strings.ReplaceAll(strings.ToLower(text), " ", ""), ",")
+	slices.Sort(names)
+	if slices.Equal(names, []string{diag.Envoy.String(), diag.GRPC.String()}) {
+		return clientAll
+	}
+	return text
+}
+
 func (p *profile) flags() []profileFlag {
 	return []profileFlag{
 		{"input-format", "", "input format (detected by default)", []string{"yaml", "json", "jsonl", "pb", "textpb"}, &p.inputFormat},
@@ -70,6 +85,9 @@ func (p *profile) bind(cmd *cobra.Command, names ...string) {
 			continue
 		}
 		enumVar(cmd, f.value, f.name, f.byDefault, f.allowed, f.help)
+		if declared := cmd.Flags().Lookup(f.name); f.name == "client" {
+			wrapValue(declared, clientValue{declared.Value})
+		}
 	}
 	if len(names) == 0 || slices.Contains(names, "custom-type") {
 		listVar(cmd.Flags(), &p.customTypes, "custom-type", "TYPE", "type that your build adds to Envoy, or a prefix that ends in * (repeatable)", parseCustomType)
@@ -112,6 +130,9 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 				continue
 			}
 			text := strings.Join(setting.Values, ",")
+			if f.name == "client" {
+				text = clientWord(text)
+			}
 			if f.allowed != nil {
 				word, err := oneOf(text, f.allowed)
 				if err != nil {

@@ -42,7 +42,10 @@ func Main(ctx context.Context, env Env, args []string) int {
 	root.SetArgs(args)
 	help := &checkedWriter{w: env.Stdout}
 	root.SetOut(help)
-	err := reportingPanics(&env, root, args, func() error { return root.ExecuteContext(ctx) })
+	err := reportingPanics(&env, root, args, func() error {
+		cmd, err := root.ExecuteContextC(ctx)
+		return withRunHints(cmd, err)
+	})
 	if err == nil && help.err != nil {
 		err = fmt.Errorf("standard output: %w", atomicfile.BareError(help.err))
 	}
@@ -134,8 +137,8 @@ func NewRoot(env *Env) *cobra.Command {
 	for _, construct := range constructors {
 		cmd := construct(env)
 		aliasFormatFlag(cmd)
-		reportRepeats(cmd, env)
 		applyRedirect(cmd, env)
+		reportRepeats(cmd.Flags(), env)
 		explainLiveArguments(cmd)
 		completeSelectors(cmd, env)
 		root.AddCommand(cmd)
@@ -180,6 +183,7 @@ them, and where the traffic goes. It does not need either to be installed.`,
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.PersistentFlags().SortFlags = true
 	addColorFlag(root)
+	reportRepeats(root.PersistentFlags(), env)
 	env.root = root
 	root.PersistentFlags().BoolP("help", "h", false, "show help; -h is the short version")
 	root.Flags().BoolVar(&version, "version", false, "print the version")

@@ -84,7 +84,7 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 	}
 	inv, err := ws.Inventory(cmd.Context(), args)
 	if o.istio == nil { // gateways have no part in a sidecar's requests
-		o.gaps.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller(commandLine(cmd.Name(), args))...)
+		o.gaps.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller(o.workloadCommand(cmd.Name(), args))...)
 	}
 	if err != nil && len(inv.Assignments) == 0 {
 		for _, note := range inv.Notes {

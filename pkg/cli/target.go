@@ -45,8 +45,9 @@ func textOrJSONVar(cmd *cobra.Command, targets *[]target, text string) {
 // targetList is a list whose first value takes the place of the default.
 type targetList struct {
 	list[target]
-	given    bool
-	lastWins bool // a second format for standard output replaces the first, instead of being an error
+	given     bool
+	lastWins  bool                      // a second format for standard output replaces the first, instead of being an error
+	onReplace func(format string) error // is told of the replaced one; may be nil
 }
 
 func (l *targetList) Set(s string) error {
@@ -68,7 +69,10 @@ func (l *targetList) Append(s string) error {
 			if l.lastWins {
 				*l.items = slices.Delete(items, i, i+1)
 				l.texts = slices.Delete(l.texts, i, i+1)
-				return nil
+				if l.onReplace == nil || other == last {
+					return nil
+				}
+				return l.onReplace(other.format)
 			}
 			return fmt.Errorf("%q already goes to standard output; use FORMAT=FILE for one of them", other.format)
 		}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -20,6 +21,8 @@ type redirect struct {
 	formats []string
 	given   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
+	// review, if set, sees the document before it is written to the file.
+	review func(ctx context.Context, env *Env, file string, document []byte) error
 }
 
 func (r *redirect) Type() string { return targetKind }
@@ -101,6 +104,10 @@ func applyRedirect(cmd *cobra.Command, env *Env) {
 			}
 		case code != exitOK && code != exitFindings:
 			return err // an incomplete document does not replace the file
+		}
+
+		if r.review != nil {
+			err = errors.Join(err, r.review(cmd.Context(), env, r.file, document.Bytes()))
 		}
 		return errors.Join(err, writeWhole(cmd.Context(), env, r.file, document.Bytes()))
 	}

@@ -37,6 +37,7 @@ type validateOptions struct {
 	paths  []string
 	color  bool // of standard output
 	advice diag.Advice
+	canFix bool // no other flag excludes --fix
 }
 
 // ruleLevel is one --rule.
@@ -139,6 +140,7 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 		args = env.assumeDirectory()
 	}
 	o.advice = adviceFor(cmd)
+	o.canFix = canAdd(cmd, "fix")
 	if err := o.resolveWorkload(cmd, istio.PossibleReplicas); err != nil {
 		return nil, err
 	}
@@ -211,7 +213,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
 	o.listSkipped(env, checked.Skipped)
-	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(commandLine("validate", o.paths)))
+	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(o.workloadCommand("validate", o.paths)))
 	for _, note := range notes.Format(o.advice) {
 		printLine(env.Stderr, "note: %s", note)
 	}
@@ -234,7 +236,7 @@ func (o *validateOptions) report(ctx context.Context, env *Env, result *render.V
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	result = redact.HideConfidential(result, env.confidential)
 	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })
-	err := writeTargets(ctx, env, targets, withOrigins(result, o.rendered), func(t target) render.Options {
+	err := writeTargets(ctx, env, targets, o.reportWriter(result), func(t target) render.Options {
 		return render.Options{
 			Color: t.file == "" && o.color, Width: env.widthOf(t), Version: env.Version.Number,
 			FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet, Verbose: o.verbose > 0,

@@ -155,6 +155,14 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 	if err != nil {
 		return err
 	}
+
+	hints := &watchHints{server: sub, say: say}
+	emit := w.Emit
+	w.Emit = func(ev monitor.Event) {
+		emit(ev)
+		hints.explainSilence(ev)
+	}
+
 	var recordErr error
 	subscribe := func(handle func(*xds.Event) error) error { return sub.Watch(ctx, handle) }
 	err = w.Follow(subscribe, func(ev *xds.Event) error {
@@ -165,6 +173,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		say.event(ev)
 		sub.Proxy.Attach(ev)
 		done, nack := w.Handle(ev)
+		hints.explainClose(ev)
 		if done || recordErr != nil {
 			return xds.Stop(nack)
 		}

@@ -47,7 +47,7 @@ func parseZones(s string) ([]simulate.LocalityID, error) {
 	var zones []simulate.LocalityID
 	for name := range strings.SplitSeq(s, ",") {
 		zone := fleet.ParseLocality(strings.TrimSpace(name))
-		if zone.Region == "" || strings.ContainsAny(name, "*=") || strings.Contains(zone.SubZone, "/") {
+		if zone.Region == "" || strings.ContainsAny(zone.Region+zone.Zone+zone.SubZone, "*=") || strings.Contains(zone.SubZone, "/") {
 			return nil, errors.New("must be a list of REGION/ZONE, separated by commas")
 		}
 		zones = append(zones, zone)
@@ -95,17 +95,17 @@ func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) di
 	notes := slices.DeleteFunc(slices.Clone(before.Mesh.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
 	notes = append(notes, after.Mesh.Notes...)
 	if r.base == "" {
-		return append(notes, after.Mesh.Unevaluated.Notes(commandLine("diff", []string{r.sides[0].name, r.sides[1].name}))...)
+		return append(notes, after.Mesh.Unevaluated.Notes(r.workloadCommand("diff", []string{r.sides[0].name, r.sides[1].name}))...)
 	}
 	if slices.ContainsFunc(report.Results, (*impact.Result).ChangesMeshObjects) {
-		command := commandLine("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
+		command := r.workloadCommand("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
 		return append(notes, after.Mesh.Unevaluated.Notes(command)...)
 	}
 	return notes
 }
 
-// commandLine returns a command with its paths, for advice about another flag.
-func commandLine(command string, paths []string) string {
+// workloadCommand returns a command that reads the same objects, for advice about another flag.
+func (o *sourceOptions) workloadCommand(command string, paths []string) string {
 	renders := slices.ContainsFunc(paths, rendering.IsName)
 	paths = slices.DeleteFunc(slices.Clone(paths), rendering.IsName)
 	if len(paths) > 3 {
@@ -118,6 +118,9 @@ func commandLine(command string, paths []string) string {
 			path = strconv.Quote(path)
 		}
 		words = append(words, path)
+	}
+	if flags := typedFlags(o.live.flags, append(readingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
+		words = append(words, shellWords(flags))
 	}
 	if renders {
 		words = append(words, "--render COMMAND")

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -41,6 +42,7 @@ func (f *xdsFlags) identify(ctx context.Context, env *Env, say *remarks, ref sou
 		f.found = &found
 		return ref, nil
 	}
+
 	ref.Scheme = source.Admin
 	same := []string{string(source.Admin) + ref.Arg}
 	switch {
@@ -49,9 +51,12 @@ func (f *xdsFlags) identify(ctx context.Context, env *Env, say *remarks, ref sou
 		same = append([]string{ref.Address}, ref.Names...)
 	case d.Plaintext, f.besideControlPlane:
 	case hasCredentials(d):
-		return ref, plaintextError(ref.Address, keepsCredentials)
+		return ref, f.plaintextError(ref.Address, keepsCredentials)
 	case f.flags.Changed("plaintext"):
-		return ref, plaintextError(ref.Address, obeysFlags)
+		return ref, f.plaintextError(ref.Address, obeysFlags)
+	}
+	if !f.besideControlPlane {
+		same = append(same, f.accessFlags()...)
 	}
 	say.note("found an Envoy; this is the same as " + shellWords(same))
 	return ref, nil
@@ -72,6 +77,7 @@ func (f *xdsFlags) probe(ctx context.Context, say *remarks, d xds.Dial) (source.
 		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, failed)
 		if isFirst {
 			say.note(err.Error() + "; retrying")
+			say.hints(hint.Of(err)...)
 		}
 		select {
 		case <-time.After(probeInterval):
@@ -111,7 +117,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 		return false, hint.With(fmt.Errorf("%s is the admin interface of an Envoy, not a control plane", d.Target), "write "+string(source.Admin)+d.Target)
 	}
 	if found.LacksTLS && obstacle != "" {
-		return false, plaintextError(d.Target, obstacle)
+		return false, f.plaintextError(d.Target, obstacle)
 	}
 	o.Dial.Plaintext = found.LacksTLS
 	return found.LacksTLS, nil
@@ -139,8 +145,9 @@ const (
 	keepsCredentials = "edsctl sends no header or token in plaintext unasked"
 )
 
-func plaintextError(target, obstacle string) error {
-	return hint.With(fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle), "to connect without TLS, add --plaintext")
+func (f *xdsFlags) plaintextError(target, obstacle string) error {
+	remedy := connfail.Failure{HasTLSFlags: f.hasTLSFlags()}.UsePlaintext()
+	return hint.With(fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle), "to connect without TLS, "+remedy)
 }
 
 // foundNote says what edsctl has found out about a control plane, as arguments that the user can repeat. transport is empty if
@@ -159,6 +166,7 @@ func (f *xdsFlags) foundNote(o xds.Options, names []string, transport xds.Transp
 	if ref, _ := source.Parse(same + "/" + strings.Join(names, ",")); len(names) > 0 && slices.Equal(ref.Names, names) {
 		words = []string{ref.Arg}
 	}
+	words = append(words, f.accessFlags()...)
 	if o.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
@@ -167,6 +175,27 @@ func (f *xdsFlags) foundNote(o xds.Options, names []string, transport xds.Transp
 	}
 	words = append(words, "--transport", string(transport))
 	return "found a control plane; this is the same as " + shellWords(words)
+}
+
+// accessFlags returns the typed flags without which the server cannot be reached.
+func (f *xdsFlags) accessFlags() []string {
+	return typedFlags(f.flags, "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "kubeconfig", "context")
+}
+
+// proxyCommand returns the command that asks the same server with a proxy's bootstrap. It names the server, because a
+// bootstrap often has the address that a container sees, and a bare address beside --bootstrap may be taken for a name.
+func (f *xdsFlags) proxyCommand(d xds.Dial) string {
+	server := []string{string(source.XDS) + d.Target}
+	if strings.Contains(d.Target, "/") && !strings.HasPrefix(d.Target, "unix:/") { // after xds://, such a slash would begin the names
+		server = []string{"--server", d.Target}
+	}
+
+	protocol := typedFlags(f.flags, "as", "transport", "service", "transport-version", "resource-version")
+	words := slices.Concat([]string{"edsctl", "fetch"}, server, f.accessFlags(), protocol)
+	if d.Plaintext {
+		words = append(words, "--plaintext")
+	}
+	return shellWords(append(words, "--bootstrap", "FILE"))
 }
 
 func shellWords(words []string) string {

@@ -56,6 +56,7 @@ type xdsFlags struct {
 	// The remaining fields are set by options.
 
 	findsTransport  bool // no flag, preset or bootstrap has chosen one
+	hasDefaultNode  bool // nothing has given it an id
 	hasFallenBack   bool // to plaintext
 	bootstrapHasTLS bool // for its server
 	// bootstrapText is kept because --bootstrap may be a pipe.
@@ -131,6 +132,8 @@ func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, nam
 	say.notes(notes)
 	s := &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap), SkipRouting: !withRouting}
 	s.FindsTransport = f.findsTransport
+	s.HasDefaultNode = f.hasDefaultNode
+	s.ProxyCommand = f.proxyCommand(options.Dial)
 	s.IsFirstAttempt = f.found != nil
 	s.GivesUpOnNames = f.found != nil && !f.waitsForServer && !f.flags.Changed("timeout")
 	s.SkipClusters = f.clusterWait == 0
@@ -350,6 +353,7 @@ func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *Env) (*corev
 	preset.Apply(n)
 	if n.Id == "" {
 		n.Id = f.defaultNodeID()
+		f.hasDefaultNode = true
 	}
 	if n.Cluster == "" {
 		n.Cluster = "edsctl"

@@ -36,6 +36,13 @@ func (r *remarks) note(text string) { r.line("note", text) }
 // warn reports a problem that is not a finding, in one line.
 func (r *remarks) warn(text string) { r.line("warning", text) }
 
+// hints says what to do about a failure that does not end the run.
+func (r *remarks) hints(texts ...string) {
+	for _, text := range texts {
+		r.line("hint", text)
+	}
+}
+
 func (r *remarks) line(label, text string) {
 	if r.progress != nil {
 		r.progress.finish()

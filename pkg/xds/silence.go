@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -290,6 +291,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	if cause, hint := failure.ExplainWebProxy(o.Dial.Target); cause != "" && o.Dial.Connect == nil {
 		return cause, []string{hint}
 	}
+	failure.HasTLSFlags = o.Dial.Insecure || cmp.Or(o.Dial.CACert, o.Dial.Cert, o.Dial.ServerName) != ""
 	code, cause, hint := failure.Explain()
 	switch {
 	case code == connfail.NeedsCertificate && o.Dial.hasCertificate():
@@ -305,11 +307,13 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case has("too_many_pings"):
 		return "the server refuses keepalive pings at this interval", []string{"raise the interval in the bootstrap or --keepalive, or lower the server's keepalive enforcement (MinTime)"}
 	case err.Code == codes.Unimplemented:
-		return "the server does not have this service", otherService(err.Method, o)
+		return "the server does not have this service", append(otherService(err.Method, o), "if a proxy in front of the server routes by host name, give that name with --authority")
 	case err.HTTP == http.StatusNotFound && strings.HasSuffix(err.Method, "discovery:clusters"):
 		return "", []string{nameAssignments}
 	case err.HTTP == http.StatusUnauthorized:
 		return "", []string{"give credentials with --bearer-token-file or -H 'name: value'"}
+	case err.Code == codes.Unauthenticated && o.Dial.Plaintext: // which excludes a certificate
+		return "the server requires credentials", []string{"give them with --bearer-token-file or -H 'name: value'"}
 	case err.Code == codes.Unauthenticated:
 		return "the server requires credentials", []string{"give them with --bearer-token-file, -H 'name: value', or --cert and --key"}
 	case err.Code == codes.PermissionDenied:
@@ -324,7 +328,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case err.Code == codes.OK:
 		return "the server closed the stream before everything was answered", nil
 	case o.Node.GetId() != "" && (has("'"+o.Node.GetId()+"'") || has(`"`+o.Node.GetId()+`"`)):
-		return "", []string{"the server may not know this node; " + delivery.AskAsProxy(o.Dial.Target, o.Dial.Plaintext)}
+		return "", []string{delivery.RefusedNode}
 	}
 	return "", nil
 }

@@ -229,7 +229,7 @@ func TestVersionNotSpoken(t *testing.T) {
 		t.Fatalf("error %v, want a failed stream", err)
 	}
 	cause, hints := xds.ExplainClose(failed, o)
-	if cause != "the server does not have this service" || len(hints) != 1 || !strings.Contains(hints[0], "--transport-version v3") || notes != 1 {
+	if cause != "the server does not have this service" || len(hints) != 2 || !strings.Contains(hints[0], "--transport-version v3") || notes != 1 {
 		t.Errorf("cause %q, hints %q, %d notes about the change of service", cause, hints, notes)
 	}
 }

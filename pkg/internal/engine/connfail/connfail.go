@@ -30,10 +30,19 @@ const (
 
 // Failure is an error and the kind of connection on which it occurred.
 type Failure struct {
-	Text      string
-	HTTP      int // the status of the reply, if there was one
-	REST      bool
-	Plaintext bool
+	Text        string
+	HTTP        int // the status of the reply, if there was one
+	REST        bool
+	Plaintext   bool
+	HasTLSFlags bool
+}
+
+// UsePlaintext says how to turn TLS off. --plaintext cannot stand beside TLS flags.
+func (f Failure) UsePlaintext() string {
+	if f.HasTLSFlags {
+		return "replace the TLS flags with --plaintext"
+	}
+	return "add --plaintext"
 }
 
 func (f Failure) has(parts ...string) bool {
@@ -85,7 +94,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	case f.REST && f.HTTP == 0 && (unsolicited || has("malformed HTTP response")):
 		return WrongProtocol, "the server does not speak HTTP/1: it may be a gRPC port", "remove --transport rest"
 	case has("first record does not look like a TLS handshake"):
-		return NeedsPlaintext, "the server does not speak TLS", "add --plaintext"
+		return NeedsPlaintext, "the server does not speak TLS", f.UsePlaintext()
 	case has("certificate has expired", "is not yet valid"):
 		return Other, "the server's certificate has expired or is not yet valid", "--insecure skips the verification"
 	case has("x509: certificate is valid for", "doesn't contain any IP SANs", "certificate is not valid for any names"):
@@ -95,7 +104,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	case has("certificate required", "bad certificate", "unknown certificate"):
 		return NeedsCertificate, "the server requires a trusted client certificate", giveCertificate
 	case silent && has(InHandshake, "TLS handshake timeout"):
-		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, add --plaintext"
+		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, " + f.UsePlaintext()
 	case silent && has(InPreface) && f.Plaintext:
 		return NeedsTLS, "the server accepts connections but does not respond to HTTP/2", "if it has TLS, remove --plaintext"
 	case silent && has(InPreface):
@@ -109,7 +118,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	case closed && f.Plaintext:
 		return NeedsTLS, "the server closed the connection immediately: it may require TLS", useTLS
 	case closed && has(InHandshake):
-		return NeedsCertificate, "the server closed the connection during the TLS handshake", "if it has no TLS, add --plaintext; if it requires a client certificate, " + giveCertificate
+		return NeedsCertificate, "the server closed the connection during the TLS handshake", "if it has no TLS, " + f.UsePlaintext() + "; if it requires a client certificate, " + giveCertificate
 	case closed:
 		return NeedsCertificate, "the server closed the connection immediately: it may require a client certificate", giveCertificate
 	case has("no such host", "produced zero addresses"):

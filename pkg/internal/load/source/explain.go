@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -80,11 +81,52 @@ func (s *Server) Explain(failed *xds.StreamError) error {
 	if s.hasAnswered.Load() && failed.Code == codes.Unavailable {
 		return explained(s.Dial.Target, failed, "the server answered, and then became unavailable", nil)
 	}
-	return ConnectionError(s.Options, failed)
+
+	cause, hints := s.Advise(failed)
+	return explained(s.Dial.Target, failed, cause, hints)
 }
 
-func (s *Server) nodeHint() string {
-	return "most servers answer only nodes that they know; " + delivery.AskAsProxy(s.Dial.Target, s.Dial.Plaintext)
+// Advise is xds.ExplainClose with the hints about the node.
+func (s *Server) Advise(failed *xds.StreamError) (cause string, hints []string) {
+	cause, hints = xds.ExplainClose(failed, s.Options)
+	nodeHint := s.withProxyCommand(delivery.RefusedNode)
+	if i := slices.Index(hints, delivery.RefusedNode); i >= 0 {
+		hints[i] = nodeHint
+		return cause, hints
+	}
+
+	if s.HasDefaultNode && !s.hasAnswered.Load() && mayRefuseNode(failed, cause) {
+		hints = append(hints, nodeHint)
+	}
+	return cause, hints
+}
+
+// mayRefuseNode reports whether a failure is the server's own refusal, for which the cause leaves the node as an explanation.
+func mayRefuseNode(failed *xds.StreamError, cause string) bool {
+	if failed.Code == codes.PermissionDenied || failed.Code == codes.OK {
+		return true
+	}
+	if cause != "" {
+		return false
+	}
+
+	if failed.HTTP != 0 {
+		hasOtherCause := failed.HTTP == http.StatusUnauthorized || failed.HTTP == http.StatusTooManyRequests
+		return failed.HTTP <= http.StatusInternalServerError && !hasOtherCause
+	}
+	return slices.Contains([]codes.Code{codes.Unknown, codes.InvalidArgument, codes.NotFound, codes.FailedPrecondition, codes.Aborted, codes.Internal}, failed.Code)
+}
+
+// NodeHint is the hint for a server that stays silent.
+func (s *Server) NodeHint() string {
+	return "most servers answer only nodes that they know; " + s.withProxyCommand(delivery.AskAsProxy)
+}
+
+func (s *Server) withProxyCommand(advice string) string {
+	if s.ProxyCommand == "" {
+		return advice
+	}
+	return advice + ": " + s.ProxyCommand
 }
 
 func (s *Server) silentNode() string {
@@ -93,7 +135,7 @@ func (s *Server) silentNode() string {
 
 // silentEDSError is for a server that refuses CDS, and does not answer a request for all assignments.
 func (s *Server) silentEDSError() error {
-	return hint.With(errors.New(s.silentNode()), s.nodeHint(), "it has no CDS, so it may need the names of the assignments: HOST:PORT/NAME")
+	return hint.With(errors.New(s.silentNode()), s.NodeHint(), "it has no CDS, so it may need the names of the assignments: HOST:PORT/NAME")
 }
 
 // explained puts what a server says and what it means into one line.

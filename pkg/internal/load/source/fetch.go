@@ -235,7 +235,7 @@ func (f *fetch) reportSilence() (cancel func()) {
 		switch what, isAwaited := f.awaited.Load().(string); {
 		case !s.hasAnswered.Load() && !isAwaited:
 			if s.Proxy.config == nil {
-				cause += "; " + delivery.AskAsProxy(s.Dial.Target, s.Dial.Plaintext)
+				cause += "; " + s.withProxyCommand(delivery.AskAsProxy)
 			}
 			f.onWait("no answer yet; likely cause: " + cause)
 		case s.OnSilence == nil:

@@ -28,6 +28,10 @@ type Server struct {
 	Names  []string // empty for the assignments of all clusters
 	Preset string
 	Proxy  *Proxy
+	// HasDefaultNode is set if edsctl has made up the node id.
+	HasDefaultNode bool
+	// ProxyCommand, if set, is the command line that asks this server as a proxy.
+	ProxyCommand string
 	// FindsTransport is set if nothing has chosen the transport, so that others are tried if the server refuses the first.
 	FindsTransport bool
 	// OnFound, if set, is called once, with the transport that the server speaks, or with "" if it has refused all.
@@ -162,7 +166,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 	switch {
 	case err == nil && t.Responses == 0: // no cluster uses EDS
 		if refusal := cmp.Or(f.Refusals[served.Listeners], f.Refusals[served.Routes]); refusal != nil && len(f.Versions) == 0 {
-			return nil, ConnectionError(s.Options, refusal)
+			return nil, s.Explain(refusal)
 		}
 		return nil, noListeners
 	case errors.As(err, &failed):
@@ -172,7 +176,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		return nil, s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
 		if errors.As(t.LastClose, &failed) && t.Responses == 0 && (failed.Code != codes.Unimplemented || s.Service != xds.ServiceAuto) {
-			return nil, ConnectionError(s.Options, failed) // it was retried until the deadline
+			return nil, s.Explain(failed) // it was retried until the deadline
 		}
 	case err != nil:
 		return nil, err
@@ -195,7 +199,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		return nil, err
 	}
 	if isStream := s.Transport == xds.SotW || s.Transport == xds.Delta; isStream && !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil {
-		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), s.nodeHint())
+		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), s.NodeHint())
 	}
 	if t.OnlyIgnored() {
 		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))

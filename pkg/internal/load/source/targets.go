@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
@@ -89,7 +90,8 @@ func (s *Server) resolveOnce(ctx context.Context) (isSettled bool, notes []strin
 	f := &fetch{Fetched: newFetched(), server: s, list: s.Proxy.Subscriptions, set: &served.Set{}}
 	areTargets := f.followTargets(ctx)
 	if failed := f.Refusals[served.Listeners]; failed != nil && failed.Code == codes.Unavailable {
-		return false, []string{ConnectionError(s.Options, failed).Error() + "; retrying"}
+		err := ConnectionError(s.Options, failed)
+		return false, append([]string{err.Error() + "; retrying"}, hint.Of(err)...)
 	}
 	if !areTargets {
 		return true, nil

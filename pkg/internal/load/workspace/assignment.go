@@ -8,7 +8,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
@@ -87,7 +86,7 @@ func AbsentError(r *eds.Resource) error {
 	if name == input.Stdin {
 		name = "-"
 	}
-	return hint.With(fmt.Errorf("%s: %s", place, p.Message), fmt.Sprintf("run 'edsctl validate %s' for details", name))
+	return BrokenFileError{fmt.Errorf("%s: %s", place, p.Message), name}
 }
 
 // causeOfAbsence prefers a problem that makes the text unreadable, which may be in the cluster or the enclosing document.

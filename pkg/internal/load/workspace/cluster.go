@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"sync"
@@ -21,6 +22,9 @@ import (
 // loadClusters reads Config.ClusterFile: a Cluster, a CDS response or a bootstrap.
 func (w *Workspace) loadClusters(ctx context.Context) error {
 	files, err := w.FindAll(ctx, w.config.ClusterFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return NoClusterFileError{fmt.Errorf("--cluster: %w", err), w.config.ClusterFile}
+	}
 	if err != nil {
 		return fmt.Errorf("--cluster: %w", err)
 	}

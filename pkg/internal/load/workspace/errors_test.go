@@ -1,14 +1,13 @@
 package workspace
 
 import (
-	"fmt"
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
 func TestAbsentErrorNamesTheCause(t *testing.T) {
@@ -24,8 +23,9 @@ func TestAbsentErrorNamesTheCause(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	if got := fmt.Sprint(hint.Of(AbsentError(&eds.Resource{File: input.Stdin, Problems: []diag.Problem{fatal}}))); !strings.Contains(got, "'edsctl validate -'") {
-		t.Errorf("standard input: got the hints %s", got)
+	err := AbsentError(&eds.Resource{File: input.Stdin, Problems: []diag.Problem{fatal}})
+	if broken, _ := errors.AsType[BrokenFileError](err); broken.Path != "-" {
+		t.Errorf("standard input: got the path %q", broken.Path)
 	}
 }
 

@@ -14,7 +14,7 @@ func TestParseCaller(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"eu/a/1=0.5": "{eu/a/1 0.5} <nil>", "a=1e15": "{a 1e+15} <nil>",
-		"a": "must have the form", "=1": "must have the form", "zone=a=1": "write the locality as",
+		"a": "must have the form", "=1": "must have the form", "rack=a=1": "write the locality as",
 		"a=0": "not a positive number", "a=2e15": "not a positive number", "a=NaN": "not a positive number",
 	} {
 		if got := fmt.Sprint(ParseCaller(text)); !strings.Contains(got, want) {

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
+	t.Parallel()
+	cmd := newValidateCmd(&Env{})
+	args := "--fix --plaintext=false -H x-id:hunter2x --var DB_PASSWORD=hunter2x --var PORT=80 --server https://me:hunter2x@cp --name a --timeout 1s"
+	if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
+		t.Fatal(err)
+	}
+
+	const want = "edsctl validate 'a b' --fix --header 'x-id: ...' --plaintext=false --server 'https://***@cp' --var DB_PASSWORD=... --var PORT=80 --timeout 1m"
+	if got := rerun(cmd, "a b").without("name").with("timeout", "1m").String(); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func refusingREST(t *testing.T, code int) []string {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(code) }))
+	t.Cleanup(server.Close)
+	return []string{"xds://" + server.Listener.Addr().String(), "--transport=rest", "--plaintext"}
+}
+
+func refusingGRPC(t *testing.T, code codes.Code) []string {
+	t.Helper()
+	refuse := grpc.StreamInterceptor(func(any, grpc.ServerStream, *grpc.StreamServerInfo, grpc.StreamHandler) error {
+		return status.Error(code, "refused")
+	})
+	return []string{"xds://" + shopResources(socketListener).atAddress(t, ordinaryADS, refuse), "--plaintext"}
+}
+
+func TestFetchAndWatchExplainRefusals(t *testing.T) {
+	t.Parallel()
+	secure, trust, _ := serveHTTPS(t, http.NotFound)
+	for name, tt := range map[string]struct {
+		server         []string
+		want, unwanted string
+	}{
+		"credentials":   {refusingREST(t, http.StatusUnauthorized), "--bearer-token-file", "--node-id"},
+		"default node":  {refusingREST(t, http.StatusNotFound), "--transport rest --plaintext --bootstrap FILE", "--authority"},
+		"own node":      {append(refusingREST(t, http.StatusNotFound), "--node-id=edge"), "404", "--bootstrap"},
+		"stream":        {refusingGRPC(t, codes.NotFound), "--node-id", "--authority"},
+		"unimplemented": {refusingGRPC(t, codes.Unimplemented), "--authority", "--node-id"},
+		"plaintext":     {refusingGRPC(t, codes.Unauthenticated), "--bearer-token-file", "--cert"},
+		"TLS":           {[]string{"xds://" + secure, "--transport=rest", trust, "-H", "x-id: hunter2x"}, secure + " --cacert ", "hunter2x"},
+	} {
+		for _, command := range []string{"fetch --name web", "watch --name web --for 3s"} {
+			t.Run(name+"/"+command, func(t *testing.T) {
+				t.Parallel()
+				stdout, stderr, _ := runMain(t, append(strings.Fields(command), tt.server...)...)
+				if out := stdout + stderr; strings.Count(out, tt.want) != 1 || strings.Contains(out, tt.unwanted) {
+					t.Errorf("want %q once, and no %q:\n%s", tt.want, tt.unwanted, out)
+				}
+			})
+		}
+	}
+}
+
+func TestHintForBrokenFileKeepsItsVariables(t *testing.T) {
+	t.Parallel()
+	file := saveIn(t, t.TempDir(), "eds.yaml", "cluster_name: ${NAME}\nendpoints: [\n")
+	expectRun(t, exitFailure, `edsctl validate \S+ --var NAME=web'`, "simulate", file, "--var", "NAME=web", "--explain")
+}
+
+func TestFetchWarnsOfAShapeThatTheBootstrapCannotLoad(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	bootstrap := saveIn(t, dir, "envoy.yaml", `{node: {id: a, cluster: a}, static_resources: {clusters: [
+  {name: web, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./eds.yaml}}}}]}}`)
+	server := shopResources(socketListener).asServer(t, ordinaryADS)
+
+	_, stderr, _ := runMain(t, "fetch", server, "web", "--plaintext", "-o", filepath.Join(dir, "other.yaml"))
+	if strings.Contains(stderr, "--to-shape") {
+		t.Errorf("a file that nothing loads gets a warning: %s", stderr)
+	}
+
+	_, stderr, _ = runMain(t, "fetch", server, "web", "--plaintext", "-o", filepath.Join(dir, "eds.yaml"))
+	_, command, found := strings.Cut(stderr, "run: edsctl ")
+	if !found {
+		t.Fatalf("no command in: %s", stderr)
+	}
+	expectRun(t, exitFindings, "file-eds-wrong-shape", "validate", bootstrap)
+	expectRun(t, exitOK, "", strings.Fields(command)...)
+	expectRun(t, exitOK, "", "validate", bootstrap)
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+)
+
+// withRunHints gives the errors of a command those hints that depend on its flags.
+func withRunHints(cmd *cobra.Command, err error) error {
+	var errs []error
+	for _, leaf := range leaves(err) {
+		errs = append(errs, hint.With(leaf, runHints(cmd, leaf)...))
+	}
+	return errors.Join(errs...)
+}
+
+func runHints(cmd *cobra.Command, err error) []string {
+	if hints := hint.Of(err); len(hints) > 0 {
+		return hints
+	}
+
+	if missing, ok := errors.AsType[workspace.NoClusterFileError](err); ok && canAdd(cmd, "name") {
+		return []string{"--cluster takes a file; to choose a cluster, use --name " + shellQuoted(missing.Path)}
+	}
+	if broken, ok := errors.AsType[workspace.BrokenFileError](err); ok {
+		command := slices.Concat([]string{"edsctl", "validate", broken.Path}, typedFlags(cmd.Flags(), readingFlags()...))
+		return []string{fmt.Sprintf("run '%s' for details", shellWords(command))}
+	}
+	return nil
+}
+
+// readingFlags are those that decide how a file is read.
+func readingFlags() []string {
+	return []string{"input-format", "input-shape", "api-version", "envoy-version", "custom-type", "var", "env-file", "path-map", "max-bytes"}
+}
