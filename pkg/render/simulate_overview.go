@@ -164,7 +164,7 @@ func overviewBlocks(m medium, answers, all []*answer, stated *objection) (page b
 func unitOfAnswers(answers []*answer) (noun, flag string) {
 	noun, flag = "cluster", "--name NAME"
 	if answers[0].Route != nil {
-		noun, flag = "route", "--route HOST/PATH"
+		noun, flag = "route", "--route HOST/PATH in place of --routes"
 	}
 	if slices.ContainsFunc(answers, func(a *answer) bool { return a.Client != answers[0].Client }) {
 		noun = "result"

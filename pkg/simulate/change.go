@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -44,12 +45,16 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 		out.Resource = &clone
 	}
 	for i, c := range o.Changes {
-		refs, err := c.Selector.Select(selectable(out.Resource))
-		switch {
-		case err != nil && !o.Optional:
-			return out, err
-		case err != nil:
+		refs, misses := hostselect.SelectEach(c.Selector, selectable(out.Resource))
+		if len(misses) > 0 && !o.Optional {
+			return out, misses[0]
+		}
+		for _, err := range misses {
 			out.missed = append(out.missed, Missed{i, err})
+		}
+
+		switch {
+		case len(refs) == 0:
 		case c.Kind == SetAge: // not part of the assignment; see applyAges
 		case c.Kind == Unreachable:
 			out.unreachable = append(out.unreachable, c)
@@ -83,7 +88,7 @@ func policyOf(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssi
 
 // selectable returns the view of an assignment that selectors are matched against.
 func selectable(r *eds.Resource) *endpointv3.ClusterLoadAssignment {
-	return selector.InCluster(r.Assignment, cmp.Or(clusterOf(r).GetName(), r.Name))
+	return hostselect.View(r, cmp.Or(clusterOf(r).GetName(), r.Name))
 }
 
 // shortfall returns a note if the change asks for more endpoints than it selects, or for a percentage that rounds to none.

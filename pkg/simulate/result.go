@@ -85,7 +85,7 @@ type Result struct {
 	ring *lb.Ring // set if this ring alone determines pick
 }
 
-// Missed is a change that selects no endpoint of the assignment, and why.
+// Missed is a change that selects no endpoint of the assignment, and why. A list has one for each member that selects none.
 type Missed struct {
 	Change int // index in Options.Changes
 	Err    error

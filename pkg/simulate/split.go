@@ -10,8 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // Split is how a route divides its requests before load balancing. The shares of the targets, Drops, LocalReply,
@@ -257,20 +257,24 @@ func (c *composite) divideChanges() error {
 	var owners []*upstream // by group
 	for _, u := range c.leaves {
 		if c.hasAssignment(u) {
-			groups := selector.InCluster(u.resource.Assignment, u.name).GetEndpoints()
+			groups := hostselect.View(u.resource, u.name).GetEndpoints()
 			all.Endpoints, owners = append(all.Endpoints, groups...), append(owners, slices.Repeat([]*upstream{u}, len(groups))...)
 		}
 	}
 	all = editable(all)
 	for i, change := range c.o.Changes {
-		refs, err := change.Selector.Select(all)
-		if err != nil && !c.o.Optional {
-			return err
-		} else if err != nil {
+		refs, misses := hostselect.SelectEach(change.Selector, all)
+		if len(misses) > 0 && !c.o.Optional {
+			return misses[0]
+		}
+		for _, err := range misses {
 			c.result.Missed = append(c.result.Missed, Missed{i, err})
-			c.result.noteMissed()
+		}
+		c.result.noteMissed()
+		if len(refs) == 0 {
 			continue
 		}
+
 		c.result.AddNotes(change.shortfall(len(refs))...)
 		counts := map[*upstream]int{}
 		for _, ref := range change.apply(all, refs) {
@@ -278,6 +282,7 @@ func (c *composite) divideChanges() error {
 		}
 		for u, count := range counts {
 			part := change
+			part.Selector = hostselect.Checked(change.Selector)
 			part.Count, part.Percent = &count, nil
 			u.changes = append(u.changes, part)
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 )
 
 // Sum combines the results that different callers get for one service. Endpoints are matched by cluster and address,
@@ -43,7 +45,9 @@ func (s *Sum) Add(r *Result, fraction float64) {
 		}
 	}
 	t.Missed = slices.DeleteFunc(t.Missed, func(m Missed) bool {
-		return !slices.ContainsFunc(r.Missed, func(other Missed) bool { return other.Change == m.Change })
+		return !slices.ContainsFunc(r.Missed, func(other Missed) bool {
+			return other.Change == m.Change && hostselect.Unmatched(other.Err) == hostselect.Unmatched(m.Err)
+		})
 	})
 	if r.Sample != nil {
 		t.Sample = cmp.Or(t.Sample, &Run{Seed: r.Sample.Seed})

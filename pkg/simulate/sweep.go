@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -107,7 +108,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 	out.AddNotes(first.AdvisedNotes()...)
 	seen := first.TypedNotes()
 	for _, n := range sweepCounts(len(refs)) {
-		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: s, Count: &n})
+		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: hostselect.Checked(s), Count: &n})
 		result, err := simulate(&options)
 		if err != nil {
 			return nil, nil, err

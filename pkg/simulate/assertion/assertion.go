@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -134,10 +135,13 @@ func (s *Scope) share(r *simulate.Result, arg ref.Val) ref.Val {
 	if err != nil {
 		return types.WrapErr(err)
 	}
-	sum, err := r.Share(selection)
-	if err != nil && !s.matched[text] {
-		return types.WrapErr(err)
+
+	for _, member := range hostselect.Members(selection) {
+		if _, err := r.Share(member); err != nil && !s.matched[member.String()] {
+			return types.WrapErr(err)
+		}
 	}
+	sum, _ := r.Share(selection) // it is 0 if the selector matches only in other results
 	return types.Double(sum)
 }
 

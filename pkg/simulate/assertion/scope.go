@@ -5,6 +5,7 @@ import (
 	"cel.dev/cel-go/common/ast"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -30,14 +31,16 @@ func (s *Scope) Add(assertions []*Assertion, r *simulate.Result) {
 	}
 }
 
-// literalSelectors returns the quoted arguments of share. Invalid ones are reported when the expression is evaluated.
+// literalSelectors returns the quoted arguments of share, with lists taken apart. Invalid ones are reported when the expression is evaluated.
 func literalSelectors(checked *cel.Ast) map[string]selector.Selector {
 	selectors := map[string]selector.Selector{}
 	for _, call := range ast.MatchDescendants(ast.NavigateAST(checked.NativeRep()), ast.FunctionMatcher(expression.ShareFunction)) {
 		if arg := call.AsCall().Args()[0]; arg.Kind() == ast.LiteralKind {
 			text, _ := arg.AsLiteral().Value().(string)
 			if selection, err := selector.Parse(text); err == nil {
-				selectors[text] = selection
+				for _, member := range hostselect.Members(selection) {
+					selectors[member.String()] = member
+				}
 			}
 		}
 	}

@@ -36,9 +36,8 @@ type Outcome struct {
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
 
-	plan      *Plan
-	contexts  []ResultContext // for each result
-	sweepMiss error           // why the sweep selected nothing in the first subject where it did not
+	plan     *Plan
+	contexts []ResultContext // for each result
 }
 
 // Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
@@ -75,8 +74,10 @@ func (p *Plan) run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	if p.MaxFailed != nil && !slices.ContainsFunc(out.Results, decided) {
 		return nil, errors.New("--max-failed: no request can be traced to an endpoint; run without --max-failed to see why")
 	}
-	if out.sweepMiss != nil && len(out.Sweeps) == 0 && !slices.ContainsFunc(out.NotSwept, Rejected) {
-		return nil, out.sweepMiss
+	if p.Sweep != nil && !slices.ContainsFunc(out.NotSwept, Rejected) {
+		if err := unmatchedSweep(*p.Sweep, out); err != nil {
+			return nil, err
+		}
 	}
 	if err := p.analyze(ctx, analyses); err != nil {
 		return nil, err
@@ -176,7 +177,11 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		return nil
 	}
 	if zoned := result.ZoneAware.Mode; result.Fleet == nil && (zoned == "direct" || zoned == "residual") && (p.Capacity > 0 || p.Failures != "") {
-		result.AddNotes(diag.Note{Code: "one-zone", Text: "host loads assume that all requests come from this proxy's zone; --fleet sums over all callers"})
+		text := "host loads assume that all requests come from this proxy's zone"
+		if s.Options.NodeLocality == nil && len(s.Options.HashKeys) == 0 { // they exclude --fleet
+			text += "; --fleet sums over all callers"
+		}
+		result.AddNotes(diag.Note{Code: "one-zone", Text: text})
 	}
 	if p.Capacity > 0 {
 		loads := meterFor(result, p.Capacity).loads(result, isDown)
@@ -241,10 +246,7 @@ func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
 	}, ValidateOnce(s.Options), *p.Sweep)
 	_, noMatch := errors.AsType[*selector.NoMatchError](err)
 	switch {
-	case noMatch && first != nil:
-		if out.sweepMiss == nil {
-			out.sweepMiss = fmt.Errorf("%s: %w", s.Name, err)
-		}
+	case noMatch && first != nil: // see unmatchedSweep
 	case err != nil:
 		return err
 	case sweep == nil:
@@ -289,25 +291,4 @@ func sharesOnly(o *simulate.Options) *simulate.Options {
 	out := *o
 	out.HashKeys, out.Requests, out.Explain, out.Optional = nil, 0, false, true
 	return &out
-}
-
-// unmatchedChanges returns an error for each what-if that selects no endpoint in any result.
-func unmatchedChanges(results []*simulate.Result) error {
-	results = slices.DeleteFunc(slices.Clone(results), func(r *simulate.Result) bool { return r.Verdict == string(diag.NotApplicable) })
-	if len(results) == 0 {
-		return nil
-	}
-	misses := map[int]int{}
-	for _, r := range results {
-		for _, m := range r.Missed {
-			misses[m.Change]++
-		}
-	}
-	var errs []error
-	for _, m := range results[0].Missed {
-		if misses[m.Change] == len(results) {
-			errs = append(errs, fmt.Errorf("%s: %w", results[0].Name, m.Err))
-		}
-	}
-	return errors.Join(errs...)
 }
