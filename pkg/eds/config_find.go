@@ -62,6 +62,7 @@ func (f configFinder) find(n document.Node, depth int) {
 		if !envoyjson.IsMapping(item) || depth > maxConfigDepth || envoyjson.Has(item, "endpoints", "load_assignment", "static_resources") {
 			continue
 		}
+
 		if m := newConfigMessage(item, depth == 0); m != nil {
 			c := f.decodeConfig(item, m, i)
 			if f.served {
@@ -72,16 +73,20 @@ func (f configFinder) find(n document.Node, depth int) {
 			}
 			continue
 		}
+
 		inDump := f.inDump || f.findDump(item)
 		isServedEntry := isFetched(item)
 		for key, value := range keyed(item) {
-			if !f.skips(item, key) {
-				below := f
-				below.inDump = inDump
-				below.served = f.served || isServedEntry
-				below.unchecked = f.unchecked || key != "resources" && key != "resource"
-				below.find(value, depth+1)
+			if f.skips(item, key) {
+				continue
 			}
+
+			holdsResources := key == "resources" || key == "resource"
+			below := f
+			below.inDump = inDump
+			below.served = f.served || isServedEntry
+			below.unchecked = f.unchecked || !holdsResources
+			below.find(value, depth+1)
 		}
 	}
 }

@@ -28,24 +28,32 @@ func (f *follower) followListeners() {
 			f.followLDS(c.Entry, m.GetDynamicResources().GetLdsConfig())
 		}
 	}
+	f.followRouteFiles()
+}
+
+// followRouteFiles loads each route configuration that the listeners of a bootstrap take from a file, once.
+func (f *follower) followRouteFiles() {
 	type subscription struct {
 		bootstrap  *Bootstrap
 		file, name string
 	}
 	seen := map[subscription]bool{}
 	for _, c := range f.file.Configs {
+		if c.Unchecked || c.Message == nil {
+			continue
+		}
+
 		var root diag.Path
 		if c.Entry.Shape == ShapeBootstrap {
 			root = root.Field("bootstrap")
 		}
-		if c.Unchecked || c.Message == nil {
-			continue
-		}
+
 		envoyapi.Walk(c.Message, root, func(v envoyapi.Visit) bool {
 			manager, ok := v.Message.(*hcmv3.HttpConnectionManager)
 			if !ok {
 				return true
 			}
+
 			file, at := sourcePath(manager.GetRds().GetConfigSource(), v.Path.Field("rds.config_source"))
 			if s := (subscription{c.Entry.Bootstrap, file, manager.GetRds().GetRouteConfigName()}); !seen[s] {
 				seen[s] = true

@@ -25,7 +25,10 @@ func (r *reader) looksLikeEnvoy() bool {
 	if !r.isMarked() {
 		return false
 	}
-	return r.file.Format == Binary || envoySyntax.Match(r.src) || assignmentStart.Match(r.src) && !HasPlaceholder(string(r.src))
+	if r.file.Format == Binary || envoySyntax.Match(r.src) {
+		return true
+	}
+	return assignmentStart.Match(r.src) && !HasPlaceholder(string(r.src))
 }
 
 // isForeignBinary reports whether a binary file belongs to another program.
@@ -35,15 +38,25 @@ func (r *reader) isForeignBinary() bool {
 		return false
 	case isDescriptorSet(r.src):
 		return true
+	case r.named:
+		return false
 	}
-	return !r.named && !bytes.Contains(r.src, []byte("/envoy.")) && !looksLikeBootstrap(r.src) && !looksLikeAssignment(r.src)
+
+	isForEnvoy := bytes.Contains(r.src, []byte("/envoy.")) || looksLikeBootstrap(r.src) || looksLikeAssignment(r.src)
+	return !isForEnvoy
 }
 
 // isDescriptorSet recognizes the output of protoc that Envoy's gRPC-JSON transcoder needs beside its configuration.
 func isDescriptorSet(src []byte) bool {
+	if !bytes.Contains(src[:min(len(src), sniffLen)], []byte(".proto")) {
+		return false
+	}
+
 	var set descriptorpb.FileDescriptorSet
-	return bytes.Contains(src[:min(len(src), sniffLen)], []byte(".proto")) && proto.Unmarshal(src, &set) == nil &&
-		len(set.GetFile()) > 0 && strings.HasSuffix(set.GetFile()[0].GetName(), ".proto")
+	if err := proto.Unmarshal(src, &set); err != nil {
+		return false
+	}
+	return len(set.GetFile()) > 0 && strings.HasSuffix(set.GetFile()[0].GetName(), ".proto")
 }
 
 // skipReason describes a file in which nothing was found.

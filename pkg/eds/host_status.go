@@ -57,8 +57,17 @@ func isHostStatus(n document.Node) bool {
 }
 
 func isClusterStatus(n document.Node) bool {
-	return envoyjson.Has(n, "name") && (envoyjson.Has(n, "added_via_api") || envoyjson.Has(n, "observability_name") && envoyjson.Has(n, "circuit_breakers") ||
-		envoyjson.Has(envoyjson.Child(n, "host_statuses").Target().First(), "health_status"))
+	switch {
+	case !envoyjson.Has(n, "name"):
+		return false
+	case envoyjson.Has(n, "added_via_api"):
+		return true
+	case envoyjson.Has(n, "observability_name") && envoyjson.Has(n, "circuit_breakers"):
+		return true
+	}
+
+	firstHost := envoyjson.Child(n, "host_statuses").Target().First()
+	return envoyjson.Has(firstHost, "health_status")
 }
 
 // hostStatus reads an admin Clusters message, or one ClusterStatus of it.

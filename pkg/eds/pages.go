@@ -69,6 +69,7 @@ func (r *Resource) takeHosts(hosts *Resource) {
 	if r.Cluster != nil {
 		kind = ClusterType(r.Cluster.Message)
 	}
+
 	r.status = hosts.status
 	usesAssignment := slices.Contains([]string{TypeEDS, TypeStatic, TypeStrictDNS, TypeLogicalDNS}, kind)
 	switch {
@@ -91,7 +92,11 @@ func (r *Resource) takeHosts(hosts *Resource) {
 			r.addState(admindump.PagesDisagree, disagree+"the hosts are taken from /clusters", r.clusterName())
 		}
 	}
-	r.Original, r.Alternative, r.Hosts, r.CoarseHealth = r.Assignment, nil, hosts.Hosts, false
+
+	r.Original = r.Assignment
+	r.Alternative = nil
+	r.Hosts = hosts.Hosts
+	r.CoarseHealth = false
 	r.endpointsKnown()
 }
 

@@ -72,10 +72,15 @@ func (r *reader) addDump(root document.Node, resources []*Resource) {
 // findDump inspects n if it is a dump, or a part of one that records a state, and reports whether it is.
 func (f configFinder) findDump(n document.Node) bool {
 	isSection := func(n document.Node) bool {
-		return envoyjson.Has(n, "dynamic_listeners", "dynamic_warming_secrets", "dynamic_route_configs", "warming_state") ||
-			envoyjson.Has(envoyjson.Child(n, "error_state"), "failed_configuration") ||
-			f.running && envoyjson.Has(n, "error_state")
+		if envoyjson.Has(n, "dynamic_listeners", "dynamic_warming_secrets", "dynamic_route_configs", "warming_state") {
+			return true
+		}
+		if f.running && envoyjson.Has(n, "error_state") {
+			return true
+		}
+		return envoyjson.Has(envoyjson.Child(n, "error_state"), "failed_configuration")
 	}
+
 	switch {
 	case slices.ContainsFunc(f.file.proxies, func(p *runningProxy) bool { return p.root.Target() == n.Target() }):
 	case isSection(n) || slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "configs")), isSection):
@@ -106,6 +111,7 @@ func (f *File) inspect(p *runningProxy) {
 	earlier := cmp.Or(p.state, &admindump.State{})
 	p.pages.Hosts = listedHosts(p.resources)
 	p.state = admindump.Inspect(&p.pages)
+
 	clusters := map[string]*Resource{}
 	for _, r := range p.resources {
 		if r.Cluster != nil || r.status != nil || r.Kind() == KindAssignment {
@@ -113,6 +119,7 @@ func (f *File) inspect(p *runningProxy) {
 			r.noteRuntime(p.state.Overrides, p.state.ClusterStats(r.clusterName())[admindump.MaintenanceRefused])
 		}
 	}
+
 	isServed := sync.OnceValue(p.isServed)
 	for _, fact := range p.state.Facts {
 		problem := diag.Problem{Rule: fact.Code.Names().Rule, Message: fact.Message}

@@ -10,15 +10,24 @@ import (
 // Reported tells whether the assignment is one that a running Envoy rebuilt from its hosts. That includes the saved output
 // of fetch --admin, which is recognized by the defaults that Envoy spells out.
 func (r *Resource) Reported() bool {
-	saved := r.Source == FromFile || r.Source == FromCDS && r.Cluster != nil && r.Cluster.FromFlag // a static cluster changes the source
-	return r.Shape == ShapeConfigDump || r.Shape.ListsHosts() || saved && len(r.Assignment.GetEndpoints()) > 0 && spellsOutDefaults(r.Assignment)
+	if r.Shape == ShapeConfigDump || r.Shape.ListsHosts() {
+		return true
+	}
+
+	hasClusterFromFlag := r.Source == FromCDS && r.Cluster != nil && r.Cluster.FromFlag // a static cluster changes the source
+	saved := r.Source == FromFile || hasClusterFromFlag
+	return saved && len(r.Assignment.GetEndpoints()) > 0 && spellsOutDefaults(r.Assignment)
 }
 
 // HealthMayBeLocal tells whether an endpoint is not healthy and the input does not say who decided that: the control plane,
 // or the proxy's own health checks and outlier detection.
 func (r *Resource) HealthMayBeLocal() bool {
 	checked := r.Cluster == nil || len(r.Cluster.Message.GetHealthChecks()) > 0 || r.Cluster.Message.GetOutlierDetection() != nil
-	return checked && r.Hosts == nil && r.Reported() && anyEndpoint(r.Assignment, func(e *endpointv3.LbEndpoint) bool {
+	if !checked || r.Hosts != nil || !r.Reported() {
+		return false
+	}
+
+	return anyEndpoint(r.Assignment, func(e *endpointv3.LbEndpoint) bool {
 		return e.GetHealthStatus() != corev3.HealthStatus_HEALTHY && e.GetHealthStatus() != corev3.HealthStatus_UNKNOWN
 	})
 }

@@ -17,6 +17,7 @@ func (r *reader) hideSecrets() {
 		}
 		return redact.InText(sources...)
 	})
+
 	done := map[*diag.Problem]bool{} // resources share their lists
 	hide := func(problems []diag.Problem) {
 		if len(problems) == 0 || done[&problems[len(problems)-1]] {
@@ -30,6 +31,7 @@ func (r *reader) hideSecrets() {
 			}
 		}
 	}
+
 	var visit func(*Resource)
 	visit = func(res *Resource) {
 		if res == nil {
@@ -43,6 +45,7 @@ func (r *reader) hideSecrets() {
 		visit(res.Alternative)
 		visit(res.NamedBy)
 	}
+
 	for _, res := range r.file.Resources {
 		visit(res)
 	}

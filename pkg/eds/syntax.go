@@ -82,12 +82,15 @@ func (r *reader) syntaxText(se *document.SyntaxError, format Format) string {
 	if r.rootMessage() == envoyapi.ResponseMessage && r.source("") != FromREST {
 		w.File = r.name
 	}
-	if r.named && r.depth == 0 && !isStream(r.name) && format == YAML && envoyParser(r.suffix) == JSON {
+
+	isNamedFile := r.named && r.depth == 0 && !isStream(r.name)
+	if isNamedFile && format == YAML && envoyParser(r.suffix) == JSON {
 		if _, err := document.ParseJSON(r.src, r.opts.Limits); err != nil { // what Envoy takes the file for
 			errors.As(err, &se)
 			format = JSON
 		}
 	}
+
 	switch {
 	case format == JSON:
 		if text := notAnObject(r.src); text != "" {
@@ -106,10 +109,15 @@ func (r *reader) syntaxText(se *document.SyntaxError, format Format) string {
 // jsonPlace is where an error of the JSON reader is, as protobuf says it. An Any is passed over as a whole before it is
 // read, so in a response it is the resource; in a bootstrap it is the field, as far as edsctl models it.
 func jsonPlace(root string, path diag.Path) string {
+	startsWithItemOf := func(path diag.Path, list string) bool {
+		return len(path) > 1 && path[0].Name == list && path[1].Name == ""
+	}
+	isStatic := len(path) > 0 && envoyjson.SameField(path[0].Name, "static_resources")
+
 	switch {
-	case root == envoyapi.ResponseMessage && len(path) > 1 && path[0].Name == "resources" && path[1].Name == "":
+	case root == envoyapi.ResponseMessage && startsWithItemOf(path, "resources"):
 		return fmt.Sprintf(" @ resources[%d]: message google.protobuf.Any", path[1].Index)
-	case root == envoyapi.BootstrapMessage && len(path) > 2 && envoyjson.SameField(path[0].Name, "static_resources") && path[1].Name == "clusters" && path[2].Name == "":
+	case root == envoyapi.BootstrapMessage && isStatic && startsWithItemOf(path[1:], "clusters"):
 		return clusterPlace(path)
 	}
 	return ""

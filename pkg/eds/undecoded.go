@@ -25,8 +25,10 @@ func (r *Resource) UndecodedValues() []diag.Problem {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(problems, func(p diag.Problem) bool {
-		return len(p.Path) == 0 || p.Rule != "value-type" && p.Rule != "yaml-scalar-type"
+		hasWrongType := p.Rule == "value-type" || p.Rule == "yaml-scalar-type"
+		return len(p.Path) == 0 || !hasWrongType
 	})
 }
 
@@ -36,24 +38,32 @@ func (r *Resource) WithPlainPercentages() *Resource {
 	if !r.Unreadable {
 		return r
 	}
+
 	out := *r
 	out.Assignment = proto.CloneOf(r.Assignment)
 	if r.APIVersion == V3 {
 		out.Original = out.Assignment
 	}
+
 	drops := out.Assignment.GetPolicy().GetDropOverloads()
-	out.Problems = slices.DeleteFunc(slices.Clone(r.Problems), func(p diag.Problem) bool {
+	out.Problems = make([]diag.Problem, 0, len(r.Problems))
+	for _, p := range r.Problems {
 		// The path is policy.drop_overloads[i].drop_percentage.
-		if p.Rule != "value-type" || len(p.Path) != 4 || p.Path[3].Name != "drop_percentage" || p.Path[2].Index >= len(drops) {
-			return false
+		isPercentage := len(p.Path) == 4 && p.Path[3].Name == "drop_percentage" && p.Path[2].Index < len(drops)
+		if p.Rule == "value-type" && isPercentage {
+			percent := decode.ParsePercent(envoyjson.ValueOf(r.Lookup(p.Path)).Text)
+			drops[p.Path[2].Index].DropPercentage = percent
+			if percent != nil {
+				continue
+			}
 		}
-		percent := decode.ParsePercent(envoyjson.ValueOf(r.Lookup(p.Path)).Text)
-		drops[p.Path[2].Index].DropPercentage = percent
-		return percent != nil
-	})
+		out.Problems = append(out.Problems, p)
+	}
 	if len(out.Problems) == len(r.Problems) {
 		return r
 	}
-	out.Unreadable = decode.HasFatal(out.Problems) || decode.HasFatal(r.Around) || r.Cluster != nil && r.Cluster.Unreadable
+
+	clusterIsUnreadable := r.Cluster != nil && r.Cluster.Unreadable
+	out.Unreadable = decode.HasFatal(out.Problems) || decode.HasFatal(r.Around) || clusterIsUnreadable
 	return &out
 }

@@ -168,6 +168,7 @@ func (c grpcChoice) leaf() (json.RawMessage, Config, *Refusal) {
 	refuse := func(rule, field, format string, args ...any) (json.RawMessage, Config, *Refusal) {
 		return nil, Config{}, &Refusal{Rule: rule, Path: c.at.Field(field), Message: fmt.Sprintf(format, args...)}
 	}
+
 	switch m := c.message.(type) {
 	case structMessage: // its value is the configuration as it stands
 		text, err := json.Marshal(m.GetValue())
@@ -189,6 +190,7 @@ func (c grpcChoice) leaf() (json.RawMessage, Config, *Refusal) {
 		p.LocalityWeighted = true
 		p.Hash = &HashConfig{Function: "XX_HASH", MinimumRingSize: optional(m.GetMinimumRingSize()), MaximumRingSize: optional(m.GetMaximumRingSize())}
 	}
+
 	var members []string
 	for _, s := range c.settings {
 		v := s.value(c.message.ProtoReflect())

@@ -139,6 +139,7 @@ func (w *grpcWalker) read(text []byte, t *grpcType, place grpcPlace) any {
 		}
 		return list
 	}
+
 	var object map[string]json.RawMessage
 	w.decode(text, &object, t, place)
 	values := grpcValues{}
