@@ -50,9 +50,11 @@ func Config(c *Context, m proto.Message, clusters map[string]bool, report func(d
 
 // clusterExtensions checks the typed configurations in a cluster, such as TLS and HTTP options.
 func clusterExtensions(c *Context, report func(diag.Problem)) {
-	if c.AssignmentsOnly || c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Shape == eds.ShapeConfigDump {
+	hasCluster := c.Cluster != nil && c.Cluster.Message != nil
+	if c.AssignmentsOnly || !hasCluster || c.Resource.Shape == eds.ShapeConfigDump {
 		return
 	}
+
 	k := configCheck{c: c, report: report, stage: stageSocket}
 	own := k
 	own.report = func(p diag.Problem) { // the rule for health checks covers the others
@@ -60,6 +62,7 @@ func clusterExtensions(c *Context, report func(diag.Problem)) {
 			report(p)
 		}
 	}
+
 	envoyapi.Walk(c.Cluster.Message, diag.Path{}.Field("cluster"), func(v envoyapi.Visit) bool {
 		switch v.Message.(type) {
 		case *endpointv3.ClusterLoadAssignment, *clusterv3.LoadBalancingPolicy, *clusterv3.Cluster_CustomClusterType, *corev3.Metadata:
@@ -137,10 +140,12 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			below.walk(v.Message, v.Path)
 			return false
 		}
+
 		k.typedConfig(v)
 		k.texts(v)
 		k.references(v)
 		k.tlsDirection(v)
+
 		switch m := v.Message.(type) {
 		case *listenerv3.ApiListener:
 			k.apiListener(m, v.Path)

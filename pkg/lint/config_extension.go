@@ -83,6 +83,7 @@ func (k configCheck) typedConfig(v envoyapi.Visit) {
 	}); ok && dynamic.GetConfigDiscovery() != nil {
 		return
 	}
+
 	typ := string(e.GetTypedConfig().MessageName())
 	var p diag.Problem
 	switch actual := filterKind(typ); {
@@ -100,7 +101,9 @@ func (k configCheck) typedConfig(v envoyapi.Visit) {
 	default:
 		return
 	}
-	k.lenient = k.lenient || k.c.guardOff("envoy.reloadable_features.no_extension_lookup_by_name") && k.c.EnvoyVersion < lookupByNameRemoved
+
+	looksUpByName := k.c.guardOff("envoy.reloadable_features.no_extension_lookup_by_name") && k.c.EnvoyVersion < lookupByNameRemoved
+	k.lenient = k.lenient || looksUpByName
 	k.reject(p, fmt.Sprintf(unregisteredExtension, e.GetName(), typ))
 }
 

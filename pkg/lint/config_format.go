@@ -102,29 +102,36 @@ func (k configCheck) format(text string, at diag.Path) {
 	if !strings.Contains(text, "%") {
 		return
 	}
+
 	for _, match := range percentSign().FindAllStringSubmatch(text, -1) {
 		name, argument, length := match[1], match[2], match[3]
 		p, says := diag.Problem{Rule: ruleFormatInvalid, Path: at}, ""
 		switch op, known := operators()[name]; {
 		case match[0] == "%":
-			p.Message, p.Hint = "a % does not begin a command such as %REQ(NAME)%", "write %% for a percent sign"
+			p.Message = "a % does not begin a command such as %REQ(NAME)%"
+			p.Hint = "write %% for a percent sign"
 			says = "Incorrect configuration: <format>. Couldn't find valid command"
 		case name == "" || k.ownOperators:
 			continue
 		case !known:
-			p.Message, says = "unknown command operator "+name, "Not supported field in StreamInfo: "+name
+			p.Message = "unknown command operator " + name
+			says = "Not supported field in StreamInfo: " + name
 			if near, ok := diag.Nearest(name, slices.Sorted(maps.Keys(operators()))); ok {
 				p.Hint = fmt.Sprintf("did you mean `%s`?", near)
 			}
 		case k.c.EnvoyVersion < op.since:
-			p.Message, says = fmt.Sprintf("the command operator %s needs Envoy 1.%d", name, op.since), "Not supported field in StreamInfo: "+name
+			p.Message = fmt.Sprintf("the command operator %s needs Envoy 1.%d", name, op.since)
+			says = "Not supported field in StreamInfo: " + name
 		case op.argument == "required" && argument == "":
-			p.Message, says = name+" needs an argument in parentheses", name+" requires parameters"
+			p.Message = name + " needs an argument in parentheses"
+			says = name + " requires parameters"
 		case op.argument == "none" && argument+length != "":
-			p.Message, says = name+" takes no argument or length", name+" does not take any parameters or length"
+			p.Message = name + " takes no argument or length"
+			says = name + " does not take any parameters or length"
 		default:
 			continue
 		}
+
 		k.reject(p, says)
 		return
 	}

@@ -41,9 +41,15 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 // listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
 func (c *Context) listsNoHosts(name string) bool {
 	r := c.Deployment.Assignment(name)
-	if r == nil || r.Unreadable && !coverage.IsDecoded(r) || r.Cluster.Unreadable || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) || mayHaveLostHosts(r) {
+	if r == nil || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) {
 		return false
 	}
+
+	isUndecoded := r.Unreadable && !coverage.IsDecoded(r)
+	if isUndecoded || r.Cluster.Unreadable || mayHaveLostHosts(r) {
+		return false
+	}
+
 	kind := eds.ClusterType(r.Cluster.Message)
 	return kind == eds.TypeStatic || kind == eds.TypeStrictDNS
 }
@@ -54,15 +60,24 @@ func mayHaveLostHosts(r *eds.Resource) bool {
 	inAssignment := func(p diag.Problem) bool {
 		return decode.RefusesBootstrap(p) && len(p.Path) > 0 && p.Path[0].Name != "policy"
 	}
+	if slices.ContainsFunc(r.Problems, inAssignment) {
+		return true
+	}
+
 	inCluster := func(p diag.Problem) bool {
-		if p.Rule != "unknown-field" && p.Rule != "merge-key" || len(p.Path) != 1 {
+		isUnknownKey := p.Rule == "unknown-field" || p.Rule == "merge-key"
+		if !isUnknownKey || len(p.Path) != 1 {
 			return false
 		}
+		if p.Path[0].Name == "hosts" {
+			return true
+		}
 		meant := p.Meant.From(p.Path)
-		return p.Path[0].Name == "hosts" || !p.RemovedAPI && (meant == nil || meant[0].Name == "load_assignment")
+		mayMeanAssignment := meant == nil || meant[0].Name == "load_assignment"
+		return !p.RemovedAPI && mayMeanAssignment
 	}
 	isInline := r.Cluster != nil && r.Source.InLoadAssignment()
-	return slices.ContainsFunc(r.Problems, inAssignment) || isInline && slices.ContainsFunc(r.Cluster.Problems, inCluster)
+	return isInline && slices.ContainsFunc(r.Cluster.Problems, inCluster)
 }
 
 func hasEndpoints(r *eds.Resource) bool {
@@ -101,9 +116,11 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 }
 
 func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any) bool {
-	if !coverage.IsDecoded(r) || !hasEndpoints(r) || !r.HasSubsets() || plainlyMatches(r, criteria) {
+	hasKnownHosts := coverage.IsDecoded(r) && hasEndpoints(r)
+	if !hasKnownHosts || !r.HasSubsets() || plainlyMatches(r, criteria) {
 		return false
 	}
+
 	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria}
 	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, &simulate.Options{Clusters: c.Deployment})
 	return err == nil && result.Unavailable == 1

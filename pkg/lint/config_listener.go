@@ -56,9 +56,11 @@ func (k configCheck) dynamicAddress(l *listenerv3.Listener, at diag.Path) {
 	own, ok := socketOf(l)
 	node := k.c.Resource.Node
 	isInResponse := !node.IsValid() || envoyjson.Has(node.Document().Root, "resources", "configs")
-	if !ok || k.static || !isInResponse || k.c.Deployment == nil {
+	isFromLDS := !k.static && isInResponse
+	if !ok || !isFromLDS || k.c.Deployment == nil {
 		return
 	}
+
 	for _, earlier := range k.c.Deployment.Listeners() {
 		if earlier.Message == l {
 			return
@@ -81,12 +83,14 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	if l.GetApiListener() != nil || l.GetInternalListener() != nil {
 		return
 	}
+
 	if l.GetAddress() == nil {
 		k.reject(problemf("listener-invalid", at, "the listener has no address"), fmt.Sprintf("error adding listener named '%s': address is necessary", l.GetName()))
 	}
 	k.listenAddress(l.GetAddress(), at.Field("address"))
 	k.adminPort(l, at)
 	k.dynamicAddress(l, at)
+
 	socket := l.GetAddress().GetSocketAddress()
 	if socket == nil || socket.GetProtocol() != corev3.SocketAddress_TCP || l.GetFcdsConfig() != nil {
 		return
@@ -95,10 +99,12 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	if len(l.GetFilterChains()) == 0 && l.GetDefaultFilterChain() == nil {
 		k.reject(problemf("listener-invalid", at, "the listener has no filter_chains"), says+"no filter chains specified")
 	}
+
 	if l.GetFilterChainMatcher() != nil {
 		return // it replaces filter_chain_match
 	}
 	k.inspectors(l, at)
+
 	first := map[string]int{}
 	for i, chain := range l.GetFilterChains() {
 		match, _ := proto.Marshal(chain.GetFilterChainMatch()) // it was decoded, so it encodes

@@ -38,17 +38,22 @@ func (k configCheck) perFilterConfigs(rc *routev3.RouteConfiguration, at diag.Pa
 	if len(managers) == 0 || coverage.LacksValueIn(k.c.Resource, "http_filters") { // a filter may be missing from a manager
 		return
 	}
+
 	var filters []*hcmv3.HttpFilter
 	for _, m := range managers {
 		filters = append(filters, m.GetHttpFilters()...)
 	}
 	check := func(configs map[string]*anypb.Any, at diag.Path) {
 		for _, key := range slices.Sorted(maps.Keys(configs)) {
-			if !namesFilter(key, filters) && !isOptional(configs[key]) && !eds.HasPlaceholder(key) && !k.namesUpstreamFilter(key, rc) {
+			if isOptional(configs[key]) || eds.HasPlaceholder(key) {
+				continue
+			}
+			if !namesFilter(key, filters) && !k.namesUpstreamFilter(key, rc) {
 				k.warn(unusedKey(key, configs[key], filters, at.Field("typed_per_filter_config").Key(key)))
 			}
 		}
 	}
+
 	check(rc.GetTypedPerFilterConfig(), at)
 	for i, host := range rc.GetVirtualHosts() {
 		at := at.Field("virtual_hosts").Index(i)
@@ -68,6 +73,7 @@ func namesFilter(key string, filters []*hcmv3.HttpFilter) bool {
 	if slices.ContainsFunc(filters, func(f *hcmv3.HttpFilter) bool { return f.GetName() == key || eds.HasPlaceholder(f.GetName()) }) {
 		return true
 	}
+
 	found := false
 	for _, f := range filters {
 		envoyapi.Walk(f, nil, func(v envoyapi.Visit) bool {
@@ -75,7 +81,9 @@ func namesFilter(key string, filters []*hcmv3.HttpFilter) bool {
 				proto.Message
 				GetName() string
 			})
-			found = found || ok && extension.GetName() == key
+			if ok && extension.GetName() == key {
+				found = true
+			}
 			return !found
 		})
 	}

@@ -111,6 +111,7 @@ func (k configCheck) clusterExists(ref clusterref.Reference, lookup clusterLooku
 	if boot == nil || len(boot.Named(ref.Cluster)) > 0 {
 		return
 	}
+
 	atLoad := lookup.errorFormat != ""
 	needsStatic := atLoad && (lookup.staticOnly || k.static)
 	found := k.c.Deployment.Assignment(ref.Cluster)
@@ -125,11 +126,13 @@ func (k configCheck) clusterExists(ref clusterref.Reference, lookup clusterLooku
 	default:
 		return
 	}
+
 	certain := k.c.Bootstrap != nil && (needsStatic || k.clusters != nil)
 	if atLoad && certain {
 		k.reject(p, fmt.Sprintf(lookup.errorFormat, ref.Cluster))
 		return
 	}
+
 	switch {
 	case passesThrough(ref.Path, "tracing", "access_log", "upstream_log", "stats_sinks"):
 		p.Message += ", so the data for it is lost"
@@ -202,9 +205,13 @@ func (k configCheck) undefinedCluster(rule, name string, at diag.Path) diag.Prob
 // sendsGRPCOverHTTP1 reports whether Envoy's gRPC client is known to get HTTP/1.1 from a cluster, which may be nil.
 // That includes a cluster that follows the downstream protocol, because these calls have no downstream.
 func sendsGRPCOverHTTP1(c *eds.Cluster) bool {
-	if c == nil || c.Unreadable || c.Message.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED || eds.ClusterType(c.Message) == eds.TypeAggregate {
+	if c == nil || c.Unreadable {
+		return false
+	}
+	if c.Message.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED || eds.ClusterType(c.Message) == eds.TypeAggregate {
 		return false // the connections may belong to other clusters
 	}
+
 	if options, ok := c.HTTPOptions(); ok {
 		multiplexed := options.Explicit && (options.HTTP2 || options.HTTP3)
 		return options.Upstream && !options.Auto && !multiplexed

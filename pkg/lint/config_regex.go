@@ -68,16 +68,20 @@ func (k configCheck) programSize(size int, m *matcherv3.RegexMatcher, at diag.Pa
 			limit = math.MaxUint32 // a placeholder
 		}
 	}
+
 	advice := "shorten it, or raise the runtime key " + programSizeKey
 	limitIsKnown := admindump.ShowsRuntime(k.bootstrap())
 	if own := m.GetGoogleRe2().GetMaxProgramSize(); own != nil { //nolint:staticcheck // deprecated, and in use
-		limit, limitIsKnown, advice = uint64(own.GetValue()), true, "shorten it, or raise max_program_size"
+		limit = uint64(own.GetValue())
+		limitIsKnown = true
+		advice = "shorten it, or raise max_program_size"
 	} else if k.beforeRuntime {
 		return
 	}
 	if uint64(size) <= limit {
 		return
 	}
+
 	p := problemf(ruleRegexTooLarge, at, "the regular expression has an RE2 program size of about %d, and the limit is %d", size, limit)
 	p.Hint = advice
 	switch {

@@ -35,12 +35,14 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	if k.routesChooseSubsets(rc) {
 		r.emptySubsets = map[string]bool{}
 	}
+
 	inheritsFromTop := func(host *routev3.VirtualHost) bool {
 		return len(host.GetRequestMirrorPolicies()) == 0 && inheritsMirrors(host)
 	}
 	if slices.ContainsFunc(rc.GetVirtualHosts(), inheritsFromTop) {
 		r.mirrors(rc.GetRequestMirrorPolicies(), v.Path)
 	}
+
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
@@ -55,6 +57,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 			r.mirrors(host.GetRequestMirrorPolicies(), at)
 		}
 		k.shadowedRoutes(host, at)
+
 		for j, domain := range host.GetDomains() {
 			domain = strings.ToLower(domain)
 			if owner, taken := domains[domain]; taken {
@@ -120,15 +123,18 @@ func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_Cluster
 		if c.GetName() != "" && c.GetClusterHeader() != "" {
 			r.reject(problemf("route-invalid", at.Index(i), "name and cluster_header cannot both be set"), "Only one of name or cluster_header can be specified")
 		}
+
 		sum += uint64(c.GetWeight().GetValue())
 		getsTraffic := c.GetWeight().GetValue() > 0
-		if getsTraffic || r.validated && !r.c.onlyGRPC() {
+		isLookedUpAtLoad := r.validated && !r.c.onlyGRPC()
+		if getsTraffic || isLookedUpAtLoad {
 			r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
 		}
 		if getsTraffic {
 			r.destination(c.GetName(), at.Index(i).Field("name"), match, c.GetMetadataMatch())
 		}
 	}
+
 	switch {
 	case sum == 0 && complete:
 		r.reject(problemf("route-invalid", at, "all weights are 0"), "Sum of weights in the weighted_cluster must be greater than 0.")
@@ -159,12 +165,14 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	if name == "" || isStatic || eds.HasPlaceholder(name) {
 		return
 	}
+
 	const rule = "route-cluster-unknown"
+	loadsBeforeCDS := r.static && boot != nil && boot.HasCDS
 	var p diag.Problem
 	switch missing := r.lacksCluster(name); {
 	case missing && r.clusters != nil:
 		p = r.undefinedCluster(rule, name, at)
-	case r.static && r.validated && boot != nil && boot.HasCDS:
+	case r.validated && loadsBeforeCDS:
 		p = problemf(rule, at, "cluster %q is not static, and Envoy loads static listeners before CDS", name)
 		p.Hint = "set `validate_clusters: false` in the route configuration"
 	case missing && r.isMonitoring() && !r.c.showsStaticClusters(): // the control plane's bootstrap defines it
@@ -182,6 +190,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	default:
 		return
 	}
+
 	if !r.validated {
 		p.Message += ": Envoy accepts the configuration, but cannot send traffic there"
 		r.explainPlaceholderCluster(&p)

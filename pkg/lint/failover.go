@@ -77,10 +77,17 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 	for _, priority := range []corev3.RoutingPriority{corev3.RoutingPriority_DEFAULT, corev3.RoutingPriority_HIGH} {
 		for _, b := range failover.ClosedBreakers(c.Cluster.Message, priority, c.Resource.Surroundings().Runtime()) {
 			usage, high := c.Deployment.Usage(c.ClusterName()), priority == corev3.RoutingPriority_HIGH
-			applies := b.HTTP && usage.HTTP || b.TCP && usage.TCP || !usage.HTTP && !usage.TCP
-			if !applies || high && (!usage.HighPriority || !b.HTTP) {
+			stopsHTTP := b.HTTP && usage.HTTP
+			stopsTCP := b.TCP && usage.TCP
+			usageIsKnown := usage.HTTP || usage.TCP
+			if usageIsKnown && !stopsHTTP && !stopsTCP {
 				continue
 			}
+			stopsHighPriority := b.HTTP && usage.HighPriority
+			if high && !stopsHighPriority {
+				continue
+			}
+
 			p := diag.Problem{Rule: "circuit-breaker-zero", Path: inCluster("circuit_breakers.thresholds").Index(b.Index).Field(b.Field), Message: b.String()}
 			if high {
 				p.Message += " on routes with priority HIGH"
@@ -97,6 +104,7 @@ func checkEjectionLimit(c *Context, report func(diag.Problem)) {
 	if c.Cluster.Message.GetOutlierDetection() == nil {
 		return
 	}
+
 	hosts, byPriority := 0, map[uint32]int{}
 	for _, group := range c.Resource.Assignment.GetEndpoints() {
 		if n := len(group.GetLbEndpoints()); n > 0 {
@@ -108,6 +116,7 @@ func checkEjectionLimit(c *Context, report func(diag.Problem)) {
 	if !ok || ejection.Limit == hosts || ejection.Percent == 0 { // 0 turns ejection off on purpose
 		return
 	}
+
 	first, usage := slices.Min(slices.Collect(maps.Keys(byPriority))), c.Deployment.Usage(c.ClusterName())
 	p := diag.Problem{Rule: "outlier-ejection-limit", Path: inCluster("outlier_detection"), Message: ejection.String()}
 	needed := 1
@@ -123,6 +132,7 @@ func checkEjectionLimit(c *Context, report func(diag.Problem)) {
 	default:
 		return
 	}
+
 	if c.ClusterType() == TypeStrictDNS {
 		p.Message += " (counting one host per DNS name)"
 	}

@@ -12,21 +12,29 @@ import (
 
 const ruleGRPCListenerFilters = "grpc-listener-filters"
 
-// apiListener checks a gRPC client's listener. The messages about the order of its filters are those of grpc-go.
+// apiListener checks a gRPC client's listener.
 func (k configCheck) apiListener(l *listenerv3.ApiListener, at diag.Path) {
-	manager := &hcmv3.HttpConnectionManager{}
 	if k.static {
 		return
 	}
+
+	manager := &hcmv3.HttpConnectionManager{}
 	if l.GetApiListener().UnmarshalTo(manager) != nil {
 		k.report(problemf(ruleGRPCRouting, at, "api_listener must be an HttpConnectionManager for gRPC"))
 		return
 	}
+
+	at = at.Field("api_listener")
+	k.grpcManager(manager, at)
+	k.grpcFilterOrder(manager, at)
+}
+
+// grpcFilterOrder checks that a gRPC client can run the HTTP filters, and that the router ends them. Its messages are those of grpc-go.
+func (k configCheck) grpcFilterOrder(manager *hcmv3.HttpConnectionManager, at diag.Path) {
 	reject := func(at diag.Path, message, says string) {
 		k.report(diag.Problem{Rule: ruleGRPCListenerFilters, Path: at, Message: message, GRPC: diag.Override{Message: says}})
 	}
-	at = at.Field("api_listener")
-	k.grpcManager(manager, at)
+
 	var last *hcmv3.HttpFilter // of those that the client runs
 	lastAt := at
 	seen := map[string]bool{}
@@ -49,6 +57,7 @@ func (k configCheck) apiListener(l *listenerv3.ApiListener, at diag.Path) {
 		}
 		seen[f.GetName()] = true
 	}
+
 	const noRouter = "the API listener has no router filter"
 	switch {
 	case last == nil:

@@ -32,12 +32,14 @@ func grpcPortability(c *Context, report func(diag.Problem)) {
 	warn := func(at diag.Path, who, what string) {
 		report(diag.Problem{Rule: "grpc-not-portable", Path: at, Message: who + " " + what + ", although grpc-go accepts it"})
 	}
+
 	if c.Cluster != nil && c.Cluster.Message != nil {
 		policy := c.Policy(diag.GRPC)
 		if p := policy.Find("least_request"); p != nil && len(policy.Refusals) == 0 && !cCoreFindsPolicy(c.Cluster.Message.GetLoadBalancingPolicy()) {
 			warn(p.Path, cCoreRejects, "least_request unless another policy follows it in load_balancing_policy")
 		}
 	}
+
 	if c.Cluster != nil && !slices.Contains([]string{eds.TypeEDS, eds.TypeStatic}, eds.ClusterType(c.Cluster.Message)) {
 		return // a DNS cluster's assignment is not read as an EDS resource
 	}
@@ -46,6 +48,7 @@ func grpcPortability(c *Context, report func(diag.Problem)) {
 			warn(diag.Path{}.Field("policy.drop_overloads").Index(i), cCoreRejects, "a drop_overloads entry that lacks a category or a drop_percentage")
 		}
 	}
+
 	groups := c.Resource.Assignment.GetEndpoints()
 	for i, group := range groups {
 		for j, ep := range group.GetLbEndpoints() {

@@ -26,10 +26,12 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 		k.report(problemf(ruleGRPCRouting, at.Field("name"), "an API listener needs a name for gRPC"))
 		return
 	}
+
 	for _, chain := range k.c.Deployment.Chains() {
 		if chain.Listener != l {
 			continue
 		}
+
 		host, known := route.TargetHost(chain)
 		if !known {
 			return
@@ -40,6 +42,7 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 			}
 			return
 		}
+
 		var domains []string
 		for _, host := range chain.Config.GetVirtualHosts() {
 			domains = append(domains, host.GetDomains()...)
@@ -47,6 +50,7 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 		if eds.HasPlaceholder(l.GetName()) || slices.ContainsFunc(domains, eds.HasPlaceholder) {
 			return
 		}
+
 		p := problemf(ruleGRPCTargetUnmatched, at.Field("name"), "no virtual host matches the target %q (domains: %s)",
 			l.GetName(), phrase.List(domains, phrase.Few))
 		if route.HasInvalidGRPCDomain(chain.Config) {

@@ -23,6 +23,7 @@ func transportMatchTypes(c *Context, report func(diag.Problem)) {
 	if len(entries) == 0 {
 		return
 	}
+
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
 		isGroupReported := false
 		for j, e := range group.GetLbEndpoints() {
@@ -35,6 +36,7 @@ func transportMatchTypes(c *Context, report func(diag.Problem)) {
 			if !ok || isRepeated {
 				continue
 			}
+
 			path := groupPath(i)
 			if isOfGroup {
 				isGroupReported = true
