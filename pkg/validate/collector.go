@@ -148,15 +148,27 @@ func (c *collector) dropTemplateEffects() {
 	if len(notices) == 0 {
 		return
 	}
+
 	// The decoder and the constraints look at one value; a check may depend on another one that is a placeholder.
 	ownCause := func(e entry) bool {
 		r := lint.Lookup(e.rule)
-		return r.Producer != lint.ByCheck || r.Needs != "bootstrap" && !atFault[e.resource]
+		if r.Producer != lint.ByCheck {
+			return true
+		}
+		return r.Needs != "bootstrap" && !atFault[e.resource]
 	}
 	c.entries = slices.DeleteFunc(c.entries, func(e entry) bool {
 		notice, isTemplate := notices[e.file]
-		stays := !isTemplate || notice.severity < diag.Error && e.severity == diag.Error && ownCause(e)
-		return e != notice && (!stays || e.placeholder) // also in an EDS file that the template names
+		switch {
+		case e == notice:
+			return false
+		case e.placeholder: // also in an EDS file that the template names
+			return true
+		case !isTemplate:
+			return false
+		}
+		outlastsRendering := notice.severity < diag.Error && e.severity == diag.Error && ownCause(e)
+		return !outlastsRendering
 	})
 }
 

@@ -23,11 +23,13 @@ func RunFile(f *eds.File, o Options) Report {
 	if !ChecksConfig(f, o) {
 		return Run(f.Resources, o)
 	}
+
 	resources := slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool {
 		return len(r.Problems) == 1 && r.Problems[0].Rule == "no-assignment"
 	})
 	all := newCollector(o.MaxFindings)
 	judged := judgeAll(resources, o, all)
+
 	clusters := clusterNames(f)
 	// An empty CDS file yields an entry too, but one without a verdict on the bootstrap.
 	empty := !slices.ContainsFunc(resources, func(r *eds.Resource) bool { return !r.Followed || r.Cluster != nil || r.Unreadable })
@@ -35,6 +37,7 @@ func RunFile(f *eds.File, o Options) Report {
 		if config.Unchecked {
 			continue
 		}
+
 		own := all.forResource(len(judged))
 		// Static clusters have already reported the problems that they share with their bootstrap.
 		shared := config.Entry.Shape == eds.ShapeBootstrap && slices.ContainsFunc(resources, func(r *eds.Resource) bool {
@@ -47,6 +50,7 @@ func RunFile(f *eds.File, o Options) Report {
 				own.add(f)
 			}
 		})
+
 		if isRejected := adoptClusterVerdict(&entry, judged); isRejected || listed {
 			judged = append(judged, entry)
 			all.merge(own)
@@ -88,6 +92,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	c.Deployment = o.Deployments.OfConfig(config)
 	build := newProxyBuild(c, config.Message, o)
 	rules := ruler{config: config.Message}
+
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	add := func(p diag.Problem, around bool) {
@@ -99,15 +104,18 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 			p.GRPC = diag.Override{Effect: new(diag.None)}
 		}
 		problem, ok := rules.apply(produced{p, true, c})
-		if !ok || o.AssignmentsOnly && !around && p.Rule != "config-path-not-found" {
+		isInScope := !o.AssignmentsOnly || around || p.Rule == "config-path-not-found"
+		if !ok || !isInScope {
 			return
 		}
+
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
 		if f, ok := finding(&problem, o, forGRPC, finder); ok {
 			emit(f, around)
 		}
 	}
+
 	var lost []diag.Path
 	for i, p := range slices.Concat(r.Around, r.Problems) {
 		if losesValue(p.Rule) || build.lacks(p) {
@@ -123,18 +131,23 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 			}
 		})
 	}
+
 	out := Resource{File: r.File, Start: r.Start(), Name: r.Name, Kind: kindOf(config), Absent: true, APIVersion: r.APIVersion, Source: r.Source}
 	for _, client := range diag.Clients {
 		out.Subjects[client] = coverage.OfConfig(config)
 	}
 	scoped.describe(&out.Subjects[diag.Envoy], c, finder)
+
 	out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC clients use only API listeners and their routes"}
+	isChecked := !r.Unreadable && !config.Inactive && !o.AssignmentsOnly
 	if decisive.first[diag.GRPC] != nil {
 		out.Verdicts[diag.GRPC] = decisive.verdict(c, diag.GRPC)
-	} else if !r.Unreadable && !config.Inactive && !o.AssignmentsOnly && isForGRPC(config.Message, c) {
+	} else if isChecked && isForGRPC(config.Message, c) {
 		out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.Accept}
 	}
-	if out.Verdicts[diag.Envoy] = decisive.verdict(c, diag.Envoy); out.Verdicts[diag.Envoy].Kind == diag.NotApplicable && config.Message != nil {
+
+	out.Verdicts[diag.Envoy] = decisive.verdict(c, diag.Envoy)
+	if out.Verdicts[diag.Envoy].Kind == diag.NotApplicable && config.Message != nil {
 		out.Verdicts[diag.Envoy] = diag.Verdict{Kind: diag.Accept}
 	}
 	decisive.addCauses(&out, finder)

@@ -44,13 +44,18 @@ func (b *proxyBuild) keep(p *diag.Problem) bool {
 	if slices.Contains(controllerHabits, p.Rule) && c.Source != eds.FromBootstrap && c.Deployment.IngressController() != nil {
 		return false
 	}
+
 	switch p.Rule {
 	case decode.CustomType:
 		p.Rule = "any-type-unknown"
 		return !b.Has(p.Type)
 	case "cluster-type-unknown":
+		if b.Running {
+			return false
+		}
 		name := envoyapi.MessageName(c.Cluster.Message.GetClusterType().GetTypedConfig().GetTypeUrl())
-		return !b.Running && (name == "" || !envoyapi.IsThirdParty(name, c.EnvoyVersion) || !b.Has(name))
+		isInBuild := name != "" && envoyapi.IsThirdParty(name, c.EnvoyVersion) && b.Has(name)
+		return !isInBuild
 	case "lb-policy-unknown":
 		if c.Cluster == nil {
 			return true
