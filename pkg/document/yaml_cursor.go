@@ -78,7 +78,11 @@ func (c *cursor) separatedAt(i int) bool {
 // markerAt reports whether a line begins at i with "---" or "...".
 func (c *cursor) markerAt(i int) bool {
 	b := c.at(i)
-	return i == c.lineStart && (b == '-' || b == '.') && c.at(i+1) == b && c.at(i+2) == b && c.separatedAt(i+3)
+	isMarkerByte := b == '-' || b == '.'
+	if i != c.lineStart || !isMarkerByte {
+		return false
+	}
+	return c.at(i+1) == b && c.at(i+2) == b && c.separatedAt(i+3)
 }
 
 // fail keeps the first error and makes the text appear to end, which ends every loop over it.
@@ -105,6 +109,7 @@ func (c *cursor) moveTo(i int) {
 	if c.err != nil {
 		return
 	}
+
 	c.gapStart, c.gapBreak = i, false
 gap:
 	for src := c.src; i < len(src); {
@@ -124,11 +129,13 @@ gap:
 			break gap
 		}
 	}
+
 	if c.lineStart < c.nulsEnd {
 		if n := bytes.LastIndexByte(c.src[c.pos:i], 0); n >= 0 {
 			c.lineStart = c.pos + n + 1
 		}
 	}
+
 	c.pos = i
 	switch c.sym = c.classify(); c.sym {
 	case symPlain:
@@ -156,6 +163,7 @@ func (c *cursor) classify() symbol {
 	if sym == 0 {
 		return symPlain
 	}
+
 	next := c.at(c.pos + 1)
 	switch sym {
 	case symDocEnd:
@@ -235,6 +243,7 @@ func (c *cursor) take(margin int) (end int, raw bool) {
 	if reason := c.misplaced(); reason != "" {
 		c.fail(c.pos, reason)
 	}
+
 	sym, entryNext := c.sym, false
 	end = c.pos + 1
 	resume := 0 // unquoted scalars are read up to the line that is no longer theirs
@@ -270,8 +279,11 @@ func (c *cursor) take(margin int) (end int, raw bool) {
 	case symDocStart, symDocEnd:
 		end = c.pos + len("---")
 	}
+
 	c.entryStart = entryNext
-	c.afterJSON = sym == symQuoted || sym == symClose || sym == symQuestion && c.afterJSON
+	if sym != symQuestion {
+		c.afterJSON = sym == symQuoted || sym == symClose
+	}
 	c.moveTo(max(end, resume))
 	return end, raw
 }

@@ -36,14 +36,17 @@ func (e yamlError) syntaxError(f *file) *SyntaxError {
 func (e yamlError) envoyText(f *file) string {
 	line, lineStart, firstBreak := 1, f.bom, lineBreaks.find(f.src, 0)
 	for i, b := range f.src[:min(e.at, len(f.src))] {
-		if b == f.lineBreak || b == 0 && i < firstBreak {
+		isNULInFirstLine := b == 0 && i < firstBreak
+		if b == f.lineBreak || isNULInFirstLine {
 			line, lineStart = line+1, i+1
 		}
 	}
+
 	column := 1
 	if e.at != atEOF {
 		column += e.at - lineStart
 	}
+
 	reason, _, _ := strings.Cut(e.reason, "\x00")
 	return fmt.Sprintf("yaml-cpp: error at line %d, column %d: %s", line, column, reason)
 }

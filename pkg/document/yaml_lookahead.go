@@ -113,11 +113,16 @@ func (s *skimmer) step() {
 	if s.inFlow() {
 		closes := s.sym == symClose
 		s.take(0)
-		s.bracketKey = s.bracketKey || closes && s.sym == symColon
+		if closes && s.sym == symColon {
+			s.bracketKey = true
+		}
 		return
 	}
+
 	margin := s.margin()
-	if s.column() > margin && (s.sym == symDash || s.sym == symQuestion || s.sym == symColon && s.pos != s.keyColon) {
+	isColonWithoutKey := s.sym == symColon && s.pos != s.keyColon
+	startsEntry := s.sym == symDash || s.sym == symQuestion || isColonWithoutKey
+	if startsEntry && s.column() > margin {
 		s.blocks = append(s.blocks, block{column: s.column(), sequence: s.sym == symDash})
 	}
 	s.take(margin)
@@ -133,19 +138,30 @@ func (s *skimmer) skimPhrase() (isKey bool) {
 	if isFirstKey {
 		s.blocks = append(s.blocks, mapping)
 	}
+
 	for ; s.pos <= s.limit; s.step() {
 		nested := len(s.brackets) > depth
-		if !nested && (s.gapBreak || isFirstKey && !mapping.contains(&s.cursor)) {
+		if !nested && s.gapBreak {
+			break
+		}
+		if !nested && isFirstKey && !mapping.contains(&s.cursor) {
 			break
 		}
 		if s.sym.isBoundary() {
 			return s.err == nil // Envoy reads "a: 1\nb" as a mapping with two keys
 		}
-		if !nested && (s.sym == symColon || depth > 0 && entryEnds[s.src[s.pos]]) {
-			isKey = s.lineStart == line && s.pos-start <= maxKeyLength && (s.sym == symColon || s.inBraces())
+		if nested {
+			continue
+		}
+
+		endsFlowEntry := depth > 0 && entryEnds[s.src[s.pos]]
+		if s.sym == symColon || endsFlowEntry {
+			fitsKey := s.lineStart == line && s.pos-start <= maxKeyLength
+			isKey = fitsKey && (s.sym == symColon || s.inBraces())
 			break
 		}
 	}
+
 	if isKey && depth == 0 {
 		s.keyColon = s.pos
 	} else if isFirstKey {

@@ -22,11 +22,15 @@ func (c *cursor) plainStop(i int) int {
 	if c.inFlow() {
 		stops = &flowPlainStops
 	}
+
 	for from := i; ; i++ {
 		i = stops.find(c.src, i)
 		switch c.at(i) {
 		case ':':
-			if c.separatedAt(i+1) || c.inFlow() && entryEnds[c.src[i+1]] {
+			if c.separatedAt(i + 1) {
+				return i
+			}
+			if c.inFlow() && entryEnds[c.src[i+1]] {
 				return i
 			}
 		case '#':
@@ -45,6 +49,7 @@ func (c *cursor) measurePlain(margin int) (end, resume int, raw, dedent bool) {
 	if c.inFlow() {
 		margin = -1
 	}
+
 	end = c.pos
 	for from, i := c.pos, c.stop; ; from, i = i, c.plainStop(i) {
 		last := i
@@ -54,6 +59,7 @@ func (c *cursor) measurePlain(margin int) (end, resume int, raw, dedent bool) {
 		if last > from {
 			end, raw = last, from == c.pos
 		}
+
 		if c.at(i) == 0 { // outside quotes, Envoy reads a NUL as a backslash
 			_, i = c.escape(i)
 			end, raw = i, false
@@ -62,6 +68,7 @@ func (c *cursor) measurePlain(margin int) (end, resume int, raw, dedent bool) {
 		if !lineBreaks[c.at(i)] {
 			return end, i, raw, false
 		}
+
 		for lineBreaks[c.at(i)] {
 			for i = c.nextLine(i); blanks[c.at(i)]; i++ {
 				if c.src[i] == '\t' && i-c.lineStart <= margin {
@@ -69,6 +76,7 @@ func (c *cursor) measurePlain(margin int) (end, resume int, raw, dedent bool) {
 				}
 			}
 		}
+
 		switch {
 		case c.at(i) == '#':
 			return end, i - 1, raw, false // the white space before a comment is not part of the scalar
