@@ -157,6 +157,7 @@ type scanner struct {
 func (s *scanner) scan(line []byte, marks []Mark) []Mark {
 	s.line, s.at, s.column, s.previousKey, s.previousEnds = line, 0, 1, "", 0
 	s.indent = len(line) - len(bytes.TrimLeft(line, " \t"))
+
 	first := len(marks)
 	var quote byte
 	for i := 0; i < len(line); i++ {
@@ -165,13 +166,13 @@ func (s *scanner) scan(line []byte, marks []Mark) []Mark {
 			i++
 		case c == quote:
 			quote = 0
-		case quote == 0 && (c == '"' || c == '\'') && (i == 0 || strings.IndexByte(" \t:[{,", line[i-1]) >= 0):
+		case quote == 0 && opensQuote(line, i):
 			quote = c
-		case s.isTemplate && quote == 0 && bytes.HasSuffix(line[:i], []byte(": ")) && bracedName().Match(line[i:]):
+		case quote == 0 && s.isTemplate && startsBracedValue(line, i):
 			m := bracedName().FindSubmatch(line[i:])
 			marks = append(marks, s.mark(i, i+len(m[0]), "names in braces", string(m[1]), false))
 			i += len(m[0]) - 1
-		case c == '#' && quote == 0 && (i == 0 || line[i-1] == ' ' || line[i-1] == '\t'):
+		case quote == 0 && c == '#' && startsToken(line, i, " \t"):
 			return s.comment(i, marks)
 		case startsMark(line[i:]):
 			if m, ok := s.match(i, quote != 0); ok {
@@ -179,12 +180,27 @@ func (s *scanner) scan(line []byte, marks []Mark) []Mark {
 			}
 		}
 	}
+
 	if s.isTemplate && len(marks) == first {
 		for _, m := range bareWord().FindAllSubmatchIndex(line, -1) {
 			marks = append(marks, s.mark(m[2], m[3], "sed", string(line[m[4]:m[5]]), false))
 		}
 	}
 	return marks
+}
+
+func opensQuote(line []byte, i int) bool {
+	isQuote := line[i] == '"' || line[i] == '\''
+	return isQuote && startsToken(line, i, " \t:[{,")
+}
+
+func startsBracedValue(line []byte, i int) bool {
+	return bytes.HasSuffix(line[:i], []byte(": ")) && bracedName().Match(line[i:])
+}
+
+// startsToken reports whether the byte at i is the first of its line or follows one of the separators.
+func startsToken(line []byte, i int, separators string) bool {
+	return i == 0 || strings.IndexByte(separators, line[i-1]) >= 0
 }
 
 // startsMark spares the regular expressions most of the braces and "@type" keys of a large file.
@@ -196,7 +212,10 @@ func startsMark(text []byte) bool {
 	case "{{", "{%", "{#", "<%", "<n", "%{", "(@":
 		return true
 	}
-	return text[0] == '$' || text[0] == '@' && !bytes.HasPrefix(text, []byte(`@type"`))
+	if text[0] == '@' {
+		return !bytes.HasPrefix(text, []byte(`@type"`))
+	}
+	return text[0] == '$'
 }
 
 func (s *scanner) match(at int, quoted bool) (Mark, bool) {
@@ -206,10 +225,16 @@ func (s *scanner) match(at int, quoted bool) (Mark, bool) {
 		if found == nil {
 			continue
 		}
+
 		m := s.mark(at, at+len(found[0]), syntax.engine, strings.TrimSpace(string(found[1])), quoted)
 		m.Structural = m.Structural || syntax.engine == "Jinja"
-		return m, !syntax.ambiguous || s.isTemplate || m.startsValue || m.IsAddress() || quoted && m.Key == ""
+		if !syntax.ambiguous || s.isTemplate {
+			return m, true
+		}
+		isQuotedItem := quoted && m.Key == ""
+		return m, m.startsValue || m.IsAddress() || isQuotedItem
 	}
+
 	if at == s.indent && s.isTemplate && unfinished().Match(text) {
 		return s.mark(at, len(s.line), "Go or Jinja", "", false), true
 	}
@@ -249,7 +274,9 @@ func (s *scanner) mark(start, end int, engine, expression string, quoted bool) M
 	} else if parts := expansion().FindStringSubmatch(expression); parts != nil && strings.HasPrefix(m.Text, "${") {
 		m.Name, m.operator, m.operand = parts[1], parts[2], parts[3]
 	}
+
 	isKey := m.Key == "" && keyAfter().Match(s.line[end:min(len(s.line), end+maxLength)])
-	m.Structural = start == s.indent || isKey || m.Name == "" && control().MatchString(expression)
+	isControl := m.Name == "" && control().MatchString(expression)
+	m.Structural = start == s.indent || isKey || isControl
 	return m
 }

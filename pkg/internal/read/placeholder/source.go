@@ -47,14 +47,19 @@ func RenderedName(name string) (string, bool) {
 func UnderTemplateKey(src []byte, line int) bool {
 	depth := -1 // of that key, while its value lasts
 	for text := range bytes.Lines(src) {
-		if indent := len(text) - len(bytes.TrimLeft(text, " ")); indent <= depth && len(bytes.TrimSpace(text)) > 0 {
+		indent := len(text) - len(bytes.TrimLeft(text, " "))
+		if indent <= depth && len(bytes.TrimSpace(text)) > 0 {
 			depth = -1
 		}
+
 		if m := keyLine().FindSubmatch(text[:min(len(text), maxLength)]); m != nil && depth < 0 {
-			if _, ok := RenderedName(string(m[1])); ok || string(m[1]) == "template" && bytes.ContainsAny(m[2], `"|`) {
-				depth = len(text) - len(bytes.TrimLeft(text, " "))
+			_, namesTemplateFile := RenderedName(string(m[1]))
+			holdsTemplateText := string(m[1]) == "template" && bytes.ContainsAny(m[2], `"|`)
+			if namesTemplateFile || holdsTemplateText {
+				depth = indent
 			}
 		}
+
 		line--
 		if line == 0 {
 			return depth >= 0
