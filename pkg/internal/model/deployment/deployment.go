@@ -53,7 +53,10 @@ func (d *Deployment) Complete() bool {
 }
 
 func (d *Deployment) bootstrapIsComplete() bool {
-	return d.Bootstrap != nil && (!d.Bootstrap.HasCDS || d.Bootstrap.CDSFile != "" || d.dumped)
+	if d.Bootstrap == nil {
+		return false
+	}
+	return !d.Bootstrap.HasCDS || d.Bootstrap.CDSFile != "" || d.dumped
 }
 
 // Listeners returns the static and dynamic listeners.

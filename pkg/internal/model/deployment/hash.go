@@ -22,5 +22,9 @@ func BalancerHashPolicy(c *clusterv3.Cluster) (policies []*routev3.RouteAction_H
 // NeverHashed reports whether routes lead to a cluster, and neither they nor the cluster have a hash_policy. d may be nil.
 func (d *Deployment) NeverHashed(c *clusterv3.Cluster) bool {
 	u := d.Usage(c.GetName())
-	return (u.HTTP || u.TCP) && !u.Hashed && len(BalancerHashPolicy(c))+len(envoyapi.HTTPOptions(c).GetHashPolicy()) == 0
+	isRouted := u.HTTP || u.TCP
+	if !isRouted || u.Hashed {
+		return false
+	}
+	return len(BalancerHashPolicy(c))+len(envoyapi.HTTPOptions(c).GetHashPolicy()) == 0
 }

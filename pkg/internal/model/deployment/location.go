@@ -141,14 +141,22 @@ func (l location) labelArea() area { return area{sameLabel, nil, l.dir + "/" + l
 // is for prod.endpoints.yaml and prod/eds.yaml. A label that is a sequence number or the resource's own name does not count.
 func (l location) namesOtherDeployment(from location, resource string) bool {
 	unlabelled := from.label == "" || slices.Equal(words(from.label), words(resource))
-	if strings.Trim(l.label, "0123456789") == "" || l.file == from.file || l.dir == from.dir && unlabelled {
+	isBesideUnlabelled := l.dir == from.dir && unlabelled
+	hasLabel := strings.Trim(l.label, "0123456789") != ""
+	if !hasLabel || l.file == from.file || isBesideUnlabelled {
 		return false
 	}
+
 	known := words(strings.ReplaceAll(strings.TrimPrefix(from.dir, l.dir), "/", "-") + "-" + from.label + "-" + resource)
 	return slices.ContainsFunc(words(l.label), func(w string) bool {
+		if slices.Contains(known, w) {
+			return false
+		}
+		if l.typed && !isRoleWord(w) {
+			return true
+		}
 		// Without a resource type in the name, as in envoy-staging.yaml, only an environment is known to be a label.
-		isLabel := l.typed && !isRoleWord(w) || isEnvironmentWord(w) && slices.ContainsFunc(known, isEnvironmentWord)
-		return isLabel && !slices.Contains(known, w)
+		return isEnvironmentWord(w) && slices.ContainsFunc(known, isEnvironmentWord)
 	})
 }
 

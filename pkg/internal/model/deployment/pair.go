@@ -23,16 +23,26 @@ func (s *Set) pairAssignments(resources []*eds.Resource) {
 		switch {
 		case r.Cluster == nil && r.Kind() == eds.KindAssignment:
 			assignments = append(assignments, r)
-		case r.Cluster != nil && r.Kind() != eds.KindAssignment && r.Kind() != eds.KindWarming && r.NamedBy == nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
+		case needsAssignment(r):
 			clusters = append(clusters, r)
 		case r.NamedBy != nil && !r.Embedded:
 			referenced = append(referenced, r)
 		}
 	}
+
 	assignments = s.pairWithin(sameLabel, assignments, clusters)
 	// A labelled file that has found its own endpoints is a deployment by itself and supplies no other file.
 	clusters = slices.DeleteFunc(clusters, func(c *eds.Resource) bool { return s.paired[c] != nil && s.locationOf(c).label != "" })
 	s.pairVersions(s.pairWithin(parentDirectory, assignments, clusters), referenced)
+}
+
+// needsAssignment reports whether r is an EDS cluster whose endpoints may be in another input.
+func needsAssignment(r *eds.Resource) bool {
+	if r.Cluster == nil || r.NamedBy != nil {
+		return false
+	}
+	stateIsKnown := r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming
+	return !stateIsKnown && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
 }
 
 // pairVersions treats an assignment beside a referenced one of the same name as another version of it: file-based EDS is
@@ -59,10 +69,12 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 	if len(assignments) == 0 || len(clusters) == 0 {
 		return assignments
 	}
+
 	byName := index[*eds.Resource]{}
 	for _, c := range clusters {
 		byName.add(c.Name, s.locationOf(c), c)
 	}
+
 	paired := map[*eds.Resource]*eds.Resource{}
 	for _, a := range assignments {
 		candidates, passedOver := byName.nearest(a.Name, s.locationOf(a), limit)
@@ -85,6 +97,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 			rest = append(rest, a)
 		}
 	}
+
 	maps.Copy(paired, s.paired) // nearer pairs take precedence
 	s.paired = paired
 	return rest
@@ -106,9 +119,15 @@ func distinctClusters(candidates []*eds.Resource) (distinct []*eds.Resource, agr
 
 // balanceAlike reports whether the same cluster is certain to get the same traffic under both bootstraps, which may be nil.
 func balanceAlike(a, b *eds.Bootstrap) bool {
+	if a == b {
+		return true
+	}
+
 	zoneAware := func(b *eds.Bootstrap) bool { return b != nil && b.LocalClusterName != "" }
-	return a == b || !zoneAware(a) && !zoneAware(b) &&
-		maps.EqualFunc(a.Runtime(), b.Runtime(), func(x, y *structpb.Value) bool { return proto.Equal(x, y) })
+	if zoneAware(a) || zoneAware(b) {
+		return false
+	}
+	return maps.EqualFunc(a.Runtime(), b.Runtime(), func(x, y *structpb.Value) bool { return proto.Equal(x, y) })
 }
 
 // leaveUnpaired reports why none of the candidates was used. format takes the assignment's name and the candidates' files.
@@ -144,9 +163,11 @@ func attachCluster(a, entry *eds.Resource) *eds.Resource {
 
 // SourceOf returns how an assignment reaches its cluster. A file may only stand for what a control plane sends.
 func SourceOf(a *eds.Resource) eds.Source {
-	if a.Source != eds.FromFile || a.SourceGiven || a.Unreadable || a.Cluster == nil {
+	isAssumedFile := a.Source == eds.FromFile && !a.SourceGiven
+	if !isAssumedFile || a.Unreadable || a.Cluster == nil {
 		return a.Source
 	}
+
 	config := a.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
 	api, b := config.GetApiConfigSource().GetApiType(), a.Surroundings()
 	switch {

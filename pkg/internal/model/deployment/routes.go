@@ -101,6 +101,7 @@ func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name 
 func listenerChains(l eds.Listener) []*Chain {
 	whole := Chain{Parts: []Part{{l.File, l.Message}}, Listener: l.Message}
 	whole.Name = whole.ListenerName()
+
 	all := l.Message.GetFilterChains()
 	if fallback := l.Message.GetDefaultFilterChain(); fallback != nil {
 		all = append(slices.Clone(all), fallback)
@@ -109,10 +110,12 @@ func listenerChains(l eds.Listener) []*Chain {
 		whole.readProxy(api.GetApiListener())
 		return []*Chain{&whole}
 	}
+
 	uses := map[string]int{}
 	for _, filters := range all {
 		uses[filters.GetName()]++
 	}
+
 	chains := make([]*Chain, len(all))
 	for i, filters := range all {
 		c := whole

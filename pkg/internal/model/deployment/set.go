@@ -47,6 +47,7 @@ func Link(files ...*eds.File) *Set {
 		docs: map[string][]*document.Document{},
 	}
 	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
+
 	var resources []*eds.Resource
 	for _, f := range files {
 		resources = append(resources, f.Used()...)
@@ -60,12 +61,14 @@ func Link(files ...*eds.File) *Set {
 			}
 		}
 	}
+
 	for _, r := range resources {
 		if r.Cluster != nil && r.Surroundings() == nil {
 			// The bootstrap is inferred, so like a dumped one it affects the traffic but never a verdict.
 			r.Dumped = s.groupOf(nil, r.Cluster.File).bootstrap
 		}
 	}
+
 	s.pairAssignments(resources)
 	for _, f := range files {
 		s.addFile(f)
@@ -121,19 +124,25 @@ func (s *Set) addFile(f *eds.File) {
 	for _, b := range f.Bootstraps() {
 		s.deployment(b, b.File)
 	}
+
 	for _, r := range f.Used() {
-		if r.Cluster != nil {
-			s.addCluster(cmp.Or(s.paired[r], r))
-			// Files that are written by hand have no type_url, and often hold only some of the clusters.
-			if r.Shape == eds.ShapeCDS && r.Response != nil && r.Response.TypeURL != "" && r.Cluster.Index == 0 {
-				s.deployment(r.Surroundings(), r.Cluster.File).cdsResponses++
-			}
+		if r.Cluster == nil {
+			continue
+		}
+		s.addCluster(cmp.Or(s.paired[r], r))
+
+		// Files that are written by hand have no type_url, and often hold only some of the clusters.
+		isInResponse := r.Shape == eds.ShapeCDS && r.Response != nil && r.Response.TypeURL != ""
+		if isInResponse && r.Cluster.Index == 0 {
+			s.deployment(r.Surroundings(), r.Cluster.File).cdsResponses++
 		}
 	}
+
 	for _, l := range f.Listeners() {
 		d := s.deployment(l.Bootstrap, l.File)
 		d.listeners = append(d.listeners, l)
 	}
+
 	for _, rc := range f.RetiredRoutes {
 		d := s.deployment(rc.Bootstrap, rc.File)
 		d.retired = append(d.retired, rc)
@@ -150,7 +159,9 @@ func (s *Set) addFile(f *eds.File) {
 			s.routes.add(rc.Message.GetName(), s.locate(rc.File), &rc)
 		}
 	}
-	if isEmptyCDSResponse(f) || f.AllClusters && len(f.Resources) > 0 {
+
+	listsAllClusters := f.AllClusters && len(f.Resources) > 0
+	if isEmptyCDSResponse(f) || listsAllClusters {
 		s.deployment(f.Resources[0].Surroundings(), f.Name).cdsResponses++
 	} else if f.AllClusters && len(f.Configs) > 0 {
 		s.deployment(f.Configs[0].Entry.Surroundings(), f.Name).cdsResponses++

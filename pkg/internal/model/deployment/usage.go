@@ -51,6 +51,7 @@ func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 		}
 	}
 	for _, aggregate := range aggregates {
+
 		members := eds.AggregateMembers(aggregate.Message)
 		for i, name := range members {
 			add(name, all[aggregate.Message.GetName()].union(Usage{FailsOver: i < len(members)-1}))
@@ -65,6 +66,7 @@ func (s Sender) usage() Usage {
 	}
 	action := s.Route.GetRoute()
 	return Usage{
+
 		HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
 		RetriesOtherPriorities: RetriesOtherPriorities(s.Host, action),
 	}
