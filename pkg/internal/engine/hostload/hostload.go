@@ -40,18 +40,21 @@ func Highest(before, after *simulate.Result) (highest Load, ok bool) {
 	if len(was) == 0 || len(now) == 0 {
 		return Load{}, false
 	}
+
 	sums := map[locality]float64{}
 	counts := map[locality]int{}
 	for _, h := range was {
 		sums[h.locality] += h.share
 		counts[h.locality]++
 	}
+
 	machine := ""
 	for _, h := range now {
 		average := 1 / float64(len(was))
 		if n := counts[h.locality]; n > 0 {
 			average = sums[h.locality] / float64(n)
 		}
+
 		l := Load{Address: h.address, After: h.share, name: h.address}
 		if i, served := positions[h.address]; served {
 			l.Before = was[i].share
@@ -63,6 +66,7 @@ func Highest(before, after *simulate.Result) (highest Load, ok bool) {
 			machine = h.machine
 		}
 	}
+
 	if !slices.ContainsFunc(now, func(h host) bool { return h.machine == machine && h.address != highest.Address }) {
 		highest.name = machine
 	}

@@ -36,11 +36,11 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 	if c := u.Running.Cluster; c != nil && c.Message.GetCommonLbConfig().GetIgnoreNewHostsUntilFirstHc() {
 		excluded = u.Unchecked
 	}
+
 	setHealth := func(h corev3.HealthStatus) simulate.Change {
 		return simulate.Change{Kind: simulate.SetHealth, Health: h}
 	}
-	var states []WarmUp
-	for _, state := range []struct {
+	stages := []struct {
 		when             string
 		change           simulate.Change
 		hosts, unchecked map[string]bool
@@ -48,10 +48,14 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 		{"until its new hosts pass their first health check", setHealth(corev3.HealthStatus_UNHEALTHY), u.Unchecked, u.Unchecked},
 		{"until its new hosts have had their first health check", setHealth(corev3.HealthStatus_DRAINING), excluded, excluded},
 		{"when the slow start of its new hosts begins", simulate.Change{Kind: simulate.SetAge}, u.slowStarting, nil},
-	} {
+	}
+
+	var states []WarmUp
+	for _, state := range stages {
 		if len(state.hosts) == 0 {
 			continue
 		}
+
 		state.change.Selector = selector.Func("the new hosts", func(_ *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
 			return state.hosts[addressOf(e)]
 		})
@@ -61,6 +65,7 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 		if err != nil {
 			return nil, err
 		}
+
 		if traffic.Accepted() {
 			w := WarmUp{When: state.when, Traffic: traffic, before: before, after: after}
 			w.ReplacesAll = replacesAll(before, traffic, after, state.unchecked)
