@@ -44,8 +44,8 @@ func repositoryRows(ctx context.Context, o options, p programs) ([]row, error) {
 		}
 	}
 	return []row{
-		compare(repositoryValidateRow, 3, "validate", "."),
-		compare(repositoryGateRow, 4, "diff", "--base", "HEAD", "--gate", "harm"),
+		compare(repositoryValidateRow, 4, "validate", "."),
+		compare(repositoryGateRow, 5, "diff", "--base", "HEAD", "--gate", "harm"),
 	}, nil
 }
 
