@@ -19,10 +19,12 @@ type label int
 const (
 	// noLabel stands for an error of an unchanged file, or one that only a simulation finds, such as gRPC's in a bootstrap.
 	noLabel label = iota
-	// oldError is one that the old version has too, as a baseline of that version would show. It is set aside, and the
+	// oldError is one that the old version has too, with the same rule, resource, field and value. It is set aside, and the
 	// change is judged without it.
 	oldError
-	// doubtfulError is not in the old version, but replaces or resembles an error there. It needs review.
+	// doubtfulError is not in the old version, but replaces or resembles an error there. It needs review. Either the file has no
+	// more errors of its rule than before, or it is another use of the same unknown name or removed API, or another value of the
+	// wrong type in a field of the same name.
 	doubtfulError
 	// newError is any other. It fails the gate.
 	newError

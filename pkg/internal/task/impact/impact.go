@@ -8,7 +8,7 @@
 //  3. It compares and simulates assignments, clusters, listeners and routes (error_traffic.go). Traffic that a client newly
 //     rejects fails, unless labelledFile.mayLoad is set. An error that is old, or that has the rule and field of an old one, is
 //     left out of the simulation, so that the rest of the change is judged as usual. A change to a cluster with such an
-//     error, or new requests to one, also need review.
+//     error, or new requests to one, also need review. The old error must be in the same cluster, unless a route is simulated.
 //  4. It reports the errors (error_reasons.go): an old one is set aside, a doubtful one needs review, and a new one fails.
 //  5. It asks for a review of each change that it could not compare (uncompared.go).
 //

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// The limits of a plan. docs/reference/inputs.md lists them.
+// The limits of a plan. docs/reference/limits.md lists them.
 const (
 	// maxRouteRows bounds the endpoints in the results of several routes, each of which lists those of its clusters.
 	maxRouteRows = 2_000_000
