@@ -28,11 +28,13 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("--cluster: %w", err)
 	}
+
 	// The profile's format and shape describe the assignments, not this file.
 	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
 	w.clusters, w.misshapen = clusterOwners{}, Misshapen{}
 	var all []*eds.File
 	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return deployment.Link(all...).Deployments })
+
 	for _, file := range files {
 		data, err := w.readInput(ctx, file)
 		if errors.Is(err, errOutside) && !file.Named {
@@ -41,6 +43,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("--cluster: %s: %w", file.Name, err)
 		}
+
 		data = w.prepare(file.Name, data)
 		w.clusterFiles = append(w.clusterFiles, eds.FollowedFile{Name: file.Name, Source: data})
 		loaded := loader.Load(file.Name, data, true)
@@ -48,6 +51,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 			ignoreExtension(loaded)
 		}
 		w.applyNodeOptions(loaded, data)
+
 		w.clusterFiles = append(w.clusterFiles, loaded.FollowedDocs...)
 		all = append(all, loaded)
 		maps.Copy(w.misshapen, misshapenIn([]*File{{File: loaded}}))
@@ -57,6 +61,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 			}
 		}
 	}
+
 	if len(w.clusters) == 0 {
 		return hint.With(fmt.Errorf("--cluster: no cluster found in %s", w.config.ClusterFile), "give a file with a Cluster, a CDS response or a bootstrap")
 	}

@@ -26,15 +26,18 @@ func (w *Workspace) confine(from, name string, data []byte) error {
 
 func (w *Workspace) isInside(from, name string) bool {
 	stdin, isRenamed := w.config.Input.Tree.(stdinTree)
-	isStdin := name == input.Stdin || isRenamed && AbsPath(name) == stdin.path
-	if isStdin || w.config.Documents[name] != nil {
+	isRenamedStdin := isRenamed && AbsPath(name) == stdin.path
+	if name == input.Stdin || isRenamedStdin || w.config.Documents[name] != nil {
 		return true
 	}
+
 	absolute := w.scope.Abs(name)
 	_, isRevision := w.config.Input.Tree.(*gittree.Tree)
-	if name == from && !isRevision && w.scope.RealPath(name) == absolute && !strings.Contains(strings.ToLower(absolute), ".git") {
+	isInputOnDisk := name == from && !isRevision
+	if isInputOnDisk && w.scope.RealPath(name) == absolute && !strings.Contains(strings.ToLower(absolute), ".git") {
 		return true // an input without links, as most are
 	}
+
 	path, err := w.config.Input.Tree.RealPath(absolute)
 	return err == nil && checkout.Contains(w.scope.Of(from), path)
 }

@@ -25,8 +25,8 @@ func (w *Workspace) ParseFilled(name string, source []byte, named bool) (f *File
 // Editable returns a file of a directory as edit sees it: like Verbatim, but with Config.Variables filled in.
 func (w *Workspace) Editable(f *File) *File {
 	verbatim := w.Verbatim(f)
-	isLeftOut := f.Skipped || f.template != nil && (f.template.unevaluated || f.template.hasOutput)
-	if isLeftOut || len(w.Values(f.Name, verbatim.Data)) == 0 {
+	isUnusedTemplate := f.template != nil && (f.template.unevaluated || f.template.hasOutput)
+	if f.Skipped || isUnusedTemplate || len(w.Values(f.Name, verbatim.Data)) == 0 {
 		return verbatim
 	}
 	return w.ParseFilled(f.Name, verbatim.Data, f.Named)

@@ -12,7 +12,7 @@ import (
 // tolerateEmptyLists treats a named file that lists no resources like one that was found in a directory, if there is other
 // input. Generators write a file for each type of resource, whether or not they have any.
 func tolerateEmptyLists(files []*File) {
-	hasInput := func(f *File) bool { return len(f.Resources)+len(f.Configs) > 0 && !f.isEmptyList() }
+	hasInput := func(f *File) bool { return hasContent(f.File) && !f.isEmptyList() }
 	if !slices.ContainsFunc(files, hasInput) {
 		return
 	}
@@ -31,16 +31,16 @@ func tolerateEmptyLists(files []*File) {
 }
 
 func (f *File) isEmptyList() bool {
-	if len(f.Docs) != 1 || len(f.Configs) > 0 || len(f.Resources) != 1 || f.Resources[0].Kind() != eds.KindEmpty {
+	hasOnlyEmptyResource := len(f.Configs) == 0 && len(f.Resources) == 1 && f.Resources[0].Kind() == eds.KindEmpty
+	if len(f.Docs) != 1 || !hasOnlyEmptyResource {
 		return false
 	}
+
 	root := f.Docs[0].Root
-	isEmpty := func(n document.Node) bool {
-		isCollection := n.Kind() == document.Sequence || n.Kind() == document.Mapping
-		return isCollection && !n.First().IsValid()
-	}
 	if envoyjson.Has(root, "resources", "type_url") { // a response, from which protojson omits an empty list
 		return len(envoyjson.Items(envoyjson.Child(root, "resources"))) == 0
 	}
-	return isEmpty(root)
+
+	isCollection := root.Kind() == document.Sequence || root.Kind() == document.Mapping
+	return isCollection && !root.First().IsValid()
 }

@@ -45,16 +45,9 @@ func (e *Environment) Sidecars() []*istio.Sidecar {
 
 // environments groups the renderings. Each group takes as many as fit together, and prefers those that no earlier group has.
 func (w *Workspace) environments() []*Environment {
-	var units []rendering.Outputs // the renderings that are never apart
-	for _, out := range w.config.Renderings {
-		i := slices.IndexFunc(units, func(unit rendering.Outputs) bool { return unit[0].Environment == out.Environment })
-		if i < 0 || out.Environment == "" {
-			i = len(units)
-			units = append(units, nil)
-		}
-		units[i] = append(units[i], out)
-	}
+	units := inseparableUnits(w.config.Renderings)
 	exclude := w.exclusions()
+
 	var all []*Environment
 	var placed []rendering.Outputs
 	for len(units) > 0 || len(all) == 0 {
@@ -78,8 +71,22 @@ func (w *Workspace) environments() []*Environment {
 		}
 		all = append(all, e)
 	}
+
 	nameEnvironments(all)
 	return all
+}
+
+// inseparableUnits groups the renderings that have the same name of an environment. One without a name is a unit of its own.
+func inseparableUnits(outputs rendering.Outputs) (units []rendering.Outputs) {
+	for _, out := range outputs {
+		i := slices.IndexFunc(units, func(unit rendering.Outputs) bool { return unit[0].Environment == out.Environment })
+		if i < 0 || out.Environment == "" {
+			i = len(units)
+			units = append(units, nil)
+		}
+		units[i] = append(units[i], out)
+	}
+	return units
 }
 
 // exclusions returns a function that reports whether two renderings belong to different environments. It also goes by the other
@@ -106,6 +113,7 @@ func conflict(a, b *istio.Manifest) bool {
 	if a == nil || b == nil {
 		return false
 	}
+
 	idOf := func(m *istio.Manifest, o *istio.Object) k8s.ID {
 		id := o.ID
 		id.Namespace = cmp.Or(id.Namespace, m.Treatment.Namespace)
@@ -114,10 +122,12 @@ func conflict(a, b *istio.Manifest) bool {
 	specs := map[k8s.ID]document.Node{}
 	for _, o := range a.Objects {
 		isRule := o.Group == "networking.istio.io" || o.Group == "gateway.networking.k8s.io"
-		if isRule || o.Is("", "Service") || o.HasPods() && o.Kind != "Pod" { // a Pod in a chart is usually its test
+		isWorkload := o.HasPods() && o.Kind != "Pod" // a Pod in a chart is usually its test
+		if isRule || isWorkload || o.Is("", "Service") {
 			specs[idOf(a, o)] = k8s.Child(o.Node, "spec")
 		}
 	}
+
 	return slices.ContainsFunc(b.Objects, func(o *istio.Object) bool {
 		spec, defined := specs[idOf(b, o)]
 		return defined && len(k8s.Compare(spec, k8s.Child(o.Node, "spec"))) > 0
@@ -145,12 +155,14 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 		mesh.Unevaluated.Add(manifestsOf(files), nil)
 		return mesh
 	}
+
 	mesh := Mesh{Environments: w.environments(), compared: w.config.Compared}
 	options := *w.config.Istio
 	options.OnlyManifests = len(manifestsOf(files)) == len(files) && len(w.config.Renderings) == 0
 	catalog := w.catalogOf(files)
 	options.Alternatives = catalog.Alternatives
 	leftOut := w.markKustomized(files, catalog)
+
 	for _, e := range mesh.Environments {
 		options.Environment = e.Name
 		manifests := inOrderOfPrecedence(files, args, e.outputs)
@@ -159,6 +171,7 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 			mesh.Unevaluated.Add(manifests, e.Translation)
 		}
 	}
+
 	translated := slices.ContainsFunc(mesh.Environments, func(e *Environment) bool { return e.Translation != nil })
 	for _, e := range mesh.Environments {
 		if translated && errors.As(e.err, new(istio.OptionError)) { // another environment has the workload
@@ -214,10 +227,13 @@ func inOrderOfPrecedence(files []*File, args []string, outputs rendering.Outputs
 		}
 		rank[name] = max(rank[name], i+1)
 	}
+
 	files = slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
-		return f.manifest == nil || f.Rendering != nil && !slices.Contains(outputs, f.Rendering)
+		isOfOtherEnvironment := f.Rendering != nil && !slices.Contains(outputs, f.Rendering)
+		return f.manifest == nil || isOfOtherEnvironment
 	})
 	slices.SortStableFunc(files, func(a, b *File) int { return cmp.Compare(rank[a.Name], rank[b.Name]) })
+
 	manifests := make([]*istio.Manifest, len(files))
 	for i, f := range files {
 		manifests[i] = f.manifest.Clone()
@@ -244,6 +260,7 @@ func (m *Mesh) check() []istio.Problem {
 		file, rule, message string
 		at                  diag.Position
 	}
+
 	var problems []istio.Problem
 	var keys []key
 	names := map[key][]string{}
@@ -264,6 +281,7 @@ func (m *Mesh) check() []istio.Problem {
 			names[k] = append(names[k], e.Name)
 		}
 	}
+
 	for i, k := range keys {
 		if len(names[k]) < len(m.Environments) && !rendering.IsName(k.file) {
 			problems[i].Message = "in " + strings.Join(names[k], " and ") + ", " + k.message

@@ -70,13 +70,18 @@ func (w *Workspace) scan(name string, data []byte) *istio.Manifest {
 
 // scanManifest finds the Kubernetes objects in a file. Without Config.Istio they matter only if they configure Envoy.
 func (w *Workspace) scanManifest(f *File) {
-	if f.manifest != nil || w.config.Istio == nil && !istio.MentionsMeshAPI(f.Data) {
+	if f.manifest != nil {
 		return
 	}
+	if w.config.Istio == nil && !istio.MentionsMeshAPI(f.Data) {
+		return
+	}
+
 	f.manifest = w.scan(f.Name, f.Data)
 	if f.manifest == nil {
 		return
 	}
+
 	hasEnvoyConfig := len(f.Configs) > 0 || f.template != nil ||
 		slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Embedded || !r.Absent || r.Cluster != nil })
 	if w.config.Istio != nil && !hasEnvoyConfig { // the objects are the file's content, so it is neither skipped nor empty
@@ -183,9 +188,11 @@ func (s Sidecar) Serves(r route.Request, listener string) bool {
 		if err != nil || flow == nil || p.isCatchAll(flow) {
 			return false
 		}
+
 		split := flow.Split(diag.Envoy, nil, &simulate.Options{})
 		host := split.Route.VirtualHost
-		return len(split.Targets) > 0 || host != "" && !strings.HasPrefix(host, "blackhole:")
+		hasVirtualHost := host != "" && !strings.HasPrefix(host, "blackhole:")
+		return len(split.Targets) > 0 || hasVirtualHost
 	})
 }
 
@@ -266,12 +273,17 @@ func (p *Proxy) Flows(listener string) []*route.Flow {
 	if p.sidecar() == nil && slices.Equal(p.Validation.Clients, []diag.Client{diag.GRPC}) {
 		return p.Routes().GRPCFlows(listener)
 	}
+
 	flows := p.Routes().Flows(listener)
 	if listener != "" {
 		return flows
 	}
-	isSidecar := p.sidecar() != nil
-	return slices.DeleteFunc(flows, func(f *route.Flow) bool { return f.IsMonitoring() || isSidecar && p.isCatchAll(f) })
+
+	flows = slices.DeleteFunc(flows, (*route.Flow).IsMonitoring)
+	if p.sidecar() != nil {
+		flows = slices.DeleteFunc(flows, p.isCatchAll)
+	}
+	return flows
 }
 
 // ExplainCatchAll returns a note if the proxy is a sidecar to which a request belongs to no service.
@@ -293,7 +305,8 @@ func (p *Proxy) isCatchAll(flow *route.Flow) bool {
 	split := flow.Split(diag.Envoy, nil, &simulate.Options{})
 	host := split.Route.VirtualHost
 	isSpare := p.sidecar() != nil && p.sidecar().IsSpare(host)
-	return host == "block_all" || isSpare || len(split.Targets) == 1 && istio.IsBuiltIn(split.Targets[0].Cluster)
+	goesToBuiltIn := len(split.Targets) == 1 && istio.IsBuiltIn(split.Targets[0].Cluster)
+	return host == "block_all" || isSpare || goesToBuiltIn
 }
 
 // IsTranslation reports whether istiod generated the proxy's configuration.

@@ -34,6 +34,7 @@ func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) di
 			found = append(found, f.Name)
 		}
 	}
+
 	treatments := catalog.Treatments(all, objects)
 	unrendered := w.config.Renderings.Unrendered(all)
 	unlisted := w.config.Renderings.Unlisted(found)
@@ -48,6 +49,7 @@ func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) di
 			translated = append(translated, m.File)
 		}
 	}
+
 	return slices.Concat(
 		noteUnparsable(catalog.Unparsable(translated)),
 		noteUnchecked("Kustomize components and overlays that no rendering uses", unrendered,

@@ -208,6 +208,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 			followed[filepath.Base(name)] = true
 		}
 	}
+
 	var bootstraps, others []*File
 	byPath := map[string]*File{}
 	for _, f := range files {
@@ -220,13 +221,20 @@ func referencedFiles(files []*File) map[*File]*reference {
 			byPath[AbsPath(f.Name)] = f
 		}
 	}
+
 	found := map[*File]*reference{}
 	for _, f := range slices.Concat(bootstraps, others) {
+		if found[f] != nil {
+			continue
+		}
 		for _, name := range f.Followed {
-			if target := byPath[AbsPath(name)]; target != nil && target != f && found[f] == nil && found[target] == nil {
+			if target := byPath[AbsPath(name)]; target != nil && target != f && found[target] == nil {
 				found[target] = &reference{f, name}
 			}
 		}
 	}
 	return found
 }
+
+// hasContent reports whether the loader found any resource or configuration in a file.
+func hasContent(f *eds.File) bool { return len(f.Resources)+len(f.Configs) > 0 }

@@ -23,8 +23,20 @@ import (
 
 // mayBeLog reports whether a named file that was parsed as configuration has none, and is not meant to.
 func mayBeLog(f *File) bool {
+	if !f.Named || f.Err != nil || hasYAMLExtension(f.Name) {
+		return false
+	}
+
 	isConfig := func(r *eds.Resource) bool { return r.Kind() != eds.KindUnreadable && r.Kind() != eds.KindEmpty }
-	return f.Named && f.Err == nil && f.stats == nil && len(f.Configs) == 0 && !isYAML(strings.ToLower(path.Ext(f.Name))) && !slices.ContainsFunc(f.Resources, isConfig)
+	hasConfig := len(f.Configs) > 0 || slices.ContainsFunc(f.Resources, isConfig)
+	return !hasConfig && f.stats == nil
+}
+
+func hasYAMLExtension(name string) bool { return isYAML(strings.ToLower(path.Ext(name))) }
+
+// leadsOutOfRepository reports whether a name in a repository stands for a file that is no part of it.
+func (w *Workspace) leadsOutOfRepository(name string) bool {
+	return w.scope.InRepository(name) && !w.isInside(name, name)
 }
 
 // LoneStats returns the text of a named /stats page that belongs to no other page, or nil.
@@ -39,9 +51,10 @@ var errLog = errors.New("it is a log, which cannot be rewritten")
 
 // streamLog reads a named file that starts like a log, whatever its size. It returns nil for any other file.
 func (w *Workspace) streamLog(ctx context.Context, in *input.File) *File {
-	if !in.Named || isYAML(strings.ToLower(path.Ext(in.Name))) || w.scope.InRepository(in.Name) && !w.isInside(in.Name, in.Name) {
+	if !in.Named || hasYAMLExtension(in.Name) || w.leadsOutOfRepository(in.Name) {
 		return nil
 	}
+
 	scan := func(content io.Reader, size int64) (any, error) {
 		if w.config.LogProgress != nil {
 			read, done := w.config.LogProgress(in.Name, size)
@@ -65,12 +78,13 @@ func (w *Workspace) UnreadLogs(ctx context.Context, args []string) []string {
 	config := w.config
 	config.Input.Include = slices.Concat(config.Input.Include, []string{"*log*", "*.{txt,out,ndjson,gz}", "{envoy,istio-proxy}"})
 	files, _ := config.Find(ctx, args) // loading has reported the errors
+
 	const headSize = 16 << 10
 	sniffer := &input.Scanner{HeadSize: headSize, Accepts: envoylog.Detect, Scan: func(io.Reader, int64) (any, error) { return true, nil }}
 	names := make([]string, len(files))
 	parallel.For(len(files), 0, func(i int) {
 		in := files[i]
-		if in.Named || isYAML(strings.ToLower(path.Ext(in.Name))) || w.scope.InRepository(in.Name) && !w.isInside(in.Name, in.Name) {
+		if in.Named || hasYAMLExtension(in.Name) || w.leadsOutOfRepository(in.Name) {
 			return
 		}
 		if isLog, _ := in.Scan(ctx, sniffer); isLog != nil { // a file that cannot be read is not known to be a log
@@ -119,6 +133,7 @@ func (w *Workspace) loadLog(name string, log *envoylog.Log) *File {
 		if profile.Shape == "" {
 			continue
 		}
+
 		loaded := w.loader(profile).Load(name, []byte(strings.Repeat("\n", r.Line-1)+r.Text), true)
 		if slices.ContainsFunc(loaded.Resources, func(r *eds.Resource) bool { return r.Unreadable }) { // cut off, or redacted by Envoy
 			continue
@@ -129,16 +144,21 @@ func (w *Workspace) loadLog(name string, log *envoylog.Log) *File {
 			lines[r.Line+i] = strings.TrimRight(line, " ")
 		}
 	}
+
 	for _, e := range log.Events {
-		if (e.Kind == envoylog.Rejected || e.Kind == envoylog.StartFailed) && e.Recovered.Line == 0 {
+		isRejection := e.Kind == envoylog.Rejected || e.Kind == envoylog.StartFailed
+		if isRejection && e.Recovered.Line == 0 {
 			f.Configs = append(f.Configs, loggedRejection(name, e))
 			lines[e.Last.Line] = cmp.Or(lines[e.Last.Line], "# not shown, because a log may hold secrets")
 		}
 	}
+
 	previous := 1
 	for _, number := range slices.Sorted(maps.Keys(lines)) {
-		f.Data, previous = append(f.Data, strings.Repeat("\n", number-previous)+lines[number]...), number
+		f.Data = append(f.Data, strings.Repeat("\n", number-previous)+lines[number]...)
+		previous = number
 	}
+
 	if len(f.Configs) < len(log.Events) || len(log.Events) == 0 {
 		const text = "only the rejections in this log are checked here; 'edsctl why' reads all of it"
 		f.notes = diag.Notes{{Code: "log", File: name, Text: text}}

@@ -47,15 +47,19 @@ func (p *Proxy) failWithoutAssignments(file *File, split *simulate.Split) {
 		if _, isAssignment := c.Message.(*endpointv3.ClusterLoadAssignment); !isAssignment || !c.Inactive {
 			continue
 		}
-		split.Targets = slices.DeleteFunc(split.Targets, func(t simulate.Target) bool {
+
+		remaining := split.Targets[:0]
+		for _, t := range split.Targets {
 			r := p.Assignment(t.Cluster)
 			isMissing := r != nil && r.Kind() == eds.KindCluster && r.Name == c.Entry.Name
-			if isMissing {
-				split.Unavailable += t.Share
-				split.TypedNotes.Add(diag.Note{Code: admindump.ResourceNotReceived, Text: c.Entry.Problems[0].Message})
+			if !isMissing {
+				remaining = append(remaining, t)
+				continue
 			}
-			return isMissing
-		})
+			split.Unavailable += t.Share
+			split.TypedNotes.Add(diag.Note{Code: admindump.ResourceNotReceived, Text: c.Entry.Problems[0].Message})
+		}
+		split.Targets = remaining
 	}
 }
 
@@ -67,6 +71,7 @@ func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
 		return
 	}
 	p.failWithoutAssignments(file, split)
+
 	missing := file.notReceived()
 	if len(missing) == 0 {
 		return
@@ -76,18 +81,26 @@ func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
 	} else if name != "" {
 		split.TypedNotes.Add(missing[name])
 	}
-	split.Targets = slices.DeleteFunc(split.Targets, func(t simulate.Target) bool {
-		r := p.Assignment(t.Cluster)
-		if r == nil || r.Cluster == nil || len(r.Cluster.Message.GetTransportSocketMatches()) > 0 { // the cluster has a note of its own
-			return false
+
+	remaining := split.Targets[:0]
+	for _, t := range split.Targets {
+		name, fatal := neededByCluster(p.Assignment(t.Cluster), missing)
+		if !fatal {
+			remaining = append(remaining, t)
+			continue
 		}
-		name, fatal := envoyapi.NeededSecret(r.Cluster.Message.GetTransportSocket(), missing)
-		if fatal {
-			split.Unavailable += t.Share
-			split.TypedNotes.Add(missing[name])
-		}
-		return fatal
-	})
+		split.Unavailable += t.Share
+		split.TypedNotes.Add(missing[name])
+	}
+	split.Targets = remaining
+}
+
+// neededByCluster returns a missing secret that a cluster asks for, or "", and whether every request fails without it. r may be nil.
+func neededByCluster(r *eds.Resource, missing map[string]diag.Note) (name string, fatal bool) {
+	if r == nil || r.Cluster == nil || len(r.Cluster.Message.GetTransportSocketMatches()) > 0 { // the cluster has a note of its own
+		return "", false
+	}
+	return envoyapi.NeededSecret(r.Cluster.Message.GetTransportSocket(), missing)
 }
 
 // unavailable returns a split of the same flow in which every request fails.

@@ -13,22 +13,29 @@ import (
 func (w *Workspace) WithClustersFor(_ context.Context, name string, others []*File) (*Workspace, error) {
 	with := w.derive()
 	with.clusters, with.misshapen = clusterOwners{}, misshapenIn(others)
+
 	var deployments []*deployment.Deployment
 	target := AbsPath(name)
 	for _, f := range others {
 		for _, r := range f.Used() {
-			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable || AbsPath(r.File) != target {
+			hasCluster := r.Cluster != nil && !r.Cluster.Unreadable
+			if f.Referenced || !hasCluster || AbsPath(r.File) != target {
 				continue
 			}
 			if d := f.Deployments.Of(r); !slices.Contains(deployments, d) {
 				deployments = append(deployments, d)
 			}
-			if AbsPath(r.Cluster.File) != target || r.Bootstrap != nil && AbsPath(r.Bootstrap.File) != target {
+
+			hasClusterElsewhere := AbsPath(r.Cluster.File) != target
+			hasBootstrapElsewhere := r.Bootstrap != nil && AbsPath(r.Bootstrap.File) != target
+			if hasClusterElsewhere || hasBootstrapElsewhere {
 				with.clusters.add(cmp.Or(r.NamedBy, r))
 			}
 		}
 	}
-	if w.config.ClusterFile != "" || len(with.clusters) == 0 && !with.misshapen.has(name) {
+
+	isUsed := len(with.clusters) > 0 || with.misshapen.has(name)
+	if w.config.ClusterFile != "" || !isUsed {
 		return w, nil
 	}
 	with.clusterDeployments = func() []*deployment.Deployment { return deployments }

@@ -96,9 +96,12 @@ func containsWord(text []byte, word string) bool {
 		if i < 0 {
 			return false
 		}
+
 		start += i
 		end := start + len(word)
-		if (start == 0 || isSeparator(rune(text[start-1]))) && (end == len(text) || isSeparator(rune(text[end]))) {
+		startsWord := start == 0 || isSeparator(rune(text[start-1]))
+		endsWord := end == len(text) || isSeparator(rune(text[end]))
+		if startsWord && endsWord {
 			return true
 		}
 	}

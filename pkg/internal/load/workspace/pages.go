@@ -74,10 +74,13 @@ func combinePages(files []*File) {
 				pages = append(pages, admindump.SavedPage{Index: file.Index, Page: page})
 			}
 		}
-		if len(pages) > 1 || len(pages) == 1 && (pages[0].Page != admindump.Statistics || files[pages[0].Index].Named) {
+
+		isStrayStats := len(pages) == 1 && pages[0].Page == admindump.Statistics && !files[pages[0].Index].Named
+		if len(pages) > 0 && !isStrayStats {
 			groups = append(groups, pages)
 		}
 	}
+
 	for _, group := range admindump.JoinLoneStats(names, groups, func(i int) bool { return files[i].stats != nil }) {
 		byPage := map[admindump.Page]*File{}
 		for _, file := range group {

@@ -93,7 +93,9 @@ const CodeEmptyRendering = "rendering-empty"
 // emptyRenderings returns a note for each output in which nothing was found, which may mean that the command is wrong.
 func emptyRenderings(files []*File) (notes diag.Notes) {
 	for _, f := range files {
-		if f.Rendering != nil && f.Skipped && len(f.Configs) == 0 && f.manifest == nil && !f.Rendering.Absent {
+		wasRendered := f.Rendering != nil && !f.Rendering.Absent
+		isEmpty := f.Skipped && len(f.Configs) == 0 && f.manifest == nil
+		if wasRendered && isEmpty {
 			notes = append(notes, diag.Note{Code: CodeEmptyRendering, File: f.Name, Text: "the output has no proxy or mesh configuration"})
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -116,20 +117,35 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 	part := flow.Parts()[0]
 	listener, ok := part.Message.(*listenerv3.Listener)
-	if file := p.files[part.File]; ok && file != nil {
-		for _, c := range file.Configs {
-			if !c.Inactive {
-				continue
-			}
-			_, isRoutes := c.Message.(*routev3.RouteConfiguration)
-			_, isListener := c.Message.(*listenerv3.Listener)
-			switch state, name := c.Entry.Problems[0], c.Entry.Name; {
-			case state.Rule == admindump.ListenerWarming && (name == "" || name == listener.GetName()),
-				state.Rule == admindump.ResourceNotReceived && isListener && name != "" && name == listener.GetName(),
-				state.Rule == admindump.ResourceNotReceived && isRoutes && !flow.Known() && name == flow.RouteConfigName():
-				return diag.Note{Code: state.Rule, Text: state.Message}, true
-			}
+	file := p.files[part.File]
+	if !ok || file == nil {
+		return diag.Note{}, false
+	}
+
+	for _, c := range file.Configs {
+		if c.Inactive && waitsFor(flow, listener.GetName(), c) {
+			state := c.Entry.Problems[0]
+			return diag.Note{Code: state.Rule, Text: state.Message}, true
 		}
 	}
 	return diag.Note{}, false
+}
+
+// waitsFor reports whether an inactive resource is the listener of a flow, or its route configuration.
+func waitsFor(flow *route.Flow, listener string, inactive *eds.Config) bool {
+	state, name := inactive.Entry.Problems[0].Rule, inactive.Entry.Name
+	if state == admindump.ListenerWarming {
+		return name == "" || name == listener
+	}
+	if state != admindump.ResourceNotReceived {
+		return false
+	}
+
+	switch inactive.Message.(type) {
+	case *listenerv3.Listener:
+		return name != "" && name == listener
+	case *routev3.RouteConfiguration:
+		return !flow.Known() && name == flow.RouteConfigName()
+	}
+	return false
 }

@@ -17,6 +17,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 	files := make([]*File, len(inputs))
 	step, done := w.config.Progress(len(inputs))
 	defer done()
+
 	finish := func(f *File) {
 		w.parseOpened(ctx, f)
 		w.scanManifest(f)
@@ -33,6 +34,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 		}
 		return size
 	}
+
 	shared := make([]*atomic.Pointer[File], len(inputs))
 	parallel.For(len(inputs), 0, func(i int) {
 		result, isFirst := w.config.ParsedOnce.claim(inputs[i])
@@ -45,6 +47,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 			result.Store(files[i].sharedCopy())
 		}
 	})
+
 	parallel.For(len(inputs), 0, func(i int) { // the files that the other side has claimed, and by now has usually read
 		if files[i] != nil {
 			return
@@ -55,6 +58,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 			step()
 		}
 	})
+
 	for next := nextToParse(files); len(next) > 0; next = nextToParse(files) {
 		parallel.For(len(next), 0, func(i int) { finish(next[i]) })
 	}
@@ -64,8 +68,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 
 // isSubscriptionFile reports whether a text looks like a list of xDS resources. It only decides the order of parsing.
 func isSubscriptionFile(data []byte) bool {
-	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
-	return has("googleapis.com/envoy.") && !has("_resources") && !has("Resources") && !has("apiVersion")
+	return bytes.Contains(data, []byte("googleapis.com/envoy.")) && !containsAny(data, "_resources", "Resources", "apiVersion")
 }
 
 // nextToParse returns the unparsed files that nothing references so far. Those that may reference others go first.

@@ -32,9 +32,13 @@ func hasSizeOnDisk(name string, size int) bool {
 
 // sharedCopy returns a copy of a skipped file or of a template that needs a renderer, and nil for any other file.
 func (f *File) sharedCopy() *File {
-	if f == nil || len(f.Resources)+len(f.Configs)+len(f.standIns) > 0 || f.manifest != nil || f.Err != nil {
+	if f == nil || f.Err != nil {
 		return nil
 	}
+	if hasContent(f.File) || len(f.standIns) > 0 || f.manifest != nil {
+		return nil
+	}
+
 	shared := new(*f)
 	shared.File = new(*f.File)
 	switch {
@@ -50,7 +54,8 @@ func (f *File) sharedCopy() *File {
 // takeResult returns the file that the other side has read, or nil if there is none that holds for this side.
 func (w *Workspace) takeResult(result *atomic.Pointer[File]) *File {
 	f := result.Load().sharedCopy()
-	if f != nil && f.template != nil && !f.template.isGenerator && f.template.chart != w.chartOf(f.Name) {
+	isTemplate := f != nil && f.template != nil && !f.template.isGenerator
+	if isTemplate && f.template.chart != w.chartOf(f.Name) {
 		return nil
 	}
 	return f

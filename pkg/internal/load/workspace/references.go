@@ -84,12 +84,21 @@ func (w *Workspace) inEnclosing(from, name string) (paths []string) {
 	if !filepath.IsLocal(name) || path.Clean(name) == path.Base(name) {
 		return nil
 	}
+
 	project := w.scope.Abs(w.scope.Project())
 	isEnclosed := func(dir string) bool {
+		switch {
+		case dir == filepath.Dir(dir):
+			return false
+		case checkout.Contains(w.scope.WorkTree(from), w.scope.RealPath(dir)):
+			return true
+		case dir == project:
+			return false
+		}
 		isInRoot := w.config.Root != "" && w.isBelow(w.config.Root, dir)
-		isInWorkTree := checkout.Contains(w.scope.WorkTree(from), w.scope.RealPath(dir))
-		return dir != filepath.Dir(dir) && (isInWorkTree || dir != project && (isInRoot || checkout.Contains(project, dir)))
+		return isInRoot || checkout.Contains(project, dir)
 	}
+
 	for dir := path.Join(path.Dir(from), ".."); isEnclosed(w.scope.Abs(dir)); dir = path.Join(dir, "..") {
 		paths = append(paths, path.Join(dir, name))
 	}
@@ -126,7 +135,9 @@ func suffixesIn(dir, name string) (paths []string) {
 func (w *Workspace) mapPath(name string) (string, bool) {
 	clean := path.Clean(filepath.ToSlash(name))
 	for _, m := range w.config.PathMap {
-		if rest, ok := strings.CutPrefix(clean, m.From); ok && (rest == "" || m.From == "/" || strings.HasPrefix(rest, "/")) {
+		rest, hasPrefix := strings.CutPrefix(clean, m.From)
+		endsAtSeparator := rest == "" || m.From == "/" || strings.HasPrefix(rest, "/")
+		if hasPrefix && endsAtSeparator {
 			return path.Join(m.To, rest), true
 		}
 	}

@@ -68,8 +68,12 @@ var linkingKeys = []string{"name", "cluster", "cluster_name", "service_name", "r
 // loadsUnfilled reports whether the placeholders of a text are only in strings that neither link resources nor give an address.
 func loadsUnfilled(name string, text []byte, marks []placeholder.Mark) bool {
 	matters := func(m placeholder.Mark) bool { return m.Structural || slices.Contains(linkingKeys, m.Key) }
+	if slices.ContainsFunc(marks, matters) {
+		return false
+	}
+
 	f := eds.NewLoader(eds.Options{}).Load(name, text, false)
-	return !slices.ContainsFunc(marks, matters) && len(f.Resources)+len(f.Configs) > 0 && templateProblem(f) == nil && !unparsed(f)
+	return hasContent(f) && templateProblem(f) == nil && !unparsed(f)
 }
 
 // standInNotes names the templates among the files that were followed.

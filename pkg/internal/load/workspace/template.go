@@ -70,20 +70,27 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	keepsExtension := path.Ext(rendered) == path.Ext(name) // as in pod-template.yaml, which may be no template at all
 	switch {
 	case !hasSuffix, keepsExtension && len(placeholder.FindInTemplate(text)) == 0:
-	case named || isText(name, text) && MentionsEnvoy(text):
+	case named || isEnvoyText(name, text):
 		return w.parseSource(name, text, named, &template{rendered: rendered})
 	case !keepsExtension:
 		return &File{File: &eds.File{Name: name, Skipped: true, SkipReason: "template without Envoy configuration"}, Profile: w.config.ProfileFor(name)}
 	}
+
 	f := w.ParseVerbatim(name, w.substitute(name, text, false).Text, named)
 	notice := templateProblem(f.File)
-	if notice == nil && (!f.Skipped || len(f.Docs) > 0 || !isText(name, text)) {
+	isUnparsedText := f.Skipped && len(f.Docs) == 0 && isText(name, text)
+	if notice == nil && !isUnparsedText {
 		return f
 	}
+
 	marks := placeholder.Find(f.Data)
-	if len(marks) == 0 || notice == nil && !MentionsEnvoy(text) {
+	if len(marks) == 0 {
 		return f
 	}
+	if notice == nil && !MentionsEnvoy(text) {
+		return f
+	}
+
 	t := &template{unevaluated: true, marks: marks, variables: w.unsetVariables(marks), chart: w.chartOf(name)}
 	hasBraces := slices.ContainsFunc(marks, func(m placeholder.Mark) bool { return strings.HasPrefix(m.Text, "{") })
 	isManifest := !rendering.IsName(name) && manifestKey().Match(text)
@@ -100,6 +107,8 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	f.template = t
 	return f
 }
+
+func isEnvoyText(name string, data []byte) bool { return isText(name, data) && MentionsEnvoy(data) }
 
 // isInTemplates reports whether a file is in a directory named templates, or below one within its repository.
 func (w *Workspace) isInTemplates(name string) bool {
@@ -138,14 +147,21 @@ func (w *Workspace) parseSource(name string, text []byte, named bool, t *templat
 		t.unevaluated = true
 		return &File{File: &eds.File{Name: name}, Data: filled.Text, Profile: w.config.ProfileFor(name), template: t}
 	}
+
 	f := w.parseRendered(name, filled.Text, named, t)
-	isEmpty := len(f.Resources)+len(f.Configs) == 0
+	isEmpty := !hasContent(f.File)
 	if t.rendered == "" && templateProblem(f.File) == nil && !isEmpty {
 		t.marks = nil // the rest are outside the Envoy configuration
 	}
-	// Without any known mark, a text that does not parse is in a language that edsctl does not know.
-	t.unevaluated = isEmpty || slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return !m.IsImport() }) ||
-		!named && (!t.isData(name, text) || unparsed(f.File) && !filled.Changed())
+
+	hasPlaceholders := slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return !m.IsImport() })
+	t.unevaluated = isEmpty || hasPlaceholders
+	if !t.unevaluated && !named {
+		// Without any known mark, a text that does not parse is in a language that edsctl does not know.
+		isUnknownLanguage := unparsed(f.File) && !filled.Changed()
+		t.unevaluated = isUnknownLanguage || !t.isData(name, text)
+	}
+
 	f.template = t
 	if t.unevaluated && !named {
 		f.File = &eds.File{Name: name}
@@ -156,7 +172,7 @@ func (w *Workspace) parseSource(name string, text []byte, named bool, t *templat
 // parseRendered loads a text as the output of a template.
 func (w *Workspace) parseRendered(name string, text []byte, named bool, t *template) *File {
 	profile := w.config.ProfileFor(name)
-	if profile.Format == eds.AutoFormat && isYAML(strings.ToLower(path.Ext(t.rendered))) {
+	if profile.Format == eds.AutoFormat && hasYAMLExtension(t.rendered) {
 		profile.Format = eds.YAML
 	}
 	f := w.load(name, text, named, profile)
@@ -218,9 +234,15 @@ func preferOutputs(files []*File) {
 	for _, f := range files {
 		names[f.Name] = !f.Skipped
 	}
+
 	for _, f := range files {
-		if t := f.template; t != nil && !f.Named && !t.besideOutput && t.rendered != "" && names[t.rendered] {
-			f.File, t.hasOutput = &eds.File{Name: f.Name}, true
+		t := f.template
+		if t == nil || f.Named || t.besideOutput {
+			continue
+		}
+		if t.rendered != "" && names[t.rendered] {
+			f.File = &eds.File{Name: f.Name}
+			t.hasOutput = true
 		}
 	}
 }

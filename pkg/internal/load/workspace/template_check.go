@@ -26,28 +26,17 @@ func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 		}
 		return report
 	}
+
 	hint := t.recipe(f.Name, "validate")
 	sampled, rest := w.checkRest(f, names)
-	if !t.isSource || f.Named && sampled == nil && templateProblem(f.File) != nil {
-		report := w.check(f.File, f.Deployments)
-		w.escalate(&report, t.marks)
-		for i := range report.Findings {
-			if report.Findings[i].Rule == ruleTemplate && report.Findings[i].File == f.Name {
-				report.Findings[i].Hint = hint
-			}
-		}
-		for _, finding := range rest.Findings {
-			known := func(have diag.Finding) bool { return have.Rule == finding.Rule && have.Span == finding.Span }
-			finding.ResourceIndex = -1
-			if finding.Severity >= diag.Warning && !slices.ContainsFunc(report.Findings, known) {
-				report.Findings = append(report.Findings, finding)
-			}
-		}
-		return report
+	isNamedButUnfillable := f.Named && sampled == nil && templateProblem(f.File) != nil
+	if !t.isSource || isNamedButUnfillable {
+		return w.checkUnfilled(f, hint, rest.Findings)
 	}
 	if sampled == nil {
 		return validate.Report{Findings: templateNotice(f, "was not checked", hint)}
 	}
+
 	f.File, sampled.Skipped = sampled, false // for its ignore comments and referenced files
 	extent := "was checked only where its placeholders make no difference"
 	if !t.unevaluated {
@@ -55,6 +44,26 @@ func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 	}
 	rest.Findings = append(rest.Findings, templateNotice(f, extent, hint)...)
 	return rest
+}
+
+// checkUnfilled validates a template as it is written, and adds the further warnings and errors that were found with samples.
+func (w *Workspace) checkUnfilled(f *File, hint string, withSamples []diag.Finding) validate.Report {
+	report := w.check(f.File, f.Deployments)
+	w.escalate(&report, f.template.marks)
+	for i := range report.Findings {
+		if report.Findings[i].Rule == ruleTemplate && report.Findings[i].File == f.Name {
+			report.Findings[i].Hint = hint
+		}
+	}
+
+	for _, finding := range withSamples {
+		known := func(have diag.Finding) bool { return have.Rule == finding.Rule && have.Span == finding.Span }
+		finding.ResourceIndex = -1
+		if finding.Severity >= diag.Warning && !slices.ContainsFunc(report.Findings, known) {
+			report.Findings = append(report.Findings, finding)
+		}
+	}
+	return report
 }
 
 // templateNotice returns the finding that names the source of a template, unless its rule is off.
@@ -133,7 +142,7 @@ type sampleRun struct {
 func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, names []string) *sampleRun {
 	filled := placeholder.Replace(f.Data, samples)
 	sampled := w.parseRendered(f.Name, filled.Text, false, f.template)
-	if len(sampled.Resources)+len(sampled.Configs) == 0 {
+	if !hasContent(sampled.File) {
 		return nil
 	}
 	sampled.narrow(names)
@@ -166,6 +175,7 @@ func dropSampleEffects(report *validate.Report, file string, filled *placeholder
 		}
 	}
 	restore := strings.NewReplacer(pairs...).Replace
+
 	atSample := func(f diag.Finding) bool {
 		_, overlaps := filled.Overlap(f.Span)
 		return overlaps && f.File == file
@@ -177,14 +187,30 @@ func dropSampleEffects(report *validate.Report, file string, filled *placeholder
 			incomplete[f.ResourceIndex] = true
 		}
 	}
+
 	// A reference may be meant for something whose name is a placeholder.
 	hasNames := slices.ContainsFunc(samples, func(s placeholder.Replacement) bool { return isName(s.Key) })
+	mayMissTargets := hasNames || len(incomplete) > 0
 	report.Findings = slices.DeleteFunc(report.Findings, func(f diag.Finding) bool {
+		if atSample(f) {
+			return true
+		}
 		rule := lint.Lookup(f.Rule)
+		if rule.Producer != lint.ByCheck {
+			return false
+		}
+
+		quotesSample := restore(f.Message) != f.Message
 		crossesResources := rule.Needs == "bootstrap" || rule.Needs == "source"
-		return atSample(f) || rule.Producer == lint.ByCheck &&
-			(incomplete[f.ResourceIndex] || restore(f.Message) != f.Message || crossesResources && (hasNames || len(incomplete) > 0))
+		isDoubtfulReference := crossesResources && mayMissTargets
+		return incomplete[f.ResourceIndex] || quotesSample || isDoubtfulReference
 	})
+
+	restorePlaceholders(report, restore)
+}
+
+// restorePlaceholders applies restore to the texts of a report, and withdraws the verdicts that no remaining error supports.
+func restorePlaceholders(report *validate.Report, restore func(string) string) {
 	errorRules := map[string]bool{}
 	for i := range report.Findings {
 		f := &report.Findings[i]
@@ -194,6 +220,7 @@ func dropSampleEffects(report *validate.Report, file string, filled *placeholder
 		}
 		errorRules[f.Rule] = errorRules[f.Rule] || f.Severity == diag.Error
 	}
+
 	for i := range report.Resources {
 		r := &report.Resources[i]
 		r.Name = restore(r.Name)

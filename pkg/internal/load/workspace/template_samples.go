@@ -84,6 +84,7 @@ func (w *Workspace) fitSamples(f *File) (*File, *Sampled) {
 			candidates = append(candidates, m.Candidates())
 		}
 	}
+
 	for len(s.Samples) > 0 {
 		for i := range s.Samples {
 			if len(candidates[i]) == 0 {
@@ -91,15 +92,17 @@ func (w *Workspace) fitSamples(f *File) (*File, *Sampled) {
 			}
 			s.Samples[i].Value = candidates[i][0]
 		}
+
 		s.Filled = placeholder.Replace(f.Data, s.Samples)
 		filled := w.parseRendered(f.Name, s.Text, false, f.template)
-		if len(filled.Resources)+len(filled.Configs) == 0 || unparsed(filled.File) {
+		if !hasContent(filled.File) || unparsed(filled.File) {
 			return nil, nil
 		}
 		findings := findingsAlone(filled)
 		if slices.ContainsFunc(findings, s.hidesCluster) {
 			return nil, nil
 		}
+
 		fits := true
 		for i := range s.Samples {
 			if s.isRejected(&s.Samples[i], f.Name, findings) {
@@ -123,7 +126,8 @@ func findingsAlone(f *File) []diag.Finding {
 func (s *Sampled) isRejected(sample *placeholder.Replacement, file string, findings []diag.Finding) bool {
 	return slices.ContainsFunc(findings, func(f diag.Finding) bool {
 		at, overlaps := s.Overlap(f.Span)
-		return overlaps && at == sample && f.File == file && f.Clients[diag.Envoy].Effect >= diag.Reject
+		isAtSample := overlaps && at == sample && f.File == file
+		return isAtSample && f.Clients[diag.Envoy].Effect >= diag.Reject
 	})
 }
 

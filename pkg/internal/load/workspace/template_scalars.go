@@ -31,6 +31,7 @@ func (w *Workspace) withScalars(f *File, run *sampleRun, names []string) *sample
 				opposite[i].Value = kind.opposite
 			}
 		}
+
 		if len(undecoded) > 0 {
 			run = cmp.Or(w.checkSamples(f, samples, names), run)
 			isChanged = true
@@ -39,6 +40,7 @@ func (w *Workspace) withScalars(f *File, run *sampleRun, names []string) *sample
 	if !isChanged {
 		return run
 	}
+
 	other := cmp.Or(w.checkSamples(f, opposite, names), run)
 	run.report.Findings = slices.DeleteFunc(run.report.Findings, func(finding diag.Finding) bool {
 		return !isUndecoded(finding) && !slices.ContainsFunc(other.report.Findings, func(same diag.Finding) bool {
@@ -53,7 +55,13 @@ func (run *sampleRun) undecodedSamples() map[*placeholder.Replacement]bool {
 	samples := map[*placeholder.Replacement]bool{}
 	for _, f := range run.report.Findings {
 		sample, overlaps := run.filled.Overlap(f.Span)
-		if overlaps && f.File == run.file.Name && isUndecoded(f) && f.ResourceIndex >= 0 && run.report.Resources[f.ResourceIndex].Kind != "" {
+		isAtSample := overlaps && f.File == run.file.Name
+		if !isAtSample || !isUndecoded(f) {
+			continue
+		}
+
+		isInConfig := f.ResourceIndex >= 0 && run.report.Resources[f.ResourceIndex].Kind != ""
+		if isInConfig {
 			samples[sample] = true
 		}
 	}

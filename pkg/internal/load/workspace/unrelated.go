@@ -42,15 +42,23 @@ var envoySigns = sync.OnceValue(func() *wordScanner {
 // parsing, and errs only towards true.
 func mayHoldEnvoy(name string, text []byte) bool {
 	head := text[:min(len(text), 4096)]
-	extension := strings.ToLower(path.Ext(name))
-	isJSON := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{")) || bytes.HasPrefix(bytes.TrimSpace(head), []byte("["))
-	// Other files may be protobuf, UTF-16 or compressed, which the words do not cover.
-	hasKeys := isYAML(extension) || extension == ".json" && isJSON || extension == ".jsonl" || placeholder.MatchesSourceGlobs(name) || isGenerator(name)
-	if !hasKeys || containsAny(head, "\x00") || !isText(name, text) {
+	if !hasTextKeys(name, head) || containsAny(head, "\x00") || !isText(name, text) {
 		return true
 	}
+
 	isHostList := containsAny(head, "::", "OUTLIER", "OK", "FAILED") && hoststatus.IsText(head)
 	return envoySigns().match(text) || hidesLetter(text) || isHostList || isStats(name, text)
+}
+
+// hasTextKeys reports whether a file is YAML, JSON or a source of them. Other files may be protobuf, UTF-16 or compressed, which
+// the words do not cover.
+func hasTextKeys(name string, head []byte) bool {
+	extension := strings.ToLower(path.Ext(name))
+	head = bytes.TrimSpace(head)
+	startsLikeJSON := bytes.HasPrefix(head, []byte("{")) || bytes.HasPrefix(head, []byte("["))
+	isJSON := extension == ".json" && startsLikeJSON
+	isData := isYAML(extension) || isJSON || extension == ".jsonl"
+	return isData || placeholder.MatchesSourceGlobs(name) || isGenerator(name)
 }
 
 // letterEscape matches a backslash that may be part of a word: an escaped letter of YAML or JSON, or a line break before a letter.
@@ -60,7 +68,8 @@ var letterEscape = sync.OnceValue(func() *regexp.Regexp { return regexp.MustComp
 func hidesLetter(text []byte) bool {
 	return containsAny(text, "\x1b", "% Total") || slices.ContainsFunc(letterEscape().FindAllIndex(text, -1), func(at []int) bool {
 		isLineBreak := text[at[0]+1] <= ' '
-		return !isLineBreak || at[0] > 0 && text[at[0]-1] > ' '
+		followsWord := at[0] > 0 && text[at[0]-1] > ' '
+		return !isLineBreak || followsWord
 	})
 }
 

@@ -62,6 +62,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	if mesh.err != nil {
 		return &Validation{Lines: &Lines{}}, mesh.err
 	}
+
 	var errs []error
 	var files []*File
 	problems := mesh.check()
@@ -76,6 +77,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		f.Skipped = f.Skipped && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
 	}
+
 	reports := make([]validate.Report, len(files))
 	parallel.For(len(files), 0, func(i int) {
 		switch f := files[i]; {
@@ -93,6 +95,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		f.selection.dropOutside(&reports[i])
 		f.addMeshFindings(&reports[i], problems)
 	}
+
 	out := w.merge(files, reports)
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes)
@@ -167,6 +170,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		severity             diag.Severity
 		envoy, grpc          diag.Effect
 	}
+
 	out := &Validation{Lines: &Lines{}}
 	out.addSources(w.clusterFiles...)
 	reportedBy := map[findingKey]*File{}
@@ -179,11 +183,8 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Skipped = append(out.Skipped, file)
 			continue
 		}
-		if file.sidecar == nil {
-			out.Files++
-		}
-		out.Notes = append(out.Notes, slices.Concat(file.notes, file.standIns)...)
-		out.HasBareFile = out.HasBareFile || file.mayBeMisshapen
+
+		out.addFile(file)
 		if !file.Referenced {
 			checked = append(checked, file.File)
 		}
@@ -192,8 +193,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 				File: file.File, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly, Generated: file.sidecar != nil,
 			})
 		}
-		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
-		out.addSources(file.FollowedDocs...)
+
 		for _, f := range reports[i].Findings {
 			key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients[diag.Envoy].Effect, f.Clients[diag.GRPC].Effect}
 			if f.Span.IsKnown() { // the fingerprint depends on the resource through which a shared file was reached
@@ -208,6 +208,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			}
 			out.Findings = append(out.Findings, f)
 		}
+
 		out.Resources = append(out.Resources, reports[i].Resources...)
 		for _, o := range reports[i].Omitted {
 			if !slices.ContainsFunc(out.Omitted, func(have validate.Omitted) bool { return reflect.DeepEqual(have, o) }) {
@@ -216,10 +217,22 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		}
 		out.Ignored += reports[i].Ignored
 	}
+
 	validate.Sort(out.Findings)
 	w.suppress(&out.Report, checked...)
 	w.restoreSources(out)
 	return out
+}
+
+// addFile counts a file, and records its notes and its text.
+func (v *Validation) addFile(file *File) {
+	if file.sidecar == nil {
+		v.Files++
+	}
+	v.Notes = append(v.Notes, slices.Concat(file.notes, file.standIns)...)
+	v.HasBareFile = v.HasBareFile || file.mayBeMisshapen
+	v.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
+	v.addSources(file.FollowedDocs...)
 }
 
 func (v *Validation) addSources(files ...eds.FollowedFile) {

@@ -29,12 +29,16 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 		text, replacements = k8s.DecodeData(text, func(content []byte) bool {
 			return MentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
 		})
+
 		// Without variables, only the defaults of a shell fill in anything.
-		if len(w.config.Variables) > 0 || (isSource || w.config.Variables != nil) && containsAny(text, "${") {
+		usesDefaults := isSource || w.config.Variables != nil
+		hasDefaults := usesDefaults && containsAny(text, "${")
+		if len(w.config.Variables) > 0 || hasDefaults {
 			replacements = append(replacements, placeholder.Values(placeholder.FindInTemplate(text), w.config.Variables)...)
 			slices.SortFunc(replacements, func(a, b placeholder.Replacement) int { return cmp.Compare(a.Start, b.Start) })
 		}
 	}
+
 	filled := placeholder.Replace(text, replacements)
 	w.config.Confidential.Add(filled.Text)
 	if filled.Changed() {
@@ -72,8 +76,14 @@ func varFlags(marks []placeholder.Mark) string {
 }
 
 func isText(name string, data []byte) bool {
-	return !strings.EqualFold(path.Ext(name), ".pb") && !slices.ContainsFunc(data[:min(len(data), 512)], func(c byte) bool {
-		return c < ' ' && c != '\t' && c != '\n' && c != '\r'
+	if strings.EqualFold(path.Ext(name), ".pb") {
+		return false
+	}
+
+	head := data[:min(len(data), 512)]
+	return !slices.ContainsFunc(head, func(c byte) bool {
+		isSpace := c == '\t' || c == '\n' || c == '\r'
+		return c < ' ' && !isSpace
 	})
 }
 
