@@ -65,14 +65,27 @@ func (b *batch) noteEnvelope(e *envelope) {
 	if e.response != nil && b.target.Response == nil {
 		b.omitAll(e.file, "response fields", setFields(e.response, "type_url"))
 	}
-	if s := b.target.Shape; len(e.wrappers) == 0 || s == eds.ShapeResource || s == eds.ShapeDeltaResponse || s == eds.ShapeResponse && b.allWrapped() {
+	if len(e.wrappers) == 0 || b.keepsWrappers() {
 		return
 	}
+
 	var fields []string
 	for _, w := range e.wrappers {
 		fields = append(fields, setFields(w, "resource")...)
 	}
 	b.omitAll(e.file, "Resource fields", fields)
+}
+
+// keepsWrappers reports whether the output has the Resource wrappers of the input.
+func (b *batch) keepsWrappers() bool {
+	switch b.target.Shape {
+	case eds.ShapeResource, eds.ShapeDeltaResponse:
+		return true
+	case eds.ShapeResponse:
+		return b.allWrapped()
+	default:
+		return false
+	}
 }
 
 func (b *batch) allWrapped() bool {
@@ -106,9 +119,15 @@ func otherContent(f *eds.File) []string {
 		}
 		known[n.Target()] = true
 	}
+
+	hasResourceWithoutNode := known[document.Node{}]
+	if hasResourceWithoutNode && len(f.Docs) == 1 {
+		return nil
+	}
+
 	var names []string
 	for i, d := range f.Docs {
-		if !d.Root.IsValid() || len(f.Docs) == 1 && known[document.Node{}] {
+		if !d.Root.IsValid() {
 			continue
 		}
 		others, found := outside(d.Root, known)
@@ -122,9 +141,13 @@ func otherContent(f *eds.File) []string {
 
 // outside names the branches of n that hold no known node. found reports whether any branch holds one.
 func outside(n document.Node, known map[document.Node]bool) (names []string, found bool) {
-	if known[n.Target()] || n.Kind() != document.Mapping && n.Kind() != document.Sequence {
-		return nil, known[n.Target()]
+	if known[n.Target()] {
+		return nil, true
 	}
+	if !isCollection(n) {
+		return nil, false
+	}
+
 	for child := n.First(); child.IsValid(); child = child.Next() {
 		name := "list items"
 		if n.Kind() == document.Mapping {
@@ -137,6 +160,10 @@ func outside(n document.Node, known map[document.Node]bool) (names []string, fou
 		}
 	}
 	return names, found
+}
+
+func isCollection(n document.Node) bool {
+	return n.Kind() == document.Mapping || n.Kind() == document.Sequence
 }
 
 // textProtoComment matches a # outside quotes.
@@ -164,7 +191,7 @@ func omittedText(f Input) []Loss {
 
 // findUnreadKeys adds the kinds of entries below n that Envoy does not read.
 func findUnreadKeys(n document.Node, found map[string]bool) {
-	if n.Kind() != document.Mapping && n.Kind() != document.Sequence {
+	if !isCollection(n) {
 		return
 	}
 	seen := map[string]bool{}
