@@ -42,16 +42,11 @@ func deriveChanges(old *endpointv3.ClusterLoadAssignment, o *Outcome) (textedit.
 		}
 		groups = groups[1:]
 	}
+
 	for _, a := range d.appended {
-		item := textedit.Item{Message: a.endpoint}
-		if r, ok := d.removed[addressOf(a.endpoint)]; ok && sameEndpoint(old.Endpoints[r.Group].LbEndpoints[r.Index], a.endpoint) {
-			item.From = endpointPath(r)
-		}
-		if r, ok := o.Predecessors[a.endpoint]; ok {
-			item.Like, item.Succeeds = endpointPath(r), endpointPath(r)
-		}
-		d.changes.Append(listPath(a.group), item)
+		d.changes.Append(listPath(a.group), d.itemFor(a.endpoint))
 	}
+
 	for _, group := range groups {
 		value, err := literal.FromMessage(group)
 		if err != nil {
@@ -63,6 +58,18 @@ func deriveChanges(old *endpointv3.ClusterLoadAssignment, o *Outcome) (textedit.
 		d.changes.Append(list, textedit.Item{Message: group, Value: value})
 	}
 	return d.changes, nil
+}
+
+// itemFor returns an appended endpoint with the place from which it moves, or that of the endpoint which it succeeds.
+func (d *derivation) itemFor(e *endpointv3.LbEndpoint) textedit.Item {
+	item := textedit.Item{Message: e}
+	if r, ok := d.removed[addressOf(e)]; ok && sameEndpoint(d.old.Endpoints[r.Group].LbEndpoints[r.Index], e) {
+		item.From = endpointPath(r)
+	}
+	if r, ok := d.predecessors[e]; ok {
+		item.Like, item.Succeeds = endpointPath(r), endpointPath(r)
+	}
+	return item
 }
 
 func (d *derivation) compareGroup(g int, want *endpointv3.LocalityLbEndpoints) error {
@@ -96,8 +103,10 @@ func (d *derivation) compareGroup(g int, want *endpointv3.LocalityLbEndpoints) e
 
 // continues reports whether a wanted endpoint is the old one at ref, or takes its place.
 func (d *derivation) continues(want, old *endpointv3.LbEndpoint, ref selector.Ref) bool {
-	predecessor, isSuccessor := d.predecessors[want]
-	return want == old || isSuccessor && predecessor == ref || addressOf(want) == addressOf(old)
+	if predecessor, isSuccessor := d.predecessors[want]; isSuccessor && predecessor == ref {
+		return true
+	}
+	return want == old || addressOf(want) == addressOf(old)
 }
 
 // groupFields and endpointFields return what a step can change. Typed metadata may have a type that cannot be written.
@@ -135,12 +144,14 @@ func (d *derivation) compareFields(path diag.Path, old, want proto.Message) erro
 }
 
 func (d *derivation) compareValues(path diag.Path, old, want *literal.Value) {
-	if old == nil || want == nil || old.Kind != literal.KindMap || want.Kind != literal.KindMap {
+	isMap := func(v *literal.Value) bool { return v != nil && v.Kind == literal.KindMap }
+	if !isMap(old) || !isMap(want) {
 		if !reflect.DeepEqual(old, want) {
 			d.changes.Set(path, want)
 		}
 		return
 	}
+
 	below := path.Field
 	if want.Verbatim {
 		below = path.Key

@@ -33,6 +33,7 @@ func fixableProblems(f *eds.File) (all []placedProblem) {
 			all = append(all, placedProblem{p, root, m, prefix})
 		}
 	}
+
 	clusters := map[*eds.Cluster]bool{}
 	for _, r := range f.Own() {
 		add(slices.Concat(r.Problems, firstEndpointName(r)), r.Node, r.Assignment, nil)
@@ -45,10 +46,13 @@ func fixableProblems(f *eds.File) (all []placedProblem) {
 			add(wrongShape(r), c.Node, c.Message, nil)
 		}
 	}
+
 	for _, c := range f.Configs {
-		if c.Entry.Followed || c.Unchecked || c.Inactive || c.Message == nil {
+		isValidated := c.Message != nil && !c.Unchecked && !c.Inactive
+		if c.Entry.Followed || !isValidated {
 			continue
 		}
+
 		add(wrongShape(c.Entry), c.Entry.Node, c.Message, nil)
 		root, prefix := c.Entry.Node, diag.Path(nil)
 		if c.Entry.Shape == eds.ShapeBootstrap {

@@ -25,30 +25,38 @@ func (f *fixer) wrap(p diag.Problem) []document.Patch {
 	if !isWanted || f.root != doc.Root || f.root.Anchor() != "" {
 		return nil
 	}
-	source := doc.Source()
+
 	start, end := f.root.Offsets()
-	text := string(source[start:end])
+	text := string(doc.Source()[start:end])
+	if f.root.Style() == document.Block {
+		return textedit.ReplaceText(f.root, blockResponse(f.root, text, p.Replacement))
+	}
+	return textedit.ReplaceText(f.root, flowResponse(f.root, text, p.Replacement))
+}
+
+// blockResponse returns a response around the text of a resource in YAML's block style.
+func blockResponse(resource document.Node, text, typeURL string) string {
 	newline := "\n"
-	if bytes.Contains(source, []byte("\r\n")) {
+	if bytes.Contains(resource.Document().Source(), []byte("\r\n")) {
 		newline = "\r\n"
 	}
-	_, hasType := textedit.FindEntry(f.root, "@type")
-	var wrapped string
-	if f.root.Style() == document.Block {
-		margin := newline + strings.Repeat(" ", f.root.Span().Start.Column-1)
-		wrapped = "resources:" + margin + "- "
-		if !hasType {
-			wrapped += `"@type": ` + p.Replacement + margin + "  "
-		}
-		wrapped += indentRest(text, "  ")
-	} else {
-		if !hasType {
-			firstKey, _ := f.root.First().FullOffsets()
-			text = `{` + leadingSpace(text[1:firstKey-start]) + `"@type": ` + textedit.Quote(p.Replacement) + "," + text[1:]
-		}
-		wrapped = `{"resources": [` + text + "]}"
+	margin := newline + strings.Repeat(" ", resource.Span().Start.Column-1)
+
+	head := "resources:" + margin + "- "
+	if _, hasType := textedit.FindEntry(resource, "@type"); !hasType {
+		head += `"@type": ` + typeURL + margin + "  "
 	}
-	return []document.Patch{{Start: start, End: end, New: wrapped}}
+	return head + indentRest(text, "  ")
+}
+
+// flowResponse returns a response around the text of a resource in braces.
+func flowResponse(resource document.Node, text, typeURL string) string {
+	if _, hasType := textedit.FindEntry(resource, "@type"); !hasType {
+		start, _ := resource.Offsets()
+		firstKey, _ := resource.First().FullOffsets()
+		text = `{` + leadingSpace(text[1:firstKey-start]) + `"@type": ` + textedit.Quote(typeURL) + "," + text[1:]
+	}
+	return `{"resources": [` + text + "]}"
 }
 
 // indentRest indents the lines of a text after the first, unless they are empty.
@@ -71,6 +79,7 @@ func (f *fixer) namedEndpoints(diag.Problem) []document.Patch {
 	if !isAssignment || !found {
 		return nil
 	}
+
 	after := envoyapi.InlineNamedEndpoints(before)
 	var patches []document.Patch
 	for i, g := range after.GetEndpoints() {
@@ -79,22 +88,31 @@ func (f *fixer) namedEndpoints(diag.Problem) []document.Patch {
 			if !isNamed || e.GetEndpoint() == nil {
 				continue
 			}
-			value, err := literal.FromMessage(e.GetEndpoint())
-			if err != nil {
+			inlined := f.inlineEndpoint(reference, e.GetEndpoint())
+			if inlined == nil {
 				return nil
 			}
-			replaced := f.ReplaceScalar(reference.Value, value)
-			if replaced == nil {
-				return nil
-			}
-			patches = append(patches, f.RenameKey(reference.Key, "endpoint")...)
-			patches = append(patches, replaced...)
+			patches = append(patches, inlined...)
 		}
 	}
+
 	if len(after.GetNamedEndpoints()) == 0 {
 		patches = append(patches, f.RemoveEntry(parent, definitions)...)
 	}
 	return patches
+}
+
+// inlineEndpoint replaces one endpoint_name by its definition. It returns nil if that cannot be written there.
+func (f *fixer) inlineEndpoint(reference textedit.Entry, definition *endpointv3.Endpoint) []document.Patch {
+	value, err := literal.FromMessage(definition)
+	if err != nil {
+		return nil
+	}
+	replaced := f.ReplaceScalar(reference.Value, value)
+	if replaced == nil {
+		return nil
+	}
+	return append(f.RenameKey(reference.Key, "endpoint"), replaced...)
 }
 
 // typedConfig gives a filter the type that its name stands for, unless the filter has settings in another form.
