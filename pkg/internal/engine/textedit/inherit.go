@@ -22,6 +22,7 @@ func (c *changer) withCommentsOf(path diag.Path, lines []string, column int) []s
 	if err != nil {
 		return lines
 	}
+
 	all := c.allComments()
 	above := make([][]string, len(lines))
 	behind := make([]string, len(lines))
@@ -35,8 +36,11 @@ func (c *changer) withCommentsOf(path diag.Path, lines []string, column int) []s
 			}
 			continue
 		}
+
 		if isFirst {
-			above[0], waiting, isFirst = waiting, nil, false
+			above[0] = waiting
+			waiting = nil
+			isFirst = false
 		}
 		if k := counterpart(code, lines[next:]); k >= 0 {
 			k += next
@@ -48,9 +52,11 @@ func (c *changer) withCommentsOf(path diag.Path, lines []string, column int) []s
 		}
 		waiting = nil
 	}
+
 	var out []string
 	for k, line := range lines {
-		out = append(append(out, above[k]...), line+behind[k])
+		out = append(out, above[k]...)
+		out = append(out, line+behind[k])
 	}
 	return append(out, waiting...)
 }

@@ -83,39 +83,56 @@ func diffSection(before, after []string, offset int) []lineChange {
 // commonLines returns a longest common subsequence. The library compares runes, so each line that occurs in both texts
 // becomes a rune. The other lines cannot match, and leaving them out makes most edits trivial to compare.
 func commonLines(before, after []string) []linePair {
-	const firstSymbol = 0xE000 // above the surrogates, which are not valid runes
-	inAfter, symbols := uniqueLines(after), map[string]rune{}
-	for _, line := range before {
-		if _, ok := inAfter[line]; ok && symbols[line] == 0 && firstSymbol+len(symbols) <= utf8.MaxRune {
-			symbols[line] = rune(firstSymbol + len(symbols))
-		}
-	}
-	encode := func(lines []string) (runes []rune, index []int) {
-		for i, line := range lines {
-			if r, ok := symbols[line]; ok {
-				runes, index = append(runes, r), append(index, i)
-			}
-		}
-		return runes, index
-	}
-	a, aIndex := encode(before)
-	b, bIndex := encode(after)
+	symbols := symbolsOfSharedLines(before, after)
+	a, aIndex := encodeLines(before, symbols)
+	b, bIndex := encodeLines(after, symbols)
+
 	var differ diffmatchpatch.DiffMatchPatch
 	if len(a) > maxExactLines {
 		differ.DiffTimeout = 10 * time.Second
 	}
+
 	var common []linePair
 	for _, d := range differ.DiffMainRunes(a, b, false) {
 		n := utf8.RuneCountInString(d.Text)
-		for i := 0; i < n && d.Type == diffmatchpatch.DiffEqual; i++ {
-			common = append(common, linePair{aIndex[i], bIndex[i]})
-		}
-		if d.Type != diffmatchpatch.DiffInsert {
+		switch d.Type {
+		case diffmatchpatch.DiffDelete:
 			aIndex = aIndex[n:]
-		}
-		if d.Type != diffmatchpatch.DiffDelete {
+		case diffmatchpatch.DiffInsert:
 			bIndex = bIndex[n:]
+		case diffmatchpatch.DiffEqual:
+			for i := range n {
+				common = append(common, linePair{aIndex[i], bIndex[i]})
+			}
+			aIndex, bIndex = aIndex[n:], bIndex[n:]
 		}
 	}
 	return common
+}
+
+// symbolsOfSharedLines gives a rune to each line that both texts have, until the runes run out.
+func symbolsOfSharedLines(before, after []string) map[string]rune {
+	const firstSymbol = 0xE000 // above the surrogates, which are not valid runes
+	inAfter, symbols := uniqueLines(after), map[string]rune{}
+	for _, line := range before {
+		next := rune(firstSymbol + len(symbols))
+		if next > utf8.MaxRune {
+			break
+		}
+		if _, isShared := inAfter[line]; isShared && symbols[line] == 0 {
+			symbols[line] = next
+		}
+	}
+	return symbols
+}
+
+// encodeLines returns the symbols of the lines that have one, and the positions of those lines.
+func encodeLines(lines []string, symbols map[string]rune) (runes []rune, index []int) {
+	for i, line := range lines {
+		if r, ok := symbols[line]; ok {
+			runes = append(runes, r)
+			index = append(index, i)
+		}
+	}
+	return runes, index
 }
