@@ -41,12 +41,10 @@ type concern struct {
 
 // concerns judges an update whose new version has the traffic after.
 func (v rehearsedView) concerns(u *hostload.Update, after *simulate.Result, limit float64) (found []concern, err error) {
-	add := func(kind concernKind, text string, size float64) {
-		found = append(found, concern{kind, text, size, v.viewpoint})
-	}
 	if !v.before.Accepted() || !after.Accepted() {
 		return nil, nil
 	}
+
 	var harm *RefusedError
 	var states []hostload.WarmUp
 	wait := parallel.Go(func() { harm = harmOf(v.before, after, limit) })
@@ -54,31 +52,52 @@ func (v rehearsedView) concerns(u *hostload.Update, after *simulate.Result, limi
 		states, err = u.WarmUps(v.before, after, v.options)
 	}
 	wait()
-	if harm != nil && v.client == diag.Envoy && len(u.Kept) > 0 {
-		harm.Reason += " once the removed hosts stop"
-	}
-	if harm != nil && harm.Allowance > 0 {
-		add(overload, harm.Reason, harm.Allowance)
-	} else if harm != nil {
-		add(moreFailures, harm.Reason, hostload.FailingShare(after))
+
+	if harm != nil {
+		found = append(found, v.lastingConcern(harm, u, after))
 	}
 	for _, state := range states {
-		wait := parallel.Go(func() { harm = harmOf(v.before, state.Traffic, limit) })
-		if text := state.Harm(true); text != "" {
-			add(warmUpHarm, text, hostload.FailingShare(state.Traffic))
-		}
-		wait()
-		switch {
-		case state.ReplacesAll: // its harm says where the requests go
-		case state.Unchecked > 0:
-			add(warmUpPanic, state.PanicNote(), state.Unchecked)
-		case v.failsOver(state.Traffic):
-			add(warmUpFailover, "some requests fail over until the new hosts pass their first health check", 0)
-		case harm != nil:
-			add(mildRisk, harm.Reason, 0)
-		}
+		found = append(found, v.warmUpConcerns(state, limit)...)
 	}
 	return found, err
+}
+
+// lastingConcern describes the harm that remains when an update has taken full effect.
+func (v viewpoint) lastingConcern(harm *RefusedError, u *hostload.Update, after *simulate.Result) concern {
+	text := harm.Reason
+	if v.client == diag.Envoy && len(u.Kept) > 0 {
+		text += " once the removed hosts stop"
+	}
+
+	if harm.Allowance > 0 {
+		return concern{overload, text, harm.Allowance, v}
+	}
+	return concern{moreFailures, text, hostload.FailingShare(after), v}
+}
+
+// warmUpConcerns judges a state in which the new hosts do not yet take their share.
+func (v rehearsedView) warmUpConcerns(state hostload.WarmUp, limit float64) (found []concern) {
+	add := func(kind concernKind, text string, size float64) {
+		found = append(found, concern{kind, text, size, v.viewpoint})
+	}
+
+	var harm *RefusedError
+	wait := parallel.Go(func() { harm = harmOf(v.before, state.Traffic, limit) })
+	if text := state.Harm(true); text != "" {
+		add(warmUpHarm, text, hostload.FailingShare(state.Traffic))
+	}
+	wait()
+
+	switch {
+	case state.ReplacesAll: // its harm says where the requests go
+	case state.Unchecked > 0:
+		add(warmUpPanic, state.PanicNote(), state.Unchecked)
+	case v.failsOver(state.Traffic):
+		add(warmUpFailover, "some requests fail over until the new hosts pass their first health check", 0)
+	case harm != nil:
+		add(mildRisk, harm.Reason, 0)
+	}
+	return found
 }
 
 // summarize describes the worst concern of each kind, and names the other subsets that share it.

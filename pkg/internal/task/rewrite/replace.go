@@ -91,11 +91,13 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace
 	if err != nil {
 		return nil, err
 	}
+
 	for _, h := range p.hosts {
 		if !r.Old.Match(p.groups[h.from], h.old) || addressOf(r.successor(h.old)) == h.address {
 			h.keepAs(h.old)
 		}
 	}
+
 	existing, leaving := p.hosts, where(p.hosts, (*syncedHost).isOmitted)
 	for _, old := range leaving {
 		if !r.New.NeedsPort && old.address != leaving[0].address {
@@ -104,23 +106,36 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace
 		if r.New.NeedsPort && socketOf(old.old) == nil {
 			return nil, errors.New("the new address needs a port, because the old one has none")
 		}
-		e := r.successor(old.old)
-		added := &syncedHost{address: addressOf(e), from: old.from, predecessor: old}
-		switch i := slices.IndexFunc(existing, func(h *syncedHost) bool { return h.address == added.address }); {
-		case i < 0:
-			p.reviewSharedSettings(e, old.old)
-			added.keepAs(e)
-			p.hosts = append(p.hosts, added)
-		case isLeaving(old.old) && isDown(restored(existing[i].old)):
-			return nil, hint.With(fmt.Errorf("%s cannot take over, because it is marked as down", added.address),
-				"return it to service, or swap the two addresses to undo the replacement")
-		case isLeaving(old.old) || isLeaving(existing[i].old): // a replacement is continued or undone
-			existing[i].keepAs(restored(existing[i].old))
-		default:
-			return nil, hint.With(fmt.Errorf("%s is already an endpoint", added.address), "to take out "+old.address+", use drain or remove")
+		if err := p.handOver(old, r.successor(old.old), existing); err != nil {
+			return nil, err
 		}
 	}
 	return p, nil
+}
+
+// handOver adds the successor of a host. It may be among the existing hosts only if a replacement is continued or undone.
+func (p *syncPlan) handOver(leaving *syncedHost, successor *endpointv3.LbEndpoint, existing []*syncedHost) error {
+	address := addressOf(successor)
+	i := slices.IndexFunc(existing, func(h *syncedHost) bool { return h.address == address })
+	if i < 0 {
+		p.reviewSharedSettings(successor, leaving.old)
+		added := &syncedHost{address: address, from: leaving.from, predecessor: leaving}
+		added.keepAs(successor)
+		p.hosts = append(p.hosts, added)
+		return nil
+	}
+
+	to := existing[i]
+	isContinued, isUndone := isLeaving(leaving.old), isLeaving(to.old)
+	if !isContinued && !isUndone {
+		return hint.With(fmt.Errorf("%s is already an endpoint", address), "to take out "+leaving.address+", use drain or remove")
+	}
+	if isContinued && isDown(restored(to.old)) {
+		return hint.With(fmt.Errorf("%s cannot take over, because it is marked as down", address),
+			"return it to service, or swap the two addresses to undo the replacement")
+	}
+	to.keepAs(restored(to.old))
+	return nil
 }
 
 // predecessors returns where the hosts are in the file that the new ones replace.

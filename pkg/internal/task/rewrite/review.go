@@ -22,13 +22,14 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	if !f.toleratesOldAPI && every(report.Resources, isAccepted) {
 		f.accepted = after
 	}
+
 	errs := f.countErrors(&report)
 	switch {
 	case len(errs) == 0:
 	case allowInvalid:
 		errs = errs.increasedSince(f.countErrors(f.originalReport()))
 	default:
-		elsewhere := slices.DeleteFunc(slices.Clone(f.originalReport().Findings), func(x diag.Finding) bool { return !f.isElsewhere(&x, after) })
+		elsewhere := where(f.originalReport().Findings, func(x diag.Finding) bool { return f.isElsewhere(&x, after) })
 		// The effects name an error in the bootstrap's own settings, but not one in another cluster.
 		inOtherCluster := func(x diag.Finding) bool { return x.Severity == diag.Error && x.File == f.Name && !inBootstrap(&x) }
 		if i := slices.IndexFunc(elsewhere, inOtherCluster); i >= 0 {
@@ -36,18 +37,26 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 		}
 		errs = errs.increasedSince(f.countErrors(&validate.Report{Findings: elsewhere}))
 	}
+
 	if len(errs) > 0 {
 		return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 }), false
 	}
-	warnings := countWarnings(&report)
+	return append(findings, f.newWarnings(&report)...), true
+}
+
+// newWarnings returns the warnings of a version that the original does not have.
+func (f *File) newWarnings(report *validate.Report) []diag.Finding {
+	warnings := countWarnings(report)
 	if len(warnings) == 0 {
-		return findings, true
+		return nil
 	}
-	warnings = warnings.increasedSince(countWarnings(f.originalReport()))
-	return append(findings, filter(&report, func(x diag.Finding) bool {
+
+	added := warnings.increasedSince(countWarnings(f.originalReport()))
+	return filter(report, func(x diag.Finding) bool {
 		// If the rule's total has not grown, the resource was only renamed.
-		return x.Severity == diag.Warning && warnings[key{x.Resource, x.Rule}] > 0 && warnings[key{rule: x.Rule}] > 0
-	})...), true
+		isNew := added[key{x.Resource, x.Rule}] > 0 && added[key{rule: x.Rule}] > 0
+		return x.Severity == diag.Warning && isNew
+	})
 }
 
 // isElsewhere reports whether an old finding is in a neighbour, or in a part of a bootstrap outside the edited clusters.
@@ -58,9 +67,13 @@ func (f *File) isElsewhere(x *diag.Finding, after *eds.File) bool {
 	if f.withRoutes || len(f.Bootstraps()) == 0 {
 		return false
 	}
+	if inBootstrap(x) {
+		return true
+	}
+
 	isSubject := func(r *eds.Resource) bool { return r.Name == x.Resource }
 	was, now := slices.IndexFunc(f.Resources, isSubject), slices.IndexFunc(after.Resources, isSubject)
-	return inBootstrap(x) || was >= 0 && now >= 0 && proto.Equal(f.Resources[was].Assignment, after.Resources[now].Assignment)
+	return was >= 0 && now >= 0 && proto.Equal(f.Resources[was].Assignment, after.Resources[now].Assignment)
 }
 
 func inBootstrap(x *diag.Finding) bool { return len(x.Path) > 0 && x.Path[0].Name == "bootstrap" }

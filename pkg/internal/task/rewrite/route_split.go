@@ -34,37 +34,42 @@ func RouteSplits(f *eds.File, cluster string) []RouteSplit {
 	if f.Skipped && len(f.Configs) == 0 {
 		return nil
 	}
+
 	var all []RouteSplit
-	var visit func(n document.Node, names []string)
-	visit = func(n document.Node, names []string) {
-		if envoyjson.IsSequence(n) {
-			for item := n.First(); item.IsValid(); item = item.Next() {
-				visit(item, names)
-			}
-		}
-		if !envoyjson.IsMapping(n) {
-			return
-		}
-		if name := envoyjson.TextOf(n, "name"); name != "" {
-			names = append(slices.Clip(names), name)
-		}
-		if s := readSplit(envoyjson.Child(n, "weighted_clusters"), names); slices.Contains(s.clusters, cluster) {
-			all = append(all, s)
-		}
-		for key := n.First(); key.IsValid(); key = key.Next().Next() {
-			if _, used := envoyjson.KeyBytes(key); used {
-				visit(key.Next(), names)
-			}
-		}
-	}
 	seen := map[diag.Span]bool{} // a key of a ConfigMap is read again for each reference to it
 	for _, doc := range slices.Concat(f.Docs, f.Embedded) {
 		if !seen[doc.Root.Span()] {
 			seen[doc.Root.Span()] = true
-			visit(doc.Root, nil)
+			all = append(all, splitsBelow(doc.Root, cluster, nil)...)
 		}
 	}
 	return all
+}
+
+// splitsBelow is RouteSplits for one node. names are those of the messages around it.
+func splitsBelow(n document.Node, cluster string, names []string) (found []RouteSplit) {
+	if envoyjson.IsSequence(n) {
+		for item := n.First(); item.IsValid(); item = item.Next() {
+			found = append(found, splitsBelow(item, cluster, names)...)
+		}
+	}
+	if !envoyjson.IsMapping(n) {
+		return found
+	}
+
+	if name := envoyjson.TextOf(n, "name"); name != "" {
+		names = append(slices.Clip(names), name)
+	}
+	if s := readSplit(envoyjson.Child(n, "weighted_clusters"), names); slices.Contains(s.clusters, cluster) {
+		found = append(found, s)
+	}
+
+	for key := n.First(); key.IsValid(); key = key.Next().Next() {
+		if _, used := envoyjson.KeyBytes(key); used {
+			found = append(found, splitsBelow(key.Next(), cluster, names)...)
+		}
+	}
+	return found
 }
 
 func readSplit(n document.Node, names []string) RouteSplit {
@@ -97,27 +102,32 @@ func (f *File) ShiftRoutes(cluster string, share float64, pick func(RouteSplit) 
 		if !pick(s) {
 			continue
 		}
+
 		weights, err := s.solve(cluster, share)
-		if err == nil {
-			var more []document.Patch
-			more, err = s.patches(weights, &scope)
-			patches = append(patches, more...)
-		}
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", s.Line, err)
 		}
+		more, err := s.patches(weights, &scope)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", s.Line, err)
+		}
+
+		patches = append(patches, more...)
 		edited.Changes = append(edited.Changes, author.Change{Name: fmt.Sprintf("%s:%d", f.Name, s.Line), Messages: s.describe(weights)})
 		splits[i].weights = weights
 	}
-	err := moveToSource(patches, f.values(f.Data))
-	if err == nil {
-		edited.Data, err = textedit.Apply(f.Data, patches)
+
+	if err := moveToSource(patches, f.values(f.Data)); err != nil {
+		return nil, err
 	}
+	data, err := textedit.Apply(f.Data, patches)
 	if err != nil {
 		return nil, err
 	}
-	edited.File = f.Parse(edited.Data)
-	if !slices.EqualFunc(splits, RouteSplits(edited.File, cluster), func(a, b RouteSplit) bool { return slices.Equal(a.weights, b.weights) }) {
+	edited.Data, edited.File = data, f.Parse(data)
+
+	sameWeights := func(a, b RouteSplit) bool { return slices.Equal(a.weights, b.weights) }
+	if !slices.EqualFunc(splits, RouteSplits(edited.File, cluster), sameWeights) {
 		return nil, errors.New("cannot set these weights in place without changing something else, such as a route that shares a YAML anchor")
 	}
 	if err := scope.Check(slices.Concat(f.Docs, f.Embedded), slices.Concat(edited.File.Docs, edited.File.Embedded)); err != nil {
@@ -133,8 +143,7 @@ func sum(weights []int64) (total int64) {
 	return total
 }
 
-// solve returns weights that give a cluster exactly the share. They keep their sum if possible, and otherwise add up to
-// 100 or to the smallest number that works.
+// solve returns weights that give a cluster exactly the share.
 func (s RouteSplit) solve(cluster string, share float64) ([]int64, error) {
 	at := slices.Index(s.clusters, cluster)
 	others := slices.Clone(s.weights)
@@ -151,21 +160,33 @@ func (s RouteSplit) solve(cluster string, share float64) ([]int64, error) {
 	case sum(others) == 0 && share < 1:
 		return nil, &UnreachableError{Reason: "all other clusters have a weight of 0, so it is not clear which should get the rest"}
 	}
+
 	target, _ := new(big.Rat).SetString(strconv.FormatFloat(share, 'f', 9, 64))
 	rest := new(big.Rat).Sub(big.NewRat(1, 1), target)
-	shares, smallest := make([]*big.Rat, len(others)), big.NewInt(1)
+	shares := make([]*big.Rat, len(others))
 	for i, w := range others {
 		shares[i] = new(big.Rat).Mul(rest, big.NewRat(w, max(sum(others), 1)))
-		if i == at {
-			shares[i] = target
-		}
-		smallest.Mul(smallest, new(big.Rat).Mul(shares[i], new(big.Rat).SetInt(smallest)).Denom())
+	}
+	shares[at] = target
+	return wholeWeights(shares, sum(s.weights))
+}
+
+// wholeWeights returns weights with exactly these shares. They keep the old total if possible, and otherwise add up to 100 or
+// to the smallest number that works.
+func wholeWeights(shares []*big.Rat, oldTotal int64) ([]int64, error) {
+	smallest := big.NewInt(1)
+	for _, share := range shares {
+		scaled := new(big.Rat).Mul(share, new(big.Rat).SetInt(smallest))
+		smallest.Mul(smallest, scaled.Denom())
 	}
 	if smallest.Cmp(big.NewInt(math.MaxUint32)) > 0 {
 		return nil, &UnreachableError{Reason: "the weights would add up to more than 4294967295"}
 	}
-	totals := []int64{sum(s.weights), 100, smallest.Int64()}
-	total := totals[slices.IndexFunc(totals, func(total int64) bool { return total > 0 && total%smallest.Int64() == 0 })]
+
+	totals := []int64{oldTotal, 100, smallest.Int64()}
+	works := func(total int64) bool { return total > 0 && total%smallest.Int64() == 0 }
+	total := totals[slices.IndexFunc(totals, works)]
+
 	weights := make([]int64, len(shares))
 	for i, share := range shares {
 		weights[i] = new(big.Rat).Mul(share, big.NewRat(total, 1)).Num().Int64()

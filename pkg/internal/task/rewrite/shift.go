@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -63,23 +64,11 @@ func differ(a, b float64) bool { return math.Abs(a-b) > 1e-9 }
 func (f *File) ShiftVerb(s *Shift) author.Verb {
 	linked := f.assignments(f.Parse(f.Data))
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
-		var simulators []simulator
-		var modes []Mode // of each simulator, as in Traffic.Mode
-		for _, a := range usersOf(cla, linked) {
-			for _, client := range f.Profile.Validation.Clients {
-				options := s.Settings(a)
-				simulators = append(simulators, simulatorFor(a.Resource, client, options))
-				if !simulate.LocalityModeUnknown(a.Resource, client, options) {
-					modes = append(modes, "")
-					continue
-				}
-				simulators = append(simulators, simulatorFor(a.Resource, client, options.WithLocalityWeights()))
-				modes = append(modes, DefaultMode, WeightedMode)
-			}
-		}
+		simulators, modes := s.simulators(usersOf(cla, linked), f.Profile.Validation.Clients)
 		if len(simulators) == 0 {
 			return nil, &UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
 		}
+
 		shifted, outcomes, err := s.solve(cla, simulators)
 		if unreachable, ok := errors.AsType[*UnreachableError](err); ok && unreachable.Rejected != nil {
 			unreachable.Reason += ": " + obstacle.Describe(unreachable.Rejected)
@@ -88,16 +77,40 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 		if err != nil {
 			return nil, s.explainModes(err, cla, simulators, modes)
 		}
-		for i, outcome := range outcomes {
-			outcome.Mode = modes[i]
-			if modes[i] == WeightedMode && sameMove(outcome.Moves[0], outcomes[i-1].Moves[0]) {
-				outcome.Mode = bothModes
-				s.Outcomes = s.Outcomes[:len(s.Outcomes)-1]
-			}
-			s.Outcomes = append(s.Outcomes, outcome)
-		}
+
+		s.record(outcomes, modes)
 		return shifted, nil
 	})
+}
+
+// simulators returns one for each cluster and client, or two if the locality mode is unknown. modes has the Traffic.Mode of each.
+func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client) (all []simulator, modes []Mode) {
+	for _, a := range users {
+		for _, client := range clients {
+			options := s.Settings(a)
+			all = append(all, simulatorFor(a.Resource, client, options))
+			if !simulate.LocalityModeUnknown(a.Resource, client, options) {
+				modes = append(modes, "")
+				continue
+			}
+
+			all = append(all, simulatorFor(a.Resource, client, options.WithLocalityWeights()))
+			modes = append(modes, DefaultMode, WeightedMode)
+		}
+	}
+	return all, modes
+}
+
+// record adds to Outcomes. Two locality modes with the same result become one entry.
+func (s *Shift) record(outcomes []Traffic, modes []Mode) {
+	for i, outcome := range outcomes {
+		outcome.Mode = modes[i]
+		if modes[i] == WeightedMode && sameMove(outcome.Moves[0], outcomes[i-1].Moves[0]) {
+			outcome.Mode = bothModes
+			s.Outcomes = s.Outcomes[:len(s.Outcomes)-1]
+		}
+		s.Outcomes = append(s.Outcomes, outcome)
+	}
 }
 
 // solve is solveShift, except that a selection which is drained gets the weights for the time after undrain. Otherwise the

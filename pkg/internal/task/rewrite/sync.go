@@ -103,6 +103,7 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 			names = append(names, a.Cluster.Message.GetName())
 		}
 	}
+
 	list, err := s.List.Select(s.Service, names...)
 	if err == nil {
 		list, err = withLabelColumns(list, cla)
@@ -113,26 +114,40 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 	for _, note := range list.Notes {
 		s.remark(Remark{Note: note.About(s.ListName)})
 	}
+
 	p, err := newSyncPlan(cla, users, list.Hosts)
 	if err != nil {
 		return nil, &ListError{s.ListName, err}
 	}
-	if whole := p.cutShort(list.OpenEnd); whole != "" {
-		reason := fmt.Sprintf("%s ends in %q without a line break, which looks like the beginning of %s", s.ListName, list.OpenEnd.Text, whole)
-		return nil, &RefusedError{Reason: reason, CutShort: true}
-	}
-	hadService := slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return h.old != nil && !isDown(h.old) })
-	if hadService && every(list.Hosts, func(h *hostlist.Host) bool { return isDown(h.Endpoint) }) {
-		// If the list is right, no edit helps. More likely its source has failed.
-		return nil, &RefusedError{Reason: "every host in " + s.ListName + " is stopped or down"}
-	}
-	replacesAll := every(p.hosts, func(h *syncedHost) bool { return h.old == nil || h.isOmitted() })
-	if hadService && replacesAll && list.OtherService != "" { // as when a service vanishes from a catalog of two
-		err := fmt.Errorf("every row belongs to the service %q, and none is a host of %q", list.OtherService, names[0])
-		return nil, &ListError{s.ListName, hint.With(err, "if that is the right service, name it with --service")}
+	if err := s.checkPlausible(list, p); err != nil {
+		return nil, err
 	}
 	p.prune = s.Prune
 	return p, nil
+}
+
+// checkPlausible refuses a list that seems to be cut short, to come from a failed source, or to be that of another service.
+func (s *Sync) checkPlausible(list *hostlist.List, p *syncPlan) error {
+	if whole := p.cutShort(list.OpenEnd); whole != "" {
+		reason := fmt.Sprintf("%s ends in %q without a line break, which looks like the beginning of %s", s.ListName, list.OpenEnd.Text, whole)
+		return &RefusedError{Reason: reason, CutShort: true}
+	}
+
+	hadService := slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return h.old != nil && !isDown(h.old) })
+	if !hadService {
+		return nil
+	}
+	if every(list.Hosts, func(h *hostlist.Host) bool { return isDown(h.Endpoint) }) {
+		// If the list is right, no edit helps. More likely its source has failed.
+		return &RefusedError{Reason: "every host in " + s.ListName + " is stopped or down"}
+	}
+
+	replacesAll := every(p.hosts, func(h *syncedHost) bool { return h.old == nil || h.isOmitted() })
+	if replacesAll && list.OtherService != "" { // as when a service vanishes from a catalog of two
+		err := fmt.Errorf("every row belongs to the service %q, and none is a host of %q", list.OtherService, p.old.GetClusterName())
+		return &ListError{s.ListName, hint.With(err, "if that is the right service, name it with --service")}
+	}
+	return nil
 }
 
 // admit refuses a harmful plan. If that would leave requests on hosts that are down, it reduces the plan instead.

@@ -19,31 +19,39 @@ func (p *syncPlan) cutShort(end hostlist.OpenEnd) string {
 			last = h
 		}
 	}
-	switch {
-	case end.Text == "" || last == nil:
+	if end.Text == "" || last == nil {
 		return ""
-	case end.Column == "address":
+	}
+	if end.Column == "address" {
 		return p.cutAddress(end.Text)
 	}
+
+	likely := p.likelyCells(end.Column, last)
+	i := slices.IndexFunc(likely, func(value string) bool { return strings.HasPrefix(value, end.Text) })
+	if i < 0 || slices.Contains(likely, end.Text) {
+		return ""
+	}
+	return likely[i]
+}
+
+// likelyCells returns the values that a host's machine has in a column, or those of all hosts if the machine is new.
+func (p *syncPlan) likelyCells(column string, host *syncedHost) []string {
 	var own, all []string
 	for _, h := range p.hosts {
 		if h.old == nil {
 			continue
 		}
-		value := cellOf(end.Column, restored(h.old), p.old.GetEndpoints()[h.from])
+		value := cellOf(column, restored(h.old), p.old.GetEndpoints()[h.from])
 		all = append(all, value)
-		if machineOf(h.old) == machineOf(last.next) {
+		if machineOf(h.old) == machineOf(host.next) {
 			own = append(own, value)
 		}
 	}
-	if len(own) == 0 && end.Column != "weight" { // a new machine may well get 1 beside 100
-		own = all
+
+	if len(own) == 0 && column != "weight" { // a new machine may well get 1 beside 100
+		return all
 	}
-	i := slices.IndexFunc(own, func(value string) bool { return strings.HasPrefix(value, end.Text) })
-	if i < 0 || slices.Contains(own, end.Text) {
-		return ""
-	}
-	return own[i]
+	return own
 }
 
 // cellOf returns what a list would say about an endpoint in a column.

@@ -31,6 +31,14 @@ type RefusedError struct {
 
 func (e *RefusedError) Error() string { return e.Reason }
 
+// isWorseThan compares the limits that would allow two changes. One that no limit allows is the worst.
+func (e *RefusedError) isWorseThan(other *RefusedError) bool {
+	if other.Allowance == 0 {
+		return false
+	}
+	return e.Allowance == 0 || e.Allowance > other.Allowance
+}
+
 // countUnlisted counts among the hosts that no earlier run has marked as leaving.
 func (p *syncPlan) countUnlisted() (unlisted, hosts int) {
 	for _, h := range p.hosts {
@@ -48,6 +56,7 @@ func (p *syncPlan) countUnlisted() (unlisted, hosts int) {
 func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 	before := p.withListedHealth(func(h *syncedHost) bool { return !isLeaving(h.old) })
 	after := p.final()
+
 	var worst *RefusedError
 	var worstView viewpoint
 	refusedIn := map[Mode]bool{}
@@ -60,13 +69,14 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 			continue
 		}
 		refusedIn[v.mode] = true
-		if worst == nil || worst.Allowance > 0 && (refusal.Allowance == 0 || refusal.Allowance > worst.Allowance) {
+		if worst == nil || refusal.isWorseThan(worst) {
 			worst, worstView = refusal, v
 		}
 	}
 	if worst == nil {
 		return nil
 	}
+
 	worst.Unlisted, worst.Hosts = p.countUnlisted()
 	worst.Causes = grouping.Map(where(p.advice, func(r Remark) bool { return r.IsWarning }), func(r Remark) string { return r.Text })
 	worst.AssumesSubset = worstView.assumed
@@ -130,7 +140,13 @@ func sharesStayWithin(was, now *simulate.Result, factor float64) bool {
 		for len(rest) > 0 && rest[0].Address != e.Address {
 			rest = rest[1:]
 		}
-		if len(rest) == 0 || e.Share > factor*rest[0].Share || e.Share > 0 && hostload.IsDown(rest[0].Health) {
+		if len(rest) == 0 {
+			return false
+		}
+
+		old := &rest[0]
+		entersService := e.Share > 0 && hostload.IsDown(old.Health)
+		if entersService || e.Share > factor*old.Share {
 			return false
 		}
 		rest = rest[1:]

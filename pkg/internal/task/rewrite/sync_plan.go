@@ -101,19 +101,31 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assig
 	if slices.ContainsFunc(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLbConfig() != nil }) {
 		return nil, errors.New("cannot be compared with an assignment that has leds_cluster_locality_config or load_balancer_endpoints")
 	}
+
 	p := planOf(cla, users)
-	copies := map[string][]*syncedHost{}
-	for _, h := range p.hosts {
-		copies[h.address] = append(copies[h.address], h)
-	}
 	list = grouping.Map(list, p.written)
 	running, err := withPorts(where(list, func(h *hostlist.Host) bool { return !h.IsStopped() }), cla)
 	if err != nil {
 		return nil, hint.With(err, "give one with --port, or in the list")
 	}
+
+	added, err := p.keepListed(running)
+	if err != nil {
+		return nil, err
+	}
+	p.markStopped(where(list, (*hostlist.Host).IsStopped))
+	return p, p.add(added)
+}
+
+// keepListed keeps the hosts of a list that the assignment has, and returns the others.
+func (p *syncPlan) keepListed(list []*hostlist.Host) (added []*syncedHost, _ error) {
+	copies := map[string][]*syncedHost{}
+	for _, h := range p.hosts {
+		copies[h.address] = append(copies[h.address], h)
+	}
+
 	seen := make(map[string]*hostlist.Host, len(list))
-	var added []*syncedHost
-	for _, listed := range running {
+	for _, listed := range list {
 		address := addressOf(listed.Endpoint)
 		if first := seen[address]; first != nil {
 			if !sameEntry(first, listed) {
@@ -122,14 +134,14 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assig
 			continue
 		}
 		seen[address] = listed
+
 		if len(copies[address]) == 0 {
 			added = append(added, &syncedHost{address: address, listed: listed})
 		} else if err := p.keep(copies[address], listed); err != nil {
 			return nil, err
 		}
 	}
-	p.markStopped(where(list, (*hostlist.Host).IsStopped))
-	return p, p.add(added)
+	return added, nil
 }
 
 func (p *syncPlan) isKeptOnRemoval(e *endpointv3.LbEndpoint) bool {
@@ -169,7 +181,11 @@ func (p *syncPlan) final() *endpointv3.ClusterLoadAssignment {
 	for _, h := range p.hosts {
 		if h.isListed() {
 			appendEndpoint(cla, h.to, h.next)
-		} else if h.isOmitted() && !isLeaving(h.old) && !isDown(h.old) && p.isKeptOnRemoval(h.old) {
+			continue
+		}
+
+		leavesService := h.isOmitted() && !isLeaving(h.old) && !isDown(h.old)
+		if leavesService && p.isKeptOnRemoval(h.old) {
 			appendEndpoint(cla, h.from, withHealth(h.old, corev3.HealthStatus_DRAINING))
 		}
 	}

@@ -125,6 +125,7 @@ func (p *syncPlan) adviseOnNextRuns() {
 			}
 		}
 	}
+
 	const named = 3
 	if p.clusterUnknown && removesServing {
 		p.advise(false, "cluster-unknown", "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, edit drains them first")

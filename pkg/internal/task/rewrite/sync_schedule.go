@@ -41,22 +41,28 @@ func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 	if len(arrivals)+len(departures) == 0 {
 		return nil
 	}
+
 	r := newRehearsal(p, views, final, limit)
 	if r.isSafe() {
 		return r.err
 	}
+
 	postponeAll(arrivals)
 	postponeAll(departures)
 	p.sortDepartures(departures)
-	if !p.advance(r, arrivals, departures) {
+
+	hasAdvanced := p.advance(r, arrivals, departures)
+	if !hasAdvanced {
 		// No step is small enough, but the final state has been accepted and must be reached.
 		r.limit = max(limit, hostload.DefaultLimit)
-		if !p.advance(r, arrivals, departures) {
-			if err := p.force(r, arrivals, departures); err != nil {
-				return cmp.Or(r.err, err)
-			}
+		hasAdvanced = p.advance(r, arrivals, departures)
+	}
+	if !hasAdvanced {
+		if err := p.force(r, arrivals, departures); err != nil {
+			return cmp.Or(r.err, err)
 		}
 	}
+
 	for _, c := range slices.Concat(arrivals, departures) {
 		if c.host.isListed() && !c.isMade() {
 			p.postponed = append(p.postponed, c.host.address)

@@ -77,13 +77,39 @@ func (f *File) viewpoints(settings Settings, users []*workspace.Assignment) (all
 
 // subsetsInUse returns a viewpoint for each subset that a route selects, or for all of them if the routes do not tell.
 func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoint) {
+	subsets, routes, isComplete := v.subsetsOfRoutes(proxies)
+	labelled := v.labelledSubsets()
+	if !isComplete {
+		maps.Copy(subsets, labelled)
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(subsets)) {
+		options := *v.options
+		options.MetadataMatch = subsets[name]
+		all = append(all, viewpoint{
+			user:           v.user,
+			client:         v.client,
+			options:        &options,
+			subset:         name,
+			assumed:        name != "" && routes[name] == nil,
+			routes:         slices.Compact(slices.Sorted(slices.Values(routes[name]))),
+			hasOwnHosts:    labelled[name] != nil,
+			knowsAllRoutes: isComplete,
+		})
+	}
+	return all
+}
+
+// subsetsOfRoutes returns the subsets that routes select, and the routes of each. isComplete is set if no request selects another.
+func (v viewpoint) subsetsOfRoutes(proxies []*deployment.Deployment) (subsets hostload.Subsets, routes map[string][]string, isComplete bool) {
 	cluster := v.user.Cluster.Message.GetName()
-	subsets, routes := hostload.Subsets{}, map[string][]string{}
-	isComplete := true
+	subsets, routes = hostload.Subsets{}, map[string][]string{}
+	isComplete = true
 	for _, d := range proxies {
 		if d == nil || d.Assignment(cluster) == nil || len(d.Chains()) == 0 {
 			continue
 		}
+
 		isComplete = isComplete && !d.LacksListeners()
 		for _, flow := range route.NewTable(d.Chains()).Flows("") {
 			split := flow.Split(diag.Envoy, route.Runtime(d.Bootstrap, v.options), v.options)
@@ -94,20 +120,7 @@ func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoi
 			}
 		}
 	}
-	isComplete = isComplete && len(routes) > 0
-	labelled := v.labelledSubsets()
-	if !isComplete {
-		maps.Copy(subsets, labelled)
-	}
-	for _, name := range slices.Sorted(maps.Keys(subsets)) {
-		options := *v.options
-		options.MetadataMatch = subsets[name]
-		all = append(all, viewpoint{
-			user: v.user, client: v.client, options: &options, subset: name, assumed: name != "" && routes[name] == nil,
-			routes: slices.Compact(slices.Sorted(slices.Values(routes[name]))), hasOwnHosts: labelled[name] != nil, knowsAllRoutes: isComplete,
-		})
-	}
-	return all
+	return subsets, routes, isComplete && len(routes) > 0
 }
 
 // labelledSubsets returns the requests without metadata and each subset that has endpoints, except for the subsets of

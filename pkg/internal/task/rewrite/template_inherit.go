@@ -19,37 +19,49 @@ type writtenValue struct {
 }
 
 // inheritedPlaceholders returns the patches that give new hosts and groups a placeholder wherever they have the value for which it
-// stands in the same field of an old one. The old ones of the same group decide if they can, and a plain value among them wins.
+// stands in the same field of an old one.
 func (m mask) inheritedPlaceholders(before, after *eds.File) (all []document.Patch, err error) {
-	type key struct{ group, field, value string }
-	hasToken := func(text string) bool { return strings.Contains(text, tokenPrefix) }
 	for i, r := range after.Resources {
 		if !isWrittenHere(r) {
 			continue
 		}
-		isOld, spellings := map[string]bool{}, map[key]string{}
-		for _, v := range valuesIn(before.Resources[i]) {
-			isOld[v.owner] = true
-			for _, group := range []string{v.group, ""} {
-				k := key{group, v.field, m.toValues.Replace(v.node.Text())}
-				if text, ok := textedit.InlineScalar(v.node); ok && (spellings[k] == "" || !hasToken(text)) {
-					spellings[k] = text
-				}
-			}
-		}
-		var patches []document.Patch
-		for _, v := range valuesIn(r) {
-			text := cmp.Or(spellings[key{v.group, v.field, v.node.Text()}], spellings[key{"", v.field, v.node.Text()}])
-			if !isOld[v.owner] && hasToken(text) {
-				patches = append(patches, textedit.ReplaceText(v.node, text)...)
-			}
-		}
-		if patches, err = textedit.ToOuterFile(r.Node.Document(), patches); err != nil {
+		patches, err := textedit.ToOuterFile(r.Node.Document(), m.inheritedIn(before.Resources[i], r))
+		if err != nil {
 			return nil, err
 		}
 		all = append(all, patches...)
 	}
 	return all, nil
+}
+
+// inheritedIn returns the patches for one assignment. The old values of the same group decide if they can, and a plain value
+// among them wins.
+func (m mask) inheritedIn(before, after *eds.Resource) (patches []document.Patch) {
+	type key struct{ group, field, value string }
+	hasToken := func(text string) bool { return strings.Contains(text, tokenPrefix) }
+
+	isOld, spellings := map[string]bool{}, map[key]string{}
+	for _, v := range valuesIn(before) {
+		isOld[v.owner] = true
+		text, ok := textedit.InlineScalar(v.node)
+		if !ok {
+			continue
+		}
+		for _, group := range []string{v.group, ""} {
+			k := key{group, v.field, m.toValues.Replace(v.node.Text())}
+			if spellings[k] == "" || !hasToken(text) {
+				spellings[k] = text
+			}
+		}
+	}
+
+	for _, v := range valuesIn(after) {
+		text := cmp.Or(spellings[key{v.group, v.field, v.node.Text()}], spellings[key{"", v.field, v.node.Text()}])
+		if !isOld[v.owner] && hasToken(text) {
+			patches = append(patches, textedit.ReplaceText(v.node, text)...)
+		}
+	}
+	return patches
 }
 
 // valuesIn lists the scalars of an assignment's groups and hosts, apart from those in lists.
