@@ -43,8 +43,7 @@ func (o *editOptions) chooseFiles(ctx context.Context, s *editScope, selectors r
 
 	// The load_assignment of an EDS cluster gets no traffic, so it does not compete with the cluster's file.
 	inline := slices.DeleteFunc(o.candidatesIn(s, own), func(r *eds.Resource) bool { return r.Superseded })
-	isUnqualified := o.name == "" && !o.all
-	if isUnqualified && selectors.AllMatchIn(inline) {
+	if o.isUnqualified() && selectors.AllMatchIn(inline) {
 		warnings = append(warnings, o.alsoMeant(loaded, selectors)...)
 		own, err = o.narrowFiles(s, own, selectors)
 		return own, warnings, err
@@ -151,7 +150,7 @@ func (o *editOptions) matchAmong(s *editScope, matched []*eds.Resource, selector
 	}
 
 	isAmbiguous := slices.ContainsFunc(matched, func(r *eds.Resource) bool { return r.Node != matched[0].Node })
-	if isAmbiguous && o.name == "" && !o.all {
+	if isAmbiguous && o.isUnqualified() {
 		err = usagef("%s: the edit applies to several assignments; choose one with --name%s", s.name(), o.orAll(", or use --all"))
 		return nil, hint.With(err, "available names: "+someNames(grouping.Map(matched, nameAndFile)))
 	}

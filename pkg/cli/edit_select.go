@@ -30,6 +30,9 @@ func parseSelectors(args []string) (rewrite.Selectors, error) {
 	return all, nil
 }
 
+// isUnqualified reports whether neither --name nor --all says where the edit goes.
+func (o *editOptions) isUnqualified() bool { return o.name == "" && !o.all }
+
 // allowsName reports whether the value of --name, which may be empty, allows an assignment.
 func allowsName(name string, r *eds.Resource) bool {
 	return name == "" || (&workspace.Assignment{Resource: r}).HasName(name)
@@ -164,7 +167,7 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 		return nil, fmt.Errorf("%s: the file itself contains no assignment", t.Name)
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
-	case len(distinct) > 1 && o.name == "" && !o.all:
+	case len(distinct) > 1 && o.isUnqualified():
 		err := usagef("%s contains %s; choose one with --name%s", t.Name, escape.Count(len(names), "assignment"), o.orAll(", or use --all"))
 		for _, r := range t.Resources {
 			if r.Followed && !r.Absent {

@@ -104,11 +104,9 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 	if err != nil {
 		return usageError(fmt.Errorf("shift: %w", err))
 	}
-	named := func(s rewrite.RouteSplit) bool {
-		return o.name == "" || slices.Contains(s.Names, o.name) || o.name == ":"+strconv.Itoa(s.Line)
-	}
+
 	chosen := scope.where(func(f *workspace.File) bool {
-		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Editable(f).File, cluster), named)
+		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Editable(f).File, cluster), o.allowsRoute)
 	})
 	if len(chosen) == 0 {
 		return o.noRouteError(scope.name(), cluster)
@@ -118,29 +116,52 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		return err
 	}
 	defer files.unlock()
+
 	return o.apply(cmd.Context(), files, func(t *editedFile) (*plannedEdit, error) {
-		var routes []string
-		for _, s := range rewrite.RouteSplits(t.File.File.File, cluster) {
-			if named(s) {
-				routes = append(routes, strings.Join(append(slices.Clip(s.Names), ":"+strconv.Itoa(s.Line)), " "))
-			}
+		if err := o.checkRouteChoice(t, cluster); err != nil {
+			return nil, err
 		}
-		switch unreadable := slices.IndexFunc(t.Resources, func(r *eds.Resource) bool { return r.Unreadable }); {
-		case len(routes) == 0 && unreadable >= 0:
-			return nil, workspace.AbsentError(t.Resources[unreadable])
-		case len(routes) == 0:
-			return nil, o.noRouteError(t.Name, cluster)
-		case len(routes) > 1 && o.name == "" && !o.all:
-			return nil, hint.With(usagef("%s has %s with the weighted cluster %q; choose by a name or :LINE with --name, or use --all", t.Name, escape.Count(len(routes), "route"), cluster),
-				"routes: "+someNames(routes))
-		}
-		edited, err := t.ShiftRoutes(cluster, share, named)
+		edited, err := t.ShiftRoutes(cluster, share, o.allowsRoute)
 		if err != nil {
 			return nil, o.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
 		}
+
 		unchecked := diag.Notef("hosts-unchecked", "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests")
 		return &plannedEdit{Edited: edited, file: t, remarks: []rewrite.Remark{{Note: unchecked}}}, nil
 	})
+}
+
+// routeNames returns the values of --name that choose a route.
+func routeNames(s rewrite.RouteSplit) []string {
+	return append(slices.Clip(s.Names), ":"+strconv.Itoa(s.Line))
+}
+
+func (o *editOptions) allowsRoute(s rewrite.RouteSplit) bool {
+	return o.name == "" || slices.Contains(routeNames(s), o.name)
+}
+
+// checkRouteChoice fails if a file has no route with a weighted cluster, or several and no flag chooses among them.
+func (o *editOptions) checkRouteChoice(t *editedFile, cluster string) error {
+	var routes []string
+	for _, s := range rewrite.RouteSplits(t.File.File.File, cluster) {
+		if o.allowsRoute(s) {
+			routes = append(routes, strings.Join(routeNames(s), " "))
+		}
+	}
+
+	if len(routes) == 0 {
+		if i := slices.IndexFunc(t.Resources, func(r *eds.Resource) bool { return r.Unreadable }); i >= 0 {
+			return workspace.AbsentError(t.Resources[i])
+		}
+		return o.noRouteError(t.Name, cluster)
+	}
+
+	if len(routes) > 1 && o.isUnqualified() {
+		err := usagef("%s has %s with the weighted cluster %q; choose by a name or :LINE with --name, or use --all",
+			t.Name, escape.Count(len(routes), "route"), cluster)
+		return hint.With(err, "routes: "+someNames(routes))
+	}
+	return nil
 }
 
 func (o *editOptions) noRouteError(path, cluster string) error {
