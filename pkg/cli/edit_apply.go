@@ -35,12 +35,12 @@ func (e *plannedEdit) isEmpty() bool { return bytes.Equal(e.Data, e.file.Data) }
 // plan applies a verb to the selected assignments of a file.
 func (o *editOptions) plan(t *editedFile, verb author.Verb) (*plannedEdit, error) {
 	verb.Optional = o.all
-	names, err := o.pick(t)
+	chosen, err := o.pick(t)
 	if err != nil {
 		return nil, err
 	}
 
-	edited, err := t.Edit(names, verb)
+	edited, err := t.Edit(chosen, verb)
 	if errors.Is(err, rewrite.ErrNamedEndpoint) {
 		err = hint.With(err, "to put named endpoints in place, run: "+o.fixCommand(t))
 	}

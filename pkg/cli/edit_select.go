@@ -48,7 +48,7 @@ func (o *editOptions) candidates(f *workspace.File) (own []*eds.Resource) {
 	}
 
 	for _, r := range f.Resources {
-		if r.Absent || r.Followed {
+		if r.Absent || r.Followed || borrowsName(o.name, r, f.Resources) {
 			continue
 		}
 		if isShared[r.Name] || allowsName(o.name, r) {
@@ -56,6 +56,21 @@ func (o *editOptions) candidates(f *workspace.File) (own []*eds.Resource) {
 		}
 	}
 	return own
+}
+
+// borrowsName reports whether a cluster's own assignment is called like another cluster, as after a copy. The name then means
+// that other cluster.
+func borrowsName(name string, r *eds.Resource, all []*eds.Resource) bool {
+	holder := rewrite.HoldingCluster(r)
+	differsFromHolder := holder != "" && holder != name
+	if r.Name != name || !differsFromHolder {
+		return false
+	}
+
+	return slices.ContainsFunc(all, func(other *eds.Resource) bool {
+		hasName := other.Cluster != nil && other.Cluster.Message.GetName() == name
+		return hasName && !other.Absent && other.Node.Target() != r.Node.Target()
+	})
 }
 
 // candidatesIn returns the candidates in some of the loaded files.
@@ -141,7 +156,7 @@ func (s *editScope) checkUnparsed(env *Env, all bool) error {
 }
 
 // pick chooses the assignments that are edited: the one with the name, all, or the only one.
-func (o *editOptions) pick(t *editedFile) ([]string, error) {
+func (o *editOptions) pick(t *editedFile) ([]*eds.Resource, error) {
 	var names []string
 	var first error
 	for _, r := range t.Resources {
@@ -153,10 +168,9 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 		}
 	}
 
-	var chosen []string
+	chosen := o.candidates(cmp.Or(t.linked, t.File).File)
 	distinct := map[document.Node]bool{} // several clusters can share an assignment
-	for _, r := range o.candidates(cmp.Or(t.linked, t.File).File) {
-		chosen = append(chosen, r.Name)
+	for _, r := range chosen {
 		distinct[r.Node] = true
 	}
 
@@ -169,14 +183,28 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 		return nil, noSuchName(o.name, names)
 	case len(distinct) > 1 && o.isUnqualified():
 		err := usagef("%s contains %s; choose one with --name%s", t.Name, escape.Count(len(names), "assignment"), o.orAll(", or use --all"))
-		for _, r := range t.Resources {
-			if r.Followed && !r.Absent {
-				names = append(names, r.Name)
-			}
-		}
-		return nil, hint.With(err, "available names: "+someNames(names))
+		return nil, hint.With(err, "available names: "+someNames(namesToOffer(t.Resources)))
 	}
 	return chosen, nil
+}
+
+// namesToOffer returns the name of each assignment, or that of the cluster which holds it if several have the same.
+func namesToOffer(resources []*eds.Resource) (names []string) {
+	count := map[string]int{}
+	for _, r := range resources {
+		count[r.Name]++
+	}
+
+	for _, r := range resources {
+		switch {
+		case r.Absent:
+		case count[r.Name] > 1:
+			names = append(names, cmp.Or(rewrite.HoldingCluster(r), r.Name))
+		default:
+			names = append(names, r.Name)
+		}
+	}
+	return names
 }
 
 // orAll returns the advice to use --all, unless the verb cannot.

@@ -18,7 +18,7 @@ func TestInterruptedWrites(t *testing.T) {
 	const text = "cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, health_status: healthy}]}]\n"
 	for name, write := range map[string]func(ctx context.Context, t *editedFile) error{
 		"edit": func(ctx context.Context, t *editedFile) error {
-			e, err := t.Edit([]string{"a"}, author.Rename("b"))
+			e, err := t.Edit(t.Resources, author.Rename("b"))
 			return errors.Join(err, new(editOptions).writeEdits(ctx, []*plannedEdit{{Edited: e, file: t}}))
 		},
 		"edit, difference": func(ctx context.Context, t *editedFile) error { return t.write(ctx, []byte("x"), true) },

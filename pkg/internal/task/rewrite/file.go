@@ -51,17 +51,32 @@ func (f *File) Parse(data []byte) *eds.File {
 	return f.ws.ParseVerbatim(f.Name, data, f.Named).File
 }
 
-// Edit applies a verb to the assignments with the given names.
-func (f *File) Edit(names []string, verb author.Verb) (*author.Edited, error) {
+// HoldingCluster returns the name of the cluster that uses an assignment as its load_assignment, or "".
+func HoldingCluster(r *eds.Resource) string {
+	c := r.Cluster
+	if c == nil || c.FromFlag || eds.ClusterType(c.Message) == eds.TypeEDS {
+		return ""
+	}
+	return c.Message.GetName()
+}
+
+// Edit applies a verb to some assignments, which may come from another reading of the file.
+func (f *File) Edit(chosen []*eds.Resource, verb author.Verb) (*author.Edited, error) {
+	type identity struct{ name, holder string }
+	identify := func(r *eds.Resource) identity { return identity{r.Name, HoldingCluster(r)} }
+
 	// Each step of a verb reloads the file and may rename assignments, so remember which ones to leave alone.
-	others := map[string]bool{}
+	others := map[identity]bool{}
 	for _, r := range f.Resources {
-		others[r.Name] = true
+		others[identify(r)] = true
 	}
-	for _, name := range names {
-		delete(others, name)
+	for _, r := range chosen {
+		delete(others, identify(r))
 	}
-	pick := func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && !r.Followed && !others[r.Name] }
+	pick := func(r *eds.Resource) bool {
+		return r.Kind() == eds.KindAssignment && !r.Followed && !others[identify(r)]
+	}
+
 	if values := f.values(f.Data); len(values) > 0 {
 		return f.editTemplate(newMask(f.Data, values), pick, verb)
 	}

@@ -27,7 +27,7 @@ func setText(t *testing.T, text, selection, field string, owner hostfield.Owner)
 		return nil, err
 	}
 	f := open(t, text, validate.Options{})
-	return f.Edit([]string{"a"}, f.SetVerb(&Set{Selector: s, Owner: owner, Settings: []hostfield.Setting{setting}}))
+	return f.Edit(f.Resources, f.SetVerb(&Set{Selector: s, Owner: owner, Settings: []hostfield.Setting{setting}}))
 }
 
 // samplesIn returns PATH=VALUE for each scalar below a message, and for each field at which paths stop.

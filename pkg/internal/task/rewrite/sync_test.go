@@ -60,7 +60,7 @@ func syncText(t *testing.T, text, lines string, limit float64) (*Sync, *author.E
 	f := open(t, text, validate.Options{Clients: []diag.Client{diag.Envoy}})
 	settings := func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(&simulate.Options{}) }
 	s := &Sync{List: list, ListName: "list", MaxLoad: limit, Settings: settings}
-	edited, err := f.Edit([]string{"a"}, f.SyncVerb(s))
+	edited, err := f.Edit(f.Resources, f.SyncVerb(s))
 	if err == nil {
 		report := &Report{}
 		f.Judge(report, edited.File, settings, limit)
