@@ -41,11 +41,11 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	if len(errs) > 0 {
 		return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 }), false
 	}
-	return append(findings, f.newWarnings(&report)...), true
+	return append(findings, f.newWarnings(after, &report)...), true
 }
 
-// newWarnings returns the warnings of a version that the original does not have.
-func (f *File) newWarnings(report *validate.Report) []diag.Finding {
+// newWarnings returns the warnings of a version that the original does not have, or not for the same hosts.
+func (f *File) newWarnings(after *eds.File, report *validate.Report) []diag.Finding {
 	warnings := countWarnings(report)
 	if len(warnings) == 0 {
 		return nil
@@ -53,9 +53,12 @@ func (f *File) newWarnings(report *validate.Report) []diag.Finding {
 
 	added := warnings.increasedSince(countWarnings(f.originalReport()))
 	return filter(report, func(x diag.Finding) bool {
+		if x.Severity != diag.Warning {
+			return false
+		}
 		// If the rule's total has not grown, the resource was only renamed.
 		isNew := added[key{x.Resource, x.Rule}] > 0 && added[key{rule: x.Rule}] > 0
-		return x.Severity == diag.Warning && isNew
+		return isNew || coversMoreHosts(x, f.File.File, after)
 	})
 }
 
