@@ -301,8 +301,9 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 }
 
 // applyTo opens the files in which the selectors match, and edits them. linked is as for open.
-func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, selectors rewrite.Selectors, linked bool, plan planner) error {
+func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, selectors rewrite.Selectors, linked bool, plan planner) (err error) {
 	chosen, warnings, err := o.chooseFiles(ctx, scope, selectors)
+	defer func() { err = explainNoMatch(err, warnings) }()
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // chooseFiles returns the files of an edit, among those that its paths name and those that these load. The warnings are about
@@ -51,7 +52,7 @@ func (o *editOptions) chooseFiles(ctx context.Context, s *editScope, selectors r
 
 	matched, err := o.matchAmong(s, slices.Concat(inline, distinctAssignments(loaded)), selectors)
 	if err != nil {
-		return nil, nil, err
+		return nil, warnings, err
 	}
 	reached, err := s.writable(ctx, loaded, matched)
 	return append(filesHolding(own, matched), reached...), warnings, err
@@ -92,6 +93,14 @@ func (o *editOptions) checkUnread(unread []workspace.Loaded) (warnings diag.Note
 		warnings.Add(diag.Notef("file-not-edited", "skipped a referenced file: %v", cause))
 	}
 	return warnings, nil
+}
+
+// explainNoMatch adds the warnings of chooseFiles to the error of a selector, which may be meant for a file that was left out.
+func explainNoMatch(err error, warnings diag.Notes) error {
+	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok {
+		return err
+	}
+	return hint.With(err, append(warnings.Format(nil), hint.Of(err)...)...)
 }
 
 func unreadError(l workspace.Loaded) error {
