@@ -23,7 +23,7 @@ func socketWarnings(v versions) (warnings diag.Notes) {
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		l := hostfield.Label{Namespace: transportNamespace, Key: key}
 		if hosts := arrivalsWithout(l, v.was.Assignment, v.now.Assignment); len(hosts) > 0 {
-			warnings.Add(diag.Notef("missing-label", "the new locality of %s lacks %s, so Envoy may connect in plaintext; add it with set --locality",
+			warnings.Add(diag.Notef("missing-label", "the edit puts %s in a locality that lacks %s, so Envoy may connect in plaintext; add it with set --locality",
 				phrase.List(hosts, phrase.Few), l.Field().Name))
 		}
 	}
@@ -31,14 +31,15 @@ func socketWarnings(v versions) (warnings diag.Notes) {
 }
 
 // arrivalsWithout returns the moved hosts that lose a label of their locality, and the new hosts that lack one which all
-// localities had.
+// hosts had, whether as their own or from their localities.
 func arrivalsWithout(l hostfield.Label, before, after *endpointv3.ClusterLoadAssignment) (addresses []string) {
 	origins := map[string]*endpointv3.LocalityLbEndpoints{}
 	wasEverywhere := true
 	for _, g := range before.GetEndpoints() {
 		for _, e := range g.GetLbEndpoints() {
 			origins[addressOf(e)] = g
-			wasEverywhere = wasEverywhere && l.In(g) != nil
+			hasLabel := l.In(g) != nil || l.In(e) != nil
+			wasEverywhere = wasEverywhere && hasLabel
 		}
 	}
 
