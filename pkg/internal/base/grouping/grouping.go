@@ -50,3 +50,16 @@ func Growth[T any, K comparable](before, after []T, key func(T) K) map[K]int {
 	maps.DeleteFunc(growth, func(_ K, n int) bool { return n == 0 })
 	return growth
 }
+
+// Distinct returns the first of each set of equal items, in order. It returns nil only for nil.
+func Distinct[T comparable](items []T) []T {
+	distinct := items[:0:0]
+	seen := map[T]bool{}
+	for _, item := range items {
+		if !seen[item] {
+			seen[item] = true
+			distinct = append(distinct, item)
+		}
+	}
+	return distinct
+}

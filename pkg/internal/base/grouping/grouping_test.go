@@ -23,3 +23,16 @@ func TestGrowth(t *testing.T) {
 		t.Errorf("Growth = %v, want %v", got, want)
 	}
 }
+
+func TestDistinct(t *testing.T) {
+	items := []int{2, 2, 1, 2, 3}
+	if got := Distinct(items); !slices.Equal(got, []int{2, 1, 3}) {
+		t.Errorf("Distinct = %v", got)
+	}
+	if !slices.Equal(items, []int{2, 2, 1, 2, 3}) {
+		t.Errorf("the input became %v", items)
+	}
+	if Distinct([]int{}) == nil {
+		t.Error("an empty list became nil")
+	}
+}
