@@ -75,21 +75,12 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 	if err != nil {
 		return err
 	}
-	drop := func(drops []Drop, pass float64) {
-		c.addDrops(u.name, drops, via.Share)
-		c.result.Dropped += via.Share * (1 - pass)
-		via.Share *= pass
-	}
-	if t.skipsRouter(u.name, c.set) {
-		own.MaintenancePercent, own.Drops = 0, nil
-	}
-	if rate := float64(min(own.MaintenancePercent, 100)) / 100; rate > 0 {
-		drop([]Drop{{Category: "maintenance_mode", Configured: rate, Share: rate}}, 1-rate)
-	}
-	if len(own.Drops) > 0 {
-		drop(composedDrops(u.resource.Assignment))
+
+	if !t.skipsRouter(u.name, c.set) {
+		c.dropAtAggregate(u, &via, &own)
 	}
 	c.noteEnvoyMembers(u)
+
 	// Members that follow one with unknown endpoints cannot be placed.
 	known := u.members
 	if i := slices.IndexFunc(known, func(m *upstream) bool { return c.unknown(m) != "" }); i >= 0 {
@@ -103,11 +94,13 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 			}
 		}
 	}
+
 	levels, loads := envoy.AggregateLoads(inputs, own.Threshold())
 	healthy := uint32(0)
 	for _, availability := range loads.HealthyAvailability {
 		healthy += availability
 	}
+
 	idle := "the aggregate cluster gives it no load"
 	switch {
 	case len(known) < len(u.members) && healthy < 100:
@@ -125,6 +118,22 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 	}
 	addIdleMembers(u.members, via, idle)
 	return nil
+}
+
+// dropAtAggregate reduces an arrival by the aggregate cluster's own maintenance mode and drops.
+func (c *composite) dropAtAggregate(u *upstream, via *arrival, own *envoy.Input) {
+	drop := func(drops []Drop, pass float64) {
+		c.addDrops(u.name, drops, via.Share)
+		c.result.Dropped += via.Share * (1 - pass)
+		via.Share *= pass
+	}
+
+	if rate := float64(min(own.MaintenancePercent, 100)) / 100; rate > 0 {
+		drop([]Drop{{Category: "maintenance_mode", Configured: rate, Share: rate}}, 1-rate)
+	}
+	if len(own.Drops) > 0 {
+		drop(composedDrops(u.resource.Assignment))
+	}
 }
 
 // sendToLevels adds an arrival for each priority and health class that has load.
@@ -189,6 +198,7 @@ func (c *composite) sendToGRPCAggregate(u *upstream, t Target) error {
 		addIdleMembers(members, via, "the aggregate cluster is not usable")
 		return nil
 	}
+
 	c.result.note("aggregate-policy", "grpc-go uses the load balancing policy of aggregate cluster %s for all members; gRPC for C++ and Java uses each member's own", u.name)
 	for i, m := range members {
 		last := i == len(members)-1
@@ -198,6 +208,7 @@ func (c *composite) sendToGRPCAggregate(u *upstream, t Target) error {
 			addIdleMembers(members, via, "its load is not known")
 			return nil
 		}
+
 		ready, err := c.grpcReady(m, &via)
 		if err != nil {
 			return err
@@ -211,6 +222,7 @@ func (c *composite) sendToGRPCAggregate(u *upstream, t Target) error {
 			m.arrivals = append(m.arrivals, new(via))
 			break
 		}
+
 		c.step("aggregate", "%s has no reachable endpoint, so the next member is tried", m.name)
 		addIdleMembers(members[i:i+1], via, "no endpoint is reachable")
 	}

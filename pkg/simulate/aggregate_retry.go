@@ -21,6 +21,7 @@ func (c *composite) retryAcrossMembers(u *upstream, via *arrival, inputs []envoy
 		c.result.note(codeOutcome, "retries are assumed to stay in one member of aggregate cluster %s, because a member uses a hash policy or is not known", u.name)
 		return false, nil
 	}
+
 	b := &retry.Balancer{Availability: retry.Loads{Healthy: loads.HealthyAvailability, Degraded: loads.DegradedAvailability}}
 	// parts are the results of sending everything to one level and class, and first is where a member's hosts start.
 	parts, first := make([][2]*Result, len(levels)), map[int]int{}
@@ -35,9 +36,11 @@ func (c *composite) retryAcrossMembers(u *upstream, via *arrival, inputs []envoy
 			}
 			parts[i][class] = part
 		}
+
 		endpoints := parts[i][0].Endpoints
 		if _, ok := first[level.Member]; !ok {
-			first[level.Member], b.Hosts = len(b.Hosts), append(b.Hosts, retryHosts(endpoints)...)
+			first[level.Member] = len(b.Hosts)
+			b.Hosts = append(b.Hosts, retryHosts(endpoints)...)
 		}
 		for j := range endpoints {
 			if int(endpoints[j].Priority) == level.Priority {
@@ -45,6 +48,11 @@ func (c *composite) retryAcrossMembers(u *upstream, via *arrival, inputs []envoy
 			}
 		}
 	}
+
+	if !slices.ContainsFunc(b.Hosts, func(h retry.Host) bool { return h.Dead }) {
+		return false, nil
+	}
+
 	b.Pools = func(l *retry.Loads) (pools []retry.Pool) {
 		if l == nil {
 			l = &retry.Loads{Healthy: loads.Healthy, Degraded: loads.Degraded}
@@ -63,12 +71,11 @@ func (c *composite) retryAcrossMembers(u *upstream, via *arrival, inputs []envoy
 		}
 		return pools
 	}
-	if !slices.ContainsFunc(b.Hosts, func(h retry.Host) bool { return h.Dead }) {
-		return false, nil
-	}
+
 	whole := c.newRun(u, via)
 	whole.resource = u.resource
 	attempts := whole.limitRetries(c.result, &policy, func(p *RetryPolicy) []float64 { return c.result.retryIndependently(p, b, "") })
+
 	for i, level := range levels {
 		if i > 0 && levels[i-1].Member == level.Member {
 			continue

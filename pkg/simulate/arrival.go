@@ -81,6 +81,7 @@ func (s *run) applyRequestHash() {
 		}
 		return
 	}
+
 	picked, pass := r.pick(*hash), 1-r.Dropped
 	r.Unavailable = pass
 	for i := range r.Endpoints {
@@ -91,22 +92,35 @@ func (s *run) applyRequestHash() {
 	for i := range r.Priorities {
 		r.Priorities[i].scale(0)
 	}
+
 	outcome := "no endpoint"
 	if picked >= 0 {
 		e := &r.Endpoints[picked]
-		e.Share, e.Why, r.Unavailable, outcome = pass, "selected by the request hash", 0, e.Address
+		e.Share, e.Why = pass, "selected by the request hash"
+		r.Unavailable = 0
+		outcome = e.Address
 		p := findOrAppend(&r.Priorities, Priority{Priority: e.Priority}, func(p Priority) bool { return p.Priority == e.Priority })
 		l := findOrAppend(&p.Localities, Locality{LocalityID: e.Locality}, func(l Locality) bool { return l.LocalityID == e.Locality })
 		p.Share, l.Share = pass, pass
 	}
+
 	if s.o.Explain {
 		r.Steps = append(r.Steps, Step{"hash", fmt.Sprintf("the request hash %d selects %s", *hash, outcome)})
 	}
 	if r.Sample != nil {
-		counts := make([]int64, len(r.Endpoints))
-		if r.Sample.Unavailable = r.Sample.Requests - r.Sample.Dropped; picked >= 0 {
-			counts[picked], r.Sample.Unavailable = r.Sample.Unavailable, 0
-		}
-		r.addSamples(counts)
+		r.sampleOnly(picked)
 	}
+}
+
+// sampleOnly gives the sampled requests that are not dropped to one endpoint. They find none if picked is negative.
+func (r *Result) sampleOnly(picked int) {
+	counts := make([]int64, len(r.Endpoints))
+	passed := r.Sample.Requests - r.Sample.Dropped
+	if picked >= 0 {
+		counts[picked] = passed
+		r.Sample.Unavailable = 0
+	} else {
+		r.Sample.Unavailable = passed
+	}
+	r.addSamples(counts)
 }

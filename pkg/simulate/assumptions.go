@@ -30,9 +30,12 @@ func (s *run) noteInput(r *eds.Resource) {
 
 func (s *run) noteCluster(r *eds.Resource) {
 	name, b := r.Cluster.Message.GetName(), r.Surroundings()
-	if file := r.Cluster.File; file != "" && (file != r.File || r.NamedBy != nil && name != r.Name) {
+	hasOtherName := r.NamedBy != nil && name != r.Name
+	isObvious := r.Cluster.File == r.File && !hasOtherName
+	if file := r.Cluster.File; file != "" && !isObvious {
 		s.result.noteSource("cluster-source", "cluster "+strconv.Quote(name), file)
 	}
+
 	if b == nil || b.File == r.Cluster.File || r.Origin != eds.OriginCDS {
 		return
 	}
@@ -50,13 +53,15 @@ func (s *run) noteMissingCluster(r *eds.Resource) {
 			s.result.ask(diag.NeedsCluster, p.Rule, "%s", p.Message)
 		}
 	}
+
 	groups := r.Assignment.GetEndpoints()
+	isOneGroupOfSeveral := len(groups) == 1 && len(groups[0].GetLbEndpoints()) > 1
 	switch {
 	case !r.Shows().Has(eds.ShowsPolicy): // noteShape covers it
 	case LocalityModeUnknown(r, s.client, s.o):
 		s.result.ask(diag.NeedsLocalityMode, "no-cluster",
 			"no cluster was given, so default settings are assumed, which ignore locality weights")
-	case len(groups) > 1 || len(groups) == 1 && len(groups[0].GetLbEndpoints()) > 1:
+	case len(groups) > 1 || isOneGroupOfSeveral:
 		s.result.ask(diag.NeedsCluster, "no-cluster", "no cluster was given, so default settings are assumed")
 	}
 }
@@ -87,12 +92,20 @@ func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
 	if (in.Policy.Subset != nil || in.Policy.Inside != nil) && s.o.MetadataMatch == nil {
 		s.result.ask(diag.NeedsMetadata, "no-metadata-match", "the cluster has subsets, and these shares are for requests without a metadata match")
 	}
+
 	b := s.resource.Surroundings()
-	if b != nil && len(s.o.Runtime) == 0 && slices.ContainsFunc(b.Message.GetLayeredRuntime().GetLayers(), func(l *bootstrapv3.RuntimeLayer) bool {
-		return l.GetDiskLayer() != nil || l.GetRtdsLayer() != nil
-	}) {
+	isExternal := func(l *bootstrapv3.RuntimeLayer) bool { return l.GetDiskLayer() != nil || l.GetRtdsLayer() != nil }
+	if b != nil && len(s.o.Runtime) == 0 && slices.ContainsFunc(b.Message.GetLayeredRuntime().GetLayers(), isExternal) {
 		s.result.ask(diag.NeedsRuntime, "runtime-unknown", "runtime values from disk or RTDS are not in the input")
 	}
+
+	if in.NodeLocality == nil {
+		s.noteUnknownZone(in, config)
+	}
+}
+
+// noteUnknownZone asks for the proxy's locality if the cluster could prefer its zone.
+func (s *run) noteUnknownZone(in *envoy.Input, config *eds.PolicyConfig) {
 	localities, hosts := map[envoy.Locality]bool{}, 0
 	for _, g := range in.Groups {
 		if g.Priority == 0 && g.Locality != nil {
@@ -100,12 +113,16 @@ func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
 			hosts += len(g.Endpoints)
 		}
 	}
-	configured := config.Picker().ZoneAware.Path != nil
+	if len(localities) < 2 || hashes(in) || in.Policy.LocalityWeighted {
+		return
+	}
+
+	lacksBootstrap := s.resource.Surroundings() == nil && s.result.Cluster != nil
+	mayBeZoneAware := config.Picker().ZoneAware.Path != nil || uint64(hosts) >= minClusterSize(in)
 	switch {
-	case len(localities) < 2 || hashes(in) || in.Policy.LocalityWeighted || in.NodeLocality != nil:
 	case in.Local != nil || in.Policy.Name == envoy.LoadAwareLocality:
 		s.result.ask(diag.NeedsLocality, "no-node-locality", "the node's locality is not known, so no zone is preferred")
-	case b == nil && s.result.Cluster != nil && (configured || uint64(hosts) >= minClusterSize(in)):
+	case lacksBootstrap && mayBeZoneAware:
 		s.result.ask(diag.NeedsZones, "no-bootstrap", "no bootstrap was given, so zone-aware routing is assumed to be off")
 	}
 }

@@ -61,6 +61,7 @@ func (s *run) breakers() []breaker {
 		limit := s.threshold(cluster, field, configured).GetValue()
 		return breaker{setting: fmt.Sprintf("%s: %d", field, limit), inFlight: float64(limit)}
 	}
+
 	requests := read("max_requests", limits.GetMaxRequests())
 	connections := read("max_connections", limits.GetMaxConnections())
 	switch {
@@ -69,12 +70,14 @@ func (s *run) breakers() []breaker {
 	case s.result.Unit == UnitConnections:
 		return []breaker{connections}
 	}
+
 	hosts := 0.0
 	for i := range s.result.Endpoints {
 		if s.result.Endpoints[i].Share > 0 {
 			hosts++
 		}
 	}
+
 	streams, protocol := streamsPerConnection(cluster)
 	connections.remark = protocol
 	if connections.inFlight > 0 && connections.inFlight < hosts {
@@ -82,6 +85,7 @@ func (s *run) breakers() []breaker {
 		connections.remark += "; each worker may still open one connection to each host"
 	}
 	connections.inFlight *= streams
+
 	all := []breaker{connections, requests}
 	for _, t := range cluster.GetCircuitBreakers().GetPerHostThresholds() {
 		if t.GetPriority() == s.arrival.routingPriority() {

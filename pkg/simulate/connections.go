@@ -23,9 +23,12 @@ func (t *Target) unit(cluster string, client diag.Client, clusters ClusterSet) U
 	if t.TCP {
 		return UnitConnections
 	}
-	routed := t.Cluster != "" && !t.direct
+	if t.hasRoute() || client != diag.Envoy {
+		return UnitRequests
+	}
+
 	listeners, known := clusters.(interface{ Usage(string) deployment.Usage })
-	if routed || !known || cluster == "" || client != diag.Envoy {
+	if !known || cluster == "" {
 		return UnitRequests
 	}
 	switch usage := listeners.Usage(cluster); {
@@ -36,6 +39,9 @@ func (t *Target) unit(cluster string, client diag.Client, clusters ClusterSet) U
 	}
 	return UnitRequests
 }
+
+// hasRoute is false if a cluster is simulated on its own.
+func (t *Target) hasRoute() bool { return t.Cluster != "" && !t.direct }
 
 // skipsRouter reports whether a target sends only the connections of TCP proxies, which ignore drops and maintenance mode.
 // Without a route, the input has to show that nothing else uses the cluster.

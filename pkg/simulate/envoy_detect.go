@@ -16,6 +16,24 @@ func (s *run) detect(in *envoy.Input, names resolved) {
 	if len(s.unreachable) == 0 {
 		return
 	}
+
+	d := &s.detection
+	dead := s.applyHealthChecks(in, names)
+	if d.Detected > 0 {
+		d.By, d.Seconds = "health checks", failover.CheckDelay(s.cluster()).Seconds()
+	}
+
+	switch {
+	case len(dead) == 0:
+	case s.cluster().GetOutlierDetection() != nil:
+		s.eject(in, dead)
+	default:
+		d.Why = s.whyUnmonitored()
+	}
+}
+
+// applyHealthChecks counts the unreachable hosts, flags those that have an active health check, and returns the others.
+func (s *run) applyHealthChecks(in *envoy.Input, names resolved) map[selector.Ref]bool {
 	d, listed, dead := &s.detection, map[string]bool{}, map[selector.Ref]bool{}
 	for i := range in.Groups {
 		for j := range in.Groups[i].Endpoints {
@@ -30,6 +48,7 @@ func (s *run) detect(in *envoy.Input, names resolved) {
 			if !s.isUnreachable(group, definition) {
 				continue
 			}
+
 			d.Unreachable++
 			if failover.Checked(s.cluster(), definition.GetEndpoint()) {
 				host.Checks |= envoy.FailedActiveCheck
@@ -39,16 +58,7 @@ func (s *run) detect(in *envoy.Input, names resolved) {
 			}
 		}
 	}
-	if d.Detected > 0 {
-		d.By, d.Seconds = "health checks", failover.CheckDelay(s.cluster()).Seconds()
-	}
-	switch {
-	case len(dead) == 0:
-	case s.cluster().GetOutlierDetection() != nil:
-		s.eject(in, dead)
-	default:
-		d.Why = s.whyUnmonitored()
-	}
+	return dead
 }
 
 // whyUnmonitored says why a cluster without outlier detection does not notice a dead host.
@@ -77,6 +87,7 @@ func (s *run) eject(in *envoy.Input, dead map[selector.Ref]bool) {
 		if err != nil {
 			return // reported when the model is built for the shares
 		}
+
 		suspects, shares, serving, hosts := busiestDead(in, model.Compute(), dead)
 		trigger, ok := failover.OutlierTrigger(s.cluster(), len(suspects), serving, runtime)
 		limit := failover.MaxEjections(s.cluster(), hosts, runtime)
@@ -94,12 +105,14 @@ func (s *run) eject(in *envoy.Input, dead map[selector.Ref]bool) {
 			}
 			return
 		}
+
 		suspects = suspects[:min(len(suspects), limit.Limit-ejected)]
 		for _, at := range suspects {
 			in.Groups[at.Group].Endpoints[at.Index].Checks |= envoy.FailedOutlierCheck
 			delete(dead, at)
 		}
 		ejected += len(suspects)
+
 		d.Detected += len(suspects)
 		d.By = fmt.Sprintf("outlier detection (%s)", trigger.Name)
 		d.Seconds += trigger.Delay.Seconds()
@@ -134,8 +147,13 @@ func busiestDead(in *envoy.Input, r *envoy.Result, dead map[selector.Ref]bool) (
 // explainDetection gives the unreachable endpoints a reason that says whether Envoy has noticed them.
 func (s *run) explainDetection() {
 	for i := range s.result.Endpoints {
-		switch e := &s.result.Endpoints[i]; {
-		case !e.Unreachable || e.markedDown() || e.Class == ClassDuplicate || e.Class == ClassExcluded:
+		e := &s.result.Endpoints[i]
+		isLeftOut := e.Class == ClassDuplicate || e.Class == ClassExcluded
+		if !e.Unreachable || e.markedDown() || isLeftOut {
+			continue
+		}
+
+		switch {
 		case e.Class != ClassUnhealthy:
 			e.Why = "unreachable, but not detected; " + e.Why
 		case e.Share > 0:

@@ -20,13 +20,14 @@ type RetryPolicy = retry.Policy
 func (s *run) addRetries() {
 	r, a := s.result, &s.arrival
 	policy := a.Retry
-	if a.Cluster == "" || a.direct {
+	if !a.hasRoute() {
 		policy = ownRetryPolicy(s.cluster(), a.aggregate)
 	}
 	if !slices.ContainsFunc(r.Endpoints, func(e Endpoint) bool { return e.Share > 0 && e.refuses() }) {
 		s.noteRetryLimits(&RetryPolicy{})
 		return
 	}
+
 	s.noteRetryLimits(&policy)
 	if r.Policy == string(envoy.LeastRequest) {
 		r.note(codeOutcome, "under load, least_request sends more than this to hosts that refuse connections, because they have no active requests")
@@ -34,12 +35,13 @@ func (s *run) addRetries() {
 	switch {
 	case policy.Inactive != "":
 		r.note(codeOutcome, "refused connections are not retried: %s", policy.Inactive)
-	case policy.Retries == 0 && (a.Cluster == "" || a.direct):
+	case policy.Retries == 0 && !a.hasRoute():
 		r.ask(diag.NeedsRoute, codeOutcome, "retries are not included, because they depend on the route")
 	}
 	if policy.Retries == 0 || a.retriedByAggregate {
 		return
 	}
+
 	hosts := retryHosts(r.Endpoints)
 	if r.pick != nil && policy.UpdateFrequency > 0 {
 		r.note(codeOutcome, "previous_priorities has no effect under ring_hash and maglev")
@@ -51,21 +53,28 @@ func (s *run) addRetries() {
 		}
 		return
 	}
-	b := &retry.Balancer{Hosts: hosts, Pools: func(l *retry.Loads) []retry.Pool {
-		if l == nil {
-			l = &retry.Loads{}
-		}
-		return []retry.Pool{{Weight: 1, Shares: s.model.SharesAt(l.Healthy, l.Degraded)}}
-	}}
-	if r.pick == nil {
-		b.Availability = s.availability
-	} else {
-		b.Pools = func(*retry.Loads) []retry.Pool { return poolsByPriority(hosts, s.model.SharesAt(nil, nil)) }
-	}
+
+	b := s.retryBalancer(hosts)
 	attempts := s.limitRetries(r, &policy, func(p *RetryPolicy) []float64 { return r.retryIndependently(p, b, r.Policy) })
 	for i, n := range attempts {
 		r.Endpoints[i].Attempts = (1 - r.Dropped) * n
 	}
+}
+
+// retryBalancer describes how attempts that are independent of each other choose among the hosts.
+func (s *run) retryBalancer(hosts []retry.Host) *retry.Balancer {
+	if s.result.pick != nil { // a hash policy ignores the loads that a retry adjusts
+		pools := func(*retry.Loads) []retry.Pool { return poolsByPriority(hosts, s.model.SharesAt(nil, nil)) }
+		return &retry.Balancer{Hosts: hosts, Pools: pools}
+	}
+
+	pools := func(l *retry.Loads) []retry.Pool {
+		if l == nil {
+			l = &retry.Loads{}
+		}
+		return []retry.Pool{{Weight: 1, Shares: s.model.SharesAt(l.Healthy, l.Degraded)}}
+	}
+	return &retry.Balancer{Hosts: hosts, Pools: pools, Availability: s.availability}
 }
 
 // poolsByPriority divides the shares of a hash policy, whose reselections stay in the priority that the hash picked.

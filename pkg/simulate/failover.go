@@ -3,7 +3,6 @@ package simulate
 import (
 	"slices"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
@@ -12,17 +11,21 @@ import (
 
 // closedBreakers returns the circuit breakers of zero that apply to the simulated traffic.
 func (s *run) closedBreakers(runtime map[string]*structpb.Value) []failover.Breaker {
-	a, priority := &s.arrival, corev3.RoutingPriority_DEFAULT
-	if a.HighPriority {
-		priority = corev3.RoutingPriority_HIGH
-	}
+	a := &s.arrival
+	priority := a.routingPriority()
 	closed := failover.ClosedBreakers(s.cluster(), priority, runtime)
 	if a.aggregate != nil { // a TCP proxy checks max_connections of the cluster that it names
 		closed = slices.DeleteFunc(closed, func(b failover.Breaker) bool { return !b.HTTP })
 		closed = append(closed, failover.ClosedBreakers(a.aggregate, priority, runtime)...)
 	}
-	routed := a.Cluster != ""
-	return slices.DeleteFunc(closed, func(b failover.Breaker) bool { return a.TCP && !b.TCP || routed && !a.TCP && !b.HTTP })
+
+	switch {
+	case a.TCP:
+		return slices.DeleteFunc(closed, func(b failover.Breaker) bool { return !b.TCP })
+	case a.Cluster != "":
+		return slices.DeleteFunc(closed, func(b failover.Breaker) bool { return !b.HTTP })
+	}
+	return closed
 }
 
 // failoverNotes says where Envoy would not reach the simulated state: it cannot mark the failed hosts unhealthy, or a
@@ -40,23 +43,13 @@ func (s *run) failoverNotes() {
 // noteUndetectedFailure says if the cluster's own checks would not mark the failed hosts unhealthy.
 func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
 	r, c := s.result, s.cluster()
-	isFailed := make(map[selector.Ref]bool, len(s.failed))
-	for _, ref := range s.failed {
-		isFailed[ref] = true
-	}
-	hosts, unchecked := 0, 0
-	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; e.Class != ClassDuplicate {
-			_, definition := r.Definition(e)
-			if hosts++; isFailed[selector.Ref{Group: e.Group, Index: e.Index}] && !failover.Checked(c, definition.GetEndpoint()) {
-				unchecked++
-			}
-		}
-	}
+	unchecked, hosts := s.countUncheckedFailures()
+
 	outcome := ", so the failover shown here will not happen: failed hosts keep receiving requests"
 	if s.kind == kindEDS {
 		outcome = ", so the failover shown here happens only once the control plane reports the failed hosts"
 	}
+
 	_, ejects := failover.OutlierTrigger(c, unchecked, hosts, runtime)
 	switch limit := failover.MaxEjections(c, hosts, runtime); {
 	case unchecked == 0:
@@ -68,4 +61,26 @@ func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
 	case unchecked > limit.Limit:
 		r.note("ejection-limit", "%s%s", limit, outcome)
 	}
+}
+
+// countUncheckedFailures counts the failed hosts that have no active health check, and all hosts.
+func (s *run) countUncheckedFailures() (unchecked, hosts int) {
+	isFailed := make(map[selector.Ref]bool, len(s.failed))
+	for _, ref := range s.failed {
+		isFailed[ref] = true
+	}
+
+	for i := range s.result.Endpoints {
+		e := &s.result.Endpoints[i]
+		if e.Class == ClassDuplicate {
+			continue
+		}
+
+		hosts++
+		_, definition := s.result.Definition(e)
+		if isFailed[selector.Ref{Group: e.Group, Index: e.Index}] && !failover.Checked(s.cluster(), definition.GetEndpoint()) {
+			unchecked++
+		}
+	}
+	return unchecked, hosts
 }

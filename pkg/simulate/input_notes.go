@@ -20,6 +20,7 @@ func (s *run) noteShape(resource *eds.Resource) {
 	if resource.Reported() && s.client == diag.Envoy && len(resource.Assignment.GetPolicy().GetDropOverloads()) > 0 {
 		r.note("drop-maybe-pending", "Envoy reports the last drop rate that it received, but applies it only once an endpoint changes too")
 	}
+
 	switch {
 	case shown.Has(eds.ShowsPolicy):
 		return
@@ -35,10 +36,12 @@ func (s *run) noteShape(resource *eds.Resource) {
 	default:
 		r.note(partial, "/clusters lacks locality weights, metadata, drop_overloads and the overprovisioning factor; use /config_dump?include_eds for the full assignment")
 	}
+
 	if s.ignoresLocalityWeights() && len(resource.Assignment.GetEndpoints()) > 1 {
 		r.note("locality-weights-unknown", "the cluster balances by locality weights, which the input does not show; these shares ignore them, and the real ones may differ widely")
 	}
-	if resource.Cluster == nil && s.client == diag.Envoy && s.o.PanicThreshold == nil && hasUnhealthy(s.assignment()) {
+	lacksThreshold := resource.Cluster == nil && s.o.PanicThreshold == nil
+	if s.client == diag.Envoy && lacksThreshold && hasUnhealthy(s.assignment()) {
 		r.ask(diag.NeedsCluster, "panic-threshold-assumed", "the input does not show the panic threshold, which decides whether unhealthy hosts get traffic; the default of 50%% is assumed")
 	}
 }

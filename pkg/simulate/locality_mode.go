@@ -16,7 +16,9 @@ func LocalityModeUnknown(r *eds.Resource, client diag.Client, o *Options) bool {
 	if o == nil {
 		o = &Options{}
 	}
-	if client != diag.Envoy || r.Cluster != nil || !r.Shows().Has(eds.ShowsPolicy) || o.LocalityWeighted != nil || o.AsDocumented {
+
+	isDecided := r.Cluster != nil || o.LocalityWeighted != nil || o.AsDocumented
+	if client != diag.Envoy || isDecided || !r.Shows().Has(eds.ShowsPolicy) {
 		return false
 	}
 	return HasLocalityWeights(r.Assignment) || o.SetsLocalityWeights()

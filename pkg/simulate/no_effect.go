@@ -67,31 +67,55 @@ func (s *run) pickerName(config *eds.PolicyConfig) string {
 
 // noteIgnoredWeights repeats the findings about weights, unless the options override the settings behind them.
 func (s *run) noteIgnoredWeights() {
-	add := func(reason coverage.Reason) {
+	for _, reason := range s.reasonsToIgnoreWeights() {
 		if reason.Rule != "" {
 			s.result.AddNotes(diag.Notef("weights-ignored", "%s ["+reason.Rule+"]", reason.Message))
 		}
 	}
-	hasCluster := s.result.Cluster != nil // Options.Policy makes one up
-	isOverridden := s.client == diag.Envoy && (s.o.LocalityWeighted != nil || s.o.SetsLocalityWeights())
-	followsFromMode := s.ignoredWeights.Localities.Rule == "locality-weight-ignored"
-	if HasLocalityWeights(s.assignment()) && (!followsFromMode || hasCluster && !isOverridden) {
-		add(s.ignoredWeights.Localities)
+}
+
+// reasonsToIgnoreWeights returns the findings about weights that still hold with the options. Some may be empty.
+func (s *run) reasonsToIgnoreWeights() (reasons []coverage.Reason) {
+	found := s.ignoredWeights
+	if !HasLocalityWeights(s.assignment()) {
+		return []coverage.Reason{found.Endpoints}
+	}
+
+	followsFromMode := found.Localities.Rule == "locality-weight-ignored"
+	if !followsFromMode || s.clusterDecidesLocalityMode() {
+		reasons = append(reasons, found.Localities)
+	}
+	if s.mayUseLocalityWeights() {
+		reasons = append(reasons, found.Merged)
+	}
+	return append(reasons, found.Endpoints)
+}
+
+// clusterDecidesLocalityMode reports whether a cluster was given, and no option overrides its use of locality weights.
+func (s *run) clusterDecidesLocalityMode() bool {
+	if s.result.Cluster == nil { // not s.cluster(), which Options.Policy makes up
+		return false
+	}
+	hasOverride := s.o.LocalityWeighted != nil || s.o.SetsLocalityWeights()
+	return s.client != diag.Envoy || !hasOverride
+}
+
+func (s *run) mayUseLocalityWeights() bool {
+	if s.o.LocalityWeighted != nil {
+		return *s.o.LocalityWeighted
 	}
 	config := eds.EnvoyPolicy(s.cluster(), s.version())
-	mayBeWeighted := *cmp.Or(s.o.LocalityWeighted, new(!hasCluster || config.LocalityWeights()))
-	if HasLocalityWeights(s.assignment()) && mayBeWeighted {
-		add(s.ignoredWeights.Merged)
-	}
-	add(s.ignoredWeights.Endpoints)
+	return s.result.Cluster == nil || config.LocalityWeights()
 }
 
 // noteOverprovisioning names disable_overprovisioning if following it would change a share. loaded is the resource without
 // the what-ifs.
 func (s *run) noteOverprovisioning(loaded *eds.Resource) {
-	if s.client != diag.Envoy || s.o.AsDocumented || s.o.OverprovisioningFactor != nil || !disablesOverprovisioning(loaded) {
+	isOverridden := s.o.AsDocumented || s.o.OverprovisioningFactor != nil
+	if s.client != diag.Envoy || isOverridden || !disablesOverprovisioning(loaded) {
 		return
 	}
+
 	o := *s.o
 	o.OverprovisioningFactor = new(uint32(documentedFactor))
 	documented, err := s.rerun(loaded, o)
@@ -108,15 +132,25 @@ func (s *run) rerun(r *eds.Resource, o Options) (*Result, error) {
 
 // lacksHashPolicy reports whether the policy picks by a hash that no route supplies.
 func (s *run) lacksHashPolicy() bool {
-	routes, known := s.o.Clusters.(interface{ NeverHashed(*clusterv3.Cluster) bool })
+	needsHash := s.result.pick != nil && s.arrival.Hash == nil
 	matters := len(s.result.Endpoints) > 1 || len(s.o.HashKeys) > 0
-	return known && matters && s.result.pick != nil && s.arrival.Hash == nil && routes.NeverHashed(s.cluster())
+	if !needsHash || !matters {
+		return false
+	}
+
+	routes, known := s.o.Clusters.(interface{ NeverHashed(*clusterv3.Cluster) bool })
+	return known && routes.NeverHashed(s.cluster())
 }
 
 // ignoresHashPolicy reports whether a route supplies a hash that the policy does not use.
 func (s *run) ignoresHashPolicy() bool {
+	picksWithoutHash := len(s.result.Endpoints) > 1 && s.result.pick == nil
+	if !picksWithoutHash || s.arrival.RandomHash {
+		return false
+	}
+
 	routes, known := s.o.Clusters.(interface{ Usage(string) deployment.Usage })
-	return known && len(s.result.Endpoints) > 1 && s.result.pick == nil && !s.arrival.RandomHash && routes.Usage(s.cluster().GetName()).Hashed
+	return known && routes.Usage(s.cluster().GetName()).Hashed
 }
 
 // agedHostIsAlone reports whether a host that was given an age has no other to leave requests to.
@@ -125,7 +159,10 @@ func agedHostIsAlone(in *envoy.Input) bool {
 	for _, g := range in.Groups {
 		hosts[int(g.Priority)] += len(g.Endpoints)
 	}
+
 	return slices.ContainsFunc(in.Groups, func(g envoy.Group) bool {
-		return len(g.Endpoints) == 1 && g.Endpoints[0].HealthyMillis != nil && (in.Policy.LocalityWeighted || hosts[int(g.Priority)] == 1)
+		hasOnlyAgedHost := len(g.Endpoints) == 1 && g.Endpoints[0].HealthyMillis != nil
+		hasFixedShare := in.Policy.LocalityWeighted || hosts[int(g.Priority)] == 1
+		return hasOnlyAgedHost && hasFixedShare
 	})
 }

@@ -55,20 +55,24 @@ func (s *run) isUnreachable(group *endpointv3.LocalityLbEndpoints, e *endpointv3
 // addOutcome computes the attempts of each endpoint, if they are wanted and the result has shares.
 func (s *run) addOutcome() {
 	r := s.result
-	if !s.o.wantsOutcome() || !r.Accepted() && len(r.Endpoints) == 0 {
+	if !s.o.wantsOutcome() || !r.hasShares() {
 		return
 	}
+
 	r.Outcome = &Outcome{Detection: []Detection{}}
 	if s.detection.Unreachable > 0 {
 		r.Outcome.Detection = append(r.Outcome.Detection, s.detection)
 	}
+
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
 		e.Attempts, e.Unreachable = e.Share, s.isUnreachable(r.Definition(e))
-		if e.Share > 0 && !e.Unreachable && e.markedDown() && len(s.failed) == 0 {
+		isAssumedDead := e.markedDown() && !e.Unreachable && len(s.failed) == 0
+		if e.Share > 0 && isAssumedDead {
 			r.note(codeOutcome, "endpoints that are marked unhealthy are assumed to refuse connections")
 		}
 	}
+
 	if s.model != nil {
 		s.explainDetection()
 		if s.overflows() {
@@ -81,6 +85,9 @@ func (s *run) addOutcome() {
 	}
 	r.sumOutcome()
 }
+
+// hasShares is false for a result that the client does not accept, unless it was forced.
+func (r *Result) hasShares() bool { return r.Accepted() || len(r.Endpoints) > 0 }
 
 // overflows reports whether a circuit breaker of zero rejects every request.
 func (s *run) overflows() bool {

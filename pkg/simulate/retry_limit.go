@@ -58,10 +58,12 @@ func (s *run) limitRetries(r *Result, policy *RetryPolicy, attempts func(*RetryP
 	limit := s.retryLimit()
 	budget := thresholds(cmp.Or(s.arrival.aggregate, s.cluster()), s.arrival.routingPriority()).GetRetryBudget()
 	rate := s.requestRate() * (1 - r.Dropped)
+	canModelBudget := rate != 0 && limit.count != 0 && budget.GetBudgetInterval().AsDuration() <= 0
+
 	switch {
 	case s.arrival.TCP || limit.count == math.MaxUint32: // Istio uses the maximum to turn a breaker off
 		return attempts(policy)
-	case limit.isBudget && (rate == 0 || limit.count == 0 || budget.GetBudgetInterval().AsDuration() > 0):
+	case limit.isBudget && !canModelBudget:
 		r.note("outcome-unmodelled", "retry_budget can change the outcome, and is assumed not to be reached")
 		return attempts(policy)
 	case rate == 0 && limit.count >= ampleRetryLimit:
@@ -70,6 +72,7 @@ func (s *run) limitRetries(r *Result, policy *RetryPolicy, attempts func(*RetryP
 		r.note(codeOutcome, "%s is assumed not to be reached, because the request rate of one proxy is not known", limit)
 		return attempts(policy)
 	}
+
 	limited, retries, refused := policy.Limited(limit.count, rate, attempts)
 	const visible = 0.00005
 	switch {

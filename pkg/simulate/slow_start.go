@@ -68,9 +68,11 @@ func (s *run) applyAge(c Change, in *envoy.Input, names resolved) (selected bool
 
 // explainAges adds the slow start factor to the explanation of each endpoint that is still warming up.
 func (s *run) explainAges(in *envoy.Input) {
-	if !s.o.setsAge() || in.Policy.Name != envoy.RoundRobin && in.Policy.Name != envoy.LeastRequest {
+	supportsSlowStart := in.Policy.Name == envoy.RoundRobin || in.Policy.Name == envoy.LeastRequest
+	if !s.o.setsAge() || !supportsSlowStart {
 		return
 	}
+
 	for i := range s.result.Endpoints {
 		e := &s.result.Endpoints[i]
 		age := in.Groups[e.Group].Endpoints[e.Index].HealthyMillis

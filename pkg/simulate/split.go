@@ -153,6 +153,7 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 	if !c.result.Accepted() {
 		return c.withoutShares(), nil
 	}
+
 	for _, t := range targets {
 		c.addMembers(c.lookUp(t.Cluster))
 		c.result.Unit = t.unit(t.Cluster, c.client, c.set)
@@ -160,6 +161,7 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 	if err := c.divideChanges(); err != nil {
 		return nil, err
 	}
+
 	for _, t := range targets {
 		if err := c.send(t); err != nil {
 			return nil, err
@@ -171,7 +173,9 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 			return nil, fmt.Errorf("cluster %s: %w", u.name, err)
 		}
 	}
-	if c.incomplete || !c.result.Accepted() && !c.o.Force {
+
+	isRefused := !c.result.Accepted() && !c.o.Force
+	if c.incomplete || isRefused {
 		return c.withoutShares(), nil
 	}
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // divideRequests assigns each of Options.Requests at random to an arrival, or to an outcome that reaches no cluster.
@@ -15,8 +16,10 @@ func (c *composite) divideRequests() {
 	if c.o.Requests <= 0 {
 		return
 	}
+
 	r, rng := c.result, rand.New(rand.NewPCG(c.o.Seed, 1))
 	r.Sample = &Run{Requests: c.o.Requests, Seed: c.o.Seed}
+
 	var bounds []float64
 	var counters []*int64
 	total := 0.0
@@ -26,6 +29,7 @@ func (c *composite) divideRequests() {
 			bounds, counters = append(bounds, total), append(counters, counter)
 		}
 	}
+
 	add(r.Dropped, &r.Sample.Dropped)
 	add(r.Unavailable, &r.Sample.Unavailable)
 	add(r.LocalReply, &r.Sample.LocalReply)
@@ -39,6 +43,7 @@ func (c *composite) divideRequests() {
 	if len(bounds) == 0 {
 		return
 	}
+
 	for range c.o.Requests {
 		i, _ := slices.BinarySearch(bounds, rng.Float64()*total)
 		*counters[i]++
@@ -50,6 +55,7 @@ func (c *composite) addCluster(u *upstream) error {
 	if len(u.arrivals) == 0 {
 		return nil
 	}
+
 	r, sample := c.result, cmp.Or(c.result.Sample, &Run{})
 	total := ClusterShare{Name: u.name}
 	var reasons []string
@@ -57,17 +63,21 @@ func (c *composite) addCluster(u *upstream) error {
 	for _, a := range u.arrivals {
 		total.Share += a.Share
 		requests += a.requests
-		total.Aggregate, reasons = cmp.Or(total.Aggregate, a.aggregate.GetName()), appendMissing(reasons, a.describe())
+		total.Aggregate = cmp.Or(total.Aggregate, a.aggregate.GetName())
+		reasons = appendMissing(reasons, a.describe())
 	}
+
 	switch {
 	case c.missing(u):
-		total.Unavailable, reasons = total.Share, append(reasons, "the cluster does not exist")
+		total.Unavailable = total.Share
+		reasons = append(reasons, "the cluster does not exist")
 		sample.Unavailable += requests
 		if total.Share > 0 {
 			c.result.note("cluster-missing", "cluster %s does not exist, so requests to it fail", u.name)
 		}
 	case !c.hasAssignment(u):
-		total.Untraced, reasons = total.Share, append(reasons, "its endpoints are not known")
+		total.Untraced = total.Share
+		reasons = append(reasons, "its endpoints are not known")
 		sample.Untraced += requests
 		r.AddNotes(diag.Note{Code: "endpoints-unknown", Subject: clusterSubject(u.name), Text: c.unknown(u)})
 	default:
@@ -81,7 +91,7 @@ func (c *composite) addCluster(u *upstream) error {
 			total.Dropped += a.Share * a.result.Dropped
 			total.Unavailable += a.Share * a.result.Unavailable
 			c.addDetails(u, a)
-			if !a.result.Accepted() && len(a.result.Endpoints) == 0 {
+			if !a.result.hasShares() {
 				c.incomplete = true
 				return nil
 			}
@@ -89,6 +99,7 @@ func (c *composite) addCluster(u *upstream) error {
 		c.addPriorities(u)
 		c.addEndpoints(u)
 	}
+
 	total.Why, total.Rate = strings.Join(reasons, "; "), total.Share*c.o.RPS
 	r.Dropped += total.Dropped
 	r.Unavailable += total.Unavailable
@@ -121,6 +132,7 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		r.Sample.Dropped += part.Sample.Dropped
 		r.Sample.Unavailable += part.Sample.Unavailable
 	}
+
 	for _, note := range part.TypedNotes() {
 		switch {
 		case a.Share == 0 && (note.Code == codeRPCsFail || note.Code == codeOutcome):
@@ -130,15 +142,19 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 			r.AddNotes(note.About(clusterSubject(u.name)))
 		}
 	}
-	if part.Outcome != nil && (a.Share > 0 || a.retriedByAggregate) {
+
+	getsAttempts := a.Share > 0 || a.retriedByAggregate
+	if part.Outcome != nil && getsAttempts {
 		r.Outcome.BestCase = r.Outcome.BestCase || part.Outcome.BestCase
 		for _, d := range part.Outcome.Detection {
-			if d.Cluster = u.name; a.Share > 0 {
+			d.Cluster = u.name
+			if a.Share > 0 {
 				d.Requests /= a.Share
 			}
 			r.Outcome.addDetection(d)
 		}
 	}
+
 	if a.Share == 0 {
 		return
 	}
@@ -207,15 +223,18 @@ func (c *composite) addEndpoints(u *upstream) {
 	r := c.result
 	busiest := slices.MaxFunc(u.arrivals, func(a, b *arrival) int { return cmp.Compare(a.Share, b.Share) })
 	r.Endpoints = slices.Grow(r.Endpoints, len(busiest.result.Endpoints))
+
 	for i, e := range busiest.result.Endpoints {
 		if e.Share > 0 && busiest.Share == 0 {
 			e.Why = "its cluster receives no requests"
 		}
 		e.Cluster, e.Group = u.name, e.Group+len(r.cla.Endpoints)
 		e.setShares(0, 0)
-		if e.Attempts = 0; u.attempts != nil {
+		e.Attempts = 0
+		if u.attempts != nil {
 			e.Attempts = u.attempts[i]
 		}
+
 		largest, requests := 0.0, int64(0)
 		for _, a := range u.arrivals {
 			part := &a.result.Endpoints[i]
@@ -230,7 +249,9 @@ func (c *composite) addEndpoints(u *upstream) {
 				requests += part.Requests
 			}
 		}
-		r.Endpoints, c.requests = append(r.Endpoints, e), append(c.requests, requests)
+
+		r.Endpoints = append(r.Endpoints, e)
+		c.requests = append(c.requests, requests)
 	}
 	r.cla.Endpoints = append(r.cla.Endpoints, busiest.result.cla.GetEndpoints()...)
 }
@@ -245,11 +266,13 @@ func (c *composite) finish() {
 			if a.result == nil {
 				continue
 			}
-			if policies = appendMissing(policies, a.result.Policy); a.Share > 0 {
+			policies = appendMissing(policies, a.result.Policy)
+			if a.Share > 0 {
 				active = append(active, a.result)
 			}
 		}
 	}
+
 	r.Policy = strings.Join(policies, ", ")
 	r.Panic = len(active) > 0 && !slices.ContainsFunc(active, func(part *Result) bool { return !part.Panic })
 	if len(active) == 1 {
@@ -257,12 +280,8 @@ func (c *composite) finish() {
 	} else if zoned := slices.DeleteFunc(active, func(part *Result) bool { return part.ZoneAware.Mode == "off" }); len(zoned) > 0 {
 		r.ZoneAware = combinedZoneAware(zoned)
 	}
-	seen := map[Key]bool{}
-	r.Keys = slices.DeleteFunc(r.Keys, func(k Key) bool {
-		repeated := seen[k]
-		seen[k] = true
-		return repeated
-	})
+	r.Keys = grouping.Distinct(r.Keys)
+
 	r.mergeCommonNotes()
 	if r.Sample != nil {
 		r.addSamples(c.requests)

@@ -30,6 +30,7 @@ func (s *Sum) Add(r *Result, fraction float64) {
 	if s.total == nil {
 		s.start(r)
 	}
+
 	t := s.total
 	t.Dropped += fraction * r.Dropped
 	t.Unavailable += fraction * r.Unavailable
@@ -39,6 +40,7 @@ func (s *Sum) Add(r *Result, fraction float64) {
 	if t.ZoneAware != r.ZoneAware {
 		t.ZoneAware = ZoneAware{Mode: "mixed", Reason: "depends on the caller"}
 	}
+
 	for _, n := range r.TypedNotes() {
 		if n.Code != codeSelectsNothing { // Result notes the changes that select nothing for every caller
 			t.AddNotes(n)
@@ -65,6 +67,7 @@ func (s *Sum) Add(r *Result, fraction float64) {
 			t.Outcome.addDetection(d)
 		}
 	}
+
 	s.addGroups(r, fraction)
 	s.addEndpoints(r, fraction)
 }
@@ -174,24 +177,29 @@ func (s *Sum) positions(r *Result) []int {
 	if aligned {
 		return positions
 	}
+
 	unmatched := make(map[key][]int, len(t.Endpoints)) // a STATIC cluster may repeat an address
 	for i := range t.Endpoints {
 		k := key{t.Endpoints[i].Cluster, t.Endpoints[i].Address}
 		unmatched[k] = append(unmatched[k], i)
 	}
+
 	for i, e := range r.Endpoints {
 		if k := (key{e.Cluster, e.Address}); len(unmatched[k]) > 0 {
 			positions[i], unmatched[k] = unmatched[k][0], unmatched[k][1:]
 			continue
 		}
+
 		group, endpoint := r.Definition(&e)
 		e.setShares(0, 0)
 		e.Attempts, e.Group, e.Index = 0, len(t.cla.Endpoints), 0
 		t.cla.Endpoints = append(t.cla.Endpoints, &endpointv3.LocalityLbEndpoints{
 			Locality: group.GetLocality(), Metadata: group.GetMetadata(), Priority: group.GetPriority(), LbEndpoints: []*endpointv3.LbEndpoint{endpoint},
 		})
-		positions[i], s.reprioritized = len(t.Endpoints), true
-		t.Endpoints, s.requests = append(t.Endpoints, e), append(s.requests, 0)
+		positions[i] = len(t.Endpoints)
+		t.Endpoints = append(t.Endpoints, e)
+		s.requests = append(s.requests, 0)
+		s.reprioritized = true
 	}
 	return positions
 }
@@ -232,23 +240,27 @@ func (s *Sum) sumLevels() {
 		if s.reprioritized {
 			*p = Priority{Cluster: p.Cluster, Priority: p.Priority, Panic: p.Panic, Unavailable: p.Unavailable, Localities: []Locality{}, Why: "sum over all callers"}
 		}
-		p.Share, levels[levelKey{p.Cluster, p.Priority}] = 0, p
+		levels[levelKey{p.Cluster, p.Priority}] = p
+		p.Share = 0
 		for j := range p.Localities {
 			p.Localities[j].Share = 0
 		}
 	}
+
 	for i := range t.Endpoints {
 		e := &t.Endpoints[i]
 		p := levels[levelKey{e.Cluster, e.Priority}]
 		if p == nil || e.Class == ClassDuplicate || e.Class == ClassIgnored {
 			continue
 		}
+
 		l := findOrAppend(&p.Localities, Locality{LocalityID: e.Locality}, func(l Locality) bool { return l.LocalityID == e.Locality })
 		p.Share += e.Share
 		l.Share += e.Share
 		if !s.reprioritized {
 			continue
 		}
+
 		p.Hosts++
 		l.Hosts++
 		switch e.Class {

@@ -7,8 +7,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
-
-	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // probeWeights notes ignored weights for a program that supplies no findings. The rules import this package and cannot be
@@ -18,10 +16,10 @@ func (s *run) probeWeights() {
 		group, _ := s.result.Definition(e)
 		return group.GetLoadBalancingWeight().GetValue()
 	}
-	isOverridden := s.client == diag.Envoy && (s.o.LocalityWeighted != nil || s.o.SetsLocalityWeights())
-	if s.result.Cluster != nil && !isOverridden && s.differInPriority(localityWeight) && s.keepsShares(equalizeLocality) {
+	if s.clusterDecidesLocalityMode() && s.differInPriority(localityWeight) && s.keepsShares(equalizeLocality) {
 		s.result.note("weights-ignored", "the locality weights have no effect on these shares")
 	}
+
 	endpointWeight := func(e *Endpoint) uint32 {
 		_, definition := s.result.Definition(e)
 		return max(definition.GetLoadBalancingWeight().GetValue(), 1)
