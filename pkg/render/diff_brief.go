@@ -75,6 +75,7 @@ func (b brief) headline() string {
 	if b.Level == impact.Pass {
 		return "PASS: " + b.whyItPasses() + idleCaveat(b.Subjects)
 	}
+
 	var harmful, blocking int
 	open := slices.Concat(b.consequences.list, b.unjudged.list)
 	for _, e := range open {
@@ -85,6 +86,7 @@ func (b brief) headline() string {
 			blocking++
 		}
 	}
+
 	text := "REVIEW: " + escape.Count(len(open), "edit") + " to review"
 	switch {
 	case harmful == len(open):
@@ -97,6 +99,7 @@ func (b brief) headline() string {
 	if n := len(b.approved.list); n > 0 {
 		text += fmt.Sprintf(", %d approved", n)
 	}
+
 	switch {
 	case harmful > 0:
 	case b.Passed:
@@ -106,6 +109,7 @@ func (b brief) headline() string {
 	default:
 		text += fmt.Sprintf(" (%d blocking)", blocking)
 	}
+
 	if b.UnreadFiles > 0 {
 		text += "; " + nothingCompared(b.Verdict)
 	}
@@ -179,6 +183,7 @@ func (b brief) list() (page blocks) {
 	if text := b.SetAsideSummary(); text != "" {
 		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.limited(text)), wrap: wrapOnTerminal})
 	}
+
 	counted := false
 	for n, s := range b.sections() {
 		indent := ""
@@ -186,20 +191,20 @@ func (b brief) list() (page blocks) {
 			page.add(paragraph{marker: "- ", text: spans{strong(s.title + ":")}})
 			indent = "  "
 		}
+
 		shown, hidden := b.shortList(s)
 		for i, e := range shown {
 			counted = counted || e.isCounted() || slices.ContainsFunc(e.under, (*entry).isCounted)
-			lines, approval := b.lines(s, e), b.approval(s, e)
-			item := blocks{paragraph{prefix: "  - ", marker: indent + "- ", text: lines[0], wrap: wrapOnTerminal}}
-			for _, text := range lines[1:] {
-				item.add(paragraph{prefix: "    ", hang: 2, marker: indent + "  - ", text: text, wrap: wrapOnTerminal})
-			}
+			approval := b.approval(s, e)
 			sharedWith := func(j int) bool { return j >= 0 && j < len(shown) && b.approval(s, shown[j]) == approval }
+
+			item := entryItem(b.lines(s, e), indent)
 			if approval != "" && !sharedWith(i+1) {
 				item.add(paragraph{prefix: "    ", marker: indent + "  - ", text: approvalLine(approval, sharedWith(i-1))})
 			}
 			page.add(item)
 		}
+
 		if len(hidden) > 0 {
 			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(countHidden(hidden))})
 		}
@@ -207,10 +212,20 @@ func (b brief) list() (page blocks) {
 			page.add(paragraph{prefix: "  ", marker: "- ", text: plain(load), wrap: wrapOnTerminal})
 		}
 	}
+
 	if counted {
 		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.hostsLine()), wrap: wrapOnTerminal})
 	}
 	return page
+}
+
+// entryItem makes a list item of the first line, and nests the others below it.
+func entryItem(lines []spans, indent string) blocks {
+	item := blocks{paragraph{prefix: "  - ", marker: indent + "- ", text: lines[0], wrap: wrapOnTerminal}}
+	for _, text := range lines[1:] {
+		item.add(paragraph{prefix: "    ", hang: 2, marker: indent + "  - ", text: text, wrap: wrapOnTerminal})
+	}
+	return item
 }
 
 // shortList returns the entries of a section that text and Markdown show, and those that they leave out.
@@ -267,14 +282,15 @@ func (b brief) lines(in section, e *entry) (lines []spans) {
 	below := func(text ...span) { lines = append(lines, text) }
 	own, others := e.sites, []site(nil)
 	if e.sentence {
-		own = slices.DeleteFunc(slices.Clone(e.sites), func(s site) bool { return s.label != e.sites[0].label })
-		others = slices.DeleteFunc(slices.Clone(e.sites), func(s site) bool { return s.label == e.sites[0].label })
+		own, others = partition(e.sites, func(s site) bool { return s.label == e.sites[0].label })
 	}
+
 	text, script := b.words(e, own, "")
 	if in.title == "" && e.reasons[0].Level != b.Level {
 		text = slices.Insert(text, 0, span{text: "to review: "})
 	}
 	lines = []spans{text}
+
 	shown := b.shown(len(script), maxScriptLines)
 	for _, line := range script[:shown] {
 		below(scriptLine(b.limited(line))...)
@@ -282,6 +298,7 @@ func (b brief) lines(in section, e *entry) (lines []spans) {
 	if shown < len(script) {
 		below(span{text: andMore(len(script)-shown, "changed lines")})
 	}
+
 	shown = b.shown(len(e.under), maxUnder)
 	for _, sub := range e.under[:shown] {
 		text, _ := b.words(sub, sub.sites, e.sites[0].label)
@@ -296,6 +313,7 @@ func (b brief) lines(in section, e *entry) (lines []spans) {
 	if shown < len(e.under) {
 		below(span{text: andMore(len(e.under)-shown, "changes")})
 	}
+
 	if len(others) > 0 {
 		below(span{text: "the same for " + labelsOf(others, b.showAll)}, placeSpan(placesOf(others, b.showAll)))
 	}

@@ -25,10 +25,12 @@ func isCountable(c *diff.Change) bool { return c.Address != "" || c.Locality != 
 // groupChanges collects the changes that do the same to different hosts or localities. Every other change stays alone.
 func groupChanges(changes []*diff.Change) (groups [][]*diff.Change) {
 	for _, same := range groupBy(changes, changeKind) {
-		switch variants := groupBy(same, changeWords); {
+		variants := groupBy(same, changeWords)
+		isTooVaried := len(variants) > maxVariants && same[0].Kind != diff.Health
+		switch {
 		case !isCountable(same[0]):
 			groups = slices.AppendSeq(groups, slices.Chunk(same, 1))
-		case addsOrRemovesHost(same[0]) || len(variants) > maxVariants && same[0].Kind != diff.Health:
+		case addsOrRemovesHost(same[0]) || isTooVaried:
 			groups = append(groups, same)
 		default:
 			groups = append(groups, variants...)

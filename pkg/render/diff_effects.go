@@ -28,21 +28,25 @@ func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
 	if asked := b.verbose && showsEffect(*t); asked || movesOnlyUnderLoad(t) {
 		return true
 	}
-	return (s.HasReason || !s.Rerouted) && slices.ContainsFunc(t.Modes(), func(mode *diff.Traffic) bool {
-		moved := movedTraffic(mode)
-		return moved > roundingError && moved < 1-roundingError || moved <= roundingError && mode.KeysMoved != nil && *mode.KeysMoved > 0
-	})
+	if s.Rerouted && !s.HasReason {
+		return false
+	}
+	return slices.ContainsFunc(t.Modes(), movesInPart)
+}
+
+// movesInPart reports whether some but not all of the traffic moves, or only hash keys do.
+func movesInPart(t *diff.Traffic) bool {
+	if moved := movedTraffic(t); moved > roundingError {
+		return moved < 1-roundingError
+	}
+	return t.KeysMoved != nil && *t.KeysMoved > 0
 }
 
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
 func (b brief) effects(d *Diff) (page blocks, lines []string) {
 	remarks := d.inputNotes.Behind(d.InputNotes)
-	kinds := map[string]bool{}
-	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
-		for _, each := range slices.Concat(r.Related, []impact.Reason{r}) {
-			kinds[each.Kind] = true
-		}
-	}
+	isStated := b.reasonKinds()
+
 	var parts []noted
 	var findings []DiffFinding
 	var moving []*impact.Subject
@@ -50,12 +54,14 @@ func (b brief) effects(d *Diff) (page blocks, lines []string) {
 		if b.Subjects[i].Untouched && !b.verbose {
 			continue
 		}
+
 		s := new(b.Subjects[i])
 		s.Result = a.Result
 		tabled := slices.ContainsFunc(a.Traffic, func(t diff.Traffic) bool { return b.hasTable(s, &t) })
 		if tabled {
 			moving = append(moving, s)
 		}
+
 		if tabled || !s.Rerouted { // the notes of rerouted requests explain their table
 			remarks = append(remarks, a.TypedNotes()...)
 		}
@@ -69,15 +75,28 @@ func (b brief) effects(d *Diff) (page blocks, lines []string) {
 			}
 			parts = append(parts, noted{name: s.Label, notes: partNotes(notes)})
 		}
-		own, _ := partition(a.Findings, func(f DiffFinding) bool { return !kinds[f.Rule] })
+
+		own, _ := partition(a.Findings, func(f DiffFinding) bool { return !isStated[f.Rule] })
 		if len(b.Subjects) > manyItems {
 			own = namedFindings(s.Label, own)
 		}
 		findings = append(findings, own...)
 	}
+
 	page = append(b.findings(findings), b.tables(moving))
 	remarks = append(remarks, sharedNotes(parts, b.showAll)...)
 	return page, foldNotes(distinctNotes(remarks), b.showsEverything())
+}
+
+// reasonKinds returns the kinds of all reasons, including approved and related ones.
+func (b brief) reasonKinds() map[string]bool {
+	kinds := map[string]bool{}
+	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
+		for _, each := range slices.Concat(r.Related, []impact.Reason{r}) {
+			kinds[each.Kind] = true
+		}
+	}
+	return kinds
 }
 
 // tables shows the largest moves. Subjects with equal figures, such as a cluster in two environments, share a table.
@@ -88,16 +107,19 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 		moving = worstFirst(moving, harmTo)
 		limit = 1
 	}
+
 	var subjects [][]site
 	var tables []blocks
 	hidden := 0
 	for _, s := range moving {
 		var table blocks
 		for _, t := range s.Result.Traffic {
-			if t.Notes = nil; b.hasTable(s, &t) {
+			t.Notes = nil
+			if b.hasTable(s, &t) {
 				table.add(b.traffic(&t))
 			}
 		}
+
 		subject := site{label: s.Label + forCallers(s)}
 		switch i := slices.IndexFunc(tables, func(other blocks) bool { return reflect.DeepEqual(other, table) }); {
 		case i >= 0:
@@ -112,8 +134,10 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 			tables = append(tables, table)
 		}
 	}
+
+	hasSeveralEntries := len(b.consequences.list)+len(b.others.list)+len(b.approved.list) > 1
 	for i, table := range tables {
-		if len(tables) > 1 || len(b.consequences.list)+len(b.others.list)+len(b.approved.list) > 1 {
+		if len(tables) > 1 || hasSeveralEntries {
 			page.add(caption(labelsOf(subjects[i], b.showAll)))
 		}
 		page.add(table)
@@ -163,13 +187,22 @@ func (d *Diff) withoutSourceNotes() *Diff {
 			t := &a.Traffic[j]
 			t.OldMessage = phrase.LastClause(t.OldMessage)
 			t.NewMessage = phrase.LastClause(t.NewMessage)
-			if t.Before == nil || t.After == nil || len(t.Clusters) == 0 && (len(t.Before.Notes) == 0) != (len(t.After.Notes) == 0) {
+			if needsSourceNotes(t) {
 				continue
 			}
+
 			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Source != "" })
 			t.Notes = nil
 			t.AddNotes(kept...)
 		}
 	}
 	return &out
+}
+
+func needsSourceNotes(t *diff.Traffic) bool {
+	if t.Before == nil || t.After == nil {
+		return true
+	}
+	onlyOneHasNotes := (len(t.Before.Notes) == 0) != (len(t.After.Notes) == 0)
+	return len(t.Clusters) == 0 && onlyOneHasNotes
 }

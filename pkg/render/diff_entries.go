@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -219,7 +220,12 @@ func changeEntry(s *impact.Subject, c *diff.Change) *entry {
 
 // inPlace names the priority and locality of an added or removed host, unless it has neither.
 func inPlace(c *diff.Change) string {
-	if c.Locality == nil || c.Priority == nil || *c.Priority == 0 && c.Locality.Region+c.Locality.Zone+c.Locality.SubZone == "" {
+	if c.Locality == nil || c.Priority == nil {
+		return ""
+	}
+
+	hasLocality := c.Locality.Region+c.Locality.Zone+c.Locality.SubZone != ""
+	if *c.Priority == 0 && !hasLocality {
 		return ""
 	}
 	return " (" + changePlace(c) + ")"
@@ -232,12 +238,7 @@ func withoutHash(text string) string { return generatedSuffix.ReplaceAllString(t
 
 // listOf names up to phrase.Many distinct items, or all.
 func listOf(items []string, showAll bool) string {
-	seen := map[string]bool{}
-	items = slices.DeleteFunc(slices.Clone(items), func(item string) bool {
-		repeated := seen[item]
-		seen[item] = true
-		return repeated
-	})
+	items = grouping.Distinct(items)
 	if showAll {
 		return strings.Join(items, ", ")
 	}
@@ -250,9 +251,12 @@ func labelsOf(sites []site, showAll bool) string {
 	parent := ""
 	for i, s := range sites {
 		label := withoutHash(s.label)
-		switch end := strings.LastIndex(label, " > "); {
-		case label == "" || i > 0 && s.label == sites[i-1].label:
+		isRepeated := i > 0 && s.label == sites[i-1].label
+		if label == "" || isRepeated {
 			continue
+		}
+
+		switch end := strings.LastIndex(label, " > "); {
 		case end >= 0 && label[:end] == parent:
 			label = label[end+len(" > "):]
 		default:
@@ -260,6 +264,7 @@ func labelsOf(sites []site, showAll bool) string {
 		}
 		labels = append(labels, label)
 	}
+
 	if showAll {
 		return strings.Join(labels, ", ")
 	}
@@ -270,14 +275,17 @@ func labelsOf(sites []site, showAll bool) string {
 func placesOf(sites []site, showAll bool) string {
 	var places []string
 	for i, s := range sites {
-		switch previous := sites[max(i-1, 0)]; {
+		previous := sites[max(i-1, 0)]
+		startsFile := i == 0 || s.file != previous.file || s.inOld != previous.inOld
+		switch {
 		case s.file == "":
-		case i == 0 || s.file != previous.file || s.inOld != previous.inOld || s.line == 0:
+		case startsFile || s.line == 0:
 			places = append(places, withoutHash(location(s.file, s.line, s.inOld)))
 		case s.line != previous.line:
 			places = append(places, strconv.Itoa(s.line))
 		}
 	}
+
 	if showAll {
 		return strings.Join(places, ", ")
 	}

@@ -27,6 +27,7 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 		page.Subtitle = d.Old + " → " + d.New
 		groups = diffGroups{computed: groups.computed} // the entries list the other changes
 	}
+
 	for _, a := range byLargestMove(groups.computed) {
 		if len(a.Traffic) == 0 && d.Gate == nil {
 			page.Sections = append(page.Sections, changeSection(&a))
@@ -41,14 +42,26 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 	if len(groups.noEffect) > 0 {
 		page.Sections = append(page.Sections, groupSection(noEffectHeading, groups.noEffect, false))
 	}
-	if at := slices.IndexFunc(page.Sections, func(s htmlreport.Section) bool { return s.Status.Alert }); d.Gate == nil && at >= 0 {
-		worst := page.Sections[at]
-		page.Lead = htmlreport.Lead{Text: worst.Title + ": " + worst.Status.Text, Alert: true}
-		if len(worst.Problems) > 0 {
-			page.Lead.Detail = worst.Problems[0]
-		}
+
+	if d.Gate == nil {
+		page.Lead = firstAlert(page.Sections)
 	}
 	return page.Write(w)
+}
+
+// firstAlert makes a lead of the first section with an alert. It is empty if there is none.
+func firstAlert(sections []htmlreport.Section) htmlreport.Lead {
+	at := slices.IndexFunc(sections, func(s htmlreport.Section) bool { return s.Status.Alert })
+	if at < 0 {
+		return htmlreport.Lead{}
+	}
+
+	worst := sections[at]
+	lead := htmlreport.Lead{Text: worst.Title + ": " + worst.Status.Text, Alert: true}
+	if len(worst.Problems) > 0 {
+		lead.Detail = worst.Problems[0]
+	}
+	return lead
 }
 
 // htmlParts has every row, because the browser folds long tables.

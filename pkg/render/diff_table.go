@@ -44,6 +44,7 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 		rows, omitted = limitRows(mergeEqualHosts(rows))
 	}
 	table := shiftGrid(rows, t)
+
 	if t.Unit == simulate.UnitConnections {
 		detail = joinNonEmpty(", ", "new connections", detail)
 	}
@@ -60,6 +61,7 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	default:
 		table.header[0] = title
 	}
+
 	if verdict != "" {
 		page.add(paragraph{prefix: "  ", text: plain(verdict), wrap: wrapAlways, multiline: true, problem: true})
 	}
@@ -72,6 +74,7 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	default:
 		page.add(line("  ", "shares are unchanged"))
 	}
+
 	for _, remark := range remarksBelow(t, omitted) {
 		page.add(paragraph{prefix: "  ", text: plain(remark), wrap: wrapOnTerminal})
 	}

@@ -32,11 +32,29 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 		}
 		r = joinWarnings(r.Files)
 	}
+
 	page.add(unappliedBlocks(r.Unapplied, o.Verbose))
-	remarks := slices.Collect(slices.Chunk(r.Remarks, 1))
+	page.add(editRemarks(r.Remarks, o)...)
+
 	if !o.Verbose {
-		remarks = fold(r.Remarks, func(r rewrite.Remark) diag.Note { return r.Note })
+		omitExpectedSources(allNotes)
 	}
+	var lines []string
+	for _, part := range allNotes {
+		for _, n := range part.notes {
+			lines = append(lines, n.Format(nil))
+		}
+	}
+	return writeText(w, o, page, notes{texts: grouping.Distinct(lines), wrap: wrapOnTerminal})
+}
+
+// editRemarks lists warnings and notes. Without -v, similar ones share a line.
+func editRemarks(all []rewrite.Remark, o Options) (page blocks) {
+	remarks := slices.Collect(slices.Chunk(all, 1))
+	if !o.Verbose {
+		remarks = fold(all, func(r rewrite.Remark) diag.Note { return r.Note })
+	}
+
 	for _, same := range remarks {
 		label := span{text: "note"}
 		if same[0].IsWarning {
@@ -44,18 +62,7 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 		}
 		page.add(paragraph{text: spans{label, {text: ": " + same[0].Format(nil) + andSimilar(len(same)-1, "-v")}}, hang: 2, wrap: wrapOnTerminal})
 	}
-	if !o.Verbose {
-		omitExpectedSources(allNotes)
-	}
-	var distinct []string
-	for _, part := range allNotes {
-		for _, n := range part.notes {
-			if line := n.Format(nil); !slices.Contains(distinct, line) {
-				distinct = append(distinct, line)
-			}
-		}
-	}
-	return writeText(w, o, page, notes{texts: distinct, wrap: wrapOnTerminal})
+	return page
 }
 
 // editDetails lists the changes of one file, with a table for each effect.

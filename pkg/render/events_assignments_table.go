@@ -96,6 +96,7 @@ func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved 
 	table.rows = nil
 	page := blocks{table}
 	table.hideHeader = true
+
 	heading := func(r *assignmentRow, of []assignmentColumn) (text string) {
 		for _, c := range of {
 			if value := c.text(r); value != "" {
@@ -104,11 +105,13 @@ func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved 
 		}
 		return text
 	}
+
 	for start, end := 0, 0; start < len(rows); start = end {
 		first := &rows[start]
 		for end < len(rows) && rows[end].of == first.of && heading(&rows[end], columns[:moved]) == heading(first, columns[:moved]) {
 			end++
 		}
+
 		if start == 0 || rows[start-1].of != first.of {
 			page.add(paragraph{text: spans{strong(heading(first, columns[:ofAssignment]))}, wrap: wrapOnTerminal})
 		}

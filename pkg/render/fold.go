@@ -92,6 +92,7 @@ func fold[T any](items []T, note func(T) diag.Note) [][]T {
 		n := note(item)
 		return entry{item, n.Size, key{n.Kind(), n.Text, n.Format(nil)}}
 	}))
+
 	for _, kind := range groupBy(entries, func(e *entry) string { return e.kind }) {
 		variants := groupBy(kind, func(e *entry) string { return e.text })
 		if len(variants) > fewItems {
@@ -108,6 +109,7 @@ func fold[T any](items []T, note func(T) diag.Note) [][]T {
 			}
 		}
 	}
+
 	return grouping.Map(groupBy(entries, func(e *entry) key { return e.key }), func(group []*entry) []T {
 		largestFirst := worstFirst(group, func(e *entry) float64 { return e.size })
 		return grouping.Map(largestFirst, func(e *entry) T { return e.item })

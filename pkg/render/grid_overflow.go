@@ -53,6 +53,7 @@ func (t *textWriter) gridWithNamesAbove(g grid) {
 		widths = g.widenedForHeader(g.cellWidths(), true)
 	}
 	room := t.tableWidth() - g.totalWidth(widths) + widths[0]
+
 	nameOf := func(row []gridCell) (name gridCell, above bool) {
 		name = row[0]
 		if name.isZone && name.width() > room {
@@ -60,6 +61,7 @@ func (t *textWriter) gridWithNamesAbove(g grid) {
 		}
 		return name, t.Width > 0 && name.width() > max(room, leastRoom)
 	}
+
 	widths[0] = textwrap.Width(g.header[0])
 	for _, row := range g.rows {
 		if name, above := nameOf(row); !above {
@@ -67,6 +69,7 @@ func (t *textWriter) gridWithNamesAbove(g grid) {
 		}
 	}
 	spare := room - widths[0] - columnGap
+
 	table := t.table(&g, widths)
 	table.writeHeader()
 	cells := make([]gridCell, len(g.header))
@@ -78,6 +81,7 @@ func (t *textWriter) gridWithNamesAbove(g grid) {
 			t.line(g.indent + t.cell(name))
 			cells[0] = gridCell{}
 		}
+
 		var end rowEnd
 		if g.ends != nil {
 			end = g.ends[i]
@@ -173,7 +177,8 @@ func withoutRepeatedRegion(s string) string {
 	words := strings.Split(s, " ")
 	for i, word := range words {
 		region, zone, _ := strings.Cut(word, "/")
-		if region != "" && len(zone) > len(region) && strings.HasPrefix(zone, region) && !strings.ContainsAny(zone, ".:") {
+		extendsRegion := region != "" && len(zone) > len(region) && strings.HasPrefix(zone, region)
+		if extendsRegion && !strings.ContainsAny(zone, ".:") {
 			words[i] = zone
 		}
 	}

@@ -184,10 +184,10 @@ func mergeSmallest(nodes []*flowNode, keep int) []*flowNode {
 		return cmp.Or(cmp.Compare(b.move(), a.move()), cmp.Compare(b.share, a.share))
 	})
 	// There is no point in naming a few of many equally loaded endpoints.
-	for keep > 0 && len(ranked[keep].children) == 0 && ranked[keep].kind != "localities" &&
-		ranked[keep-1].share == ranked[keep].share && ranked[keep-1].move() == ranked[keep].move() {
+	for keep > 0 && ranked[keep].isLeafLike(ranked[keep-1]) {
 		keep--
 	}
+
 	var out []*flowNode
 	rest := map[string][]*flowNode{}
 	for _, n := range nodes {
@@ -197,22 +197,31 @@ func mergeSmallest(nodes []*flowNode, keep int) []*flowNode {
 			rest[n.kind] = append(rest[n.kind], n)
 		}
 	}
+
 	for _, kind := range slices.Sorted(maps.Keys(rest)) {
 		group := rest[kind]
 		if len(group) == 1 {
 			out = append(out, group[0])
 			continue
 		}
+
 		merged := &flowNode{name: fmt.Sprintf("%d %s", len(group), kind), tone: group[0].tone}
 		if slices.ContainsFunc(out, func(n *flowNode) bool { return n.kind == kind }) {
 			merged.name = fmt.Sprintf("%d more %s", len(group), kind)
 		}
 		for _, n := range group {
-			if merged.share += n.share; n.before != nil {
+			merged.share += n.share
+			if n.before != nil {
 				merged.before = new(*cmp.Or(merged.before, new(0.0)) + *n.before)
 			}
 		}
 		out = append(out, merged)
 	}
 	return out
+}
+
+// isLeafLike reports whether a node has nothing below it, and the same share and move as another.
+func (n *flowNode) isLeafLike(other *flowNode) bool {
+	isLeaf := len(n.children) == 0 && n.kind != "localities"
+	return isLeaf && n.share == other.share && n.move() == other.move()
 }

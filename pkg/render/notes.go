@@ -38,30 +38,8 @@ type repeatedNote struct {
 
 // notesOnce states each note once: with its part if only that one has it, and otherwise among the shared notes.
 func notesOnce(parts []noted, showAll bool) (own []diag.Notes, shared diag.Notes) {
-	var order []*repeatedNote
-	byText := map[string]*repeatedNote{}
-	for i, part := range parts {
-		for _, n := range part.notes {
-			line := n.Format(nil)
-			r := byText[line]
-			if r == nil {
-				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.subject, part.name), isSubject: map[string]bool{}}
-				byText[line] = r
-				order = append(order, r)
-			}
-			subject := cmp.Or(n.subject, part.name)
-			if n.subject != "" && len(parts) > 1 && !n.ofCluster {
-				subject = n.subject + " of " + part.name
-			}
-			if !r.isSubject[subject] {
-				r.isSubject[subject], r.subjects = true, append(r.subjects, subject)
-			}
-			r.last = i
-			r.qualified = r.qualified || n.subject != ""
-		}
-	}
 	own = make([]diag.Notes, len(parts))
-	for _, r := range order {
+	for _, r := range collectRepeats(parts) {
 		switch first, last := parts[r.first], parts[r.last]; {
 		case first.name != last.name || first.place != last.place:
 			shared = append(shared, r.listed(showAll))
@@ -74,6 +52,35 @@ func notesOnce(parts []noted, showAll bool) (own []diag.Notes, shared diag.Notes
 		}
 	}
 	return own, shared
+}
+
+// collectRepeats returns the distinct notes of the parts in order, each with the subjects that have it.
+func collectRepeats(parts []noted) []*repeatedNote {
+	var order []*repeatedNote
+	byText := map[string]*repeatedNote{}
+	for i, part := range parts {
+		for _, n := range part.notes {
+			line := n.Format(nil)
+			r := byText[line]
+			if r == nil {
+				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.subject, part.name), isSubject: map[string]bool{}}
+				byText[line] = r
+				order = append(order, r)
+			}
+
+			subject := cmp.Or(n.subject, part.name)
+			if n.subject != "" && len(parts) > 1 && !n.ofCluster {
+				subject = n.subject + " of " + part.name
+			}
+			if !r.isSubject[subject] {
+				r.isSubject[subject] = true
+				r.subjects = append(r.subjects, subject)
+			}
+			r.last = i
+			r.qualified = r.qualified || n.subject != ""
+		}
+	}
+	return order
 }
 
 // listed returns the note followed by its subjects.

@@ -13,21 +13,30 @@ func omitExpectedSources(parts []noted) {
 	choiceIn := func(part *noted, n partNote) (c choice, file string) {
 		return choice{part.name, part.place, n.subject + n.Subject, n.Code}, n.Source
 	}
+
 	chosen := map[choice]string{}
 	varies := map[choice]bool{}
 	for i := range parts {
 		for _, n := range parts[i].notes {
-			if c, file := choiceIn(&parts[i], n); file != "" {
-				varies[c] = varies[c] || chosen[c] != "" && chosen[c] != file
-				chosen[c] = file
+			c, file := choiceIn(&parts[i], n)
+			if file == "" {
+				continue
 			}
+			if chosen[c] != "" && chosen[c] != file {
+				varies[c] = true
+			}
+			chosen[c] = file
 		}
 	}
+
 	for i := range parts {
 		part := &parts[i]
 		part.notes = slices.DeleteFunc(part.notes, func(n partNote) bool {
 			c, file := choiceIn(part, n)
-			return file != "" && !varies[c] && (isAtOrAbove(file, part.file) || isAtOrAbove(part.file, file))
+			if file == "" || varies[c] {
+				return false
+			}
+			return isAtOrAbove(file, part.file) || isAtOrAbove(part.file, file)
 		})
 	}
 }

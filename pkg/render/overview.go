@@ -16,7 +16,10 @@ const (
 
 // isLarge reports whether an input has so many subjects or hosts that a long report on it should be an overview.
 func isLarge(subjects, hosts int) bool {
-	return subjects > manyItems || subjects > 1 && hosts > largeInput
+	if subjects <= 1 {
+		return false
+	}
+	return subjects > manyItems || hosts > largeInput
 }
 
 // isTooLong reports whether the details of some items exceed maxPageLines.

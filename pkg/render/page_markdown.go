@@ -41,11 +41,14 @@ func (m markdownWriter) fit(page blocks, room int, unit string) string {
 		if text == "" {
 			continue
 		}
+
 		separator := "\n"
-		if len(parts) == 0 || inList && isList(b) {
+		continuesList := inList && isList(b)
+		if len(parts) == 0 || continuesList {
 			separator = ""
 		}
 		inList = isList(b)
+
 		room -= len(separator) + len(text)
 		if room < 0 && !m.showAll {
 			parts = append(parts, notShown(len(page)-i, unit))

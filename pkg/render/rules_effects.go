@@ -60,6 +60,7 @@ func conditionOf(qualifier string) condition {
 	case "name", "choice_count":
 		return condition{"for the field %s", qualifier}
 	}
+
 	if version, found := strings.CutPrefix(qualifier, ">="); found {
 		return condition{"since %s", version}
 	}

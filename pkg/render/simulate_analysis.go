@@ -88,6 +88,7 @@ func failureGrid(r *simulate.Result) grid {
 	if untraced {
 		g.header = append(g.header, "untraced")
 	}
+
 	for _, f := range r.Failures {
 		name := f.Name
 		if len(f.Equivalent) > 0 {
@@ -98,6 +99,7 @@ func failureGrid(r *simulate.Result) grid {
 		if r.RPS > 0 {
 			load = numberCell(perSecond(hottest.Rate), hottest.Rate)
 		}
+
 		row := []gridCell{
 			textCell(name), shareCell(f.Lost).alertIf(f.Lost > 0), shareCell(f.ToDead).alertIf(f.ToDead > 0),
 			shareCell(f.FailUnreported).alertIf(f.FailUnreported > 0), textCell(hottest.Address), load.alertIf(f.Overloaded > 0),

@@ -32,6 +32,7 @@ func (a *answer) factBlocks(label string, verbose bool) (page blocks) {
 	if !hasShares(a.Result) {
 		return nil
 	}
+
 	var f facts
 	r := a.Result
 	f.addOutcome(r)
@@ -39,7 +40,9 @@ func (a *answer) factBlocks(label string, verbose bool) (page blocks) {
 	if assumesEqualSpeed(r) {
 		f.add(unstyled, "least_request: hosts are assumed to be equally fast")
 	}
-	if r.ZoneAware.Mode != "off" && r.ZoneAware.Mode != "" && (r.Fleet == nil || verbose) {
+	isZoneAware := r.ZoneAware.Mode != "off" && r.ZoneAware.Mode != ""
+	showsZoneMode := r.Fleet == nil || verbose
+	if isZoneAware && showsZoneMode {
 		f.add(unstyled, "zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), r.ZoneAware.Reason)
 	}
 	if r.Subset != nil {
@@ -52,6 +55,7 @@ func (a *answer) factBlocks(label string, verbose bool) (page blocks) {
 	if s := r.Sample; s != nil {
 		f.add(unstyled, "%d simulated requests (seed %d): %d dropped, %d unavailable", s.Requests, s.Seed, s.Dropped, s.Unavailable)
 	}
+
 	for _, line := range f {
 		page.add(paragraph{marker: "- ", text: painted(label+line.text, line.color), hang: 2, wrap: wrapOnTerminal})
 	}
@@ -107,14 +111,19 @@ func (f *facts) addDecisions(r *simulate.Result) {
 // addOutcome says what becomes of requests when endpoints refuse connections.
 func (f *facts) addOutcome(r *simulate.Result) {
 	o := r.Outcome
-	if o == nil || len(o.Detection) == 0 && !hasRetries(r) {
+	if o == nil {
 		return
 	}
+	if len(o.Detection) == 0 && !hasRetries(r) {
+		return
+	}
+
 	f.add(unstyled, "outcome: %s of requests succeed, %s fail%s; %.2f attempts per request",
 		phrase.PercentColumn(o.Success), phrase.PercentColumn(o.Failed), rate(o.Failed*r.RPS, r.RPS), o.AttemptsPerRequest)
 	if o.BestCase {
 		f.add(yellow, "this is the best case: concurrent retries are limited, so more requests fail unless hosts answer at once")
 	}
+
 	for _, d := range o.Detection {
 		color := unstyled
 		text := fmt.Sprintf("%d of %s detected", d.Detected, escape.Count(d.Unreachable, "unreachable host"))
@@ -190,16 +199,26 @@ func priorityLines(priorities []simulate.Priority) []string {
 	for i := 0; i < len(priorities); i++ {
 		p := &priorities[i]
 		line, end := priorityLine(p), i
-		for p.Hosts == 0 && end+1 < len(priorities) && priorities[end+1].Cluster == p.Cluster && priorities[end+1].Hosts == 0 && priorities[end+1].Load == p.Load && priorities[end+1].Panic == p.Panic {
+		for end+1 < len(priorities) && inSameGap(p, &priorities[end+1]) {
 			end++
 		}
+
 		name := fmt.Sprintf("priority %d: ", p.Priority)
 		if end > i {
 			name = fmt.Sprintf("priorities %d to %d: ", p.Priority, priorities[end].Priority)
 		}
-		lines, i = append(lines, joinNonEmpty(" ", p.Cluster, name+line)), end
+		lines = append(lines, joinNonEmpty(" ", p.Cluster, name+line))
+		i = end
 	}
 	return lines
+}
+
+// inSameGap reports whether two priorities have no hosts, and one line can describe both.
+func inSameGap(a, b *simulate.Priority) bool {
+	if a.Hosts != 0 || b.Hosts != 0 {
+		return false
+	}
+	return a.Cluster == b.Cluster && a.Load == b.Load && a.Panic == b.Panic
 }
 
 // priorityLine is the reason for a priority's share.

@@ -49,6 +49,7 @@ func (s *Simulation) headline(answers []*answer) headline {
 	if len(answers) == 0 {
 		return headline{text: "Nothing was simulated"}
 	}
+
 	condition, spelledOut := s.condition()
 	var h headline
 	if groups := sideBySide(answers); len(groups) == 1 {
@@ -59,15 +60,22 @@ func (s *Simulation) headline(answers []*answer) headline {
 	if spelledOut != "" {
 		h.reasons = slices.Insert(h.reasons, 0, spelledOut)
 	}
+
 	if at := s.Context.RejectedAt; at != "" && h.refusal == nil {
-		h.reasons = slices.Insert(h.reasons, 0, sentence("Without that error, for "+h.text))
-		h.text, h.place = "Envoy rejects the configuration at "+at, ""
-		h.alert = true
+		h = h.behindRejection(at)
 	}
 	if n := s.Context.Unread; n > 0 {
 		h.text += "; " + escape.Count(n, "input") + " could not be read"
 		h.alert = true
 	}
+	return h
+}
+
+// behindRejection puts an error of the whole configuration first, and makes the answer its first reason.
+func (h headline) behindRejection(at string) headline {
+	h.reasons = slices.Insert(h.reasons, 0, sentence("Without that error, for "+h.text))
+	h.text, h.place = "Envoy rejects the configuration at "+at, ""
+	h.alert = true
 	return h
 }
 
@@ -88,6 +96,7 @@ func (s *Simulation) condition() (c scenario.Condition, spelledOut string) {
 func groupHeadline(group []*answer, condition scenario.Condition, stated *objection) headline {
 	group = worstFirst(group, func(a *answer) float64 { return a.problem().severity })
 	h := headline{alert: group[0].hasProblem(), place: groupPlace(group)}
+
 	accepted, refused := partition(group, func(a *answer) bool { return a.refusal == nil })
 	var clauses []string
 	for _, a := range refused {
@@ -105,6 +114,7 @@ func groupHeadline(group []*answer, condition scenario.Condition, stated *object
 			h.reasons = append(h.reasons, sentence(capitalized(joinNonEmpty(", ", a.refusal.premise, condition.Failure, a.consequence.details))))
 		}
 	}
+
 	if len(accepted) > 0 {
 		clauses = append(clauses, joinNonEmpty(", ", condition.Failure, describeClients(accepted, len(refused) > 0)))
 	}
@@ -140,6 +150,7 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 	if len(troubled) == 0 {
 		return headline{text: all + ": " + joinNonEmpty(", ", condition.Settings, condition.Failure, describeUntroubled(fine))}
 	}
+
 	worst := troubled[0]
 	h := headline{alert: true, refusal: worst.refusal}
 	if f := worst.refusal; f != nil {
@@ -151,6 +162,7 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 			return h
 		}
 	}
+
 	verb := "have"
 	if len(troubled) == 1 {
 		verb = "has"

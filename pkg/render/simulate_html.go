@@ -25,28 +25,31 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 	for i, a := range answers {
 		a.notes = own[i]
 	}
+
 	groups := groupResults(answers)
 	page := htmlreport.Page{
 		Title: "Traffic simulation", Subtitle: escape.Count(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
 		Lead: head.lead(), Notes: slices.Clone(s.Notes), Assumptions: shared.Format(nil),
 	}
-	many, rows, omitted := len(s.Results) > htmlreport.OpenSections, 0, 0
+
+	many := len(s.Results) > htmlreport.OpenSections
+	rows, omitted := 0, 0
 	for i, g := range groups {
 		if many && rows > maxPageRows && !o.ShowAll {
 			omitted += len(g.members)
 			continue
 		}
+
 		section := g.section()
 		if len(answers) == 1 { // it is the lead of the page
 			section.Lead = htmlreport.Lead{}
 		}
 		g.id = "section-" + strconv.Itoa(i)
-		section.ID, rows = g.id, rows+diagramRows*len(section.Frames)+len(section.Facts)/4
-		for _, t := range section.Tables {
-			rows += len(t.Rows)
-		}
+		section.ID = g.id
 		page.Sections = append(page.Sections, section)
+		rows += heightInRows(&section)
 	}
+
 	if many {
 		page.Overview = overview(groups)
 	}
@@ -55,6 +58,15 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 			"select one with --name or --route, or use --show-all", escape.Count(omitted, "result")))
 	}
 	return page.Write(w)
+}
+
+// heightInRows estimates the size of a section in rows of a table.
+func heightInRows(section *htmlreport.Section) int {
+	rows := diagramRows*len(section.Frames) + len(section.Facts)/4
+	for _, t := range section.Tables {
+		rows += len(t.Rows)
+	}
+	return rows
 }
 
 // section describes an answer in HTML.
@@ -139,6 +151,7 @@ func (t shareTable) endpointGrid() grid {
 	if r.Unit == simulate.UnitConnections {
 		g.title = connectionsTitle
 	}
+
 	column := columnsOf(&g, r.Endpoints)
 	column("endpoint", func(e endpoint) gridCell { return textCell(e.Address) })
 	if len(r.Clusters) > 0 {
@@ -152,6 +165,7 @@ func (t shareTable) endpointGrid() grid {
 	}
 	column("health", func(e endpoint) gridCell { return textCell(e.Health).alertIf(isDead(e)) })
 	column("weight", func(e endpoint) gridCell { return numberCell(fmt.Sprint(e.Weight), float64(e.Weight)) })
+
 	for _, c := range t {
 		if hasShares(c.result) {
 			column(c.title, func(e endpoint) gridCell { return shareCell(c.shareOf(e)) })
@@ -160,6 +174,7 @@ func (t shareTable) endpointGrid() grid {
 	if t.showsChange() {
 		column("change", func(e endpoint) gridCell { return changeCell(e.Share - t[0].shareOf(e)) })
 	}
+
 	if busyshare.Visible(r) {
 		column(busyTitle, func(e endpoint) gridCell { return shareCell(e.ShareUnderLoad()) })
 	}
@@ -172,6 +187,7 @@ func (t shareTable) endpointGrid() grid {
 	if r.Sample != nil {
 		column("sampled", func(e endpoint) gridCell { return shareCell(cmp.Or(e.Sampled, &simulate.Sampled{}).SampledShare) })
 	}
+
 	column("why", func(e endpoint) gridCell { return textCell(e.Why) })
 	return g
 }

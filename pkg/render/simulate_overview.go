@@ -16,7 +16,9 @@ func ranked(answers []*answer) []*answer {
 		if a.mayNeedNoHosts() && !a.hasProblem() {
 			return 0
 		}
-		if a.hasProblem() && a.consequence.severity > 0 || len(a.Endpoints) == 0 {
+
+		harmsTraffic := a.hasProblem() && a.consequence.severity > 0
+		if harmsTraffic || len(a.Endpoints) == 0 {
 			return a.problem().severity - 1
 		}
 		return max(a.problem().severity-1, 0) - *healthyCell(a.Result).value/hotness(a.Result)
@@ -28,8 +30,10 @@ func ranked(answers []*answer) []*answer {
 func (a *answer) status(amongMany bool) string {
 	shares := a.consequence.details
 	isLoss := a.consequence.severity >= drops && a.consequence.severity < violates
+	isPresentLoss := isLoss && len(a.Failures) == 0
+	hasShortForm := isPresentLoss || a.mayNeedNoHosts()
 	switch times := hotness(a.Result); {
-	case (isLoss && len(a.Failures) == 0 || a.mayNeedNoHosts()) && amongMany:
+	case amongMany && hasShortForm:
 		shares = a.consequence.status
 	case a.notable || a.consequence.severity > 0 || !hasShares(a.Result):
 	case times > 1:
@@ -39,6 +43,7 @@ func (a *answer) status(amongMany bool) string {
 	case len(a.Endpoints) == 1:
 		shares = "100% to " + a.Endpoints[0].Address
 	}
+
 	if a.refusal == nil {
 		return withoutRepeatedRegion(shares)
 	}
@@ -72,6 +77,7 @@ func overviewGrid(m medium, rows []*answer, status func(*answer) string) grid {
 			column(title, func(a *answer) gridCell { return textCell(text(a)) })
 		}
 	}
+
 	name := func(a *answer) gridCell { return textCell(a.name()) }
 	if slices.ContainsFunc(rows, func(a *answer) bool { return a.Route != nil }) {
 		column("route", name)
@@ -89,6 +95,7 @@ func overviewGrid(m medium, rows []*answer, status func(*answer) string) grid {
 			column("hosts", func(a *answer) gridCell { return hostsCell(a.Result) })
 		}
 	}
+
 	columnIfVaries("client", false, func(a *answer) string { return clientTitle(a.Client) })
 	if m != inHTML {
 		addRequestedFigures(column, rows)
@@ -125,6 +132,7 @@ func overviewBlocks(m medium, answers, all []*answer, stated *objection) (page b
 	if len(answers) == 0 {
 		return nil
 	}
+
 	rows := ranked(answers)
 	withoutShares, _ := partition(rows, func(a *answer) bool { return !hasShares(a.Result) })
 	limit := overviewRows
@@ -135,6 +143,7 @@ func overviewBlocks(m medium, answers, all []*answer, stated *objection) (page b
 		limit = 0
 	}
 	shown, rest := shortlist(rows, limit, (*answer).kind)
+
 	table := overviewGrid(m, shown, func(a *answer) string {
 		isAmbiguous := slices.ContainsFunc(all, func(other *answer) bool { return other.name() == a.name() && other.File != a.File })
 		if isAmbiguous {
@@ -148,12 +157,19 @@ func overviewBlocks(m medium, answers, all []*answer, stated *objection) (page b
 		table.footer = overviewFooter(len(rest), len(troubled), noun, flag)
 	}
 	page.add(gap{}, table, gap{})
+
+	return append(page, refusalBlocks(rows, stated)...)
+}
+
+// refusalBlocks lists the refusals of some answers, except stated, which may be nil.
+func refusalBlocks(rows []*answer, stated *objection) (page blocks) {
 	var refusals []remark
 	for _, a := range rows {
 		if f := a.refusal; f != nil && !f.is(stated) {
 			refusals = append(refusals, remark{diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, a.name()})
 		}
 	}
+
 	for _, text := range foldRemarks(refusals) {
 		page.add(paragraph{text: plain(text), hang: 2, wrap: wrapOnTerminal, problem: true})
 	}

@@ -31,11 +31,13 @@ func (s *Simulation) page(m medium, o Options) (body, end blocks) {
 	head := s.headline(answers)
 	groups := sideBySide(answers)
 	body = head.blocks()
+
 	own, shared := notesOnce(notedAnswers(answers, o), o.ShowAll)
 	texts := append(slices.Concat(own...), shared...).Format(nil)
 	section := func(group []*answer) blocks {
 		return append(groupHeadline(group, scenario.Condition{}, head.refusal).blocks(), groupBlocks(m, group, o)...)
 	}
+
 	switch {
 	case len(groups) == 1:
 		body.add(groupBlocks(m, groups[0], o)...)
@@ -63,17 +65,24 @@ func (s *Simulation) page(m medium, o Options) (body, end blocks) {
 // sideBySide puts together the clients of one assignment, unless comparisons, rates or samples take their room.
 func sideBySide(answers []*answer) (groups [][]*answer) {
 	for _, a := range answers {
-		if last := len(groups) - 1; last >= 0 && len(groups[last]) == 1 && a.before == nil && onlyShares(a.Result) {
-			first := groups[last][0]
-			isSameSubject := first.Name == a.Name && first.File == a.File && first.Line == a.Line
-			if isSameSubject && first.Client != a.Client {
-				groups[last] = append(groups[last], a)
-				continue
-			}
+		if last := len(groups) - 1; last >= 0 && fitsBeside(groups[last], a) {
+			groups[last] = append(groups[last], a)
+		} else {
+			groups = append(groups, []*answer{a})
 		}
-		groups = append(groups, []*answer{a})
 	}
 	return groups
+}
+
+// fitsBeside reports whether an answer can be the second client of a group.
+func fitsBeside(group []*answer, a *answer) bool {
+	if len(group) != 1 || a.before != nil || !onlyShares(a.Result) {
+		return false
+	}
+
+	first := group[0]
+	isSameSubject := first.Name == a.Name && first.File == a.File && first.Line == a.Line
+	return isSameSubject && first.Client != a.Client
 }
 
 // asksForDetails reports whether a result has something that only its own section shows.
@@ -82,7 +91,9 @@ func asksForDetails(a *answer) bool { return len(a.Steps)+len(a.Keys) > 0 || a.S
 // isSmall reports whether a row of the overview can say all there is to say about a subject.
 func isSmall(group []*answer) bool {
 	return !slices.ContainsFunc(group, func(a *answer) bool {
-		return len(a.Endpoints) > 1 || len(a.Clusters) > 1 || hasShares(a.Result) && len(a.Drops)+len(a.reasons) > 0 || asksForDetails(a)
+		isSplit := len(a.Endpoints) > 1 || len(a.Clusters) > 1
+		needsExplanation := hasShares(a.Result) && len(a.Drops)+len(a.reasons) > 0
+		return isSplit || needsExplanation || asksForDetails(a)
 	})
 }
 
@@ -112,13 +123,15 @@ func closingNotes(m medium, texts, run []string) blocks {
 // groupBlocks has what follows the headline of one subject. The ranking of failures takes the place of the shares.
 func groupBlocks(m medium, group []*answer, o Options) (page blocks) {
 	first := group[0]
-	onlyRanking := len(first.Failures) > 0 && first.before == nil && !asksForDetails(first) && !o.showsEverything()
+	wantsShares := first.before != nil || asksForDetails(first) || o.showsEverything()
+	onlyRanking := len(first.Failures) > 0 && !wantsShares
 	client := func(a *answer, form affixes) string {
 		if len(group) == 1 {
 			return ""
 		}
 		return form.around(clientTitle(a.Client))
 	}
+
 	for _, a := range group {
 		if ranking := failureGrid(a.Result).ranking(); len(ranking.rows) > 0 {
 			ranking.title += client(a, affixes{" (", ")"})
@@ -128,12 +141,14 @@ func groupBlocks(m medium, group []*answer, o Options) (page blocks) {
 			page.add(gap{}, ranking)
 		}
 	}
+
 	if !onlyRanking {
 		page.add(newShareTable(group).blocks(o.showsEverything()))
 		for _, a := range group {
 			page.add(fleetBlocks(m, a.Fleet, client(a, affixes{" (", ")"}), o))
 		}
 	}
+
 	page.add(gap{})
 	for _, a := range group {
 		page.add(a.factBlocks(client(a, affixes{after: ": "}), o.Verbose || len(a.Steps) > 0))

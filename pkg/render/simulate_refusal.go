@@ -44,6 +44,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	}
 	f := &objection{client: r.Client, cause: r.Cause, premise: "if " + clientTitle(r.Client) + " accepted it", notes: hintNotes(r.Cause)}
 	f.problem = problem{refused, refusalStatus(r.Verdict), verdictSentence(r.Client, r.Verdict, object, causeText(r))}
+
 	grpcDiffers := ""
 	if r.Cause != nil && r.Cause.Rule == "drop-overloads-multiple" { // its hint recommends the shares that follow
 		f.details = verdictSentence(r.Client, r.Verdict, object, "") + ", because it supports only one drop category"
@@ -52,6 +53,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	if o.Verbose && r.Message != causeText(r) {
 		f.reasons = append(f.reasons, clientTitle(r.Client)+" reports: "+r.Message)
 	}
+
 	way := ""
 	switch substitute := context.Substitute; {
 	case substitute == nil:
@@ -65,6 +67,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	default:
 		f.premise = "with a name"
 	}
+
 	if text := joinNonEmpty("; ", afterRejection(r, context), grpcDiffers, way); text != "" {
 		f.notes.Add(diag.Note{Code: "after-rejection", Text: text})
 	}
@@ -132,7 +135,8 @@ func (f *objection) is(other *objection) bool {
 	if other == nil || f.cause == nil || other.cause == nil {
 		return false
 	}
-	return obstacle.SameRuleAndField(f.cause, other.cause) && f.cause.File == other.cause.File && f.cause.Span == other.cause.Span && f.client == other.client
+	isSamePlace := f.cause.File == other.cause.File && f.cause.Span == other.cause.Span
+	return f.client == other.client && isSamePlace && obstacle.SameRuleAndField(f.cause, other.cause)
 }
 
 // String returns the refusal with its place.

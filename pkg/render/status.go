@@ -150,6 +150,22 @@ type explained struct {
 
 // explanations says why updates have not arrived, once for each reason.
 func (p *statusPage) explanations() {
+	all := p.distinctExplanations()
+	var rest []*explained
+	if !p.showAll {
+		all, rest = shortlist(all, phrase.Few, func(x *explained) delivery.Code { return x.Code })
+	}
+
+	for _, x := range all {
+		p.explanation(x)
+	}
+	if len(rest) > 0 {
+		p.prose("", andMore(len(rest), "reasons"))
+	}
+}
+
+// distinctExplanations returns each explanation with the proxies and subjects that it applies to.
+func (p *statusPage) distinctExplanations() []*explained {
 	var all []*explained
 	byReason := map[delivery.Explanation]*explained{}
 	for _, proxy := range p.report.Proxies {
@@ -157,6 +173,7 @@ func (p *statusPage) explanations() {
 			if r.Explanation == nil {
 				continue
 			}
+
 			x := byReason[*r.Explanation]
 			if x == nil {
 				x = &explained{Explanation: r.Explanation}
@@ -169,16 +186,7 @@ func (p *statusPage) explanations() {
 			}
 		}
 	}
-	var rest []*explained
-	if !p.showAll {
-		all, rest = shortlist(all, phrase.Few, func(x *explained) delivery.Code { return x.Code })
-	}
-	for _, x := range all {
-		p.explanation(x)
-	}
-	if len(rest) > 0 {
-		p.prose("", andMore(len(rest), "reasons"))
-	}
+	return all
 }
 
 func (p *statusPage) explanation(x *explained) {
@@ -260,30 +268,37 @@ func (p *statusPage) scope() {
 		if proxy.State != drift.InSync || len(proxy.Aspects) == 0 {
 			continue
 		}
-		var compared, others []string
-		for _, aspect := range []drift.Aspect{drift.Endpoints, drift.ClusterSettings, drift.Routes, drift.Listeners} {
-			if slices.Contains(proxy.Aspects, aspect) {
-				compared = append(compared, spaced(aspect))
-			} else {
-				others = append(others, spaced(aspect))
-			}
-		}
-		if slices.Contains(proxy.Aspects, drift.Listeners) {
-			others = append(others, "the settings of listeners")
-		}
-		others = append(others, "the drop rate in effect") // no page shows it, and a removed drop can stay active
-		text := "in sync covers " + strings.Join(compared, ", ") + "; not compared: " + strings.Join(others, ", ")
+		text := describeAspects(proxy.Aspects)
 		if proxies[text] == nil {
 			scopes = append(scopes, text)
 		}
 		proxies[text] = append(proxies[text], proxy.Source)
 	}
+
 	for _, text := range scopes {
 		if len(scopes) > 1 {
 			text += " (on " + p.names(proxies[text]) + ")"
 		}
 		p.prose("", text)
 	}
+}
+
+// describeAspects names the aspects that were compared, and those that were not.
+func describeAspects(aspects []drift.Aspect) string {
+	var compared, others []string
+	for _, aspect := range []drift.Aspect{drift.Endpoints, drift.ClusterSettings, drift.Routes, drift.Listeners} {
+		if slices.Contains(aspects, aspect) {
+			compared = append(compared, spaced(aspect))
+		} else {
+			others = append(others, spaced(aspect))
+		}
+	}
+
+	if slices.Contains(aspects, drift.Listeners) {
+		others = append(others, "the settings of listeners")
+	}
+	others = append(others, "the drop rate in effect") // no page shows it, and a removed drop can stay active
+	return "in sync covers " + strings.Join(compared, ", ") + "; not compared: " + strings.Join(others, ", ")
 }
 
 func (p *statusPage) summary() {

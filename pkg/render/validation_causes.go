@@ -40,7 +40,12 @@ func followsFrom(f, cause *diag.Finding) bool {
 }
 
 func surrounds(outer, inner diag.Span) bool {
-	before := func(a, b diag.Position) bool { return a.Line < b.Line || a.Line == b.Line && a.Column < b.Column }
+	before := func(a, b diag.Position) bool {
+		if a.Line != b.Line {
+			return a.Line < b.Line
+		}
+		return a.Column < b.Column
+	}
 	return outer != inner && !before(inner.Start, outer.Start) && !before(outer.End, inner.End)
 }
 
@@ -111,7 +116,8 @@ var followsError = map[string]func(f, err *diag.Finding) bool{
 // hasUnreadField reports whether an error is about a field that Envoy does not read, within what a finding is about.
 func hasUnreadField(f, err *diag.Finding) bool {
 	isWithin := len(err.Path) > len(f.Path) && slices.Equal(err.Path[:len(f.Path)], f.Path)
-	return isWithin && err.Meant == nil && (err.Rule == "unknown-field" || err.Rule == "merge-key")
+	isUnread := err.Rule == "unknown-field" || err.Rule == "merge-key"
+	return isWithin && isUnread && err.Meant == nil
 }
 
 // causesFirst moves each consequence behind its cause.

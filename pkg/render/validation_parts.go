@@ -57,6 +57,34 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 		counts[kind]++
 		byVerdict[verdict] = counts
 	}
+
+	bootstraps := v.unacceptedBootstraps(client)
+	rest := v.Coverage.Checked.Total()
+	for owner, verdict := range bootstraps {
+		add(verdict, coverage.Bootstrap)
+		rest -= v.Coverage.ByOwner[owner]
+	}
+
+	for i := range v.Resources {
+		r := &v.Resources[i]
+		verdict, subject := r.Verdicts[client].Kind, r.Subjects[client]
+		neverLoaded := client == diag.Envoy && bootstraps[subject.Owner] != ""
+		isCounted := subject.Kind == coverage.Bootstrap || neverLoaded
+		if verdict == diag.Accept || isCounted || v.repeatsCluster(r, client) {
+			continue
+		}
+		add(verdict, subject.Kind)
+		rest -= subject.Parts
+	}
+
+	if client == diag.GRPC && v.Coverage.HasSocketListeners {
+		rest = v.countVerdicts(client, diag.Accept)
+	}
+	return byVerdict, rest > 0
+}
+
+// unacceptedBootstraps returns the verdict on each bootstrap that a client does not accept. A rejection outranks the others.
+func (v *Validation) unacceptedBootstraps(client diag.Client) map[coverage.Owner]diag.VerdictKind {
 	bootstraps := map[coverage.Owner]diag.VerdictKind{}
 	for i := range v.Resources {
 		verdict, subject := v.Resources[i].Verdicts[client].Kind, v.Resources[i].Subjects[client]
@@ -64,31 +92,16 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 			bootstraps[subject.Owner] = verdict
 		}
 	}
-	rest := v.Coverage.Checked.Total()
-	for owner, verdict := range bootstraps {
-		add(verdict, coverage.Bootstrap)
-		rest -= v.Coverage.ByOwner[owner]
-	}
-	for i := range v.Resources {
-		r := &v.Resources[i]
-		verdict, subject := r.Verdicts[client].Kind, r.Subjects[client]
-		neverLoaded := client == diag.Envoy && bootstraps[subject.Owner] != ""
-		if verdict == diag.Accept || subject.Kind == coverage.Bootstrap || neverLoaded || v.repeatsCluster(r, client) {
-			continue
-		}
-		add(verdict, subject.Kind)
-		rest -= subject.Parts
-	}
-	if client == diag.GRPC && v.Coverage.HasSocketListeners {
-		rest = v.countVerdicts(client, diag.Accept)
-	}
-	return byVerdict, rest > 0
+	return bootstraps
 }
 
 // repeatsCluster reports whether a resource is the unused load_assignment of a cluster that has the same verdict without it.
 func (v *Validation) repeatsCluster(r *validate.Resource, client diag.Client) bool {
-	return r.Subjects[client].Superseded && slices.ContainsFunc(v.Resources, func(other validate.Resource) bool {
-		isSameCluster := other.File == r.File && other.Cluster != nil && r.Cluster != nil && other.Cluster.Name == r.Cluster.Name
+	if !r.Subjects[client].Superseded || r.Cluster == nil {
+		return false
+	}
+	return slices.ContainsFunc(v.Resources, func(other validate.Resource) bool {
+		isSameCluster := other.File == r.File && other.Cluster != nil && other.Cluster.Name == r.Cluster.Name
 		return isSameCluster && !other.Subjects[client].Superseded && other.Verdicts[client].Kind == r.Verdicts[client].Kind
 	})
 }
@@ -100,6 +113,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 	if counts, found := byVerdict[diag.NotApplicable]; found {
 		text = plain(" There is no " + title + " result for " + joinParts(countParts(counts, v.Coverage.Checked)) + ".")
 	}
+
 	lead, end := " "+title+" ", ""
 	if hasErrors && len(byVerdict) == 0 {
 		lead += "still "
@@ -113,6 +127,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 			say(verdict, joinParts(countParts(counts, v.Coverage.Checked)))
 		}
 	}
+
 	breaksFile := func(r validate.Resource) bool {
 		return r.Subjects[client].BreaksFile && r.Verdicts[client].Kind == diag.Rejected
 	}
@@ -121,6 +136,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 	} else if acceptsRest {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 	}
+
 	if end != "" {
 		end = v.notChecked(client) + end
 	}

@@ -56,12 +56,14 @@ func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
 	if o.Verbose || o.ShowAll {
 		return shown, omitted
 	}
+
 	failing := o.failing()
 	followers := followersOfErrors(shown)
-	shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool {
+	var kept []*diag.Finding
+	for _, f := range shown {
 		switch {
 		case f.Severity >= failing:
-			return false
+			kept = append(kept, f)
 		case v.dependsOnCluster(f):
 			omitted.conditional[f.Severity]++
 		case followers[f]:
@@ -69,11 +71,10 @@ func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
 		case isMinor(f):
 			omitted.minor++
 		default:
-			return false
+			kept = append(kept, f)
 		}
-		return true
-	})
-	return shown, omitted
+	}
+	return kept, omitted
 }
 
 // minorRules are about what works as it was meant to, with their usual severity. A higher one means that the user asked for the
@@ -89,7 +90,12 @@ var conditionalRules = map[string]diag.Severity{"priority-without-health-source"
 // dependsOnCluster reports whether a finding holds only unless the cluster, which was not given, defines something.
 func (v *Validation) dependsOnCluster(f *diag.Finding) bool {
 	usual, ok := conditionalRules[f.Rule]
-	return ok && f.Severity <= usual && f.ResourceIndex >= 0 && f.ResourceIndex < len(v.Resources) && v.Resources[f.ResourceIndex].Cluster == nil
+	if !ok || f.Severity > usual {
+		return false
+	}
+
+	hasResource := f.ResourceIndex >= 0 && f.ResourceIndex < len(v.Resources)
+	return hasResource && v.Resources[f.ResourceIndex].Cluster == nil
 }
 
 // sortBySeverity puts errors first, for formats that may have to cut the list.

@@ -15,10 +15,12 @@ func (v *Validation) summary(omitted omissions) spans {
 	counts := v.count()
 	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info] + omitted.followers[diag.Info]
 	counts[diag.Warning] -= omitted.followers[diag.Warning]
+
 	text := plain(v.checked() + ": " + v.found(counts) + ".")
 	for _, client := range v.Clients {
 		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
 	}
+
 	passesForEnvoy := counts[diag.Error] == 0 && slices.Contains(v.Clients, diag.Envoy) && v.countVerdicts(diag.Envoy, diag.Accept) > 0
 	if v.HasBareFile && passesForEnvoy {
 		text = append(text, span{text: " Bare assignments load only from a control plane."})
@@ -26,6 +28,11 @@ func (v *Validation) summary(omitted omissions) spans {
 	if n := v.countFixable(); n > 0 {
 		text = append(text, span{text: " --fix can repair " + escape.Count(n, "finding") + "."})
 	}
+	return append(text, v.howToShow(omitted)...)
+}
+
+// howToShow names the flags that show the omitted findings.
+func (v *Validation) howToShow(omitted omissions) (text spans) {
 	if n := omitted.conditional[diag.Warning]; n > 0 {
 		text = append(text, span{text: " -v shows " + escape.Count(n, "warning") + " that the missing cluster may refute."})
 	}
@@ -128,6 +135,7 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < len(v.Resources) {
 		return v.tallyParts(client, hasErrors)
 	}
+
 	title := clientTitle(client.String())
 	total := len(v.Resources)
 	for _, kind := range []diag.VerdictKind{diag.Accept, diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {
@@ -147,6 +155,7 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 	if len(text) > 0 {
 		text = append(text, span{text: v.notChecked(client) + "."})
 	}
+
 	switch n := v.countVerdicts(client, diag.NotApplicable); {
 	case n > 0 && n == total:
 		text = append(text, span{text: " There is no result for " + title + "."})

@@ -45,19 +45,23 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 	for _, o := range v.Omitted {
 		omittedRules[o.Rule] = true
 	}
+
 	for i := range v.Resources {
 		r := &v.Resources[i]
 		for _, client := range v.Clients {
 			verdict, cause := r.Verdicts[client], r.Subjects[client].Cause
-			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable || quiet && verdict.Kind != diag.Unknown {
+			switch {
+			case verdict.Kind == diag.Unknown: // no finding explains it
+			case quiet, verdict.Kind == diag.Accept, verdict.Kind == diag.NotApplicable:
 				continue
-			}
-			if cause == nil && verdict.Kind != diag.Unknown && reported[findingSite{rule: verdict.Rule, resource: i}] {
-				continue // other programs make reports without causes
-			}
-			if cause != nil && verdict.Kind != diag.Unknown {
+			case cause == nil: // other programs make reports without causes
+				if reported[findingSite{rule: verdict.Rule, resource: i}] {
+					continue
+				}
+			default:
 				byLine, byResource := sitesOf(cause, i)
-				if reported[byLine] || reported[byResource] || templates[cause.File] || omittedRules[cause.Rule] {
+				isReported := reported[byLine] || reported[byResource]
+				if isReported || templates[cause.File] || omittedRules[cause.Rule] {
 					continue
 				}
 				reported[byLine] = cause.Span.IsKnown()

@@ -36,6 +36,7 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 			*diagnose.Report
 		}{formatVersion, r})
 	}
+
 	p := &whyPage{showAll: o.ShowAll}
 	own, parts := partition(r.Causes, func(c *diagnose.Cause) bool { return c.PartOf == "" })
 	if o.ShowAll {
@@ -48,25 +49,34 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 	if len(parts) > 0 && !o.ShowAll {
 		p.prose("", plain("--show-all lists a locality's failures cluster by cluster"))
 	}
-	remarks := foldNotes(r.TypedNotes(), o.ShowAll)
-	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
-		p.prose("", plain("not checked: "+oneLine(g.What)))
-		if g.Command != "" {
-			p.add(line("  ", "collect it with: %s", oneLine(g.Command)))
-		}
-	}
-	for _, note := range firstOf(p, remarks, whyNotes) {
-		p.add(notes{texts: []string{oneLine(note)}, wrap: wrapOnTerminal})
-	}
-	if n := max(0, len(r.Unchecked)-whyNotes) + max(0, len(remarks)-whyNotes); n > 0 && !o.ShowAll {
-		p.add(line("", "... and %d more (--show-all)", n))
-	}
+	p.caveats(r)
+
 	if len(own) > 0 {
 		p.add(closing(func() paragraph {
 			return paragraph{text: append(plain("The first cause again: "), causeHeadline(own[0])...), hang: 4, wrap: wrapOnTerminal}
 		}))
 	}
 	return writeText(w, o, p.blocks)
+}
+
+// caveats lists what was not checked, and the notes.
+func (p *whyPage) caveats(r *diagnose.Report) {
+	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
+		p.prose("", plain("not checked: "+oneLine(g.What)))
+		if g.Command != "" {
+			p.add(line("  ", "collect it with: %s", oneLine(g.Command)))
+		}
+	}
+
+	remarks := foldNotes(r.TypedNotes(), p.showAll)
+	for _, note := range firstOf(p, remarks, whyNotes) {
+		p.add(notes{texts: []string{oneLine(note)}, wrap: wrapOnTerminal})
+	}
+
+	hidden := max(0, len(r.Unchecked)-whyNotes) + max(0, len(remarks)-whyNotes)
+	if hidden > 0 && !p.showAll {
+		p.add(line("", "... and %d more (--show-all)", hidden))
+	}
 }
 
 // prose adds a paragraph whose later lines are indented beyond the evidence of a cause.

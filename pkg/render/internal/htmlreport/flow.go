@@ -97,6 +97,7 @@ func (d *diagram) place(n *Node, x, top, from float64, tone Tone) {
 	if len(n.Children) == 0 {
 		room = flowWidth - x
 	}
+
 	b := box{
 		Node: n, X: round(x), Y: round(min(y, middle-1)), Height: round(max(height, 2)), Middle: round(middle), Tone: tone,
 		Depth: int(math.Round(x / d.columnWidth)), Percent: int(math.Round(100 * n.Share)),
@@ -106,21 +107,29 @@ func (d *diagram) place(n *Node, x, top, from float64, tone Tone) {
 		b.BeforeY, b.BeforeHeight = round(middle-*n.Before*fullHeight/2), round(*n.Before*fullHeight)
 	}
 	if x > 0 {
-		left := x - d.columnWidth + nodeWidth
-		bend := (left + x) / 2
-		b.Ribbon = fmt.Sprintf("M%.1f %.1fC%.1f %.1f %.1f %.1f %.1f %.1f", left, from, bend, from, bend, y, x, y)
-		if height > 0 {
-			b.Ribbon += fmt.Sprintf("v%.1fC%.1f %.1f %.1f %.1f %.1f %.1fz", height, bend, y+height, bend, from+height, left, from+height)
-		}
+		b.Ribbon = d.ribbon(from, x, y, height)
 	}
+
 	d.Boxes = append(d.Boxes, b)
 	d.HasBefore = d.HasBefore || b.BeforeHeight > 0
 	d.HasIdle = d.HasIdle || n.Share == 0
+
 	for _, child := range n.Children {
 		d.place(child, x+d.columnWidth, top, y, tone)
 		top += child.span()
 		y += child.Share * fullHeight
 	}
+}
+
+// ribbon returns the SVG path from the previous column to a node at x and y. Without a height, it is a line.
+func (d *diagram) ribbon(from, x, y, height float64) string {
+	left := x - d.columnWidth + nodeWidth
+	bend := (left + x) / 2
+	path := fmt.Sprintf("M%.1f %.1fC%.1f %.1f %.1f %.1f %.1f %.1f", left, from, bend, from, bend, y, x, y)
+	if height > 0 {
+		path += fmt.Sprintf("v%.1fC%.1f %.1f %.1f %.1f %.1f %.1fz", height, bend, y+height, bend, from+height, left, from+height)
+	}
+	return path
 }
 
 // shorten removes the middle of a long label, keeping enough of the start for Istio's outbound|80|v1|name.
