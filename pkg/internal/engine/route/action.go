@@ -24,6 +24,7 @@ const weightedAction = "weighted clusters"
 func (s *splitter) act(r *routev3.Route, index int, d draw) {
 	match := simulate.RouteMatch{Name: routeName(r, index), Match: describeMatch(r.GetMatch()), Share: d.share}
 	untraced := s.Untraced
+
 	switch {
 	case s.refusesUpgrade(r):
 		match.Action = "status 403"
@@ -47,6 +48,7 @@ func (s *splitter) act(r *routev3.Route, index int, d draw) {
 		match.Action = "handled by a filter"
 		s.untraced(d.share, "route %s leaves the request to a filter (filter_action or non_forwarding_action), which is not modelled", match.Name)
 	}
+
 	if s.Untraced == untraced { // otherwise a note has named the setting
 		s.path = append(s.path, r)
 	}
@@ -86,6 +88,7 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 		s.untraced(d.share, "the weights of %s add up to 0", common.Why)
 		return
 	}
+
 	hash := s.requestHash(r, action.GetHashPolicy())
 	number := s.fixedNumber(config, hash.value)
 	if s.client == diag.Envoy && config.GetUseHashPolicy().GetValue() && number == nil {
@@ -94,10 +97,14 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 			d = anyNumber(d.share)
 		}
 	}
+
 	isSplit := !slices.Contains(weights, total)
-	if s.client == diag.Envoy && isSplit && !hash.absent && !config.GetUseHashPolicy().GetValue() && config.GetHeaderName() == "" {
+	isSticky := config.GetUseHashPolicy().GetValue() || config.GetHeaderName() != ""
+	scattersKeys := isSplit && !hash.absent && !isSticky
+	if s.client == diag.Envoy && scattersKeys {
 		s.note(HashedSplit, "hash_policy does not choose among weighted clusters, so one key reaches all of them; use_hash_policy keeps it on one")
 	}
+
 	low := uint64(0)
 	for i, c := range config.GetClusters() {
 		high := low + weights[i]
@@ -105,7 +112,8 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 		target.Cluster, target.Why = c.GetName(), fmt.Sprintf("weight %d of %d", weights[i], total)
 		switch {
 		case number == nil:
-			if target.Share = d.between(low, high, total); differs(target.Share, d.share*float64(weights[i])/float64(total)) {
+			target.Share = d.between(low, high, total)
+			if differs(target.Share, d.share*float64(weights[i])/float64(total)) {
 				s.note("shared-number", sharedNumberNote)
 			}
 		case *number%total >= low && *number%total < high:
@@ -113,6 +121,7 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 		default:
 			target.Share, target.Why = 0, target.Why+", not selected by the request"
 		}
+
 		if s.client == diag.Envoy {
 			target.MetadataMatch = SubsetCriteria(action.GetMetadataMatch(), c.GetMetadataMatch())
 		}
@@ -192,13 +201,16 @@ func (s *splitter) proxyTCP() {
 	if names := s.chain.Filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
 		match.Match = "server name " + phrase.List(names, phrase.Many)
 	}
+
 	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: SubsetCriteria(proxy.GetMetadataMatch())}
 	target.Retry = retry.Attempts(uint64(proxy.GetMaxConnectAttempts().GetValue()))
-	if target.RandomHash = len(proxy.GetHashPolicy()) == 0; target.RandomHash {
+	target.RandomHash = len(proxy.GetHashPolicy()) == 0
+	if target.RandomHash {
 		target.HashNote = "the TCP proxy has no hash_policy, so each connection gets a random hash"
 	} else {
 		target.HashNote = unknownHash("the connection, through the TCP proxy's hash_policy").note
 	}
+
 	total := uint64(0)
 	for _, c := range proxy.GetWeightedClusters().GetClusters() {
 		total += uint64(c.GetWeight())
@@ -212,7 +224,8 @@ func (s *splitter) proxyTCP() {
 	default:
 		for _, c := range proxy.GetWeightedClusters().GetClusters() {
 			target.Cluster, target.Share = c.GetName(), float64(c.GetWeight())/float64(total)
-			target.Why, target.MetadataMatch = fmt.Sprintf("weight %d of %d", c.GetWeight(), total), SubsetCriteria(proxy.GetMetadataMatch(), c.GetMetadataMatch())
+			target.Why = fmt.Sprintf("weight %d of %d", c.GetWeight(), total)
+			target.MetadataMatch = SubsetCriteria(proxy.GetMetadataMatch(), c.GetMetadataMatch())
 			s.addTarget(target)
 		}
 	}

@@ -32,11 +32,13 @@ func connect(l *listenerv3.Listener, r Request, port string, tls bool) connectio
 	} else if tls {
 		conn.port = 443
 	}
+
 	// Unless the listener restores the original destination, the dialled port has been translated to its own.
 	restored := l.GetUseOriginalDst().GetValue() || l.GetTransparent().GetValue() || conn.passes(l, "original_dst") || conn.passes(l, "proxy_protocol")
 	if own := listenerPorts(l); !restored && own[0] != 0 && !slices.Contains(own, conn.port) {
 		conn.port = own[0]
 	}
+
 	switch {
 	case tls && isUDP(l):
 		conn.inspected, conn.transport = true, "quic"
@@ -48,6 +50,7 @@ func connect(l *listenerv3.Listener, r Request, port string, tls bool) connectio
 			conn.protocol = "h2c"
 		}
 	}
+
 	host, _ := splitPort(strings.ToLower(r.Host))
 	if _, err := netip.ParseAddr(strings.Trim(host, "[]")); conn.inspected && err != nil { // an address is not sent as a server name
 		conn.serverName = strings.TrimSuffix(host, ".")
@@ -82,8 +85,10 @@ func (conn connection) meets(p *listenerv3.ListenerFilterChainMatchPredicate) bo
 	case p.GetAndMatch() != nil:
 		return !slices.ContainsFunc(p.GetAndMatch().GetRules(), func(rule *listenerv3.ListenerFilterChainMatchPredicate) bool { return !conn.meets(rule) })
 	}
+
 	ports, port := p.GetDestinationPortRange(), int32(conn.port)
-	return p.GetAnyMatch() || ports.GetStart() <= port && port < ports.GetEnd() || slices.ContainsFunc(p.GetOrMatch().GetRules(), conn.meets)
+	isInRange := ports.GetStart() <= port && port < ports.GetEnd()
+	return p.GetAnyMatch() || isInRange || slices.ContainsFunc(p.GetOrMatch().GetRules(), conn.meets)
 }
 
 // criterion is a field of filter_chain_match.
@@ -128,9 +133,14 @@ func rank(set, matches bool) int {
 
 func (conn connection) serverNameRank(m *listenerv3.FilterChainMatch) int {
 	best := rank(len(m.GetServerNames()) > 0, false)
+	if conn.serverName == "" {
+		return best
+	}
+
 	for _, name := range m.GetServerNames() {
 		suffix, wildcard := strings.CutPrefix(strings.ToLower(name), "*")
-		if conn.serverName != "" && (suffix == conn.serverName || wildcard && strings.HasSuffix(conn.serverName, suffix)) {
+		matchesWildcard := wildcard && strings.HasSuffix(conn.serverName, suffix)
+		if suffix == conn.serverName || matchesWildcard {
 			best = max(best, len(suffix))
 		}
 	}
@@ -144,6 +154,7 @@ func (conn connection) choose(chains []*chain) (possible []*chain, open []string
 	if last := chains[len(chains)-1]; last.Filters == last.Listener.GetDefaultFilterChain() {
 		fallback, chains = last, chains[:len(chains)-1]
 	}
+
 	// Envoy keeps the most specific matches of each field and never goes back, even if a later field then excludes them all.
 	var narrow func([]*chain, []criterion)
 	narrow = func(chains []*chain, criteria []criterion) {
@@ -153,11 +164,13 @@ func (conn connection) choose(chains []*chain) (possible []*chain, open []string
 			}
 			return
 		}
+
 		next := criteria[0]
 		if next.rank != nil {
 			narrow(mostSpecific(chains, next), criteria[1:])
 			return
 		}
+
 		groups := map[string][]*chain{"": nil}
 		for _, c := range chains {
 			value := fieldText(c.Filters.GetFilterChainMatch(), next.field)
@@ -170,6 +183,7 @@ func (conn connection) choose(chains []*chain) (possible []*chain, open []string
 			narrow(groups[value], criteria[1:])
 		}
 	}
+
 	narrow(chains, conn.criteria())
 	return possible, open
 }

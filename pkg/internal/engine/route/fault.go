@@ -23,18 +23,19 @@ func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate flo
 	if !matches || cmp.Or(fault.GetUpstreamCluster(), cluster) != cluster {
 		return 0, true
 	}
+
 	key := abortKey(fault)
 	switch r, nodes := s.request, fault.GetDownstreamNodes(); {
 	case r == nil:
 		decided = decided && len(nodes) == 0
 	case r.isUnknown(callerClusterHeader) || r.isUnknown(callerNodeHeader):
 		decided = false
-	case len(nodes) > 0 && !slices.ContainsFunc(r.values(callerNodeHeader), func(node string) bool { return slices.Contains(nodes, node) }),
-		abort.GetHeaderAbort() != nil && len(r.values("x-envoy-fault-abort-request"))+len(r.values("x-envoy-fault-abort-grpc-request")) == 0:
+	case escapesAbort(r, fault):
 		return 0, true
 	case len(r.values(callerClusterHeader)) > 0:
 		key = "fault.http." + r.values(callerClusterHeader)[0] + ".abort.abort_percent"
 	}
+
 	s.path = append(s.path, fault)
 	if !decided || abort.GetHeaderAbort() != nil {
 		return 0, false
@@ -43,10 +44,23 @@ func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate flo
 		s.abortsUncertain = true
 		return 0, false
 	}
+
 	if fault.GetAbortPercentRuntime() != "" && s.runtime[key] == nil {
 		s.abortsUncertain = true
 	}
 	return readFraction(&corev3.RuntimeFractionalPercent{DefaultValue: abort.GetPercentage(), RuntimeKey: key}, s.runtime).value(), true
+}
+
+// escapesAbort reports whether a request is from a node that a fault does not list, or lacks the header that triggers it.
+func escapesAbort(r *received, fault *faultv3.HTTPFault) bool {
+	nodes := fault.GetDownstreamNodes()
+	isListed := func(node string) bool { return slices.Contains(nodes, node) }
+	if len(nodes) > 0 && !slices.ContainsFunc(r.values(callerNodeHeader), isListed) {
+		return true
+	}
+
+	triggers := len(r.values("x-envoy-fault-abort-request")) + len(r.values("x-envoy-fault-abort-grpc-request"))
+	return fault.GetAbort().GetHeaderAbort() != nil && triggers == 0
 }
 
 // abortKey returns the runtime key that overrides the percentage of aborts.

@@ -42,21 +42,25 @@ func (s *splitter) passFilters(share float64, to destination) float64 {
 	if share == 0 {
 		return 0
 	}
+
 	for _, f := range s.httpFilters() {
 		config, enabled := s.filterConfig(f, to)
 		if !enabled {
 			continue
 		}
+
 		known := fieldclass.Filter(f.GetName(), f.GetTypedConfig()) != fieldclass.Shares
 		switch strings.TrimPrefix(fieldclass.FilterKind(f.GetName(), f.GetTypedConfig()), "extensions.filters.http.") {
 		case "router":
 			router, _ := config.(*routerv3.Router)
-			s.filters, s.path = append(s.filters, fieldclass.UnmodelledFilters(router.GetUpstreamHttpFilters())...), append(s.path, router)
+			s.filters = append(s.filters, fieldclass.UnmodelledFilters(router.GetUpstreamHttpFilters())...)
+			s.path = append(s.path, router)
 		case "fault":
 			fault, readable := config.(*faultv3.HTTPFault)
 			var rate float64
 			rate, known = s.abortRate(fault, to.cluster)
-			if !readable && (f.GetConfigType() != nil || config != nil) {
+			hasSettings := f.GetConfigType() != nil || config != nil
+			if hasSettings && !readable {
 				known = false
 				s.abortsUncertain = true
 			}
@@ -68,6 +72,7 @@ func (s *splitter) passFilters(share float64, to destination) float64 {
 			matches, decided := s.matchHeaders(check.GetHeaders())
 			known = decided && !matches
 		}
+
 		if !known {
 			s.filters = append(s.filters, f.GetName())
 		}
@@ -118,7 +123,10 @@ func (s *splitter) matchHeaders(conditions []*routev3.HeaderMatcher) (matches, d
 
 // isPreflight reports whether a CORS filter may answer the request. r may be nil.
 func (r *received) isPreflight() bool {
-	return r != nil && slices.Contains(r.values(":method"), "OPTIONS") && len(r.values("origin")) > 0 && len(r.values("access-control-request-method")) > 0
+	if r == nil || !slices.Contains(r.values(":method"), "OPTIONS") {
+		return false
+	}
+	return len(r.values("origin")) > 0 && len(r.values("access-control-request-method")) > 0
 }
 
 // noteUnmodelled names the filters and settings that the requests met and that can change the shares.

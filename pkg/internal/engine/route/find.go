@@ -119,23 +119,32 @@ func findHost(config *routev3.RouteConfiguration, r *received, client diag.Clien
 		}
 	}
 	name = fold(name)
+
+	const (
+		noMatch = iota
+		matchesAll
+		matchesPrefix
+		matchesSuffix
+	)
 	var best *routev3.VirtualHost
-	bestKind, bestLength := 0, 0
+	bestKind, bestLength := noMatch, 0
 	for _, host := range config.GetVirtualHosts() {
 		for _, domain := range host.GetDomains() {
-			domain, kind := fold(domain), 0
+			domain, kind := fold(domain), noMatch
 			switch {
 			case domain == "*":
-				kind = 1
+				kind = matchesAll
 			case domain == name:
 				return host
 			case len(name) < len(domain)-1+least:
 			case strings.HasPrefix(domain, "*") && strings.HasSuffix(name, domain[1:]):
-				kind = 3
+				kind = matchesSuffix
 			case strings.HasSuffix(domain, "*") && strings.HasPrefix(name, domain[:len(domain)-1]):
-				kind = 2
+				kind = matchesPrefix
 			}
-			if kind > bestKind || kind > 0 && kind == bestKind && len(domain) > bestLength {
+
+			isLongerMatch := kind != noMatch && kind == bestKind && len(domain) > bestLength
+			if kind > bestKind || isLongerMatch {
 				best, bestKind, bestLength = host, kind, len(domain)
 			}
 		}

@@ -31,10 +31,15 @@ func forwardsGRPC(r *routev3.Route) bool { return r.GetRoute() != nil && grpcIgn
 
 // localMatch returns the match of the flow's route if that route does not forward, and otherwise nil.
 func (f *Flow) localMatch() *routev3.RouteMatch {
-	if f == nil || f.host == nil || f.index < 0 || f.host.GetRoutes()[f.index].GetRoute() != nil {
+	if f == nil || f.host == nil || f.index < 0 {
 		return nil
 	}
-	return f.host.GetRoutes()[f.index].GetMatch()
+
+	r := f.host.GetRoutes()[f.index]
+	if r.GetRoute() != nil {
+		return nil
+	}
+	return r.GetMatch()
 }
 
 // IsHTTPOnly reports whether the flow is a local reply for a path, such as /healthz, that cannot be a gRPC /SERVICE/METHOD.
@@ -77,7 +82,8 @@ func UnusableByGRPC(host *routev3.VirtualHost) string {
 // for any target.
 func HasInvalidGRPCDomain(config *routev3.RouteConfiguration) bool {
 	isInvalid := func(domain string) bool {
-		return domain == "" || strings.Index(domain, "*") > 0 && !strings.HasSuffix(domain, "*")
+		hasInnerWildcard := strings.Index(domain, "*") > 0 && !strings.HasSuffix(domain, "*")
+		return domain == "" || hasInnerWildcard
 	}
 	return slices.ContainsFunc(config.GetVirtualHosts(), func(h *routev3.VirtualHost) bool { return slices.ContainsFunc(h.GetDomains(), isInvalid) })
 }

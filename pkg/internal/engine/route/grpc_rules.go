@@ -21,10 +21,13 @@ import (
 func IsForGRPC(config *routev3.RouteConfiguration, d *deployment.Deployment, clients []diag.Client) bool {
 	var users []*deployment.Chain
 	if d != nil {
-		users = slices.DeleteFunc(slices.Clone(d.Chains()), func(c *deployment.Chain) bool { return c.Config != config || c.Listener == nil })
+		users = keep(d.Chains(), func(c *deployment.Chain) bool { return c.Config == config && c.Listener != nil })
 	}
-	return len(users) == 0 && slices.Contains(clients, diag.GRPC) ||
-		slices.ContainsFunc(users, func(c *deployment.Chain) bool { return c.Listener.GetApiListener() != nil })
+
+	if len(users) == 0 {
+		return slices.Contains(clients, diag.GRPC)
+	}
+	return slices.ContainsFunc(users, func(c *deployment.Chain) bool { return c.Listener.GetApiListener() != nil })
 }
 
 // unsupported is a setting that grpc-go rejects. It is zero if there is none.

@@ -114,8 +114,14 @@ func (s *splitter) requestHash(r *routev3.Route, configs []*routev3.RouteAction_
 	case s.client == diag.GRPC:
 		return s.grpcHash(configs)
 	}
+	return s.envoyHash(r, configs)
+}
+
+// envoyHash combines the hashes of the policies, up to a terminal one that leaves the request with a hash.
+func (s *splitter) envoyHash(r *routev3.Route, configs []*routev3.RouteAction_HashPolicy) hash {
 	path, _ := s.request.header(":path")
 	request := envoy.Request{Headers: s.request.headers, Path: path}
+
 	var policies []envoy.HashPolicy
 	for _, p := range configs {
 		policy := envoy.HashPolicy{Header: p.GetHeader().GetHeaderName(), Cookie: p.GetCookie().GetName(), QueryParameter: p.GetQueryParameter().GetName()}
@@ -126,6 +132,7 @@ func (s *splitter) requestHash(r *routev3.Route, configs []*routev3.RouteAction_
 			}
 			policy.Regex, policy.Substitution = re, rewrite.GetSubstitution()
 		}
+
 		_, present := envoy.RequestHash([]envoy.HashPolicy{policy}, request)
 		switch {
 		case p.GetConnectionProperties().GetSourceIp():
@@ -137,11 +144,13 @@ func (s *splitter) requestHash(r *routev3.Route, configs []*routev3.RouteAction_
 		case policy.Header != "" && (s.request.isUnknown(policy.Header) || s.rewrites(r, policy.Header)):
 			return unknownHash("the header " + policy.Header + ", which Envoy sets or changes")
 		}
+
 		policies = append(policies, policy)
 		if _, ok := envoy.RequestHash(policies, request); ok && p.GetTerminal() {
 			break
 		}
 	}
+
 	if value, ok := envoy.RequestHash(policies, request); ok {
 		return hash{value: &value}
 	}
@@ -163,10 +172,12 @@ func (s *splitter) rewrites(r *routev3.Route, header string) bool {
 	case ":path":
 		return action.GetPrefixRewrite() != "" || action.GetPathRewrite() != "" || action.GetRegexRewrite() != nil || action.GetPathRewritePolicy() != nil
 	}
+
 	editors := []headerEditor{s.chain.Config, s.host, r}
 	for _, c := range action.GetWeightedClusters().GetClusters() {
 		editors = append(editors, c)
 	}
+
 	var names []string
 	for _, e := range editors {
 		names = append(names, e.GetRequestHeadersToRemove()...)

@@ -98,10 +98,14 @@ func (c *chain) markGeneratedHeaders(r *received) {
 			}
 		}
 	}
+
 	edge, addsAgent := c.HTTP.GetUseRemoteAddress().GetValue(), c.HTTP.GetAddUserAgent().GetValue()
 	agent, _ := r.header("user-agent")
 	generates := c.HTTP.GetGenerateRequestId() == nil || c.HTTP.GetGenerateRequestId().GetValue()
 	_, hasID := r.header("x-request-id")
+	replacesID := edge && !c.HTTP.GetPreserveExternalRequestId()
+	needsID := !hasID || replacesID
+
 	mark("forward_client_cert_details", true, "x-forwarded-client-cert")
 	mark("use_remote_address", edge, "x-forwarded-for", "x-envoy-external-address")
 	mark("original_ip_detection_extensions", len(c.HTTP.GetOriginalIpDetectionExtensions()) > 0, "x-forwarded-for")
@@ -110,5 +114,5 @@ func (c *chain) markGeneratedHeaders(r *received) {
 	mark("append_local_overload", c.HTTP.GetAppendLocalOverload(), "x-envoy-local-overloaded")
 	mark("add_user_agent", addsAgent, callerClusterHeader, callerNodeHeader)
 	mark("add_user_agent", addsAgent && agent == "", "user-agent")
-	mark("generate_request_id", generates && (!hasID || edge && !c.HTTP.GetPreserveExternalRequestId()), "x-request-id")
+	mark("generate_request_id", generates && needsID, "x-request-id")
 }

@@ -126,12 +126,16 @@ func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 	if m.request.isUnknown(h.GetName()) {
 		return m.cannotDecide(fmt.Sprintf("the header %s, which Envoy sets or removes (%s)", h.GetName(), m.request.unknown[strings.ToLower(h.GetName())]))
 	}
+
 	value, present := m.request.header(h.GetName())
-	present = present || m.client == diag.Envoy && h.GetTreatMissingHeaderAsEmpty()
+	if m.client == diag.Envoy && h.GetTreatMissingHeaderAsEmpty() {
+		present = true
+	}
 	pattern, span := headerPattern(h), h.GetRangeMatch()
 	if pattern == nil && span == nil {
 		return (present == wantsPresent(h)) != h.GetInvertMatch()
 	}
+
 	values := m.request.values(h.GetName())
 	if m.joinHeaders || len(values) == 0 {
 		values = []string{value}
@@ -142,7 +146,8 @@ func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 			return err == nil && n >= span.GetStart() && n < span.GetEnd()
 		}
 		_, legacyExact := h.GetHeaderMatchSpecifier().(*routev3.HeaderMatcher_ExactMatch)
-		return legacyExact && m.client == diag.Envoy && pattern.GetExact() == "" || m.text(pattern, value)
+		matchesAnyValue := legacyExact && m.client == diag.Envoy && pattern.GetExact() == ""
+		return matchesAnyValue || m.text(pattern, value)
 	}
 	// A missing header fails a test of its value even if the test is inverted.
 	return present && m.invert(h.GetInvertMatch(), func() bool { return slices.ContainsFunc(values, passes) })

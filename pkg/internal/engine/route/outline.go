@@ -113,27 +113,18 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 	for _, drop := range split.Drops {
 		n.Aborted += drop.Share
 	}
+
 	for _, m := range split.Route.Matches {
 		n.Selector = m.Match
 		if len(split.Targets) == 0 {
 			settings["action"] = Setting{Text: m.Action, Kind: LocalAction}
 		}
 	}
-	for _, t := range split.Targets {
-		name, weight := "cluster "+t.Cluster, "all requests"
-		kind := ClusterTarget
-		if match, err := json.Marshal(t.MetadataMatch); err == nil && len(t.MetadataMatch) > 0 {
-			name += " " + string(match)
-			kind = SubsetTarget
-		}
-		if split.Route.Matches[0].Action == weightedAction {
-			weight = t.Why
-		}
-		settings[name] = Setting{Text: strings.TrimPrefix(settings[name].Text+" and "+weight, " and "), Kind: kind}
-	}
+	addTargetSettings(settings, split.Split)
 	if f.host == nil {
 		return n
 	}
+
 	r := f.host.GetRoutes()[f.index]
 	match := conditions(r)
 	n.Name, n.Selector = r.GetName(), describeMatch(r.GetMatch())
@@ -147,6 +138,22 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 		}
 	}
 	return n
+}
+
+// addTargetSettings adds a setting for each cluster or subset of a split, with its weight.
+func addTargetSettings(settings Settings, split *simulate.Split) {
+	for _, t := range split.Targets {
+		name, weight := "cluster "+t.Cluster, "all requests"
+		kind := ClusterTarget
+		if match, err := json.Marshal(t.MetadataMatch); err == nil && len(t.MetadataMatch) > 0 {
+			name += " " + string(match)
+			kind = SubsetTarget
+		}
+		if split.Route.Matches[0].Action == weightedAction {
+			weight = t.Why
+		}
+		settings[name] = Setting{Text: strings.TrimPrefix(settings[name].Text+" and "+weight, " and "), Kind: kind}
+	}
 }
 
 func isCatchAll(match *routev3.RouteMatch) bool {

@@ -33,21 +33,34 @@ func Handovers(before, after []*routev3.Route, origins []int) (handovers []Hando
 	if len(before) == len(after) && !slices.Contains(origins, -1) && slices.IsSorted(origins) {
 		return nil
 	}
+
 	was, now := requestSets(before), requestSets(after)
 	for _, set := range slices.Concat(was, now) {
 		set.lastOld, set.lastNew = lastChance(was, set), lastChance(now, set)
 	}
+
+	// keepOrder reports whether old route i and new route j are in both versions, and neither has overtaken the other.
+	keepOrder := func(i, j int) bool {
+		if successors[i] < 0 || origins[j] < 0 {
+			return false
+		}
+		wasAhead, isAhead := origins[j] < i, j < successors[i]
+		return origins[j] == i || wasAhead == isAhead
+	}
+
 	for i, from := range was {
 		if from.lastOld < i {
 			continue // it takes no requests
 		}
 		for j, to := range now[:min(from.lastNew+1, len(now))] {
-			unchanged := successors[i] >= 0 && origins[j] >= 0 && (origins[j] == i || origins[j] < i == (j < successors[i]))
-			if !unchanged && to.lastOld >= i && to.lastNew >= j && from.overlaps(to) {
+			isReachable := to.lastOld >= i && to.lastNew >= j
+			if isReachable && !keepOrder(i, j) && from.overlaps(to) {
 				handovers = append(handovers, Handover{i, j, to.contains(from)})
 			}
 		}
-		if from.lastNew == len(now) && (successors[i] < 0 || !from.partial) && !from.isSharedAmong(now) {
+
+		keepsFraction := successors[i] >= 0 && from.partial
+		if from.lastNew == len(now) && !keepsFraction && !from.isSharedAmong(now) {
 			handovers = append(handovers, Handover{From: i, To: -1})
 		}
 	}
@@ -69,37 +82,43 @@ type requestSet struct {
 func requestSets(routes []*routev3.Route) []*requestSet {
 	sets := make([]*requestSet, len(routes))
 	for i, r := range routes {
-		match := conditions(r)
-		s := &requestSet{
-			path:  &routev3.RouteMatch{PathSpecifier: match.PathSpecifier, CaseSensitive: match.CaseSensitive},
-			exact: map[string]string{}, partial: r.GetMatch().GetRuntimeFraction() != nil,
-		}
-		s.start = pathStart(match)
-		s.paths = sync.OnceValue(func() *pathSet { return newPathSet(s.path, s.ignoresCase()) })
-		if match.GetSafeRegex() != nil {
-			if re, err := regexp.Compile(strings.TrimPrefix(match.GetSafeRegex().GetRegex(), "^")); err == nil {
-				s.start, _ = re.LiteralPrefix()
-			}
-		}
-		for _, h := range match.GetHeaders() {
-			s.conditions = append(s.conditions, "header"+encode(h))
-			if p := headerPattern(h); p.GetExact() != "" && !p.GetIgnoreCase() && !h.GetInvertMatch() {
-				s.exact[strings.ToLower(h.GetName())] = p.GetExact()
-			}
-		}
-		for _, q := range match.GetQueryParameters() {
-			s.conditions = append(s.conditions, "query"+encode(q))
-			if value := q.GetStringMatch().GetExact(); value != "" {
-				s.exact["?"+q.GetName()] = strings.ToLower(value) // either side may ignore case
-			}
-		}
-		match.PathSpecifier, match.CaseSensitive, match.Headers, match.QueryParameters = nil, nil, nil, nil
-		if proto.Size(match) > 0 {
-			s.conditions = append(s.conditions, encode(match))
-		}
-		sets[i] = s
+		sets[i] = newRequestSet(r)
 	}
 	return sets
+}
+
+func newRequestSet(r *routev3.Route) *requestSet {
+	match := conditions(r)
+	s := &requestSet{
+		path:  &routev3.RouteMatch{PathSpecifier: match.PathSpecifier, CaseSensitive: match.CaseSensitive},
+		exact: map[string]string{}, partial: r.GetMatch().GetRuntimeFraction() != nil,
+	}
+	s.start = pathStart(match)
+	s.paths = sync.OnceValue(func() *pathSet { return newPathSet(s.path, s.ignoresCase()) })
+	if match.GetSafeRegex() != nil {
+		if re, err := regexp.Compile(strings.TrimPrefix(match.GetSafeRegex().GetRegex(), "^")); err == nil {
+			s.start, _ = re.LiteralPrefix()
+		}
+	}
+
+	for _, h := range match.GetHeaders() {
+		s.conditions = append(s.conditions, "header"+encode(h))
+		if p := headerPattern(h); p.GetExact() != "" && !p.GetIgnoreCase() && !h.GetInvertMatch() {
+			s.exact[strings.ToLower(h.GetName())] = p.GetExact()
+		}
+	}
+	for _, q := range match.GetQueryParameters() {
+		s.conditions = append(s.conditions, "query"+encode(q))
+		if value := q.GetStringMatch().GetExact(); value != "" {
+			s.exact["?"+q.GetName()] = strings.ToLower(value) // either side may ignore case
+		}
+	}
+
+	match.PathSpecifier, match.CaseSensitive, match.Headers, match.QueryParameters = nil, nil, nil, nil
+	if proto.Size(match) > 0 {
+		s.conditions = append(s.conditions, encode(match))
+	}
+	return s
 }
 
 // lastChance returns the index of the first route that takes all of a set, or the number of routes if there is none.
@@ -112,7 +131,8 @@ func lastChance(routes []*requestSet, set *requestSet) int {
 
 // contains reports whether it is certain that every request of other is in s.
 func (s *requestSet) contains(other *requestSet) bool {
-	if !strings.HasPrefix(other.start, s.start) && s.start != "/" || s.asksMoreThan(other) {
+	coversStart := s.start == "/" || strings.HasPrefix(other.start, s.start)
+	if !coversStart || s.asksMoreThan(other) {
 		return false
 	}
 	if other.path.GetConnectMatcher() != nil || proto.Equal(s.path, other.path) {
@@ -121,6 +141,7 @@ func (s *requestSet) contains(other *requestSet) bool {
 	if s.needsAutomata(other) {
 		return other.paths().isWithin(s.paths())
 	}
+
 	start, ignoresCase := other.start, s.ignoresCase()
 	if ignoresCase {
 		start = strings.ToLower(cmp.Or(other.path.GetPrefix(), other.path.GetPath(), other.path.GetPathSeparatedPrefix(), start))
@@ -131,6 +152,7 @@ func (s *requestSet) contains(other *requestSet) bool {
 		}
 		return prefix == "/" || strings.HasPrefix(start, prefix)
 	}
+
 	switch p := s.path.GetPathSpecifier().(type) {
 	case *routev3.RouteMatch_Prefix:
 		return startsWith(p.Prefix)
@@ -140,7 +162,9 @@ func (s *requestSet) contains(other *requestSet) bool {
 		}
 	case *routev3.RouteMatch_SafeRegex:
 		// A regular expression does not see the query.
-		if expr := strings.TrimSuffix(strings.TrimPrefix(p.SafeRegex.GetRegex(), "^"), "$"); expr == regexp.QuoteMeta(s.start)+".*" && !strings.Contains(s.start, "?") {
+		expr := strings.TrimSuffix(strings.TrimPrefix(p.SafeRegex.GetRegex(), "^"), "$")
+		isPrefix := expr == regexp.QuoteMeta(s.start)+".*"
+		if isPrefix && !strings.Contains(s.start, "?") {
 			return startsWith(s.start)
 		}
 	}
@@ -154,14 +178,16 @@ func (s *requestSet) asksMoreThan(other *requestSet) bool {
 
 // needsAutomata reports whether one of two sets has a regular expression, and both have a pathSet.
 func (s *requestSet) needsAutomata(other *requestSet) bool {
-	return (s.path.GetSafeRegex() != nil || other.path.GetSafeRegex() != nil) && s.paths() != nil && other.paths() != nil
+	hasRegex := s.path.GetSafeRegex() != nil || other.path.GetSafeRegex() != nil
+	return hasRegex && s.paths() != nil && other.paths() != nil
 }
 
 // isSharedAmong reports whether it is certain that several routes together take every request of s.
 func (s *requestSet) isSharedAmong(routes []*requestSet) bool {
 	var takers []*pathSet
 	for _, r := range routes {
-		if !r.partial && !r.asksMoreThan(s) && r.overlaps(s) && r.paths() != nil {
+		takesWholePaths := !r.partial && !r.asksMoreThan(s)
+		if takesWholePaths && r.overlaps(s) && r.paths() != nil {
 			takers = append(takers, r.paths())
 		}
 	}

@@ -53,6 +53,7 @@ func newPathSet(match *routev3.RouteMatch, ignoreCase bool) *pathSet {
 	if ignoreCase {
 		expr = "(?i)" + expr
 	}
+
 	parsed, err := syntax.Parse(expr, syntax.Perl)
 	if err != nil {
 		return nil
@@ -61,6 +62,7 @@ func newPathSet(match *routev3.RouteMatch, ignoreCase bool) *pathSet {
 	if err != nil || slices.ContainsFunc(program.Inst, isUnsupported) {
 		return nil
 	}
+
 	s := &pathSet{program: program, states: map[string]*pathState{}, none: &pathState{}}
 	s.root = s.step(s.state([]uint32{uint32(program.Start)}, -1), slices.Index(pathCharacters, '/'))
 	s.example, _ = findPath([]*pathSet{s}, nil)
@@ -167,16 +169,18 @@ func findPath(in, notIn []*pathSet) (path string, complete bool) {
 	for _, s := range sets {
 		start.states = append(start.states, s.root)
 	}
+
 	seen := map[string]bool{}
 	for queue := []position{start}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
-		lacks := slices.ContainsFunc(at.states[:len(in)], func(s *pathState) bool { return !s.matches })
-		if !lacks && !slices.ContainsFunc(at.states[len(in):], func(s *pathState) bool { return s.matches }) {
+		isInAll := !slices.ContainsFunc(at.states[:len(in)], func(s *pathState) bool { return !s.matches })
+		if isInAll && !slices.ContainsFunc(at.states[len(in):], func(s *pathState) bool { return s.matches }) {
 			return at.path, true
 		}
 		if len(seen) > maxPathSearch {
 			return "", false
 		}
+
 		states := make([]*pathState, len(sets))
 		var ids []byte
 		for index, c := range pathCharacters {

@@ -108,13 +108,15 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 	if client == diag.GRPC {
 		return out // grpc-go picks the route before it adds any header, even content-type
 	}
+
 	host, port := splitPort(r.Host)
 	if c.HTTP.GetStripTrailingHostDot() {
 		host = strings.TrimSuffix(host, ".")
 	}
-	if strip := c.HTTP.GetStripAnyHostPort() || c.HTTP.GetStripMatchingHostPort() && (port == c.port() || c.listensOn(port)); port != "" && !strip {
+	if port != "" && !c.stripsPort(port) {
 		host += ":" + port
 	}
+
 	path, query, _ := strings.Cut(r.Path, "?")
 	out.host, out.query = host, query
 	var answer string
@@ -136,6 +138,7 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 	}
 	out.setDefault("x-forwarded-proto", scheme)
 	scheme, _ = out.header("x-forwarded-proto")
+
 	// Envoy finds :authority under the name host too.
 	out.headers = append(out.headers, Header{":authority", host}, Header{"host", host}, Header{":method", r.Method}, Header{":path", out.path + r.Path[len(path):]},
 		Header{":scheme", cmp.Or(c.HTTP.GetSchemeHeaderTransformation().GetSchemeToOverwrite(), scheme)})
@@ -144,6 +147,15 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 		out.path = regexp.MustCompile(";[^/]*").ReplaceAllString(out.path, "")
 	}
 	return out
+}
+
+// stripsPort reports whether the connection manager removes a port from the host of a request.
+func (c *chain) stripsPort(port string) bool {
+	if c.HTTP.GetStripAnyHostPort() {
+		return true
+	}
+	isOwn := port == c.port() || c.listensOn(port)
+	return isOwn && c.HTTP.GetStripMatchingHostPort()
 }
 
 var unescapeSlashes = strings.NewReplacer("%2f", "/", "%2F", "/", "%5c", `\`, "%5C", `\`)

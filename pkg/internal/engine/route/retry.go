@@ -24,10 +24,12 @@ func (s *splitter) retryPolicy(to destination) retry.Policy {
 	if why := s.notRetriable(config.GetRetriableRequestHeaders()); why != "" {
 		return retry.Policy{Inactive: why}
 	}
+
 	var request retry.Request
 	if timeout := action.GetTimeout(); timeout != nil {
 		request.Timeout = new(timeout.AsDuration())
 	}
+
 	var unmodelled []string
 	header := func(name string) (value string) {
 		switch {
@@ -46,12 +48,14 @@ func (s *splitter) retryPolicy(to destination) retry.Policy {
 	if n, err := strconv.ParseUint(header(maxRetriesHeader), 10, 32); err == nil {
 		request.MaxRetries = new(uint32(n))
 	}
+
 	if cmp.Or(action.GetHedgePolicy(), s.host.GetHedgePolicy()) != nil {
 		unmodelled = append(unmodelled, "hedge_policy")
 	}
 	if cmp.Or(action.GetRetryPolicyTypedConfig(), s.host.GetRetryPolicyTypedConfig()) != nil {
 		unmodelled = append(unmodelled, "retry_policy_typed_config")
 	}
+
 	policy := retry.Read(config, request)
 	policy.Unmodelled = append(policy.Unmodelled, unmodelled...)
 	return policy

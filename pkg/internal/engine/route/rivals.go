@@ -44,16 +44,22 @@ func (s *splitter) followRivals(indices []int) {
 
 // covers reports whether every request that matches b is certain to match a.
 func covers(a, b *routev3.RouteMatch) bool {
+	if proto.Equal(a, b) {
+		return true
+	}
+
 	prefix := a.GetPrefix()
 	onlyPrefix := proto.Equal(a, &routev3.RouteMatch{PathSpecifier: &routev3.RouteMatch_Prefix{Prefix: prefix}})
-	return proto.Equal(a, b) || onlyPrefix && b.GetConnectMatcher() == nil && strings.HasPrefix(pathStart(b), prefix)
+	return onlyPrefix && b.GetConnectMatcher() == nil && strings.HasPrefix(pathStart(b), prefix)
 }
 
 // disjoint reports whether it is certain that no path matches both.
 func disjoint(a, b *routev3.RouteMatch) bool {
 	x, y := pathStart(a), pathStart(b)
-	return !strings.HasPrefix(x, y) && !strings.HasPrefix(y, x) ||
-		a.GetPath() == x && len(x) < len(y) || b.GetPath() == y && len(y) < len(x)
+	diverge := !strings.HasPrefix(x, y) && !strings.HasPrefix(y, x)
+	aEndsTooSoon := a.GetPath() == x && len(x) < len(y)
+	bEndsTooSoon := b.GetPath() == y && len(y) < len(x)
+	return diverge || aEndsTooSoon || bEndsTooSoon
 }
 
 // pathStart returns what every matching path starts with.

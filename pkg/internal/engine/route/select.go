@@ -29,15 +29,39 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	if r.Host == "" {
 		return t.findByTarget(r, listener)
 	}
+
 	_, port := splitPort(r.Host)
 	if _, err := strconv.Atoi(listener); err == nil {
 		port = listener
 	}
 	port = cmp.Or(port, map[string]string{"http": "80", "https": "443"}[r.Scheme])
+
 	var entries []entry
 	for _, chains := range t.byListener() {
 		entries = append(entries, enter(chains, r, listener, port)...)
 	}
+	entries = bestEntries(entries, r, port)
+	if len(entries) == 0 {
+		return nil, nil
+	}
+
+	first := entries[0]
+	for _, e := range entries[1:] {
+		// Between the chains of one listener the choice does not matter if no request is followed into them.
+		entersOtherChain := e.chain != first.chain && !e.byMatcher && e.refusal == ""
+		if e.chain.Listener != first.chain.Listener || entersOtherChain {
+			var names []string
+			for _, e := range entries {
+				names = append(names, e.chain.Name)
+			}
+			return nil, severalListeners(slices.Compact(names))
+		}
+	}
+	return &Flow{Name: r.Host + r.Path, chain: first.chain, request: &r, entry: first}, nil
+}
+
+// bestEntries keeps the entries that a request most likely means. Earlier criteria take precedence.
+func bestEntries(entries []entry, r Request, port string) []entry {
 	entries = prefer(entries, func(e entry) bool { return e.chain.listensOn(port) })
 	entries = prefer(entries, func(e entry) bool { return port != "" && e.chain.port() == port })
 	entries = prefer(entries, func(e entry) bool { return e.chain.isAPIListener() && e.chain.Name == r.Host })
@@ -51,24 +75,11 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 		return findHost(e.chain.Config, e.chain.receive(r, diag.Envoy), diag.Envoy) != nil
 	})
 	entries = prefer(entries, func(e entry) bool { return e.chain.isHTTP() || e.byServerName() })
+
 	if len(entries) == 2 && slices.ContainsFunc(entries, entry.byServerName) { // one host on an HTTP and an HTTPS listener
 		entries = chooseScheme(entries)
 	}
-	if len(entries) == 0 {
-		return nil, nil
-	}
-	first := entries[0]
-	for _, e := range entries[1:] {
-		// Between the chains of one listener the choice does not matter if no request is followed into them.
-		if e.chain.Listener != first.chain.Listener || e.chain != first.chain && !e.byMatcher && e.refusal == "" {
-			var names []string
-			for _, e := range entries {
-				names = append(names, e.chain.Name)
-			}
-			return nil, severalListeners(slices.Compact(names))
-		}
-	}
-	return &Flow{Name: r.Host + r.Path, chain: first.chain, request: &r, entry: first}, nil
+	return entries
 }
 
 func (e entry) byServerName() bool {
@@ -136,6 +147,11 @@ func chooseScheme(entries []entry) []entry {
 	entries = prefer(entries, func(e entry) bool { return e.refusal == "" })
 	plain := keep(entries, func(e entry) bool { return !e.conn.tls })
 	secure := keep(entries, func(e entry) bool { return e.conn.tls })
+	isMeant := func(e entry) bool {
+		isOnlyWayToHTTP := e.chain.isHTTP() && !plain[0].chain.isHTTP()
+		return e.byServerName() || isOnlyWayToHTTP
+	}
+
 	switch {
 	case len(plain) == 0:
 		return secure
@@ -143,9 +159,10 @@ func chooseScheme(entries []entry) []entry {
 		return plain
 	case secure[0].refusal != "":
 		return secure // its reason mentions a missing inspector
-	case !slices.ContainsFunc(secure, func(e entry) bool { return e.byServerName() || e.chain.isHTTP() && !plain[0].chain.isHTTP() }):
+	case !slices.ContainsFunc(secure, isMeant):
 		return plain
 	}
+
 	for i := range secure {
 		secure[i].notes.Add(diag.Note{Code: "scheme", Text: "the request is assumed to use TLS; with http:// it takes filter chain " + plain[0].chain.Name})
 	}

@@ -69,11 +69,13 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 		s.Route.Listener = c.Name
 	}
 	if f.request != nil && c.isHTTP() {
-		s.request, s.Route.Request = c.receive(*f.request, client), f.request.Method+" "+f.Name
+		s.request = c.receive(*f.request, client)
+		s.Route.Request = f.request.Method + " " + f.Name
 		if f.request.hadFragment && client == diag.Envoy {
 			s.note("fragment", "the fragment is left out, as clients do; Envoy responds with 400 to a path that contains #")
 		}
 	}
+
 	if s.Verdict = c.verdict(client, o.Getenv); s.Verdict != nil {
 		return s
 	}
@@ -83,10 +85,21 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 	if client == diag.GRPC {
 		s.noteUncheckedGRPCFilters()
 	}
+
 	s.passConnectionFilters()
-	if s.path = []proto.Message{c.HTTP, c.TCP}; f.request != nil {
+	s.path = []proto.Message{c.HTTP, c.TCP}
+	if f.request != nil {
 		s.path = append(s.path, c.Listener, c.Config)
 	}
+	s.followFlow(f)
+	s.path = append(s.path, s.host)
+	s.noteUnmodelled()
+	return s
+}
+
+// followFlow sends the traffic that a chain has admitted through its TCP proxy or its routes.
+func (s *splitter) followFlow(f *Flow) {
+	c := f.chain
 	switch {
 	case c.TCP != nil:
 		s.proxyTCP()
@@ -105,9 +118,6 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 	default:
 		s.followRoute(f.index)
 	}
-	s.path = append(s.path, s.host)
-	s.noteUnmodelled()
-	return s
 }
 
 // admits reports whether the request is followed into the filter chain.
@@ -145,9 +155,11 @@ func (c *chain) verdict(client diag.Client, env grpcenv.Env) *diag.Verdict {
 
 func (s *splitter) followRequest() {
 	if answer := s.request.answer; answer != nil {
-		s.Route.Matches, s.LocalReply = append(s.Route.Matches, *answer), 1
+		s.Route.Matches = append(s.Route.Matches, *answer)
+		s.LocalReply = 1
 		return
 	}
+
 	config := s.chain.Config
 	if s.host = findHost(config, s.request, s.client); s.host == nil {
 		if config.GetVhds() != nil {
@@ -161,9 +173,13 @@ func (s *splitter) followRequest() {
 		s.noRoute(1, fmt.Sprintf("no virtual host matches %s (domains: %s)", s.request.host, phrase.List(domains, phrase.Many)))
 		return
 	}
+
 	s.Route.VirtualHost = s.host.GetName()
 	s.step("host %s selects virtual host %s (domains: %s)", s.request.host, s.host.GetName(), phrase.List(s.host.GetDomains(), phrase.Many))
-	if scheme, _ := s.request.header("x-forwarded-proto"); s.client == diag.Envoy && scheme != "https" && s.host.GetRequireTls() != routev3.VirtualHost_NONE {
+
+	scheme, _ := s.request.header("x-forwarded-proto")
+	requiresTLS := s.client == diag.Envoy && s.host.GetRequireTls() != routev3.VirtualHost_NONE
+	if requiresTLS && scheme != "https" {
 		if s.host.GetRequireTls() == routev3.VirtualHost_EXTERNAL_ONLY && !s.request.external {
 			s.note("require_tls", "require_tls is EXTERNAL_ONLY, and the request is assumed to be external")
 		}
@@ -171,6 +187,7 @@ func (s *splitter) followRequest() {
 		s.LocalReply = s.passFilters(1, destination{})
 		return
 	}
+
 	if s.hostIsModelled() {
 		s.matchRoutes()
 	}
@@ -217,7 +234,8 @@ func (s *splitter) matchRoutes() {
 
 func (s *splitter) matcher() *matcher {
 	individually, set := eds.RuntimeFlag(s.runtime[individualHeadersGuard])
-	return &matcher{request: s.request, client: s.client, joinHeaders: s.client == diag.GRPC || set && !individually}
+	isGuardOff := set && !individually
+	return &matcher{request: s.request, client: s.client, joinHeaders: s.client == diag.GRPC || isGuardOff}
 }
 
 // passOn fails the requests that no route took.

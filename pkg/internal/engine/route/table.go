@@ -67,7 +67,11 @@ func (c *chain) port() string {
 
 // calledBy reports whether a value of --listener refers to the chain. The empty value refers to all.
 func (c *chain) calledBy(name string) bool {
-	return name == "" || name == c.Name || name == c.Listener.GetName() || name == c.Address() || name == c.port() || c.listensOn(name)
+	switch name {
+	case "", c.Name, c.Listener.GetName(), c.Address(), c.port():
+		return true
+	}
+	return c.listensOn(name)
 }
 
 // Listeners returns the names that select each filter chain.
