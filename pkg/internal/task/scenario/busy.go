@@ -14,12 +14,14 @@ func (o *Outcome) BusyViolations(ctx context.Context, subjects []Subject, assert
 	if len(assertions) == 0 && o.plan.Capacity == 0 {
 		return nil, nil
 	}
+
 	scope := o.scope(assertions)
 	var out []Violation
 	for i, r := range o.Results {
 		if !dependsOnLoad(r) {
 			continue
 		}
+
 		busy, err := o.plan.underLoad(ctx, subjects[i])
 		if err != nil {
 			return nil, err
@@ -27,9 +29,11 @@ func (o *Outcome) BusyViolations(ctx context.Context, subjects []Subject, assert
 		for j := range min(len(r.Endpoints), len(busy.Endpoints)) { // assertions may read the field
 			busy.Endpoints[j].BusyShare = r.Endpoints[j].BusyShare
 		}
+
 		if len(overloads(r)) == 0 {
 			out = append(out, overloadViolations(busy)...)
 		}
+
 		outcomes, err := scope.Evaluate(assertions, r)
 		if err != nil {
 			return nil, err
@@ -41,6 +45,7 @@ func (o *Outcome) BusyViolations(ctx context.Context, subjects []Subject, assert
 			}
 		}
 	}
+
 	for i := range out {
 		out[i].Message = "under load, " + out[i].Message
 	}

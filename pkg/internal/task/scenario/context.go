@@ -75,7 +75,8 @@ func contextOf(s *Subject) (c ResultContext) {
 	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
 	if r := s.Resource; r != nil {
 		c.InBootstrap = r.Source == eds.FromBootstrap
-		c.MayNeedNoHosts = r.Cluster == nil && r.Reported() && len(r.Assignment.GetEndpoints()) == 0 && len(r.ProxyState()) == 0
+		reportsNoHosts := r.Reported() && len(r.Assignment.GetEndpoints()) == 0
+		c.MayNeedNoHosts = reportsNoHosts && r.Cluster == nil && len(r.ProxyState()) == 0
 	}
 	return c
 }

@@ -95,6 +95,7 @@ func newPartition(base *simulate.Result) *partition {
 		}
 		return cluster
 	}
+
 	// A host is known by its definition when it fails, and by its resolved address when its load is summed.
 	owners := map[host]string{}
 	for i := range base.Endpoints {
@@ -107,6 +108,7 @@ func newPartition(base *simulate.Result) *partition {
 			}
 		}
 	}
+
 	p := &partition{partOf: map[string]*part{}}
 	for _, c := range base.Clusters {
 		first := root(c.Name)
@@ -117,6 +119,7 @@ func newPartition(base *simulate.Result) *partition {
 		p.partOf[c.Name] = p.partOf[first]
 		p.partOf[first].clusters = append(p.partOf[first].clusters, c.Name)
 	}
+
 	for i := range base.Endpoints {
 		p.partOf[base.Endpoints[i].Cluster].endpoints++
 	}

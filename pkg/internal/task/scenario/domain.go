@@ -142,6 +142,7 @@ func endpointFaults(r *simulate.Result) []fault {
 	for i := range r.Endpoints {
 		listed[hostOf(r.Definition(&r.Endpoints[i]))]++
 	}
+
 	var faults []fault
 	localitiesMatter := usesLocalities(r)
 	symmetric, classes, seen := isSymmetric(r), map[endpointClass]int{}, map[host]bool{}
@@ -153,6 +154,7 @@ func endpointFaults(r *simulate.Result) []fault {
 			continue
 		}
 		seen[h] = true
+
 		if symmetric && listed[h] == 1 {
 			class := classOf(r, e)
 			if localitiesMatter {
@@ -164,6 +166,7 @@ func endpointFaults(r *simulate.Result) []fault {
 			}
 			classes[class] = len(faults)
 		}
+
 		faults = append(faults, fault{member: e, selector: selector.Func(name, func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
 			return hostOf(g, e) == h
 		})})
@@ -174,13 +177,18 @@ func endpointFaults(r *simulate.Result) []fault {
 // usesLocalities reports whether an endpoint's locality may affect its traffic. It errs on the side of true.
 func usesLocalities(r *simulate.Result) bool {
 	plain := r.Client == diag.Envoy.String() && slices.Contains([]string{"round_robin", "least_request", "random"}, r.Policy)
-	if !plain || r.ZoneAware.Mode != "off" || r.Fleet != nil || len(r.Clusters) > 0 {
+	isCombined := r.Fleet != nil || len(r.Clusters) > 0
+	if !plain || isCombined || r.ZoneAware.Mode != "off" {
 		return true
 	}
+
 	return slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool {
 		// EffectiveWeight shows that locality weights are in use, but only for the healthy endpoints of the first subset.
 		hidden := p.Degraded > 0 || r.Subset != nil
-		return slices.ContainsFunc(p.Localities, func(l simulate.Locality) bool { return l.EffectiveWeight > 0 || hidden && l.Weight > 0 })
+		return slices.ContainsFunc(p.Localities, func(l simulate.Locality) bool {
+			mayHaveHiddenWeight := hidden && l.Weight > 0
+			return l.EffectiveWeight > 0 || mayHaveHiddenWeight
+		})
 	})
 }
 

@@ -59,6 +59,23 @@ func (a *analysis) run(ctx context.Context, progress func(float64)) error {
 			return err
 		}
 	}
+	if err := a.measureFaults(ctx, progress); err != nil {
+		return err
+	}
+
+	a.base.Failures = make([]simulate.Failure, len(a.faults))
+	for i := range a.faults {
+		f, row := &a.faults[i], &a.base.Failures[i]
+		*row = f.damage.failure(a.base)
+		row.Name, row.Equivalent = f.selector.String(), f.equivalent
+	}
+	slices.SortStableFunc(a.base.Failures, worstFirst)
+	a.addNotes()
+	return nil
+}
+
+// measureFaults sets the damage of each fault. Those with a model come last, so that they can copy its damage.
+func (a *analysis) measureFaults(ctx context.Context, progress func(float64)) error {
 	places := make(map[string]simulate.LocalityID, len(a.base.Endpoints))
 	for i := range a.base.Endpoints {
 		places[a.base.Endpoints[i].Address] = a.Failures.place(a.base.Endpoints[i].Locality)
@@ -68,6 +85,7 @@ func (a *analysis) run(ctx context.Context, progress func(float64)) error {
 		at := places[f.model.damage.top.Address]
 		return at != a.Failures.place(f.member.Locality) && at != a.Failures.place(f.model.member.Locality)
 	}
+
 	var mu sync.Mutex
 	done, errs := 0.0, make([]error, len(a.faults))
 	for _, modelled := range []bool{false, true} {
@@ -80,6 +98,7 @@ func (a *analysis) run(ctx context.Context, progress func(float64)) error {
 			default:
 				errs[i] = a.simulateFault(ctx, f)
 			}
+
 			mu.Lock()
 			defer mu.Unlock()
 			done++
@@ -89,14 +108,6 @@ func (a *analysis) run(ctx context.Context, progress func(float64)) error {
 			return err
 		}
 	}
-	a.base.Failures = make([]simulate.Failure, len(a.faults))
-	for i := range a.faults {
-		f, row := &a.faults[i], &a.base.Failures[i]
-		*row = f.damage.failure(a.base)
-		row.Name, row.Equivalent = f.selector.String(), f.equivalent
-	}
-	slices.SortStableFunc(a.base.Failures, worstFirst)
-	a.addNotes()
 	return nil
 }
 

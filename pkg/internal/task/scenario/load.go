@@ -44,6 +44,7 @@ func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loa
 	for _, p := range r.Priorities {
 		active[level{p.Cluster, p.Priority}] = p.Share > 0
 	}
+
 	shares := make(map[string]float64, len(r.Endpoints))
 	var out loads
 	for i := range r.Endpoints {
@@ -52,16 +53,20 @@ func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loa
 		if m.retries {
 			load = e.Attempts
 		}
+
 		// Idle hosts count towards the mean unless they are standing by in an unused priority.
-		serving := load > 0 || e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
+		isReady := e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
+		serving := load > 0 || isReady
 		if !serving || dead(e) {
 			continue
 		}
+
 		share := shares[e.Address] + load
 		shares[e.Address] = share
 		out.total += load
 		out.top = hotter(out.top, simulate.HostLoad{Address: e.Address, Share: share})
 	}
+
 	for _, share := range shares {
 		if m.capacity > 0 && share*r.RPS > m.capacity*(1+tolerance) {
 			out.overloaded++

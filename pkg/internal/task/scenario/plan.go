@@ -109,6 +109,7 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 	for i, s := range subjects {
 		s = s.prepared(ctx)
 		out.contexts[i] = contextOf(&s)
+
 		run, progress := p.simulate, p.progressOf(i, len(subjects))
 		if p.Sweep != nil {
 			run = p.sweep
@@ -119,20 +120,25 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 		progress(1)
+
 		result := out.Results[i]
 		result.WhatIfs = p.WhatIfs
 		if s.Client == diag.Envoy && result.Accepted() {
 			out.contexts[i].Obstacle = s.Obstacle
 		}
+
 		if result.Route != nil {
-			routes, rows = routes+1, rows+len(result.Endpoints)
+			routes++
+			rows += len(result.Endpoints)
 		}
 		if err := checkRouteRows(routes, rows); err != nil {
 			return nil, err
 		}
+
 		if p.Failures != "" && p.Sweep == nil && hasShares(result) {
 			a := p.newAnalysis(s, result)
-			analyses, cost = append(analyses, a), cost+a.cost()
+			analyses = append(analyses, a)
+			cost += a.cost()
 		}
 	}
 	return analyses, checkFailureCost(p.Failures, cost)
@@ -158,6 +164,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		done += float64(n)
 		progress(done / requests)
 	}
+
 	s.Options.Outcome = s.Options.Outcome || p.MaxFailed != nil
 	if p.Compare {
 		requests *= 2
@@ -167,6 +174,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		}
 		out.Before = append(out.Before, before)
 	}
+
 	s.Options = ValidateOnce(s.Options)
 	result, err := s.simulateModes(s.Options)
 	if err != nil {

@@ -38,9 +38,14 @@ func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subj
 // simulateModes is Simulate, with Result.LocalityWeighted if the locality mode is unknown and matters.
 func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 	result, err := s.Simulate(o)
-	if err != nil || s.Resource == nil || result.Route != nil || !simulate.LocalityModeUnknown(s.Resource, s.Client, o) {
+	if err != nil {
 		return result, err
 	}
+	isOneAssignment := s.Resource != nil && result.Route == nil
+	if !isOneAssignment || !simulate.LocalityModeUnknown(s.Resource, s.Client, o) {
+		return result, nil
+	}
+
 	weighted, err := s.Simulate(sharesOnly(o).WithLocalityWeights())
 	if err == nil && !weighted.SameShares(result) {
 		result.LocalityWeighted = weighted

@@ -27,6 +27,7 @@ func (p *Plan) substitute(ctx context.Context, s Subject, rejected *simulate.Res
 	if hasShares(rejected) || s.Options.Judge == nil {
 		return nil
 	}
+
 	var found *Substitute
 	if lacksName(rejected.Cause) {
 		found = p.runWithNames(ctx, s, false)
@@ -35,7 +36,12 @@ func (p *Plan) substitute(ctx context.Context, s Subject, rejected *simulate.Res
 	if needsDocumented && (found == nil || !hasShares(found.Result)) {
 		found = p.runWithNames(ctx, s, true)
 	}
-	if found == nil || !hasShares(found.Result) && obstacle.SameRuleAndField(found.Result.Cause, rejected.Cause) {
+	if found == nil {
+		return nil
+	}
+
+	failsAlike := !hasShares(found.Result) && obstacle.SameRuleAndField(found.Result.Cause, rejected.Cause)
+	if failsAlike {
 		return nil
 	}
 	return found
@@ -66,7 +72,8 @@ func lacksName(f *diag.Finding) bool {
 	if f == nil {
 		return false
 	}
-	return f.Rule == "cla-cluster-name-empty" || f.Rule == "cluster-constraint" && slices.Equal(f.Path, diag.Path{}.Field("cluster.name"))
+	lacksClusterName := f.Rule == "cluster-constraint" && slices.Equal(f.Path, diag.Path{}.Field("cluster.name"))
+	return f.Rule == "cla-cluster-name-empty" || lacksClusterName
 }
 
 // withNames returns a copy of a resource in which the assignment and the cluster have names.

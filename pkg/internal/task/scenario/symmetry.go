@@ -24,11 +24,13 @@ func (d Domain) placeShapes(s Subject, r *simulate.Result) map[simulate.Locality
 	if !isSymmetric(r) || r.Fleet != nil || aggregated || len(s.Options.Resolve) > 0 {
 		return nil
 	}
+
 	facts := map[simulate.LocalityID][]byte{}
 	describe := func(l simulate.LocalityID, values ...any) {
 		place := d.place(l)
 		facts[place] = fmt.Appendf(facts[place], "%q %q %v\n", strings.TrimPrefix(l.Zone, place.Zone), l.SubZone, values)
 	}
+
 	listed := map[host]bool{}
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
@@ -39,6 +41,7 @@ func (d Domain) placeShapes(s Subject, r *simulate.Result) map[simulate.Locality
 		listed[hostOf(group, definition)] = true
 		describe(simulate.LocalityOf(group.GetLocality()), group.GetLoadBalancingWeight().GetValue(), e.Health, classOf(r, e))
 	}
+
 	// Zone-aware routing also sees the proxy and its peers.
 	node, local := s.NodeLocality(), s.LocalCluster()
 	if node != nil {
@@ -50,6 +53,7 @@ func (d Domain) placeShapes(s Subject, r *simulate.Result) map[simulate.Locality
 			listed[hostOf(group, e)] = true
 		}
 	}
+
 	shapes := make(map[simulate.LocalityID]string, len(facts))
 	for place, text := range facts {
 		shapes[place] = string(text)
