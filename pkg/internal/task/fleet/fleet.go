@@ -103,10 +103,15 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 		options.Requests = int64(math.Round(float64(o.Requests)*cumulative/total)) - sent
 		options.Seed += uint64(i)
 		sent += options.Requests
+
 		r, err := m.subject.Simulate(options)
-		if err != nil || !r.Accepted() && len(r.Endpoints) == 0 {
-			return r, err // without this caller's shares there is no sum
+		if err != nil {
+			return r, err
 		}
+		if !r.Accepted() && len(r.Endpoints) == 0 {
+			return r, nil // without this caller's shares there is no sum
+		}
+
 		fraction := m.Weight / total
 		sum.Add(r, fraction)
 		zones.add(m.Locality, r, fraction)
@@ -115,11 +120,13 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 			steps = append(steps, r.Steps...)
 		}
 	}
+
 	r := sum.Result()
 	r.Steps, r.Fleet = steps, zones.summary()
 	r.Fleet.Hottest = scenario.Hottest(r)
 	r.AddNotes(slices.Concat(f.notes, zones.notes())...)
-	if !f.ownInputs && len(f.members) > 1 && slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool { return p.Priority > 0 }) {
+	sharesInput := !f.ownInputs && len(f.members) > 1
+	if sharesInput && slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool { return p.Priority > 0 }) {
 		r.AddNotes(diag.Note{Code: "shared-priorities", Needs: diag.NeedsCallerFiles, Text: "all callers are assumed to have the same priorities, although Istio and others give each zone its own"})
 	}
 	if r.Untraced > 0 {

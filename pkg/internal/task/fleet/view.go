@@ -23,6 +23,7 @@ func FromViews(views []View, callers []Caller) ([]scenario.Subject, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	type service struct {
 		name       string
 		client     diag.Client
@@ -38,6 +39,7 @@ func FromViews(views []View, callers []Caller) ([]scenario.Subject, error) {
 				key.occurrence++
 			}
 			seen[key] = true
+
 			if byService[key] == nil {
 				byService[key] = &fleet{ownInputs: true, notes: slices.Clone(notes)}
 				fleets = append(fleets, byService[key])
@@ -46,6 +48,7 @@ func FromViews(views []View, callers []Caller) ([]scenario.Subject, error) {
 			f.members = append(f.members, member{Caller{view.Locality, weights[i]}, s})
 		}
 	}
+
 	out := make([]scenario.Subject, len(fleets))
 	for i, f := range fleets {
 		if len(f.members) < len(views) {
