@@ -21,9 +21,11 @@ type limit struct {
 // fields lead to the setting, and an invalid value is an unset one. ok is false for any other setting, and if the order of
 // the values is not known.
 func CompareLimits(fields []protoreflect.FieldDescriptor, was, now protoreflect.Value) (before, after float64, ok bool) {
-	if len(fields) == 0 || !was.IsValid() && !now.IsValid() {
+	isSet := was.IsValid() || now.IsValid()
+	if len(fields) == 0 || !isSet {
 		return 0, 0, false
 	}
+
 	l, ok := table().limits[fields[len(fields)-1].FullName()]
 	if !ok {
 		return 0, 0, false
@@ -31,6 +33,7 @@ func CompareLimits(fields []protoreflect.FieldDescriptor, was, now protoreflect.
 	if slices.ContainsFunc(fields, func(f protoreflect.FieldDescriptor) bool { return f.Name() == "per_host_thresholds" }) {
 		l.unset = "none" // the defaults of the message apply only to the whole cluster
 	}
+
 	before, after = l.value(was), l.value(now)
 	return before, after, !math.IsNaN(before) && !math.IsNaN(after)
 }

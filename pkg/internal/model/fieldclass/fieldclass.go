@@ -103,7 +103,9 @@ func Field(outer Class, field protoreflect.FieldDescriptor) Class {
 // key can affect requests.
 func RuntimeKey(key string) Class {
 	for pattern, class := range table().classes[runtimeSection] {
-		if prefix, wildcard := strings.CutSuffix(pattern, "*"); key == pattern || wildcard && strings.HasPrefix(key, prefix) {
+		prefix, wildcard := strings.CutSuffix(pattern, "*")
+		matchesWildcard := wildcard && strings.HasPrefix(key, prefix)
+		if key == pattern || matchesWildcard {
 			return class
 		}
 	}

@@ -34,11 +34,20 @@ func FilterKind(name string, config *anypb.Any) string {
 	if message == "" {
 		message = envoyapi.FilterMessage(name)
 	}
+
 	kind := message.Parent()
-	if version := kind.Name(); len(version) > 1 && version[0] == 'v' && '0' <= version[1] && version[1] <= '9' {
+	if isVersion(kind.Name()) {
 		kind = kind.Parent()
 	}
 	return shortName(kind)
+}
+
+// isVersion reports whether a part of a package's name is like v3 or v2alpha.
+func isVersion(name protoreflect.Name) bool {
+	if len(name) < 2 || name[0] != 'v' {
+		return false
+	}
+	return '0' <= name[1] && name[1] <= '9'
 }
 
 // ConfigType returns the type of an extension's configuration, looking inside a TypedStruct or a route's FilterConfig.
