@@ -175,11 +175,13 @@ func (c *chain) attempt(s state, share float64, last bool) {
 	flows := c.flowsFor(s.steering)
 	for _, f := range flows {
 		reaching, selections := share*f.Weight, c.Reselections+1
-		if own := c.flowsFor(steering{}); s.restarted && selections > 1 && len(flows) == 1 && len(own) == 1 {
+		reselectsAfterRestart := s.restarted && selections > 1
+		if own := c.flowsFor(steering{}); reselectsAfterRestart && len(flows) == 1 && len(own) == 1 {
 			// After a restart, only the first selection uses the adjusted loads.
 			c.deliver(s, f, reaching, 0, last)
 			f, reaching, selections = own[0], reaching*c.rejected(s, f), selections-1
 		}
+
 		// A host that was tried is accepted only in the last selection.
 		rejected, fresh := c.rejected(s, f), 0.0
 		for range selections - 1 {

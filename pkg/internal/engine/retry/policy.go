@@ -49,6 +49,7 @@ func Read(config *routev3.RetryPolicy, request Request) Policy {
 		}
 		return Policy{Inactive: fmt.Sprintf("retry_on %q does not include connect-failure, reset, gateway-error or 5xx", config.GetRetryOn())}
 	}
+
 	retries := uint32(1)
 	if n := config.GetNumRetries(); n != nil {
 		retries = n.GetValue()
@@ -56,9 +57,9 @@ func Read(config *routev3.RetryPolicy, request Request) Policy {
 	p := Attempts(uint64(*cmp.Or(request.MaxRetries, &retries)) + 1)
 	p.BaseInterval = config.GetRetryBackOff().GetBaseInterval().AsDuration()
 	p.MaxInterval = config.GetRetryBackOff().GetMaxInterval().AsDuration()
+
 	for _, predicate := range config.GetRetryHostPredicate() {
-		_, typed := unpack(predicate.GetTypedConfig()).(*previoushostsv3.PreviousHostsPredicate)
-		if typed || predicate.GetTypedConfig() == nil && predicate.GetName() == "envoy.retry_host_predicates.previous_hosts" {
+		if avoidsPreviousHosts(predicate) {
 			p.Reselections = int(min(max(config.GetHostSelectionRetryMaxAttempts(), 1), maxRetries))
 		} else {
 			p.Unmodelled = append(p.Unmodelled, "retry_host_predicate "+predicate.GetName())
@@ -69,6 +70,7 @@ func Read(config *routev3.RetryPolicy, request Request) Policy {
 	} else if config.GetRetryPriority() != nil {
 		p.Unmodelled = append(p.Unmodelled, "retry_priority "+config.GetRetryPriority().GetName())
 	}
+
 	if config.GetRefreshClusterOnRetry() {
 		p.Unmodelled = append(p.Unmodelled, "refresh_cluster_on_retry")
 	}
@@ -79,6 +81,15 @@ func Read(config *routev3.RetryPolicy, request Request) Policy {
 		p.Unmodelled = append(p.Unmodelled, fmt.Sprintf("the route's timeout of %s, which can expire during the back-off", timeout))
 	}
 	return p
+}
+
+// avoidsPreviousHosts recognizes the predicate by its type, or by its name if it has no settings.
+func avoidsPreviousHosts(predicate *routev3.RetryPolicy_RetryHostPredicate) bool {
+	if predicate.GetTypedConfig() == nil {
+		return predicate.GetName() == "envoy.retry_host_predicates.previous_hosts"
+	}
+	_, ok := unpack(predicate.GetTypedConfig()).(*previoushostsv3.PreviousHostsPredicate)
+	return ok
 }
 
 // Attempts returns the policy that makes up to n attempts and picks each host in the same way.
