@@ -184,12 +184,9 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	if !hasShares(result) {
 		return nil
 	}
-	if zoned := result.ZoneAware.Mode; result.Fleet == nil && (zoned == "direct" || zoned == "residual") && (p.Capacity > 0 || p.Failures != "") {
-		text := "host loads assume that all requests come from this proxy's zone"
-		if s.Options.NodeLocality == nil && len(s.Options.HashKeys) == 0 { // they exclude --fleet
-			text += "; --fleet sums over all callers"
-		}
-		result.AddNotes(diag.Note{Code: "one-zone", Text: text})
+
+	if p.Capacity > 0 || p.Failures != "" {
+		noteOneZone(s.Options, result)
 	}
 	if p.Capacity > 0 {
 		loads := meterFor(result, p.Capacity).loads(result, isDown)
@@ -212,6 +209,20 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	}
 	p.noteOmissions(s, result, resultContext)
 	return nil
+}
+
+// noteOneZone says if the loads of hosts are those of a single zone-aware proxy.
+func noteOneZone(o *simulate.Options, r *simulate.Result) {
+	prefersZone := r.ZoneAware.Mode == "direct" || r.ZoneAware.Mode == "residual"
+	if !prefersZone || r.Fleet != nil {
+		return
+	}
+
+	text := "host loads assume that all requests come from this proxy's zone"
+	if o.NodeLocality == nil && len(o.HashKeys) == 0 { // they exclude --fleet
+		text += "; --fleet sums over all callers"
+	}
+	r.AddNotes(diag.Note{Code: "one-zone", Text: text})
 }
 
 func isUnselected(o *simulate.Options, r *simulate.Result) bool {
