@@ -108,10 +108,10 @@ func (a *answer) servingHostsGet(share float64, state *simulate.Result) bool {
 }
 
 // worstFigure returns the answer with the largest figure, or nil if none has one. Only a capacity concerns the results that
-// the what-ifs do not select.
+// the what-ifs do not select, and a weight that moves traffic comes before one that does not.
 func worstFigure(answers []*answer) *answer {
 	candidates, _ := partition(answers, func(a *answer) bool {
-		if a.context.IsUnselected && len(a.Failures) == 0 {
+		if a.isBystander() {
 			return a.figure.kind == ofCapacity
 		}
 		return a.figure.kind != noFigure
@@ -119,10 +119,24 @@ func worstFigure(answers []*answer) *answer {
 	if len(candidates) == 0 {
 		return nil
 	}
+	if moved, _ := partition(candidates, (*answer).showsEffectiveWeight); len(moved) > 0 {
+		candidates = moved
+	}
 
 	return slices.MaxFunc(candidates, func(a, b *answer) int {
 		return cmp.Or(cmp.Compare(a.figure.kind, b.figure.kind), cmp.Compare(a.peakShare(), b.peakShare()))
 	})
+}
+
+// isBystander reports whether the what-ifs select only hosts of other results, and no failures are ranked.
+func (a *answer) isBystander() bool { return a.context.IsUnselected && len(a.Failures) == 0 }
+
+// showsEffectiveWeight reports whether the answer begins with the figure of a new weight that moves traffic.
+func (a *answer) showsEffectiveWeight() bool {
+	if a.figure.kind != ofWeighted || len(a.Failures) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(a.context.Weighted, func(w scenario.Weighted) bool { return w.MovesTraffic })
 }
 
 // peakShare is the share of the figure, or the largest after any of the ranked failures.

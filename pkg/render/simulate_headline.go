@@ -151,7 +151,7 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 		return headline{text: all + ": " + joinNonEmpty(", ", condition.Settings, condition.Failure, describeUntroubled(fine))}
 	}
 
-	worst := troubled[0]
+	worst := leadingProblem(troubled)
 	h := headline{alert: true, refusal: worst.refusal}
 	if f := worst.refusal; f != nil {
 		h.place, h.reasons = obstacle.Place(f.cause), f.reasons
@@ -170,6 +170,20 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 	text := joinNonEmpty(", ", condition.Settings, condition.Failure, oneLine(worst.problem().details))
 	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.name(), text, len(troubled), all, verb)
 	return h
+}
+
+// leadingProblem returns the first of the ranked answers. Among overloads, it prefers one that the what-ifs may have caused.
+func leadingProblem(troubled []*answer) *answer {
+	overloadKind := problem{severity: overloads}.kind()
+	for _, a := range troubled {
+		if a.refusal != nil || worstProblem(a.Result).kind() != overloadKind {
+			break
+		}
+		if !a.isBystander() {
+			return a
+		}
+	}
+	return troubled[0]
 }
 
 // describeUntroubled describes results that lose no requests. It claims nothing for those that could not be followed.

@@ -12,8 +12,9 @@ import (
 
 // Weighted is a part of a result's hosts to which a what-if gives a new weight.
 type Weighted struct {
-	Name      string // an address or a selector
-	Endpoints []int  // positions in Result.Endpoints
+	Name         string // an address or a selector
+	Endpoints    []int  // positions in Result.Endpoints
+	MovesTraffic bool   // the shares would differ without the new weight
 }
 
 // examineWeights returns what the what-ifs of a result have weighted, and notes a weight that was meant for a locality.
@@ -24,13 +25,20 @@ func examineWeights(s *Subject, r *simulate.Result) (all []Weighted, err error) 
 		}
 
 		w := weightedBy(change, r)
-		isPart := len(w.Endpoints) > 0 && len(w.Endpoints) < len(r.Endpoints)
+		if len(w.Endpoints) == 0 {
+			continue
+		}
+		if w.MovesTraffic, err = movesTraffic(s, r, i); err != nil {
+			return nil, err
+		}
+		if !w.MovesTraffic {
+			noteLocalityWeight(change, r)
+		}
+
+		isPart := len(w.Endpoints) < len(r.Endpoints)
 		isRepeated := slices.ContainsFunc(all, func(other Weighted) bool { return slices.Equal(other.Endpoints, w.Endpoints) })
 		if isPart && !isRepeated {
 			all = append(all, w)
-		}
-		if err := noteLocalityWeight(s, r, i); err != nil {
-			return nil, err
 		}
 	}
 	return all, nil
@@ -64,24 +72,23 @@ func weightedBy(change simulate.Change, r *simulate.Result) Weighted {
 	return whole
 }
 
-// noteLocalityWeight adds a note if the what-if at a position weights all hosts of a weighted locality, and moves nothing.
-func noteLocalityWeight(s *Subject, r *simulate.Result, position int) error {
-	change := s.Options.Changes[position]
-	if change.Kind != simulate.SetWeight || !localityweight.MayBeMeant(change.Selector, groupsOf(r)) {
-		return nil
-	}
-
+// movesTraffic reports whether a result would have other shares without the what-if at a position.
+func movesTraffic(s *Subject, r *simulate.Result, position int) (bool, error) {
 	options := sharesOnly(s.Options)
 	options.Changes = slices.Delete(slices.Clone(options.Changes), position, position+1)
 	without, err := s.Simulate(options)
 	if err != nil {
-		return err
+		return false, err
 	}
-	if without.SameShares(r) {
+	return !without.SameShares(r), nil
+}
+
+// noteLocalityWeight adds a note if a what-if that moves nothing weights all hosts of a weighted locality.
+func noteLocalityWeight(change simulate.Change, r *simulate.Result) {
+	if change.Kind == simulate.SetWeight && localityweight.MayBeMeant(change.Selector, groupsOf(r)) {
 		const text = "the new weight of each host in %s moves no traffic; to change the locality's own weight, use --set-locality-weight"
 		r.AddNotes(diag.Notef("locality-has-weight", text, change.Selector))
 	}
-	return nil
 }
 
 func groupsOf(r *simulate.Result) []*endpointv3.LocalityLbEndpoints {
