@@ -47,7 +47,7 @@ func Warnings(text string) (warnings []string) {
 		for i, operand := range call.Args() {
 			constant, isConstant := number(operand.AsLiteral())
 			if isConstant && constant > upperBound(call.Args()[1-i]) {
-				warnings = append(warnings, fmt.Sprintf("a share is always below %g; %s", constant, adviseFraction(constant)))
+				warnings = append(warnings, fmt.Sprintf("the comparison with %g always has the same result; %s", constant, adviseFraction(constant)))
 			}
 		}
 	}

@@ -24,7 +24,7 @@ func (p *Plan) noteOmissions(s *Subject, r *simulate.Result, c *ResultContext) {
 	}
 
 	if front.Retries && reachesFailedHosts(r, c) && !mentionsRetries(r) {
-		const text = "a route to this cluster retries failed requests, which is not included; to see how many succeed, use --route with --unreachable"
+		const text = "the figures leave out the retries of a route to this cluster; to see how many requests succeed, use --route with --unreachable"
 		r.AddNotes(diag.Note{Code: "route-retries", Text: text})
 	}
 }
