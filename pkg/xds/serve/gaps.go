@@ -48,13 +48,16 @@ func markStandIns(types map[string]*resources, gaps Gaps) {
 // from the client that cannot be restored. It reports whether the request waits, and queues the event that says so.
 func (s *store) withholdIfHarmful(st *stream, url string, w *watch) bool {
 	version := w.sotw.GetVersionInfo()
-	if st.restored != nil && url == clusterURL || !s.wouldTakeAway(st, url, version, w.sotw.GetResourceNames()) {
+	isRestored := url == clusterURL && st.restored != nil
+	if isRestored || !s.wouldTakeAway(st, url, version, w.sotw.GetResourceNames()) {
 		return false
 	}
+
 	isWildcard := w.sub.IsWildcard()
 	if isWildcard && url == clusterURL && s.restoreClusters(st, version) {
 		return false
 	}
+
 	awaitsAssignmentNames := isWildcard && st.isAggregated && st.asking[assignmentURL] == nil
 	if !awaitsAssignmentNames {
 		s.noteWithheld(st, url, w, nil)
@@ -65,17 +68,24 @@ func (s *store) withholdIfHarmful(st *stream, url string, w *watch) bool {
 // wouldTakeAway reports whether a state-of-the-world response could remove or reset what a reconnecting client has.
 // Such a response cannot leave one resource as it is, so it is withheld as a whole. Assignments are not removed by absence.
 func (s *store) wouldTakeAway(st *stream, url, version string, names []string) bool {
-	r := s.types[url]
-	hasOtherContent := version != "" && version != r.version && version != emptyVersion()
-	if len(s.gaps.Files) == 0 || url == assignmentURL || !hasOtherContent || st.sent[url] != "" {
+	if len(s.gaps.Files) == 0 || url == assignmentURL {
 		return false
 	}
+
+	r := s.types[url]
+	hasOtherContent := version != "" && version != r.version && version != emptyVersion()
+	isAnswered := st.sent[url] != ""
+	if !hasOtherContent || isAnswered {
+		return false
+	}
+
 	if len(names) > 0 && !slices.Contains(names, "*") {
 		return slices.ContainsFunc(names, func(name string) bool { return s.gaps.mayLack(r.entries[name]) })
 	}
 	if url != clusterURL {
 		return false
 	}
+
 	// A wildcard request does not list the client's clusters, but its request for their assignments does.
 	asked := st.asking[assignmentURL]
 	if asked == nil {
@@ -98,8 +108,10 @@ func (s *store) keptByClient(st *stream, url string, w *watch) map[string]string
 	kept := st.inherited[url]
 	maps.DeleteFunc(kept, func(name, tag string) bool {
 		e := s.types[url].entries[name]
-		return !s.gaps.mayLack(e) || e != nil && e.tag == tag
+		isCurrent := e != nil && e.tag == tag
+		return isCurrent || !s.gaps.mayLack(e)
 	})
+
 	names := slices.Sorted(maps.Keys(kept))
 	if url == assignmentURL { // a missing assignment is reported with its cluster
 		names = slices.DeleteFunc(names, func(name string) bool { return s.types[url].entries[name] == nil })
