@@ -27,6 +27,7 @@ func (d *Dial) get(ctx context.Context, page string) ([]byte, error) {
 		return nil, err
 	}
 	defer client.CloseIdleConnections()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+page, nil)
 	if err != nil {
 		return nil, err
@@ -37,15 +38,18 @@ func (d *Dial) get(ctx context.Context, page string) ([]byte, error) {
 	if d.Authority != "" {
 		req.Host = d.Authority
 	}
+
 	resp, err := client.Do(req)
 	if err != nil {
 		return nil, httpError(base+page, err)
 	}
 	defer func() { _ = resp.Body.Close() }()
+
 	var data []byte
 	if resp.ContentLength <= d.maxMsgSize() {
 		data, err = io.ReadAll(io.LimitReader(resp.Body, d.maxMsgSize()+1))
 	}
+
 	switch {
 	case resp.StatusCode != http.StatusOK:
 		return nil, &StreamError{Method: base + page, Code: codes.Unknown, HTTP: resp.StatusCode, Text: d.statusText(resp, data)}

@@ -131,7 +131,13 @@ func (r *runner) rejectsLookup(in incoming) bool {
 	if r.session.ads && r.waited {
 		return false // the stream outlived the request for clusters
 	}
-	return status.Code(in.err) != codes.Unavailable || !r.session.ads && (r.waited || len(r.deferred) > 0 || !r.o.Reconnect)
+	if status.Code(in.err) != codes.Unavailable {
+		return true
+	}
+	if r.session.ads {
+		return false
+	}
+	return r.waited || len(r.deferred) > 0 || !r.o.Reconnect
 }
 
 // dropLookup continues without clusters. An ADS stream is opened again at once, for assignments only.

@@ -55,10 +55,12 @@ type ownStream struct {
 func watchList(parent context.Context, o Options, fn func(*Event) error) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
+
 	s := &ownStreams{o: o, fn: fn, cancel: cancel, slots: make(chan struct{}, maxOwnStreams), streams: map[string]*ownStream{}}
 	s.mu.Lock()
 	err := s.update(ctx)
 	s.mu.Unlock()
+
 	l := o.Subscriptions
 	switch shared := l.On(subs.Shared, l.Assignments); {
 	case err != nil:
@@ -74,6 +76,7 @@ func watchList(parent context.Context, o Options, fn func(*Event) error) error {
 			err = refused
 		}
 	}
+
 	if ctx.Err() == nil {
 		s.end(err)
 	}
@@ -81,6 +84,7 @@ func watchList(parent context.Context, o Options, fn func(*Event) error) error {
 	if s.conn != nil {
 		_ = s.conn.Close() // it fails only if it is already closed
 	}
+
 	if s.isOver {
 		return s.endError
 	}
@@ -103,10 +107,14 @@ func (s *ownStreams) deliver(ctx context.Context, ev *Event) error {
 	if s.isOver && ev.Kind != Sent && ev.Kind != Note { // the last response is still acknowledged
 		return nil
 	}
+
 	err := s.fn(ev)
 	nack, stop := splitStop(err)
 	s.isOver = s.isOver || stop
-	if isApplied := nack == nil || s.o.Ack != AckValid; ev.Kind == Received && ev.IsCDS() && isApplied && !stop {
+
+	hasClusters := ev.Kind == Received && ev.IsCDS()
+	isApplied := nack == nil || s.o.Ack != AckValid
+	if hasClusters && isApplied && !stop {
 		s.applyClusters(ev)
 		if failure := s.update(ctx); failure != nil {
 			s.endError = endOf(failure)
@@ -168,12 +176,14 @@ func (s *ownStreams) update(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	for key, stream := range s.streams {
 		if !slices.EqualFunc(stream.entries, wanted[key], func(a, b subs.Entry) bool { return proto.Equal(a.Cluster, b.Cluster) }) {
 			stream.cancel()
 			delete(s.streams, key)
 		}
 	}
+
 	run := s.run
 	if s.o.isFetch {
 		run = s.runInTurns
@@ -228,18 +238,23 @@ func (s *ownStreams) run(ctx context.Context, entries []subs.Entry) (isDone bool
 		nack, stop := splitStop(s.deliver(ctx, ev))
 		endsAll = endsAll || stop
 		answers.Add(ev)
-		if stop || s.o.isFetch && ev.Kind == Received && answers.Done() {
+
+		isFetched := s.o.isFetch && ev.Kind == Received && answers.Done()
+		if stop || isFetched {
 			return Stop(nack)
 		}
 		return nack
 	})
+
 	r.conn, r.sharesConn = s.conn, true
 	err := r.run(ctx)
 	if !endsAll && ctx.Err() != nil {
 		return answers.Done()
 	}
+
 	s.refused.CompareAndSwap(nil, refusal(err))
-	if endsAll || err != nil && refusal(err) == nil {
+	hasFailed := err != nil && refusal(err) == nil
+	if endsAll || hasFailed {
 		s.end(err)
 	}
 	return true

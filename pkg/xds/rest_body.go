@@ -101,11 +101,12 @@ func (b *body) add(f *eds.File, reader restReader) (hasFindings bool, err error)
 		}
 		return len(b.others) > 0, nil
 	}
+
 	for _, r := range f.Resources {
 		if r.Response == nil || r.Response.Index >= len(b.Resources) {
 			continue
 		}
-		var m proto.Message
+
 		if reader.isAssignment {
 			b.loaded[r.Response.Index] = r
 			for reading := r; reading != nil; reading = reading.Alternative {
@@ -113,6 +114,8 @@ func (b *body) add(f *eds.File, reader restReader) (hasFindings bool, err error)
 				reading.Response.TypeURL = reader.typeURL
 			}
 		}
+
+		var m proto.Message
 		switch {
 		case reader.isAssignment && r.Kind() == eds.KindAssignment:
 			m = r.Original
@@ -121,6 +124,7 @@ func (b *body) add(f *eds.File, reader restReader) (hasFindings bool, err error)
 			m = r.Cluster.Message
 			b.others[r.Cluster.Message.GetName()] = r
 		}
+
 		packed := b.Resources[r.Response.Index]
 		packed.TypeUrl = cmp.Or(packed.TypeUrl, r.Response.AnyURL)
 		if m != nil && !isWrapper(packed.TypeUrl) {

@@ -40,6 +40,7 @@ func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
 		}
 		proto.Merge(validation, secret.GetValidationContext())
 	}
+
 	var names []string
 	for _, san := range validation.GetMatchTypedSubjectAltNames() {
 		if name := san.GetMatcher().GetExact(); name != "" && san.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
@@ -51,6 +52,7 @@ func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
 		cfg.InsecureSkipVerify = true // crypto/tls checks only one name, so VerifyConnection takes its place
 		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verifyAnyName(s.PeerCertificates, cfg.RootCAs, names) }
 	}
+
 	if d.CACert == "" && validation.GetTrustedCa() == nil {
 		return nil
 	}
