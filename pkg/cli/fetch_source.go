@@ -26,20 +26,24 @@ func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, arg
 			addressFlag = name
 		}
 	}
+	hasSourceFlag := addressFlag != "" || isOnCommandLine(f.flags.Lookup("bootstrap"))
+
 	for _, arg := range args {
 		ref, isSource := source.Parse(arg)
+		usesServerFlag := addressFlag == "server" && ref.Scheme == source.XDS && ref.Address == ""
 		switch {
-		case !isSource, ref.IsHTTP() && (addressFlag != "" || isOnCommandLine(f.flags.Lookup("bootstrap"))):
+		case !isSource, ref.IsHTTP() && hasSourceFlag:
 			names = append(names, arg) // a cluster may be named like a web address
 		case c.url != nil:
 			return nil, usageError(hint.With(errors.New("only one source can be given"), "use 'edsctl status' to compare several proxies"))
-		case addressFlag != "" && (addressFlag != "server" || ref.Scheme != source.XDS || ref.Address != ""):
+		case addressFlag != "" && !usesServerFlag:
 			return nil, usagef("%s cannot be combined with --%s", source.RedactURL(arg), addressFlag)
 		default:
 			c.url = &ref
 			names = append(names, ref.Names...)
 		}
 	}
+
 	if c.url == nil {
 		return distinctNames(slices.Concat(c.takeBareAddress(ctx, env, f, names), c.names))
 	}
@@ -57,9 +61,11 @@ func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags
 		return ok
 	}
 	i := slices.IndexFunc(args, isAddress)
-	if i < 0 || f.server != "" || c.admin.value != "" || c.csds.value != "" {
+	hasSource := f.server != "" || c.admin.value != "" || c.csds.value != ""
+	if i < 0 || hasSource {
 		return args
 	}
+
 	b, err := f.readBootstrap(ctx, env)
 	if err != nil { // it is reported later
 		return args
@@ -67,6 +73,7 @@ func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags
 	if b.Target != "" {
 		return f.takeBootstrapServer(b, args)
 	}
+
 	isLocal := func(arg string) bool {
 		ref, ok := source.ParseBare(arg)
 		return ok && source.IsLocal(ref.Address)

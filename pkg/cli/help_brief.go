@@ -14,8 +14,12 @@ const screenHeight, heightWithList = 24, 30
 
 // wantsBriefHelp reports whether the command line asked for help with -h. The help command passes no arguments.
 func wantsBriefHelp(cmd *cobra.Command, args []string) bool {
+	if len(args) == 0 || !cmd.Runnable() {
+		return false
+	}
+
 	isLong := func(arg string) bool { return strings.HasPrefix(arg, "--help") }
-	return len(args) > 0 && cmd.Runnable() && cmd.Flags().Changed("help") && !slices.ContainsFunc(args, isLong)
+	return cmd.Flags().Changed("help") && !slices.ContainsFunc(args, isLong)
 }
 
 // briefHelp has the everyday flags or the commands, and as many examples as there is room for.

@@ -162,9 +162,11 @@ func explainLiveArguments(cmd *cobra.Command) {
 // notAFile returns an error if the argument is an address.
 func notAFile(cmd *cobra.Command, arg string) error {
 	_, isLive := source.Parse(arg)
-	if _, err := os.Stat(arg); err == nil || !isLive && !source.IsBareAddress(arg) {
+	isAddress := isLive || source.IsBareAddress(arg)
+	if _, err := os.Stat(arg); err == nil || !isAddress {
 		return nil
 	}
+
 	arg = source.RedactURL(arg)
 	advice := "save it first with: edsctl fetch %s -o FILE.yaml"
 	if cmd.Name() == "replay" {

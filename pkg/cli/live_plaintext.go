@@ -15,13 +15,17 @@ import (
 func (f *xdsFlags) warnOfPlaintext(w io.Writer, sources []*source.Source) {
 	var addresses []string
 	for _, s := range sources {
-		if s.Bare && s.Err == nil && s.Client != nil && s.Client.Dial.Plaintext && hasCredentials(s.Client.Dial) {
+		if !s.Bare || s.Err != nil || s.Client == nil {
+			continue
+		}
+		if dial := s.Client.Dial; dial.Plaintext && hasCredentials(dial) {
 			addresses = append(addresses, source.RedactURL(s.Arg))
 		}
 	}
 	if f.plaintext || len(addresses) == 0 {
 		return
 	}
+
 	slices.Sort(addresses)
 	fmt.Fprintf(w, "warning: the headers or token go to %s in plaintext; write https://HOST:PORT to use TLS, or add --plaintext if that is intended\n",
 		render.OneLine(phrase.List(addresses, phrase.Few)))

@@ -182,12 +182,14 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 	if in.Err != nil {
 		return in.Err
 	}
+
 	flags := o.live.xdsFlags
 	if in.Kind == source.Unidentified {
 		if err := o.live.identifySource(ctx, env, say, &flags, in.Source); err != nil {
 			return err
 		}
 	}
+
 	switch in.Kind {
 	case source.Objects, source.Slices:
 		var notes diag.Notes
@@ -204,6 +206,7 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 	case source.Path:
 		in.snapshot, err = readRecording(in.Name)
 	}
+
 	if err == nil && in.snapshot.IsEmpty() {
 		return fmt.Errorf("%s: no assignment found", render.OneLine(in.Name))
 	}
@@ -229,6 +232,7 @@ func (o *liveOptions) identifySource(ctx context.Context, env *Env, say *remarks
 func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, given xdsFlags, in *liveInput) error {
 	ctx, cancel := context.WithTimeout(ctx, o.live.timeout)
 	defer cancel()
+
 	flags, err := given.forServer(string(source.XDS), in.Ref)
 	if err != nil {
 		return err
@@ -242,12 +246,14 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 		sub.OnSilence = say.progress.hintAtSilence
 		sub.OnWait = say.progress.note
 	}
+
 	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
 		say.event(ev)
 		return check.Event(ev)
 	})
+
 	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched, o.live.timeout, err)
 	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
 		err = hint.With(err, append([]string{"likely cause: " + in.fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
@@ -255,6 +261,7 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	if err != nil && (exitCodeOf(err) != exitUnanswered || in.fetched.IsEmpty()) {
 		return err
 	}
+
 	in.unanswered = err
 	in.snapshot = in.fetched.Snapshot
 	say.notesAbout("", sub.Skipped(in.fetched, true))

@@ -27,34 +27,41 @@ func (o *outputFile) findReferrer(ctx context.Context, env *Env, pathMap []works
 	if o.file == "" || o.file == "-" {
 		return nil, nil
 	}
+
 	tree := workspace.StdinAs(input.Disk(bytes.NewReader(content)), o.file)
 	ws, err := workspace.Open(ctx, workspace.Config{Input: input.Options{Tree: tree}, PathMap: pathMap})
 	if err != nil {
 		return nil, err
 	}
+
 	nearby := ws.Referrers(ctx, o.file)
 	for _, f := range nearby.Files {
 		for _, r := range f.Resources {
-			if !r.Followed || workspace.AbsPath(r.File) != workspace.AbsPath(o.file) {
-				continue
+			if r.Followed && workspace.AbsPath(r.File) == workspace.AbsPath(o.file) {
+				return newReferrer(f, r), nil
 			}
-			found := &referrer{file: f.Name, shape: eds.ShapeCDS, isMisshapen: workspace.IsMisshapen(r)}
-			if r.NamedBy != nil {
-				found.file, found.shape = r.NamedBy.File, eds.ShapeResponse
-			}
-			if r.NamedBy != nil && !f.Unevaluated() {
-				found.asksFor = r.NamedBy.Name
-			}
-			if r.Cluster != nil {
-				found.clusters = append(found.clusters, &workspace.Assignment{Resource: r, Deployment: f.Deployments.Of(r)})
-			}
-			return found, nil
 		}
 	}
+
 	for _, note := range nearby.Notes {
 		printLine(env.Stderr, "note: %s", note.Text)
 	}
 	return nil, nil
+}
+
+// newReferrer describes how f refers to the file that holds r.
+func newReferrer(f *workspace.File, r *eds.Resource) *referrer {
+	found := &referrer{file: f.Name, shape: eds.ShapeCDS, isMisshapen: workspace.IsMisshapen(r)}
+	if r.NamedBy != nil {
+		found.file, found.shape = r.NamedBy.File, eds.ShapeResponse
+	}
+	if r.NamedBy != nil && !f.Unevaluated() {
+		found.asksFor = r.NamedBy.Name
+	}
+	if r.Cluster != nil {
+		found.clusters = append(found.clusters, &workspace.Assignment{Resource: r, Deployment: f.Deployments.Of(r)})
+	}
+	return found
 }
 
 func (r *referrer) warnOfShape(env *Env, output string) {

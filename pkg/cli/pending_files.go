@@ -33,6 +33,7 @@ func (p *pendingFiles) write(env *Env, name string, write func(io.Writer) error)
 	if err != nil {
 		return err
 	}
+
 	info, err := os.Stat(name)
 	exists := err == nil
 	switch {
@@ -45,6 +46,7 @@ func (p *pendingFiles) write(env *Env, name string, write func(io.Writer) error)
 	case exists && info.Mode().Perm()&0o222 == 0:
 		return errors.New("the file is read-only")
 	}
+
 	dir, base, err := to.OpenDir()
 	if err != nil {
 		return err
@@ -56,6 +58,7 @@ func (p *pendingFiles) write(env *Env, name string, write func(io.Writer) error)
 	}
 	p.files = append(p.files, f)
 	p.names = append(p.names, name)
+
 	if exists {
 		if err := atomicfile.KeepAccess(f, name, info); err != nil {
 			return err

@@ -48,10 +48,12 @@ func diffWithOrigins(d *render.Diff, before, after rendering.Outputs) func(io.Wr
 			*line = at
 		}
 	}
+
 	return func(w io.Writer, format string, o render.Options) error {
 		if !annotatesFiles(format) || len(before)+len(after) == 0 {
 			return d.Write(w, format, o)
 		}
+
 		moved := *d
 		moved.Assignments = slices.Clone(d.Assignments)
 		for i, a := range moved.Assignments {
@@ -63,6 +65,7 @@ func diffWithOrigins(d *render.Diff, before, after rendering.Outputs) func(io.Wr
 			}
 			moved.Assignments[i].Result = &result
 		}
+
 		if d.Gate != nil {
 			moved.Gate = new(*d.Gate)
 			moved.Gate.MoveToSource = move

@@ -29,7 +29,7 @@ func (o *simulateOptions) check(args []string) error {
 		return usagef("--capacity: needs --rps")
 	case o.plot != "" && o.sweep == "":
 		return usagef("--plot: needs --sweep")
-	case o.sweep != "" && (len(o.assertions) > 0 || o.compare || o.requests > 0 || o.explain || o.rps > 0 || o.hasHashKeys() || o.failures != ""):
+	case o.sweep != "" && o.examinesOneState():
 		return usagef("--sweep: cannot be combined with --assert, --compare, --requests, --explain, --rps, --failures or hash keys")
 	case o.sweep != "" && o.maxFailed.set:
 		return usagef("--sweep: cannot be combined with --max-failed")
@@ -38,6 +38,7 @@ func (o *simulateOptions) check(args []string) error {
 	case len(o.callerFiles) > 0 && len(args) > 0:
 		return hint.With(usagef("--caller-file: cannot be combined with path arguments"), "pass clusters that all callers share with --cluster")
 	}
+
 	if o.usesRoutes() {
 		if _, err := o.request(); err != nil {
 			return err
@@ -48,6 +49,14 @@ func (o *simulateOptions) check(args []string) error {
 		return err
 	}
 	return nil
+}
+
+// examinesOneState reports whether a flag needs a single state of the hosts, which a sweep does not have.
+func (o *simulateOptions) examinesOneState() bool {
+	hasChecks := len(o.assertions) > 0 || o.failures != ""
+	hasTraffic := o.requests > 0 || o.rps > 0 || o.hasHashKeys()
+	wantsDetails := o.compare || o.explain
+	return hasChecks || hasTraffic || wantsDetails
 }
 
 func (o *simulateOptions) hasHashKeys() bool { return len(o.hashKeys) > 0 || o.hashKeysFile != "" }
@@ -82,17 +91,23 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects
 			fmt.Fprintf(env.Stderr, "warning: %s\n", message)
 		}
 	}
+
 	unseen := o.onlyCSV() && len(o.assertions) == 0
 	warnIf(cmd.Flags().Changed("seed") && o.requests == 0, "--seed has no effect without --requests")
 	warnIf(cmd.Flags().Changed("capacity") && o.capacity == 0, "--capacity 0 turns the capacity check off")
 	warnIf(unseen && o.hasHashKeys(), "CSV output does not include hash keys; use -o table or -o json")
 	warnIf(unseen && o.explain, "CSV output does not include --explain; use -o table or -o json")
-	warnIf(o.onlyCSV() && o.failures != "" && (o.compare || o.requests > 0), "CSV output of --failures does not include --compare or --requests")
+	if o.onlyCSV() && o.failures != "" {
+		warnIf(o.compare || o.requests > 0, "CSV output of --failures does not include --compare or --requests")
+	}
+
+	hasOtherStates := o.sweep != "" || o.failures != "" || o.compare
 	for _, r := range o.runtime {
 		known := slices.Contains(simulate.RuntimeKeys(), r.key)
-		if known && (o.sweep != "" || o.failures != "" || o.compare) {
+		if known && hasOtherStates {
 			continue // it may matter in one of the other states
 		}
+
 		matters, err := outcome.RuntimeKeyMatters(subjects, r.key)
 		if err != nil {
 			return err
@@ -103,6 +118,7 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects
 		}
 		warnIf(!matters, strings.Join(message, "; "))
 	}
+
 	if o.onlyCSV() {
 		for _, r := range outcome.Results {
 			for _, note := range r.Notes {

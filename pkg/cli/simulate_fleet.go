@@ -95,6 +95,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 	if err != nil || len(inputs) < 2 {
 		return nil
 	}
+
 	var names []string
 	for _, input := range inputs {
 		path := input.Name
@@ -103,6 +104,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 		}
 		names = append(names, path)
 	}
+
 	var files []callerFile
 	for _, group := range admindump.Group(names) {
 		var pages []string
@@ -120,6 +122,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 		}
 		files = append(files, callerFile{locality, pages})
 	}
+
 	if !slices.ContainsFunc(files, func(f callerFile) bool { return f.locality != files[0].locality }) {
 		return nil
 	}

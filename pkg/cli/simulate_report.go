@@ -22,6 +22,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	if o.sweep != "" {
 		return o.writeSweeps(cmd, env, outcome)
 	}
+
 	o.gaps.dropRepeated(outcome.Results)
 	var checks []string
 	for _, v := range violations {
@@ -30,11 +31,13 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	for _, v := range warnings {
 		checks = append(checks, "warning: "+v.String())
 	}
+
 	obstacles := outcome.ObstacleNotes()
 	gaps := o.gaps
 	gaps.notes = slices.Clone(gaps.notes)
 	gaps.addNotes(obstacles...)
 	o.gaps.notes = slices.DeleteFunc(o.gaps.notes, func(n diag.Note) bool { return slices.Contains(obstacles, n) })
+
 	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.allNotes(adviceFor(cmd)), checks...)}
 	forPeople.Context = scenario.Context{Condition: o.condition(cmd.Flags()), Unread: len(leaves(o.gaps.unreadable)), Results: outcome.Contexts(violations)}
 	if i := slices.IndexFunc(o.gaps.notes, obstacle.IsRejection); i >= 0 {
@@ -43,6 +46,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 			forPeople.Context.RejectedAt += ":" + at.String()
 		}
 	}
+
 	forPrograms := &render.Simulation{
 		Results: outcome.WithObstacles(outcome.Results), Before: outcome.WithObstacles(outcome.Before),
 		Notes: append(gaps.allNotes(adviceFor(cmd)), checks...),
@@ -50,6 +54,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	if !slices.ContainsFunc(o.outputs, func(t target) bool { return t.file == "" && t.format == "table" }) {
 		o.gaps = gaps // so that standard error names the obstacles
 	}
+
 	write := func(w io.Writer, format string, options render.Options) error {
 		report := forPeople
 		if isForPrograms(format) {

@@ -102,6 +102,7 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 	if err := resolveNodeLocality(shared, inv.Assignments); err != nil {
 		return nil, nil, err
 	}
+
 	match := o.matchForAll(inv.Assignments)
 	var subjects []scenario.Subject
 	var listeners []string
@@ -123,6 +124,7 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 			}
 		}
 	}
+
 	switch {
 	case len(subjects) > 0:
 		return subjects, inv.Assignments, nil

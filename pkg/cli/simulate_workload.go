@@ -48,6 +48,7 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 	if len(inv.FirstCallers()) > 1 {
 		return nil, nil, hint.With(usagef("--fleet: the renderings are several environments"), "pass the --render commands of one")
 	}
+
 	var views []fleet.View
 	var replicas []fleet.Caller
 	known := fleet.Localities{}
@@ -59,9 +60,11 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 		if err != nil {
 			return nil, nil, err
 		}
-		views, known[s.Locality] = append(views, fleet.View{Locality: s.Locality, Subjects: subjects}), true
+		known[s.Locality] = true
+		views = append(views, fleet.View{Locality: s.Locality, Subjects: subjects})
 		replicas = append(replicas, fleet.Caller{Locality: s.Locality, Weight: float64(s.Replicas)})
 	}
+
 	callers, err := o.resolvedCallers(known)
 	if err != nil {
 		return nil, nil, err
@@ -71,6 +74,7 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 		const text = "every caller is assumed to send the same number of requests"
 		o.gaps.addNotes(diag.Note{Code: "equal-callers", Text: text, Needs: diag.NeedsCallers})
 	}
+
 	subjects, err := fleet.FromViews(views, callers)
 	if err != nil {
 		return nil, nil, usagef("--fleet: %w", err)

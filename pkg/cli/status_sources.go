@@ -84,10 +84,11 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, args []str
 	_, o.besideControlPlane = o.run.Reference.(*drift.ControlPlane)
 	resolver := o.resolver(env)
 	resolver.BareAddresses = true
-	var paths []string
-	hasEnvoy := false
 	sources := resolver.Resolve(ctx, args...)
 	o.warnOfPlaintext(env.Stderr, sources)
+
+	var paths []string
+	hasEnvoy := false
 	for _, s := range sources {
 		switch {
 		case s.Kind == source.Path:
@@ -107,11 +108,13 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, args []str
 			}
 			o.proxies = append(o.proxies, drift.Live{Client: s.Client})
 		}
+
 		for _, message := range s.Notes.Format(nil) {
 			o.skipped = append(o.skipped, &drift.Note{Message: message, Proxies: []string{s.Arg}})
 		}
 		hasEnvoy = hasEnvoy || s.Scheme != source.CSDS
 	}
+
 	if o.run.Observe > 0 && !hasEnvoy {
 		return usagef("--observe needs the admin interface of a running Envoy")
 	}

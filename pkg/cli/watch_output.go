@@ -29,9 +29,11 @@ func newWatchOutput(cmd *cobra.Command, env *Env, w *monitor.Watcher, format str
 }
 
 func (o *watchOutput) write(ev monitor.Event) {
-	if o.err != nil || ev.Kind == monitor.Connecting && o.format != "ndjson" {
+	isHidden := ev.Kind == monitor.Connecting && o.format != "ndjson"
+	if o.err != nil || isHidden {
 		return
 	}
+
 	line := &render.WatchLine{
 		Event: string(ev.Kind), Code: string(ev.Code), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
 	}
@@ -41,14 +43,19 @@ func (o *watchOutput) write(ev monitor.Event) {
 	if ev.Kind == monitor.ClustersChanged {
 		line.Text = escape.Count(ev.Clusters, "cluster") + ", " + escape.Count(ev.Subscriptions, "EDS name")
 	}
+
 	if c := ev.Change; c != nil {
 		line.Change = &render.Change{Endpoints: c.Endpoints, Changes: c.Changes, Moved: c.Moved, Dropped: c.Dropped, Unavailable: c.Unavailable, NoCluster: c.NoCluster}
 		for _, p := range c.Problems {
 			line.Change.Rules = append(line.Change.Rules, render.DiffFinding{Rule: p.Rule, Severity: lint.Lookup(p.Rule).Severity, Path: p.Path.String(), Message: p.Message})
 		}
-		if l := o.watcher.Subscriptions; c.NoCluster && ev.First && (l == nil || !l.WantsAllAssignments()) { // else one note covers all
+
+		l := o.watcher.Subscriptions
+		needsNote := c.NoCluster && ev.First
+		if needsNote && (l == nil || !l.WantsAllAssignments()) { // else one note covers all
 			o.say.noCluster(ev.Name)
 		}
 	}
+
 	o.err = render.Watch(o.stdout, o.format, line, o.options)
 }

@@ -105,6 +105,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	if err := o.resolveWorkload(cmd, istio.FirstReplica); err != nil {
 		return err
 	}
+
 	args = o.live.withServer(args)
 	if len(args) == 0 {
 		args = env.assumeDirectory()
@@ -112,6 +113,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	if err := overInput(o.outputs, namedFiles(cmd, args)); err != nil {
 		return err
 	}
+
 	if o.route == "" {
 		o.live.focus = o.name
 	}
@@ -119,6 +121,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	if err != nil {
 		return err
 	}
+
 	q.Live = map[string]*source.Client{}
 	var read []*source.Source
 	for name, in := range o.liveInputs {
@@ -129,12 +132,14 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 		read = append(read, in.Source)
 	}
 	o.live.warnOfPlaintext(env.Stderr, read)
+
 	q.Container = o.firstContainer(q.Live)
 	for _, arg := range o.live.kube.kubectlArgs() {
 		q.KubectlFlags += " " + arg
 	}
 	o.question = q
 	o.render = renderOptions(cmd, env)
+
 	o.names, err = o.addRenderings(cmd.Context(), o.names)
 	if err != nil {
 		return err
@@ -143,6 +148,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	if err != nil {
 		return err
 	}
+
 	o.question.Observed = o.observe(cmd, env)
 	return nil
 }

@@ -27,11 +27,15 @@ func (o *whyOptions) observe(cmd *cobra.Command, env *Env) map[string]*diagnose.
 			envoys[name] = in.Client
 		}
 	}
+
 	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
-	if q := &o.question; observer.Extend && len(envoys) > 0 && (q.Request != nil || q.Endpoints != nil) {
+	q := &o.question
+	isNarrowQuestion := q.Request != nil || q.Endpoints != nil
+	if isNarrowQuestion && observer.Extend && len(envoys) > 0 {
 		observer.Narrowed = true
 		observer.Routed = diagnose.RoutedClusters(cmd.Context(), o.config, slices.Sorted(maps.Keys(envoys)), q)
 	}
+
 	if progress := newProgress(env, "counting requests"); progress.terminal {
 		defer progress.showElapsed()()
 		observer.Progress = progress.set

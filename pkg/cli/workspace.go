@@ -73,6 +73,7 @@ func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.C
 	c.Istio = o.istio
 	c.Node.ID, _ = cmd.Flags().GetString("node-id") // empty for commands without these flags
 	c.Node.Cluster, _ = cmd.Flags().GetString("node-cluster")
+
 	project, err := env.projectConfig()
 	if err != nil {
 		return c, usageError(err)
@@ -81,6 +82,7 @@ func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.C
 	if err != nil {
 		return c, usageError(err)
 	}
+
 	flagRules := map[string]diag.Severity{}
 	for _, r := range o.ruleLevels {
 		flagRules[r.id] = r.level
@@ -90,10 +92,12 @@ func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.C
 	for _, rules := range []map[string]diag.Severity{user.RuleLevels(), project.RuleLevels(), flagRules} {
 		maps.Copy(base.rules, rules)
 	}
+
 	// Report a mistake in an override even if no file matches its paths.
 	if _, err := base.with(project.All(), flags, flagRules); err != nil {
 		return c, err
 	}
+
 	excludedByFlag := c.Input.Exclude
 	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
 	c.Profile = base.resolve(getenv)

@@ -94,6 +94,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 	if d.Plaintext {
 		return false, nil
 	}
+
 	obstacle := ""
 	switch {
 	case f.asksForTLS():
@@ -103,6 +104,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 	case hasCredentials(d) || hasSecretMetadata(o.Node):
 		obstacle = keepsCredentials
 	}
+
 	var found source.Found
 	switch {
 	case f.found != nil:
@@ -113,6 +115,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 			return false, err
 		}
 	}
+
 	if found.IsAdmin {
 		return false, hint.With(fmt.Errorf("%s is the admin interface of an Envoy, not a control plane", d.Target), "write "+string(source.Admin)+d.Target)
 	}

@@ -26,15 +26,20 @@ func (f *xdsFlags) defaultNodeID() string {
 // acceptPresetCertificate lets a server behind a forwarded port present its control plane's default certificate, which is not
 // valid for a loopback address.
 func (f *xdsFlags) acceptPresetCertificate(d *xds.Dial) {
+	name := controlplane.PresetFor(f.as).CertificateName
+	if name == "" || d.Plaintext || f.serverName != "" {
+		return
+	}
+
 	hostOf := func(address string) string { return (&url.URL{Host: address}).Hostname() }
 	host := hostOf(path.Base(d.Target))
 	if d.Connect != nil {
 		host = "localhost"
 	}
-	name := controlplane.PresetFor(f.as).CertificateName
-	if name == "" || d.Plaintext || f.serverName != "" || host != "localhost" && !net.ParseIP(host).IsLoopback() {
+	if host != "localhost" && !net.ParseIP(host).IsLoopback() {
 		return
 	}
+
 	d.TLS = withServerNames(d.TLS, cmp.Or(d.ServerName, hostOf(d.Authority), host), name)
 	d.ServerName = ""
 }
