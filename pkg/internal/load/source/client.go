@@ -126,6 +126,7 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 		c.state = InspectCSDS(resources...)
 		return FromCSDS(configs, c.Names), err
 	}
+
 	taken := time.Now()
 	admin, pages, err := c.readAdmin(ctx, false)
 	if err != nil {
@@ -135,11 +136,13 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	admin.Dump.AddPages(nil, pages.Stats)
 	c.state = admindump.Inspect(pages)
 	if coversNames := !pages.Narrowed || len(c.Focus) == 0; coversNames {
 		c.reading = &Reading{pages, taken}
 	}
+
 	snapshot := FromAdmin(admin)
 	snapshot.Dump = admin.Dump
 	if len(c.Names) > 0 {
@@ -165,7 +168,8 @@ func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages,
 	pages, err := admindump.Read(func(page string) ([]byte, error) {
 		data, err := get(page)
 		// An admin interface may allow only some paths, and statistics are optional. A broken reply is an error.
-		if err == nil || page == statsPage && isRefusal(err) {
+		isDispensable := err != nil && page == statsPage && isRefusal(err)
+		if err == nil || isDispensable {
 			return data, nil
 		}
 		return nil, c.pageError(ctx, page, err)

@@ -19,6 +19,7 @@ import (
 func InspectCSDS(resources ...xds.ClientResource) *admindump.State {
 	state := &admindump.State{Unchecked: []admindump.Check{admindump.CheckConnection}, Limit: "CSDS does not report it"}
 	state.Link = admindump.Link{HasKeepalive: true, MessageLimit: admindump.GRPCMessageLimit}
+
 	kinds := map[string]admindump.SubjectKind{"Listener": admindump.OfListener, "RouteConfiguration": admindump.OfRoutes}
 	for _, r := range resources {
 		typeName := r.TypeURL[strings.LastIndex(r.TypeURL, ".")+1:]
@@ -26,6 +27,7 @@ func InspectCSDS(resources ...xds.ClientResource) *admindump.State {
 		if r.Resource != nil && r.Resource.Cluster != nil {
 			of.Name = r.Resource.Cluster.Message.GetName()
 		}
+
 		evidence := admindump.Evidence{Page: "CSDS", Name: fmt.Sprintf("%s[%s].client_status", typeName, r.Name), Value: r.Status}
 		var fact *admindump.Fact
 		switch r.Status {
@@ -40,6 +42,7 @@ func InspectCSDS(resources ...xds.ClientResource) *admindump.State {
 		default:
 			continue
 		}
+
 		fact.Unusable = !r.Held
 		if fact.Code == admindump.NotReceived && typeName != "ClusterLoadAssignment" {
 			fact.Why = delivery.NoResource(strings.ReplaceAll(string(of.Kind), "_", " "), r.Name)

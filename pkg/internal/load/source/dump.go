@@ -53,6 +53,7 @@ func (d *dump) build(s *Snapshot, needed []string) *adminv3.ConfigDump {
 	if s.Served != nil {
 		d.status = adminv3.ClientResourceStatus_ACKED
 	}
+
 	for _, r := range s.File("").Used() {
 		bootstrap = cmp.Or(bootstrap, r.Surroundings())
 		switch {
@@ -67,32 +68,42 @@ func (d *dump) build(s *Snapshot, needed []string) *adminv3.ConfigDump {
 			needed = append(needed, eds.AggregateMembers(r.Cluster.Message)...)
 		}
 	}
+
 	out := &adminv3.ConfigDump{}
 	if bootstrap != nil {
-		needed = append(needed, bootstrap.LocalClusterName)
-		slices.Sort(needed)
-		for _, name := range slices.Compact(needed) {
-			switch r := bootstrap.Assignments[name]; {
-			case r == nil || d.added[name]:
-			case r.Shape == eds.ShapeBootstrap:
-				d.addCluster(r.Cluster.Message, r.Cluster.Message.GetLoadAssignment())
-			default:
-				d.add(r, "")
-			}
-		}
-		saved := balancingBootstrap(bootstrap)
-		for _, c := range bootstrap.Clusters { // this tells a reader which clusters did not come from the server
-			if name := c.Message.GetName(); d.added[name] && eds.ClusterType(c.Message) != eds.TypeEDS {
-				saved.StaticResources = cmp.Or(saved.StaticResources, &bootstrapv3.Bootstrap_StaticResources{})
-				static := reduce(c.Message)
-				static.LoadAssignment = redact.Dump(c.Message).GetLoadAssignment()
-				saved.StaticResources.Clusters = append(saved.StaticResources.Clusters, static)
-			}
-		}
-		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: saved}))
+		d.addNeeded(bootstrap, append(needed, bootstrap.LocalClusterName))
+		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: d.savedBootstrap(bootstrap)}))
 	}
 	out.Configs = append(out.Configs, d.pack(&d.clusters), d.pack(&d.endpoints))
 	return out
+}
+
+// addNeeded adds those of the named clusters of a bootstrap that the dump lacks.
+func (d *dump) addNeeded(bootstrap *eds.Bootstrap, needed []string) {
+	slices.Sort(needed)
+	for _, name := range slices.Compact(needed) {
+		switch r := bootstrap.Assignments[name]; {
+		case r == nil || d.added[name]:
+		case r.Shape == eds.ShapeBootstrap:
+			d.addCluster(r.Cluster.Message, r.Cluster.Message.GetLoadAssignment())
+		default:
+			d.add(r, "")
+		}
+	}
+}
+
+// savedBootstrap returns the part of a bootstrap that belongs in the dump.
+func (d *dump) savedBootstrap(bootstrap *eds.Bootstrap) *bootstrapv3.Bootstrap {
+	saved := balancingBootstrap(bootstrap)
+	for _, c := range bootstrap.Clusters { // this tells a reader which clusters did not come from the server
+		if name := c.Message.GetName(); d.added[name] && eds.ClusterType(c.Message) != eds.TypeEDS {
+			saved.StaticResources = cmp.Or(saved.StaticResources, &bootstrapv3.Bootstrap_StaticResources{})
+			static := reduce(c.Message)
+			static.LoadAssignment = redact.Dump(c.Message).GetLoadAssignment()
+			saved.StaticResources.Clusters = append(saved.StaticResources.Clusters, static)
+		}
+	}
+	return saved
 }
 
 func (d *dump) pack(m proto.Message) *anypb.Any {
@@ -157,9 +168,11 @@ func reduce(c *clusterv3.Cluster) *clusterv3.Cluster {
 // AlignClusters prepares two resources for comparison, so that what was left out of one cluster is not reported as a change.
 // If one was written by ConfigDump, both clusters are reduced. If one was redacted, both are.
 func AlignClusters(a, b *eds.Resource) {
-	if a == nil || b == nil || a.Cluster == nil || b.Cluster == nil {
+	hasCluster := func(r *eds.Resource) bool { return r != nil && r.Cluster != nil }
+	if !hasCluster(a) || !hasCluster(b) {
 		return
 	}
+
 	both := []*eds.Resource{a, b}
 	var trim func(*clusterv3.Cluster) *clusterv3.Cluster
 	switch {
@@ -174,6 +187,7 @@ func AlignClusters(a, b *eds.Resource) {
 	default:
 		return
 	}
+
 	for _, r := range both {
 		cluster := *r.Cluster
 		cluster.Message = trim(cluster.Message)

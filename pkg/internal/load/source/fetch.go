@@ -113,7 +113,9 @@ func (s *Snapshot) UnreadTypes() (nouns []string) {
 }
 
 func (s *Snapshot) unreadNoun(t served.Type) string {
-	if t == served.Assignments && len(s.Assignments) > 0 || t == served.Routes && s.Served != nil && len(s.Served.Routes) > 0 {
+	hasSomeAssignments := t == served.Assignments && len(s.Assignments) > 0
+	hasSomeRoutes := t == served.Routes && s.Served != nil && len(s.Served.Routes) > 0
+	if hasSomeAssignments || hasSomeRoutes {
 		return "some " + t.Noun() + "s"
 	}
 	return t.Noun() + "s"
@@ -177,9 +179,11 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 	f.Fetched = newFetched()
 	f.Loading.EnvoyVersion = s.EnvoyVersion
 	defer f.reportSilence()()
+
 	isGRPC := s.Client == diag.GRPC
 	mayNameTargets := s.IsGRPCNode && len(s.Names) > 0
-	followed := isGRPC && (!s.SkipRouting || mayNameTargets) && f.followTargets(ctx)
+	wantsTargets := !s.SkipRouting || mayNameTargets
+	followed := isGRPC && wantsTargets && f.followTargets(ctx)
 	switch {
 	case followed:
 		err = f.targetAssignments(ctx)
@@ -191,11 +195,13 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 	default:
 		err = f.everything(ctx)
 	}
+
 	f.Assignments = append(FromTracker(f.Tracker).Assignments, f.Assignments...)
 	mayKnowOthers := f.isNamed && (lacksPath(err) || f.requests.hasListed)
 	if err == nil || errors.Is(err, context.DeadlineExceeded) || mayKnowOthers {
 		f.explainAssignments(ctx)
 	}
+
 	f.proxy = s.Proxy
 	if !f.isNamed {
 		f.Served = f.set
@@ -207,6 +213,7 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 	if !f.isNamed {
 		f.dropUnrequested()
 	}
+
 	if errors.Is(ctx.Err(), context.Canceled) {
 		err = ctx.Err()
 	}
@@ -286,6 +293,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 	if !l.Asks(l.Clusters) && len(l.Names(l.Assignments)) == 0 {
 		return nil
 	}
+
 	isOwed := l.IsOwed(l.Clusters)
 	var withoutClusters *xds.Options
 	var whyNot string
@@ -297,6 +305,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 		search.onGiveUp = func(o xds.Options, why string) { withoutClusters, whyNot = &o, why }
 		return search.run(ctx)
 	})
+
 	if withoutClusters != nil {
 		f.server.dropClusters(*withoutClusters)
 		f.Unread[served.Clusters] = whyNot
@@ -310,6 +319,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 		}
 		return err
 	}
+
 	if f.clusters.answered {
 		f.Versions[served.Clusters] = f.clusters.version
 	}

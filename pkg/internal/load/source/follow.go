@@ -70,6 +70,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 	if len(s.Names) > 0 || s.IsRunning || !o.Subscriptions.Asks(o.Subscriptions.Clusters) {
 		return c.ask(ctx, o, c.onEvent)
 	}
+
 	asking, stopAsking := context.WithCancel(ctx)
 	defer stopAsking()
 	silence, endSilence := context.WithCancel(ctx)
@@ -83,6 +84,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 			}
 		})
 	}
+
 	tracker, err := c.ask(asking, o, func(ev *xds.Event) error { return c.handle(ev, endSilence) })
 	endSilence()
 	waiting.Wait()
@@ -92,6 +94,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 	if c.hasClusters || !isTypeRefused(err) {
 		return tracker, err
 	}
+
 	replacement = c.findStandby(ctx, ctx, o)
 	switch {
 	case replacement == nil && c.hasCutPoll:
@@ -102,6 +105,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 		replacement.stop()
 		return tracker, s.silentEDSError()
 	}
+
 	c.onGiveUp(replacement.options, "the server has EDS, but refuses CDS")
 	replacement.adopt()
 	<-replacement.done
@@ -112,11 +116,13 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 func (c *clusterSearch) handle(ev *xds.Event, heard func()) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
+	isAttempt := ev.Kind == xds.Note && !ev.Ignored
 	switch {
 	case c.isGivenUp:
 		return xds.Stop(nil)
 	case c.hasClusters:
-	case ev.Kind == xds.Note && !ev.Ignored && c.attempt == nil && c.server.Proxy.Subscriptions.Clusters.Assumed:
+	case isAttempt && c.attempt == nil && c.server.Proxy.Subscriptions.Clusters.Assumed:
 		c.attempt = ev
 		return nil
 	case ev.Kind == xds.Closed && ev.Retry >= 0 && lacksPath(ev.Err):
@@ -168,6 +174,7 @@ func (c *clusterSearch) findStandby(ctx, waiting context.Context, o xds.Options)
 	if !canList(o) {
 		return nil
 	}
+
 	l := o.Subscriptions.Clone()
 	services := []xds.Service{o.Service}
 	if l.Clusters.Assumed || len(l.Names(l.Assignments)) == 0 {
@@ -176,6 +183,7 @@ func (c *clusterSearch) findStandby(ctx, waiting context.Context, o xds.Options)
 	}
 	l.Clusters = subscription.Entry{}
 	o.Subscriptions = l
+
 	for _, o.Service = range services {
 		b := startStandby(ctx, o, c.ask, c.onEvent)
 		isOpen := b.await(waiting, lastChance)
@@ -184,6 +192,7 @@ func (c *clusterSearch) findStandby(ctx, waiting context.Context, o xds.Options)
 			silent.stop()
 			return b
 		}
+
 		if isOpen && silent == nil && o.Transport != xds.REST {
 			silent = b
 		} else {

@@ -119,10 +119,14 @@ func (r *requests) isListed(name string) bool {
 	return found
 }
 
+// isStateOfWorldByName reports whether a request is of the kind that a server in ADS mode may withhold.
+func (r request) isStateOfWorldByName() bool { return !r.isDelta && len(r.names) > 0 }
+
 // isWithheld reports whether the server has an assignment, and ignores its request because that leaves out another.
 func (r *requests) isWithheld(name string) bool {
 	asked := r.of(name)
-	if !r.isListed(name) || len(asked.names) == 0 || asked.isAnswered || asked.isDelta || r.answersPart() {
+	isPending := asked.isStateOfWorldByName() && !asked.isAnswered
+	if !isPending || !r.isListed(name) || r.answersPart() {
 		return false
 	}
 	return len(r.listed) > len(asked.names) || len(without(r.listed, asked.names)) > 0
@@ -133,7 +137,7 @@ func (r *requests) answersPart() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, stream := range r.streams {
-		if stream.isAnswered && !stream.isDelta && len(stream.names) > 0 && len(stream.names) < len(r.listed) {
+		if stream.isAnswered && stream.isStateOfWorldByName() && len(stream.names) < len(r.listed) {
 			return true
 		}
 	}
@@ -142,7 +146,10 @@ func (r *requests) answersPart() bool {
 
 // mayCome reports whether the server's list leaves hope for a pending name.
 func (r *requests) mayCome(name string) bool {
-	return len(r.listed) == 0 || r.isListed(name) && !r.isWithheld(name)
+	if len(r.listed) == 0 {
+		return true
+	}
+	return r.isListed(name) && !r.isWithheld(name)
 }
 
 // without returns the names that are not among others.
@@ -170,6 +177,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	if len(absent) == 0 {
 		return
 	}
+
 	var used, inline []string // they show what the user may have meant
 	if f.isNamed {
 		used, inline = clusterNames(f.clusters.resources)
@@ -180,19 +188,24 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	for _, silence := range t.Explain(f.server.Options, f.server.Preset) {
 		causes[silence.Name] = silence.Cause
 	}
+
 	for _, name := range absent {
 		m := served.Missing{Type: served.Assignments, Name: name, Others: NearestFirst(name, others), Silent: true}
 		if f.isNamed {
 			m.Others = f.similarNames(name, others)
 			f.serviceNames[name] = f.serviceName(name)
 		}
+
+		a, asked := t.Answer(name), r.of(name)
+		hasError := a != nil && a.Error != nil
 		isUnused := f.isNamed && f.clusters.answered && !slices.Contains(used, name)
-		switch a, asked := t.Answer(name), r.of(name); {
-		case a != nil && a.Error != nil && a.Error.Code == codes.Unimplemented:
+		showsAbsence := len(r.listed) > 0 || asked.isAnswered || isUnused
+		switch {
+		case hasError && a.Error.Code == codes.Unimplemented:
 			m.Why = delivery.Unimplemented("EDS")
-		case a != nil && a.Error != nil && a.Error.Code != codes.NotFound:
+		case hasError && a.Error.Code != codes.NotFound:
 			m.Why = delivery.Unanswered(fmt.Sprintf("the server returned %s: %s", a.Error.Code, a.Error.Message))
-		case a != nil, !r.isListed(name) && (len(r.listed) > 0 || asked.isAnswered || isUnused):
+		case a != nil, !r.isListed(name) && showsAbsence:
 			m.Silent = false
 			m.Why = delivery.NoAssignment(name, m.Others)
 		case r.isWithheld(name):
@@ -225,19 +238,27 @@ func NearestFirst(name string, others []string) []string {
 func (f *fetch) skipOtherServers(absent []string) []string {
 	l := f.list
 	f.noteNotAsked(served.Assignments, l.Assignments...)
+
 	isThisServer := map[string]bool{}
 	for _, e := range l.Assignments {
 		if l.Asks(e) && (f.requests.isListed(e.Name) || !slices.Contains(absent, e.Name)) {
 			isThisServer[subscription.ServerName(e.API())] = true
 		}
 	}
+	if len(isThisServer) == 0 {
+		return nil
+	}
+
 	var names, servers []string
 	for _, e := range l.Assignments {
-		if server := subscription.ServerName(e.API()); server != "" && l.Asks(e) && !l.IsOwed(e) && len(isThisServer) > 0 && !isThisServer[server] {
+		server := subscription.ServerName(e.API())
+		namesOtherServer := server != "" && !isThisServer[server]
+		if namesOtherServer && l.Asks(e) && !l.IsOwed(e) {
 			names = append(names, e.Name)
 			servers = append(servers, server)
 		}
 	}
+
 	if len(names) > 0 {
 		f.Unread[served.Assignments] = fmt.Sprintf("this server did not send %s; the eds_config names %s, which is probably another server that edsctl did not ask (--bootstrap settles that)",
 			phrase.QuotedList(names, phrase.Few), phrase.QuotedList(slices.Compact(servers), phrase.Few))

@@ -29,13 +29,18 @@ func (f *fetch) named(ctx context.Context) error {
 	if len(absent) > 0 && (err == nil || isTypeRefused(err)) {
 		f.seekClusters(ctx)
 	}
+
 	clusters, _ := served.Pick(served.Clusters, f.knownClusters(), absent)
 	f.addInline(clusters)
 	for _, a := range f.Inline {
 		a.Assignment.Dumped = f.server.Proxy.bootstrap
 	}
+
+	if errors.Is(err, errOnlyInlineLeft) {
+		return nil
+	}
 	isComplete := len(absent) > 0 && len(f.Inline) == len(absent)
-	if errors.Is(err, errOnlyInlineLeft) || isComplete && (isTypeRefused(err) || errors.Is(err, context.DeadlineExceeded)) {
+	if isComplete && (isTypeRefused(err) || errors.Is(err, context.DeadlineExceeded)) {
 		return nil
 	}
 	return err
@@ -60,6 +65,7 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		}
 		return
 	}
+
 	if len(used)+len(inline) == 0 {
 		limit = nil // only the list can tell what the server has
 	}
@@ -69,9 +75,11 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		assignments = f.requests.listed
 	case <-limit:
 	}
-	if ctx.Err() != nil || len(assignments) == 0 && !f.server.hasAnswered.Load() {
+	isSilent := len(assignments) == 0 && !f.server.hasAnswered.Load()
+	if ctx.Err() != nil || isSilent {
 		return
 	}
+
 	f.server.hasAnswered.Store(true)
 	pending, _ = f.requests.pending()
 	pending = without(pending, inline)

@@ -29,27 +29,11 @@ type Proxy struct {
 // NewProxy describes the client with the given node. envoyBootstrap is the text of its bootstrap, or nil.
 func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 	p := &Proxy{Subscriptions: subscription.WithoutBootstrap(), static: map[string]*clusterv3.Cluster{}}
-	withoutHosts := map[string]*eds.Resource{} // static clusters such as ORIGINAL_DST or EDS, which a served route may name too
+	var withoutHosts map[string]*eds.Resource
 	if envoyBootstrap != nil {
-		f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap.yaml", envoyBootstrap, true) // YAML includes JSON
-		if len(f.Bootstraps()) > 0 {
-			p.config = f.Configs[0]
-			p.bootstrap = p.config.Entry.Bootstrap
-			var clusters []*clusterv3.Cluster
-			for _, c := range p.bootstrap.Clusters {
-				clusters = append(clusters, c.Message)
-			}
-			p.Subscriptions = subscription.FromBootstrap(p.bootstrap.Message, clusters)
-		}
-		for _, r := range f.Resources {
-			if r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
-				p.static[r.Name] = r.Cluster.Message
-			}
-			if r.Cluster != nil && r.Absent && r.Cluster.Message.GetName() != cmp.Or(p.bootstrap, &eds.Bootstrap{}).LocalClusterName {
-				withoutHosts[r.Cluster.Message.GetName()] = r
-			}
-		}
+		withoutHosts = p.loadBootstrap(envoyBootstrap)
 	}
+
 	if p.bootstrap == nil && node.GetLocality() != nil {
 		p.bootstrap = &eds.Bootstrap{HasCDS: true}
 	}
@@ -61,6 +45,36 @@ func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 		maps.Copy(b.Assignments, withoutHosts)
 	}
 	return p
+}
+
+// loadBootstrap takes the subscriptions and static clusters of a bootstrap. It returns the clusters that list no hosts, such as
+// ORIGINAL_DST or EDS, which a served route may name too.
+func (p *Proxy) loadBootstrap(envoyBootstrap []byte) map[string]*eds.Resource {
+	f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap.yaml", envoyBootstrap, true) // YAML includes JSON
+	if len(f.Bootstraps()) > 0 {
+		p.config = f.Configs[0]
+		p.bootstrap = p.config.Entry.Bootstrap
+		var clusters []*clusterv3.Cluster
+		for _, c := range p.bootstrap.Clusters {
+			clusters = append(clusters, c.Message)
+		}
+		p.Subscriptions = subscription.FromBootstrap(p.bootstrap.Message, clusters)
+	}
+
+	localCluster := cmp.Or(p.bootstrap, &eds.Bootstrap{}).LocalClusterName
+	withoutHosts := map[string]*eds.Resource{}
+	for _, r := range f.Resources {
+		if r.Cluster == nil {
+			continue
+		}
+		if eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
+			p.static[r.Name] = r.Cluster.Message
+		}
+		if name := r.Cluster.Message.GetName(); r.Absent && name != localCluster {
+			withoutHosts[name] = r
+		}
+	}
+	return withoutHosts
 }
 
 // undefinedClusters returns the clusters to which the static listeners of a bootstrap without CDS lead, and which it lacks.

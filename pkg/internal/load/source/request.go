@@ -144,11 +144,13 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 	if len(names) == 0 {
 		return nil, nil
 	}
+
 	r := q.request(ctx, t, names, listAfter)
 	found, missing := served.Pick(t, r.resources, names)
 	if len(missing) == 0 || r.err != nil {
 		return found, r.refused(missing, isOwed)
 	}
+
 	all := q.list(ctx, t).resources
 	listed, unlisted := served.Pick(t, all, names)
 	others := slices.DeleteFunc(served.Names(all), func(name string) bool { return slices.Contains(names, name) })
@@ -158,6 +160,7 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 		q.await(ctx, t, served.Names(listed))
 		_, missing = served.Pick(t, r.resources, names)
 	}
+
 	showsAbsence := len(unlisted) >= len(missing) && (r.answered || len(all) > 0)
 	switch {
 	case showsAbsence && r.answered && t == served.Listeners: // their response is never sent in parts
@@ -168,10 +171,12 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 	default:
 		q.awaitFor(ctx, t, names, listAfter/4) // takes what has arrived meanwhile
 	}
+
 	found, missing = served.Pick(t, r.resources, names)
 	if r.err != nil {
 		return found, r.refused(missing, isOwed)
 	}
+
 	withholds := mayWithhold && !r.answered
 	if withholds {
 		found = listed

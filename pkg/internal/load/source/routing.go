@@ -43,6 +43,7 @@ type routingReader struct {
 func (rr routingReader) read(ctx context.Context) (out routing) {
 	l, shared := rr.list, rr.shared
 	defer shared.close()
+
 	if l.Asks(l.Listeners) && ctx.Err() == nil {
 		rr.awaited.Store("listeners")
 		q := rr.requesterFor(l.Listeners)
@@ -58,6 +59,7 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 	if l.LacksListeners && l.MainServer() != nil {
 		out.unwanted = shared.request(ctx, served.Listeners, nil, shared.patience).resources
 	}
+
 	rr.polls.expect(served.Routes, l.Routes...)
 	if entries := l.On(subscription.Shared, l.Routes); len(entries) > 0 {
 		out.routes = append(out.routes, routeRequest{entries: entries})
@@ -69,6 +71,7 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 			out.routes = append(out.routes, routeRequest{entries: []subscription.Entry{e}})
 		}
 	}
+
 	rr.awaited.Store("route configurations")
 	parallel.For(len(out.routes), MaxConnections, func(i int) {
 		if ctx.Err() != nil {
@@ -111,6 +114,7 @@ func (f *fetch) recordListeners(read routing) {
 	if len(names) > 0 {
 		f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Listeners, Why: delivery.NoLDS(names)})
 	}
+
 	f.noteNotAsked(served.Listeners, l.Listeners)
 	if r == nil {
 		if l.Asks(l.Listeners) {
@@ -118,12 +122,14 @@ func (f *fetch) recordListeners(read routing) {
 		}
 		return
 	}
+
 	f.set.Listeners = r.resources
 	l.AddListeners(served.Messages[*listenerv3.Listener](r.resources)...)
 	f.record(served.Listeners, r)
 	if r.answered || !l.IsOwed(l.Listeners) {
 		return
 	}
+
 	if r.err == nil {
 		f.Unread[served.Listeners] = "the server sent none for this node before --timeout"
 		f.lacksListeners = true

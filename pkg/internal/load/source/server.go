@@ -106,6 +106,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 	add := func(code, format string, args ...any) {
 		notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf(format, args...)})
 	}
+
 	if len(s.Names) == 0 && t.CDSResponses > 0 && len(t.Clusters()) == 0 {
 		text := "the server has no clusters for this node"
 		if s.Preset == "istio-grpc" {
@@ -116,6 +117,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 	if s.Client == diag.Envoy && f.HasNoListeners() {
 		add("no-listeners", "the server has no listeners for this node")
 	}
+
 	isShown := map[string]bool{}
 	for _, a := range f.Inline {
 		isShown[a.Name] = true
@@ -130,6 +132,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 			add("cluster-not-eds", "cluster %q does not use EDS: %s", c.Name, c.Why)
 		}
 	}
+
 	for _, name := range t.Names() {
 		switch a := t.Answer(name); {
 		case a == nil, isShown[name]:
@@ -162,6 +165,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 	if f.lacksListeners {
 		noListeners = Unanswered("%s: no answer for listeners within %s", what, timeout)
 	}
+
 	var failed *xds.StreamError
 	switch {
 	case err == nil && t.Responses == 0: // no cluster uses EDS
@@ -175,17 +179,20 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return nil, s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
-		if errors.As(t.LastClose, &failed) && t.Responses == 0 && (failed.Code != codes.Unimplemented || s.Service != xds.ServiceAuto) {
+		hadOtherService := errors.As(t.LastClose, &failed) && failed.Code == codes.Unimplemented && s.Service == xds.ServiceAuto
+		if failed != nil && t.Responses == 0 && !hadOtherService {
 			return nil, s.Explain(failed) // it was retried until the deadline
 		}
 	case err != nil:
 		return nil, err
 	}
+
 	silences := slices.DeleteFunc(t.Explain(s.Options, s.Preset), func(x xds.Silence) bool { return x.Name != "" && f.Absent[x.Name].Why == nil })
 	if len(silences) == 0 {
 		return nil, errors.Join(failedNames(what, f, s.Names), noListeners)
 	}
-	missing, instead := "clusters", ""
+
+	missing := "clusters"
 	if silences[0].Name != "" {
 		names := slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
 		missing = phrase.QuotedList(names, phrase.Many)
@@ -198,9 +205,14 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return nil, err
 	}
-	if isStream := s.Transport == xds.SotW || s.Transport == xds.Delta; isStream && !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil {
+
+	isStream := s.Transport == xds.SotW || s.Transport == xds.Delta
+	isSilent := !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil
+	if isStream && isSilent {
 		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), s.NodeHint())
 	}
+
+	instead := ""
 	if t.OnlyIgnored() {
 		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))
 	}
@@ -212,10 +224,13 @@ func failedNames(what string, f *Fetched, names []string) error {
 	t := f.Tracker
 	var errs []error
 	for _, name := range t.Names() {
-		if a := t.Answer(name); a != nil && f.Absent[name].Why != nil && a.Error != nil && a.Error.Code != codes.NotFound {
+		a := t.Answer(name)
+		hasFailed := a != nil && a.Error != nil && a.Error.Code != codes.NotFound
+		if hasFailed && f.Absent[name].Why != nil {
 			errs = append(errs, Unanswered("%s: the server returned an error for %q: %s: %s", what, name, a.Error.Code, a.Error.Message))
 		}
 	}
+
 	if asked := t.Names(); len(asked) < len(names) {
 		for _, name := range names {
 			if !slices.Contains(asked, name) {

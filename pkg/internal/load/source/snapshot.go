@@ -152,11 +152,13 @@ func FromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
 		s.Served = servedToClients(configs)
 		s.proxy = NewProxy(configs[0].Node, nil)
 	}
+
 	for _, c := range configs {
 		proxy := s.proxy
 		if proxy == nil || !proto.Equal(c.Node, configs[0].Node) {
 			proxy = NewProxy(c.Node, nil)
 		}
+
 		for _, r := range c.Resources {
 			var held Held
 			if r.Resource != nil {
@@ -165,6 +167,7 @@ func FromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
 			if len(names) > 0 && !slices.Contains(names, r.Name) && !slices.Contains(names, held.ClusterName()) {
 				continue
 			}
+
 			rejection := Rejection{r.Name, r.FailedVersion, cmp.Or(r.Error, "no reason given")}
 			if r.Status == "NACKED" && !slices.Contains(s.Rejections, rejection) {
 				s.Rejections = append(s.Rejections, rejection)
@@ -216,7 +219,8 @@ func Undelivered(configs []xds.ClientConfig, names []string) []string {
 	for _, c := range configs {
 		for _, r := range c.Resources {
 			known[r.Name] = true
-			if r.Resource == nil && r.Version == "" && r.Status != "ACKED" && r.Status != "NACKED" {
+			isAnswered := r.Status == "ACKED" || r.Status == "NACKED"
+			if r.Resource == nil && r.Version == "" && !isAnswered {
 				lacking[r.Name] = true
 			}
 		}
@@ -255,8 +259,13 @@ func (s *Snapshot) IsEmpty() bool {
 // Missing returns the names that are neither held, rejected nor warming in Dump.
 func (s *Snapshot) Missing(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return s.Find(name) != nil || slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name }) ||
-			s.Dump != nil && slices.ContainsFunc(s.Dump.Resources, func(r *eds.Resource) bool { return isWarming(r, name) })
+		if s.Find(name) != nil {
+			return true
+		}
+		if slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name }) {
+			return true
+		}
+		return s.Dump != nil && slices.ContainsFunc(s.Dump.Resources, func(r *eds.Resource) bool { return isWarming(r, name) })
 	})
 }
 
@@ -300,20 +309,10 @@ func (s *Snapshot) File(name string) *eds.File {
 	if s.Served != nil {
 		return s.servedFile(name)
 	}
+
 	f := &eds.File{Name: name}
-	s.named.Do(func() {
-		for _, held := range s.Assignments {
-			if r := held.Assignment; r != nil && r.Dumped != nil {
-				r.Dumped.File = name
-			}
-		}
-		if s.Dump != nil {
-			for _, c := range s.Dump.Configs {
-				c.Entry.File = name
-				c.Entry.Problems = withoutPositions(c.Entry.Problems)
-			}
-		}
-	})
+	s.named.Do(func() { s.setFileName(name) })
+
 	add := func(r eds.Resource) { f.Resources = append(f.Resources, inSource(name, r)) }
 	if s.Dump != nil {
 		for _, r := range s.Dump.Resources {
@@ -326,6 +325,7 @@ func (s *Snapshot) File(name string) *eds.File {
 		f.RetiredRoutes = slices.DeleteFunc(s.Dump.RouteConfigs(), func(rc eds.RouteConfig) bool { return !state.IsRetired(rc.Message.GetName()) })
 		return f
 	}
+
 	for _, held := range s.Assignments {
 		r := *cmp.Or(held.Assignment, held.Broken)
 		add(r)
@@ -335,6 +335,21 @@ func (s *Snapshot) File(name string) *eds.File {
 		}
 	}
 	return f
+}
+
+// setFileName places the bootstraps and other configuration of the snapshot in a file that has no positions.
+func (s *Snapshot) setFileName(name string) {
+	for _, held := range s.Assignments {
+		if r := held.Assignment; r != nil && r.Dumped != nil {
+			r.Dumped.File = name
+		}
+	}
+	if s.Dump != nil {
+		for _, c := range s.Dump.Configs {
+			c.Entry.File = name
+			c.Entry.Problems = withoutPositions(c.Entry.Problems)
+		}
+	}
 }
 
 func (s *Snapshot) servedFile(name string) *eds.File {

@@ -18,6 +18,7 @@ import (
 func (f *fetch) followTargets(ctx context.Context) bool {
 	s, q := f.server, f.newRequester()
 	defer f.finish(q)
+
 	switch {
 	case len(s.Targets) > 0:
 		listeners, missing := q.named(ctx, served.Listeners, s.Targets, true)
@@ -43,6 +44,7 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 	default:
 		return false
 	}
+
 	s.hasAnswered.Store(len(f.set.Listeners) > 0)
 	f.awaited.Store("routes and clusters")
 	f.set.FollowTargets(func(t served.Type, names []string) ([]served.Resource, []served.Missing) {

@@ -39,8 +39,11 @@ func (s *Server) withTransport(onEvent handler, attempt func(handler) error) err
 		if isTemporary {
 			continue
 		}
-		if _, isRefused := errors.AsType[*xds.StreamError](err); !t.isFound {
-			t.announce(s.hasAnswered.Load() || !isRefused && !t.afterClose)
+
+		if !t.isFound {
+			_, isRefused := errors.AsType[*xds.StreamError](err)
+			seemsAccepted := !isRefused && !t.afterClose
+			t.announce(s.hasAnswered.Load() || seemsAccepted)
 		}
 		return err
 	}
@@ -76,8 +79,11 @@ func (t *transportSearch) round(attempt func(handler) error) (isTemporary bool, 
 func (t *transportSearch) use(transport xds.Transport) {
 	s := t.server
 	s.Transport = transport
+
 	// Neither a gRPC client nor a poll has a stream for each subscription.
-	s.Proxy.Subscriptions.OneStream = t.oneStream || s.Client == diag.GRPC || transport == xds.REST || transport == xds.Unary
+	isPolled := transport == xds.REST || transport == xds.Unary
+	s.Proxy.Subscriptions.OneStream = t.oneStream || s.Client == diag.GRPC || isPolled
+
 	t.wasCut = false
 	t.lacksEDS = false
 	t.held = nil
