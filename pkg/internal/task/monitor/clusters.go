@@ -65,10 +65,13 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 		_, wasSubscribed := slices.BinarySearch(before.subscriptions, name)
 		return wasSubscribed && !subscribed
 	})
+
 	unversioned := ev.Version == "" && ev.IsDelta() // a delta response is never a mere repeat
-	if s.reported && !changed && !unversioned && ev.Version == s.version {
+	isSame := !changed && !unversioned && ev.Version == s.version
+	if s.reported && isSame {
 		return
 	}
+
 	s.version, s.reported = ev.Version, true
 	out := Event{Kind: ClustersChanged, Time: ev.Time, Version: ev.Version, Clusters: len(s.service), Subscriptions: len(s.subscriptions)}
 	for _, c := range ev.Clusters {
@@ -81,7 +84,10 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 	}
 	w.Emit(out)
 	w.reportRemovedClusters(ev, before)
-	if len(before.service) > 0 && len(s.service) == 0 && before.stream != ev.Stream && w.current().streaming {
+
+	isEmptied := len(before.service) > 0 && len(s.service) == 0
+	hasReconnected := before.stream != ev.Stream && w.current().streaming
+	if isEmptied && hasReconnected {
 		w.warnOnce(ev, CodeEmptied, fmt.Sprint(ev.Stream), "", "the server removed all clusters right after the reconnection; "+
 			"it probably answers before it has loaded its configuration, and should wait until it has")
 	}
@@ -98,9 +104,15 @@ func (w *Watcher) followNamedClusters(ev *xds.Event) {
 func (w *Watcher) followInline(ev *xds.Event) {
 	assignments := source.InlineAssignments(ev, w.Checker.Options.EnvoyVersion, func(name string) bool {
 		_, isSubscribed := slices.BinarySearch(w.clusters.subscriptions, name)
-		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, name) && !w.hasAssignment(name)
-		return isWatched && !isSubscribed && w.clusters.inline[name] && w.Checker.shows(name)
+		if isSubscribed || !w.clusters.inline[name] || !w.Checker.shows(name) {
+			return false
+		}
+		if len(w.Names) == 0 {
+			return true
+		}
+		return slices.Contains(w.Names, name) && !w.hasAssignment(name)
 	})
+
 	w.Checker.CheckInline(assignments)
 	for i := range assignments {
 		if !w.exhausted() {
@@ -116,20 +128,29 @@ func (w *Watcher) hasAssignment(name string) bool {
 
 // awaitsInline reports whether inline hosts count for Until and MaxUpdates. They do if they are named, or if nothing uses EDS.
 func (w *Watcher) awaitsInline() bool {
+	if len(w.Names) > 0 {
+		return true
+	}
+
 	l := w.Subscriptions
-	return len(w.Names) > 0 || len(w.clusters.subscriptions) == 0 && (l == nil || len(l.Names(l.Assignments)) == 0)
+	listsAssignments := l != nil && len(l.Names(l.Assignments)) > 0
+	return len(w.clusters.subscriptions) == 0 && !listsAssignments
 }
 
 // reportRemovedClusters names the clusters that a response has removed, as far as they are watched.
 func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) {
 	for _, name := range slices.Sorted(maps.Keys(before.service)) {
-		service := before.service[name]
-		_, remains := w.clusters.service[name]
-		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service) || before.inline[name] && slices.Contains(w.Names, name)
-		if !remains && before.inline[name] {
+		if _, remains := w.clusters.service[name]; remains {
+			continue
+		}
+		if before.inline[name] {
 			delete(w.states, name)
 		}
-		if !remains && isWatched && w.Checker.shows(cmp.Or(service, name)) {
+
+		service := before.service[name]
+		isNamedInline := before.inline[name] && slices.Contains(w.Names, name)
+		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service) || isNamedInline
+		if isWatched && w.Checker.shows(cmp.Or(service, name)) {
 			w.Emit(Event{Kind: Removed, Time: ev.Time, Name: name, Version: ev.Version, Text: "the server has removed this cluster"})
 		}
 	}
@@ -140,16 +161,19 @@ func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) {
 func (w *Watcher) refreshClusters(ev *xds.Event) {
 	for _, c := range ev.Clusters {
 		s := w.states[c.Service]
-		if s == nil || s.accepted == nil || slices.Contains(w.StaticClusters, c.Name) || w.exhausted() {
+		isHeld := s != nil && s.accepted != nil
+		if !isHeld || slices.Contains(w.StaticClusters, c.Name) || w.exhausted() {
 			continue
 		}
 		r := withCluster(s.accepted.resource, c)
 		if r == s.accepted.resource {
 			continue
 		}
+
 		next := w.Checker.simulate(r)
 		change := compare(s.accepted, next, w.Checker.Options)
-		if s.accepted = next; len(change.Changes) > 0 {
+		s.accepted = next
+		if len(change.Changes) > 0 {
 			w.updates++
 			w.Emit(Event{Kind: Updated, Time: ev.Time, Name: c.Service, Version: ev.Version, Change: change})
 		}
@@ -158,9 +182,16 @@ func (w *Watcher) refreshClusters(ev *xds.Event) {
 
 // withCluster returns a copy of r if c is its first cluster or a new version of its cluster, and otherwise r.
 func withCluster(r *eds.Resource, c xds.Cluster) *eds.Resource {
-	if old := r.Cluster; c.Err != nil || !c.IsEDS() || old != nil && (old.Message.GetName() != c.Name || proto.Equal(old.Message, c.Message)) {
+	if c.Err != nil || !c.IsEDS() {
 		return r
 	}
+	if old := r.Cluster; old != nil {
+		isNewVersion := old.Message.GetName() == c.Name && !proto.Equal(old.Message, c.Message)
+		if !isNewVersion {
+			return r
+		}
+	}
+
 	updated := *r
 	updated.Cluster = &eds.Cluster{Message: c.Message}
 	return &updated

@@ -100,16 +100,19 @@ func (w *Watcher) checkLoop(ev *xds.Event, x *exchange, service string, changed 
 		}
 		return
 	}
+
 	onlyHeartbeats := len(ev.Resources) > 0 && !slices.ContainsFunc(ev.Resources, func(r xds.Resource) bool { return !r.Heartbeat })
 	if onlyHeartbeats || answer == xds.NoAck || gap > loopGap {
 		x.restart(ev.Time)
 		return
 	}
+
 	x.repeats++
 	x.echoes++
 	if isNewVersion && gap > echoGap {
 		x.echoes = 0
 	}
+
 	word := strings.ToUpper(string(answer))
 	elapsed := ev.Time.Sub(x.loopBegan).Round(time.Millisecond)
 	switch {
@@ -137,6 +140,7 @@ func (x *exchange) record(ev *xds.Event) (changed bool, reused *xds.Resource) {
 		if r.Passed || r.Any == nil {
 			continue
 		}
+
 		var last labelled
 		history := x.versions[r.Name]
 		if len(history) > 0 {
@@ -149,6 +153,7 @@ func (x *exchange) record(ev *xds.Event) (changed bool, reused *xds.Resource) {
 		if now == last {
 			continue
 		}
+
 		changed = changed || now.content != last.content
 		conflicts := func(old labelled) bool { return old.version == now.version && old.content != now.content }
 		if reused == nil && now.version != "" && slices.ContainsFunc(history, conflicts) {
@@ -156,6 +161,7 @@ func (x *exchange) record(ev *xds.Event) (changed bool, reused *xds.Resource) {
 		}
 		x.versions[r.Name] = appendBounded(history, now)
 	}
+
 	before := len(x.versions)
 	for _, name := range ev.Removed {
 		delete(x.versions, name)

@@ -25,6 +25,7 @@ func (h *History) Add(ev *xds.Event) {
 			}
 		}
 	}
+
 	switch {
 	case ev.Kind == xds.Expired || ev.Kind == xds.Stalled:
 		mention(ev.Names...)

@@ -38,15 +38,19 @@ func envoyNACK(all []checked, ev *xds.Event) error {
 		if !rejected {
 			continue
 		}
+
 		early := false
 		if f != nil {
 			early = f.Clients[diag.Envoy].Stage < envoySubscribedStage
 			text = xds.RefusalText(one.resource, text, f.Path)
 		}
-		switch item := &ev.Resources[one.index]; {
+
+		item := &ev.Resources[one.index]
+		isApplied := item.Asked && !item.Passed
+		switch {
 		case early && (item.Asked || one.resource.Source != eds.FromDelta):
 			return &xds.DecodeError{Index: one.index, Text: text}
-		case !early && item.Asked && !item.Passed && late == nil:
+		case !early && isApplied && late == nil:
 			late = errors.New(text)
 		}
 	}

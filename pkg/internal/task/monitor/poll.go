@@ -30,6 +30,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		if w.SparesClient && err == nil {
 			pause = max(interval, source.PauseAfter(time.Since(start)))
 		}
+
 		var events []*xds.Event
 		switch {
 		case ctx.Err() != nil:
@@ -41,7 +42,9 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			if n == 1 {
 				missing = append(missing, current.Missing(requested)...)
 			}
-			if events, previous = append(events, since(previous, current)), current; len(missing) > 0 {
+			events = append(events, since(previous, current))
+			previous = current
+			if len(missing) > 0 {
 				events = append(events, &xds.Event{Kind: xds.Stalled, Names: missing})
 			}
 		case n == 1:
@@ -49,6 +52,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		case !w.down:
 			events = append(events, &xds.Event{Kind: xds.Closed, Err: err, Retry: interval})
 		}
+
 		for _, ev := range events {
 			ev.Time, ev.Stream, ev.Method = time.Now(), n, w.Checker.Source
 			observe(ev)
@@ -59,6 +63,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		if err == nil && current.State != nil {
 			w.followState(current.State, time.Now())
 		}
+
 		select {
 		case <-ctx.Done():
 			return ctx.Err()

@@ -71,6 +71,7 @@ func (w *Watcher) reportRejections(was, next proxyState, now time.Time) {
 		subject string // empty for assignments
 		polls   int
 	}
+
 	clusters := map[group][]string{}
 	for of, n := range next.rejections {
 		// A recorded rejection of a listener hides the counter, which then only seems to rise.
@@ -85,6 +86,7 @@ func (w *Watcher) reportRejections(was, next proxyState, now time.Time) {
 		}
 		clusters[g] = append(clusters[g], of.Name)
 	}
+
 	groups := slices.SortedFunc(maps.Keys(clusters), func(a, b group) int {
 		return cmp.Or(cmp.Compare(a.subject, b.subject), a.polls-b.polls)
 	})
@@ -99,6 +101,7 @@ func (w *Watcher) reportRejections(was, next proxyState, now time.Time) {
 				subject = fmt.Sprintf("the assignment of cluster %q", names[0])
 			}
 		}
+
 		switch g.polls {
 		case 1:
 			out.Text = "the proxy rejected an update of " + subject + "; its log has the reason, and 'edsctl why' finds it in the source"

@@ -23,9 +23,12 @@ func (w *Watcher) checkRebuilds(ev *xds.Event) {
 		old, duplicate := r.clusters[c.Name], present[c.Name]
 		present[c.Name] = true
 		watched := len(w.Names) == 0 || slices.Contains(w.Names, c.Service)
-		if duplicate || !watched || c.Err != nil || c.Message == nil || slices.Contains(w.StaticClusters, c.Name) {
+		isReadable := c.Err == nil && c.Message != nil
+		isShadowed := duplicate || slices.Contains(w.StaticClusters, c.Name)
+		if !watched || !isReadable || isShadowed {
 			continue
 		}
+
 		r.clusters[c.Name] = c.Message
 		if old != nil && (proto.Equal(old, c.Message) || proto.Equal(withSortedExtensions(old), withSortedExtensions(c.Message))) {
 			continue
@@ -36,8 +39,13 @@ func (w *Watcher) checkRebuilds(ev *xds.Event) {
 		}
 		w.awaitAssignment(ev, c, old != nil)
 	}
+
 	for name := range r.clusters {
-		if ev.IsDelta() && slices.Contains(ev.Removed, name) || !ev.IsDelta() && !present[name] {
+		isRemoved := !present[name]
+		if ev.IsDelta() {
+			isRemoved = slices.Contains(ev.Removed, name)
+		}
+		if isRemoved {
 			delete(r.clusters, name)
 			delete(r.timers, timerKey{CodeWarming, name})
 		}
@@ -48,12 +56,20 @@ func (w *Watcher) checkRebuilds(ev *xds.Event) {
 func (w *Watcher) awaitAssignment(ev *xds.Event, c xds.Cluster, changed bool) {
 	r, key := w.current(), timerKey{CodeWarming, c.Name}
 	delete(r.timers, key)
+
 	timeout := c.Message.GetEdsClusterConfig().GetEdsConfig().GetInitialFetchTimeout()
-	byName := len(w.Names) > 0
-	// With names, assignments do not wait for clusters, and only ADS keeps the two in order.
-	if !c.IsEDS() || timeout == nil || timeout.AsDuration() > 0 || !r.streaming || byName && (!changed || !strings.Contains(ev.Method, "Aggregated")) {
+	waitsForever := c.IsEDS() && timeout != nil && timeout.AsDuration() <= 0
+	if !waitsForever || !r.streaming {
 		return
 	}
+
+	// With names, assignments do not wait for clusters, and only ADS keeps the two in order.
+	byName := len(w.Names) > 0
+	followsCluster := changed && strings.Contains(ev.Method, "Aggregated")
+	if byName && !followsCluster {
+		return
+	}
+
 	text := fmt.Sprintf("no assignment followed the new cluster %q, whose initial_fetch_timeout is 0s; Envoy has no such cluster until one does", c.Name)
 	if changed {
 		text = fmt.Sprintf("no assignment followed the change of cluster %q, whose initial_fetch_timeout is 0s; "+
@@ -62,6 +78,7 @@ func (w *Watcher) awaitAssignment(ev *xds.Event, c xds.Cluster, changed bool) {
 	if byName && !ev.IsDelta() {
 		text += " (Envoy would request it again; watch without names to see whether the server answers that)"
 	}
+
 	w.setTimer(key, timer{from: ev.Time, due: ev.Time.Add(grace), name: c.Service, fire: func(out Event) {
 		out.Kind, out.Version, out.Text = Stalled, ev.Version, text
 		w.Emit(out)

@@ -43,11 +43,13 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 	if len(w.Names) == 0 || r.tracker.Responses > 1 {
 		return
 	}
+
 	w.setTimer(timerKey{CodeUnknownName, ""}, timer{from: ev.Time, due: ev.Time.Add(unknownNameAfter), exact: true, fire: func(out Event) {
 		known := slices.Concat(w.clusters.subscriptions, slices.Sorted(maps.Keys(w.clusters.inline)))
 		others := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(w.Names, name) })
 		for _, name := range r.tracker.Names() {
-			if !w.hasAssignment(name) && !slices.Contains(known, name) && !slices.Contains(w.StaticClusters, name) && w.Checker.shows(name) {
+			exists := w.hasAssignment(name) || slices.Contains(known, name) || slices.Contains(w.StaticClusters, name)
+			if !exists && w.Checker.shows(name) {
 				similar := source.NearestFirst(cmp.Or(w.clusters.service[name], name), others)
 				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoAssignment(name, similar).Message)
 			}
@@ -71,9 +73,15 @@ func (w *Watcher) checkEmptied(ev *xds.Event, name string, before, after *versio
 	s := w.state(name)
 	isFirstOnStream := s.stream != ev.Stream
 	s.stream = ev.Stream
-	if w.polled || !w.current().streaming || !isFirstOnStream || before == nil || before.endpoints() == 0 || after.endpoints() > 0 {
+	if w.polled || !w.current().streaming || !isFirstOnStream {
 		return
 	}
+
+	isEmptied := before != nil && before.endpoints() > 0 && after.endpoints() == 0
+	if !isEmptied {
+		return
+	}
+
 	w.warnOnce(ev, CodeEmptied, fmt.Sprint(ev.Stream), name, fmt.Sprintf("the server emptied %q right after the reconnection, so requests to it fail; "+
 		"it probably answers before it has loaded its endpoints, and should wait until it has", name))
 }

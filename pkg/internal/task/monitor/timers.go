@@ -88,21 +88,25 @@ func (w *Watcher) advance(now time.Time, end bool) (fired bool) {
 	if !end && now.Before(r.next) {
 		return false
 	}
+
 	var due []timerKey
 	r.next = now.Add(time.Hour)
 	for key, t := range r.timers {
-		if !now.Before(t.due) || end && !t.exact && now.Sub(t.from) >= lastGrace {
+		firesEarly := end && !t.exact && now.Sub(t.from) >= lastGrace
+		if firesEarly || !now.Before(t.due) {
 			due = append(due, key)
 		} else if t.due.Before(r.next) {
 			r.next = t.due
 		}
 	}
+
 	slices.SortFunc(due, func(a, b timerKey) int {
 		return cmp.Or(r.timers[a].due.Compare(r.timers[b].due), cmp.Compare(a.subject, b.subject))
 	})
 	for _, key := range due {
 		t := r.timers[key]
-		if delete(r.timers, key); t.due.After(now) {
+		delete(r.timers, key)
+		if t.due.After(now) {
 			t.due = now
 		}
 		t.fire(Event{Code: key.code, Time: t.due, Name: t.name})
@@ -127,6 +131,7 @@ func (w *Watcher) Follow(subscribe func(func(*xds.Event) error) error, handle fu
 			_ = handle(&xds.Event{Kind: Tick, Time: now}) // only a response can end a watch
 		}
 	}
+
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -139,6 +144,7 @@ func (w *Watcher) Follow(subscribe func(func(*xds.Event) error) error, handle fu
 			}
 		}
 	})
+
 	err := subscribe(func(ev *xds.Event) error {
 		mu.Lock()
 		defer mu.Unlock()

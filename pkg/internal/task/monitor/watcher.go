@@ -71,6 +71,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 	w.advance(ev.Time, false)
 	nack = w.Checker.Event(ev)
 	w.current().tracker.Add(ev)
+
 	switch ev.Kind {
 	case xds.Sent:
 		x := w.exchange(ev)
@@ -244,23 +245,24 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 	if rejected && s.rejected != nil && proto.Equal(s.rejected.Original, r.Assignment.Original) {
 		return // a server sends it again whenever another assignment changes
 	}
+
 	next := w.Checker.simulate(r.Assignment)
 	change := compare(s.accepted, next, w.Checker.Options)
-	if !rejected {
-		defer w.checkEmptied(ev, r.Name, s.accepted, next) // after the update itself
-	}
 	if rejected {
 		s.rejected, change.Moved = r.Assignment, 0
 	} else {
+		defer w.checkEmptied(ev, r.Name, s.accepted, next) // after the update itself
 		w.seen.Add(w.Until, next.traffic)
 		if !w.polled && !r.Inline && w.Checker.Client == diag.Envoy {
 			w.restartExpiry(ev, r)
 		}
 		same := s.accepted != nil && len(change.Changes) == 0
-		if s.accepted, s.rejected = next, nil; same {
+		s.accepted, s.rejected = next, nil
+		if same {
 			return
 		}
 	}
+
 	if w.polled || !r.Inline || w.awaitsInline() {
 		w.updates++
 	}
