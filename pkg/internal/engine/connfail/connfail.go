@@ -70,7 +70,10 @@ func (f Failure) isPlainHTTP() bool {
 
 // MayBeREST reports whether the failure of a gRPC stream is one that a REST server would cause.
 func (f Failure) MayBeREST() bool {
-	return f.isPlainHTTP() || f.isClosed() && !f.isSilent() && !f.has(InHandshake, "tls: ")
+	if f.isPlainHTTP() {
+		return true
+	}
+	return f.isClosed() && !f.isSilent() && !f.has(InHandshake, "tls: ")
 }
 
 // Explain returns the cause, or "" if it is unknown, and the remedy for a connection to a management server.
@@ -81,17 +84,20 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	refused := has("connection refused", "actively refused it", "Connection refused")
 	closed := f.isClosed()
 	unsolicited := has("readLoopPeekFailLocked") && !closed && !has("tls: ")
+	isMalformed := unsolicited || has("malformed HTTP response")
+
 	useTLS := "remove --plaintext"
 	if f.REST {
 		useTLS += ", and write https:// instead of http://"
 	}
 	const giveCertificate = "give it with --cert and --key"
+
 	switch {
 	case f.isPlainHTTP():
 		return WrongProtocol, "the server speaks HTTP/1, not gRPC", "use --transport rest, or the server's gRPC port"
 	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
 		return NeedsTLS, "the server requires TLS", useTLS
-	case f.REST && f.HTTP == 0 && (unsolicited || has("malformed HTTP response")):
+	case f.REST && f.HTTP == 0 && isMalformed:
 		return WrongProtocol, "the server does not speak HTTP/1: it may be a gRPC port", "remove --transport rest"
 	case has("first record does not look like a TLS handshake"):
 		return NeedsPlaintext, "the server does not speak TLS", f.UsePlaintext()

@@ -14,15 +14,22 @@ const TunnelRefused = "failed to do connect handshake"
 // ExplainWebProxy returns the cause and the remedy if the environment puts a web proxy in front of a target, and the failure may
 // be that proxy's. Otherwise both are empty.
 func (f Failure) ExplainWebProxy(target string) (cause, hint string) {
+	if target == "" || strings.HasPrefix(target, "unix:") {
+		return "", ""
+	}
+
 	u := &url.URL{Scheme: "https", Host: target[strings.LastIndexByte(target, '/')+1:]}
 	if f.REST && f.Plaintext { // gRPC uses HTTPS_PROXY even without TLS
 		u.Scheme = "http"
 	}
 	proxy, err := http.ProxyFromEnvironment(&http.Request{URL: u})
-	switch {
-	case err != nil || proxy == nil || target == "" || strings.HasPrefix(target, "unix:"):
+	if err != nil || proxy == nil {
 		return "", ""
-	case f.HTTP == http.StatusProxyAuthRequired || f.has(TunnelRefused) && f.has(" 407 "):
+	}
+
+	tunnelNeedsLogin := f.has(TunnelRefused) && f.has(" 407 ")
+	switch {
+	case f.HTTP == http.StatusProxyAuthRequired || tunnelNeedsLogin:
 		cause = "%s requires a valid user and password"
 	case f.has(TunnelRefused):
 		cause = "%s did not open a connection to this address"
@@ -35,6 +42,7 @@ func (f Failure) ExplainWebProxy(target string) (cause, hint string) {
 	default:
 		return "", ""
 	}
+
 	variable := strings.ToUpper(u.Scheme) + "_PROXY"
 	if os.Getenv(variable) == "" {
 		variable = strings.ToLower(variable)
