@@ -73,15 +73,18 @@ func mergeAdmin(pages *admindump.Pages, replies map[string][]byte, names []strin
 		out.Warming = append(out.Warming, cluster.Name)
 	}
 	slices.Sort(out.Warming)
+
 	users := map[string]string{} // of each assignment, for a dump that lacks its cluster
 	for _, c := range pages.Hosts.GetClusterStatuses() {
 		users[c.GetEdsServiceName()] = c.GetName()
 	}
+
 	load := func(page string, shape eds.Shape) *eds.File {
 		return eds.NewLoader(eds.Options{Format: eds.JSON, Shape: shape}).Load("config_dump", replies[page], true)
 	}
 	out.Dump = load(admindump.DumpPage, eds.ShapeConfigDump)
 	out.Dump.AddPages(load(admindump.ClustersPage, eds.ShapeHostStatus), nil)
+
 	for _, r := range out.Dump.Used() {
 		if r.Kind() != eds.KindAssignment {
 			continue
