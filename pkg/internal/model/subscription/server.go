@@ -69,7 +69,8 @@ func (l *List) OtherServer(e Entry) string {
 
 // IsOwed reports whether the client is known to send a subscription to the server that edsctl asks.
 func (l *List) IsOwed(e Entry) bool {
-	return l.Asks(e) && !e.Assumed && (e.API() == nil || l.asked != "")
+	isServerKnown := e.API() == nil || l.asked != ""
+	return l.Asks(e) && !e.Assumed && isServerKnown
 }
 
 // ServerName returns the cluster or the target by which a config source names its server, or "" for nil.
