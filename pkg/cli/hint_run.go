@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -12,15 +14,19 @@ import (
 )
 
 // withRunHints gives the errors of a command those hints that depend on its flags.
-func withRunHints(cmd *cobra.Command, err error) error {
+func withRunHints(cmd *cobra.Command, args []string, err error) error {
 	var errs []error
 	for _, leaf := range leaves(err) {
-		errs = append(errs, hint.With(leaf, runHints(cmd, leaf)...))
+		errs = append(errs, hint.With(leaf, runHints(cmd, args, leaf)...))
 	}
 	return errors.Join(errs...)
 }
 
-func runHints(cmd *cobra.Command, err error) []string {
+func runHints(cmd *cobra.Command, args []string, err error) []string {
+	if errors.Is(err, unknownFlagError("cluster")) && canAdd(cmd, "name") {
+		name := cmp.Or(unparsedValue(args, "--cluster"), "NAME")
+		return []string{"to choose a cluster, use --name " + shellQuoted(name), seeHelp(cmd)}
+	}
 	if hints := hint.Of(err); len(hints) > 0 {
 		return hints
 	}
@@ -38,4 +44,17 @@ func runHints(cmd *cobra.Command, err error) []string {
 // readingFlags are those that decide how a file is read.
 func readingFlags() []string {
 	return []string{"input-format", "input-shape", "api-version", "envoy-version", "custom-type", "var", "env-file", "path-map", "max-bytes"}
+}
+
+// unparsedValue returns the value of a flag at which parsing stopped, or "".
+func unparsedValue(args []string, flag string) string {
+	for i, arg := range args {
+		if value, ok := strings.CutPrefix(arg, flag+"="); ok {
+			return value
+		}
+		if i > 0 && args[i-1] == flag && !strings.HasPrefix(arg, "-") {
+			return arg
+		}
+	}
+	return ""
 }

@@ -101,7 +101,7 @@ func TestEachSpellingWorksInEveryCommand(t *testing.T) {
 		},
 		{concept: "a name as a file", commands: takeCluster, spellings: []string{"--cluster web"}, code: exitFailure, pattern: "--name web"},
 		{
-			concept: "a flag that is missing", spellings: []string{"--cluster web"}, code: exitUsage, pattern: "--name",
+			concept: "a flag that is missing", spellings: []string{"--cluster web", "--cluster=web"}, code: exitUsage, pattern: "--name web",
 			commands: []string{"fetch $SERVER @", "watch $SERVER @", "status $DUMP @"},
 		},
 		{

@@ -44,7 +44,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	root.SetOut(help)
 	err := reportingPanics(&env, root, args, func() error {
 		cmd, err := root.ExecuteContextC(ctx)
-		return withRunHints(cmd, err)
+		return withRunHints(cmd, args, err)
 	})
 	if err == nil && help.err != nil {
 		err = fmt.Errorf("standard output: %w", atomicfile.BareError(help.err))
@@ -260,6 +260,11 @@ func exactlyOne(what string) cobra.PositionalArgs {
 	}
 }
 
+// unknownFlagError is the name of a flag that the command does not have.
+type unknownFlagError string
+
+func (name unknownFlagError) Error() string { return "--" + string(name) + ": unknown flag" }
+
 // flagError turns pflag's errors into "--flag: why" with hints.
 func flagError(cmd *cobra.Command, err error) error {
 	if errors.Is(err, pflag.ErrHelp) {
@@ -278,8 +283,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		if len(name) == 1 && missing.GetSpecifiedShortnames() != "" {
 			return usageError(hint.With(fmt.Errorf("-%s: unknown flag", name), append(fileHint("-"+missing.GetSpecifiedShortnames()), seeHelp(cmd))...))
 		}
-		return usageError(hint.With(fmt.Errorf("--%s: unknown flag", name),
-			append(suggestFlag(cmd, name), seeHelp(cmd))...))
+		return usageError(hint.With(unknownFlagError(name), append(suggestFlag(cmd, name), seeHelp(cmd))...))
 	case errors.As(err, &empty):
 		return usageError(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name))
 	case errors.As(err, &invalid):

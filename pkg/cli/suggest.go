@@ -75,8 +75,6 @@ func (e guessingEnum) Set(s string) error {
 // flagGuesses are what people mean by flags that do not exist. A spelling applies to the commands that have its flag,
 // and if it begins with the name of a command, only to that one.
 var flagGuesses = map[string][]string{
-	"cluster": {"--name NAME"},
-
 	"strict": {"--fail-on warning"},
 	"ignore": {"--rule ID=off", "--accept"},
 	"to":     {"--to-format", "--to-shape", "--to-api-version"},
