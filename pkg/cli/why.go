@@ -164,7 +164,9 @@ func runWhy(ctx context.Context, env *Env, o *whyOptions) error {
 	case report == nil:
 		return err
 	}
+
 	o.nameEvidence(report)
+	o.addAccessFlags(report.Unchecked)
 	report = redact.HideConfidential(report, env.confidential)
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Why(w, format, report, options)

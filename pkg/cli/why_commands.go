@@ -1,0 +1,29 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+)
+
+// addAccessFlags gives the commands that read a live source again the flags with which this run has reached it.
+func (o *whyOptions) addAccessFlags(gaps []diagnose.Gap) {
+	isLive := func(word string) bool { return o.liveInputs[word] != nil }
+	for i, gap := range gaps {
+		words := strings.Fields(gap.Command)
+		if !strings.HasPrefix(gap.Command, "edsctl why ") || !slices.ContainsFunc(words, isLive) {
+			continue
+		}
+
+		flags := o.live.accessFlags()
+		if o.live.besideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
+			// Beside a control plane, credentials are for that server, so repeating them would send them elsewhere.
+			flags = typedFlags(o.live.flags, "kubeconfig", "context")
+		}
+		if len(flags) > 0 {
+			gaps[i].Command += " " + shellWords(flags)
+		}
+	}
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+)
+
+func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
+	t.Parallel()
+	flags := pflag.NewFlagSet("why", pflag.ContinueOnError)
+	flags.String("context", "", "")
+	flags.StringArray("header", nil, "")
+	if err := flags.Parse([]string{"--context", "prod", "--header", "x-token: hunter2x"}); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, tt := range []struct {
+		command            string
+		besideControlPlane bool
+		added              string
+	}{
+		{"edsctl why --observe 30s k8s://shop/web", false, " --context prod --header 'x-token: ...'"},
+		{"edsctl why --observe 30s k8s://shop/web", true, " --context prod"},
+		{"edsctl why k8s://shop/web xds://SERVER:PORT", false, " --context prod"},
+		{"edsctl why admin://ADMIN", false, ""},
+	} {
+		o := &whyOptions{}
+		o.liveInputs = map[string]*liveInput{"k8s://shop/web": {}}
+		o.live.flags = flags
+		o.live.besideControlPlane = tt.besideControlPlane
+
+		gaps := []diagnose.Gap{{Command: tt.command}}
+		o.addAccessFlags(gaps)
+		if want := tt.command + tt.added; gaps[0].Command != want {
+			t.Errorf("got %q, want %q", gaps[0].Command, want)
+		}
+	}
+}
