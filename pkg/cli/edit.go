@@ -277,7 +277,7 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 		return err
 	}
 	if cluster, ok := weightedCluster(verb); ok {
-		return o.runRouteShift(cmd, env, scope, cluster, verb[2])
+		return o.runRouteShift(cmd, env, scope, scope.routedName(ctx, cluster), verb[2])
 	}
 	if verb[0] == "replace" {
 		return o.runReplace(ctx, env, scope, verb[1], verb[2])

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"context"
+	"os"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -53,4 +55,29 @@ func (s *editScope) withClusters(assignments []*eds.Resource) (linked []*eds.Res
 		}
 	}
 	return linked
+}
+
+// routedName returns the name of the only cluster whose assignment has a name. A name that a route or a cluster has stays as it is.
+func (s *editScope) routedName(ctx context.Context, name string) string {
+	files := s.loaded
+	if info, err := os.Stat(s.paths[0]); s.isSingle && err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		files = s.ws.Load(ctx, s.inputs)
+	}
+
+	var users []string
+	for _, f := range files {
+		if f.Err != nil || len(rewrite.RouteSplits(s.ws.Editable(f).File, name)) > 0 {
+			return name
+		}
+		for _, r := range f.Resources {
+			if r.Cluster != nil && allowsName(name, r) {
+				users = append(users, r.Cluster.Message.GetName())
+			}
+		}
+	}
+
+	if len(slices.Compact(users)) != 1 {
+		return name
+	}
+	return users[0]
 }

@@ -106,3 +106,8 @@ func ForAssignments(s Selector, assignmentByCluster map[string]string) Selector 
 	}
 	return s
 }
+
+// RequiresCluster reports whether a selector has the term cluster=NAME outside its list.
+func RequiresCluster(s Selector, name string) bool {
+	return slices.ContainsFunc(s.terms, func(t term) bool { return t.key == "cluster" && t.value == name })
+}

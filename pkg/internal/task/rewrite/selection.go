@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -101,6 +102,10 @@ func (all Selectors) AnyMatches(r *eds.Resource) bool {
 
 // noMatchError names the nearest values among the endpoints of all the assignments.
 func noMatchError(s selector.Selector, assignments []*eds.Resource) error {
+	if err := sharedNameError(s, assignments); err != nil {
+		return err
+	}
+
 	first := assignments[0]
 	if !slices.ContainsFunc(assignments, func(r *eds.Resource) bool { return r.Node != first.Node }) {
 		_, err := s.Select(first.Assignment)
@@ -112,4 +117,26 @@ func noMatchError(s selector.Selector, assignments []*eds.Resource) error {
 	}
 	_, err := s.Select(joined)
 	return err
+}
+
+// sharedNameError returns an error if a selector names a cluster that verbs cannot tell from another by its cluster_name.
+func sharedNameError(s selector.Selector, assignments []*eds.Resource) error {
+	for _, r := range assignments {
+		if r.Cluster == nil {
+			continue
+		}
+		cluster := r.Cluster.Message.GetName()
+		if cluster == r.Name || !hostselect.RequiresCluster(s, cluster) {
+			continue
+		}
+
+		sharesName := func(other *eds.Resource) bool {
+			return other.Name == r.Name && other.File == r.File && other.Node != r.Node
+		}
+		if slices.ContainsFunc(assignments, sharesName) {
+			err := fmt.Errorf("%s: cluster %q shares the cluster_name %q with another", r.File, cluster, r.Name)
+			return hint.With(err, "choose it with --name "+cluster+" alone")
+		}
+	}
+	return nil
 }
