@@ -102,14 +102,21 @@ func TestClusterNameWinsOverAssignmentName(t *testing.T) {
 func TestSecretValuesAreNotListed(t *testing.T) {
 	labels, err := structpb.NewStruct(map[string]any{
 		"api_token": "hunter2x", "api_keys": map[string]any{"gold": "hunter2x"}, "url": "https://me:hunter2x@example.com",
+		"DB_PASS": "hunter2x", "bypass": "cache", "author": "ann",
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	cla := assignment(t)
 	cla.GetEndpoints()[0].GetLbEndpoints()[0].GetMetadata().FilterMetadata["envoy.lb"] = labels
+	cla.GetEndpoints()[0].GetLbEndpoints()[0].GetMetadata().FilterMetadata["api_keys"] = labels
 
-	for _, prefix := range []string{"api_token=", "api_token!=", "api_keys.gold=", "metadata.envoy.lb.url="} {
+	for prefix, want := range map[string]string{"bypass=": "[bypass=cache]", "author=": "[author=ann]"} {
+		if got := fmt.Sprint(Complete(prefix, cla)); got != want {
+			t.Errorf("%s completes to %s, want %s", prefix, got, want)
+		}
+	}
+	for _, prefix := range []string{"DB_PASS=", "metadata.api_keys.author=", "api_token=", "api_token!=", "api_keys.gold=", "metadata.envoy.lb.url="} {
 		_, err := mustParse(t, prefix+"x").Select(cla)
 		if shown := fmt.Sprint(err, Complete(prefix, cla)); strings.Contains(shown, "hunter2x") || !strings.Contains(shown, "[redacted]") {
 			t.Errorf("%s shows %s", prefix, shown)

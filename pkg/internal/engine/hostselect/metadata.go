@@ -54,7 +54,7 @@ func scalar(v *structpb.Value) string {
 // collect calls f with each path of a scalar in the metadata and its text, without secrets.
 func collect(m *corev3.Metadata, f func(path, value string)) {
 	for namespace, fields := range m.GetFilterMetadata() {
-		collectStruct(fields, namespace, redact.Scope{}, f)
+		collectStruct(fields, namespace, redact.Scope{}.Namespace(namespace), f)
 	}
 }
 
@@ -64,7 +64,7 @@ func collectStruct(s *structpb.Struct, prefix string, scope redact.Scope, f func
 	text := entries.MapValue().Message().Fields().ByName("string_value")
 	for key, v := range s.GetFields() {
 		path := prefix + "." + key
-		inner := scope.Entry(entries, message.Get(entries).Map(), key)
+		inner := scope.Label(entries, message.Get(entries).Map(), key)
 		if v.GetStructValue() != nil {
 			collectStruct(v.GetStructValue(), path, inner, f)
 		} else if isScalar(v) {

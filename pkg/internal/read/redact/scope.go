@@ -68,6 +68,21 @@ func (s Scope) Entry(fd protoreflect.FieldDescriptor, entries protoreflect.Map, 
 	return s
 }
 
+// Namespace returns the scope of one namespace of a host's metadata.
+func (s Scope) Namespace(name string) Scope {
+	s.secret = s.secret || namesTable(fold(name))
+	return s
+}
+
+// Label is Entry for a Struct in a host's metadata. There a key such as "author" or "bypass" is no reason to hide a value.
+func (s Scope) Label(fd protoreflect.FieldDescriptor, entries protoreflect.Map, key string) Scope {
+	value := entries.Get(protoreflect.ValueOfString(key).MapKey())
+	isSecretKey := isSecret(fold(key)) || secrecyOfEntry(labels, fd, key, value) == sensitive
+	isSecretValue := isHeaderValue(fold(key)) && structNamesSecret(entries)
+	s.secret = s.secret || isSecretKey || isSecretValue
+	return s
+}
+
 // structNamesSecret reports whether a field of a Struct gives the name of a secret header.
 func structNamesSecret(fields protoreflect.Map) bool {
 	for key, v := range fields.Range {
