@@ -359,6 +359,9 @@ func TestUnknownName(t *testing.T) {
 	expectRun(t, exitUnanswered, "add --as grpc", "fetch", address+"/shop:50051")
 	renamed := resourceSet(edsCluster("web", "192.0.2.1")).with("cds name: web", "cds name: shop").with("eds_cluster_config: {", "eds_cluster_config: {service_name: web, ")
 	expectRun(t, exitUnanswered, `the cluster of that name has the service_name "web"`, "fetch", renamed.atAddress(t, ordinaryADS)+"/shop", patientWait)
+	for command, limit := range map[string]string{"fetch": "--timeout=50s", "watch": "--for=50s"} {
+		expectEventually(t, `service_name "web"`, command, renamed.atAddress(t, ordinaryADS), "--name=shop", limit, patientWait)
+	}
 	expectRun(t, exitUnanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
 	expectRun(t, exitFailure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
 }

@@ -207,7 +207,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 			m.Why = delivery.Unanswered(fmt.Sprintf("the server returned %s: %s", a.Error.Code, a.Error.Message))
 		case a != nil, !r.isListed(name) && showsAbsence:
 			m.Silent = false
-			m.Why = delivery.NoAssignment(name, m.Others)
+			m.Why = delivery.NoNamedAssignment(name, f.serviceNames[name], m.Others)
 		case r.isWithheld(name):
 			m.Withheld = true
 			m.Others = NearestFirst(name, unused)

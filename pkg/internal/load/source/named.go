@@ -91,7 +91,8 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		return
 	}
 	for _, name := range unknown[:min(len(unknown), phrase.Few)] {
-		f.onWait(delivery.NoAssignment(name, f.similarNames(name, without(known, f.server.Names))).Message + "; waiting for it")
+		similar := f.similarNames(name, without(known, f.server.Names))
+		f.onWait(delivery.NoNamedAssignment(name, f.serviceName(name), similar).Message + "; waiting for it")
 	}
 }
 

@@ -51,7 +51,7 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 			exists := w.hasAssignment(name) || slices.Contains(known, name) || slices.Contains(w.StaticClusters, name)
 			if !exists && w.Checker.shows(name) {
 				similar := source.NearestFirst(cmp.Or(w.clusters.service[name], name), others)
-				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoAssignment(name, similar).Message)
+				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoNamedAssignment(name, w.clusters.service[name], similar).Message)
 			}
 		}
 	}})
