@@ -318,6 +318,8 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return "the server requires credentials", []string{"give them with --bearer-token-file, -H 'name: value', or --cert and --key"}
 	case err.Code == codes.PermissionDenied:
 		return "the server rejects these credentials for this node", []string{"check that the credentials match the node id"}
+	case err.Code == codes.ResourceExhausted && exceedsServerLimit(err.Text, o.Dial.maxMsgSize()):
+		return "the request is larger than the server's limit", []string{"raise the server's limit on received messages (MaxRecvMsgSize in grpc-go)"}
 	case err.Code == codes.ResourceExhausted && has("larger than"):
 		return "the response is larger than the limit", []string{"raise it with --max-msg-size; a limit from the bootstrap stops the proxy too"}
 	case err.Code == codes.InvalidArgument && (has("service node") || has("node information")):
@@ -355,4 +357,13 @@ func otherService(method string, o Options) []string {
 		return append(out, "an old server may speak --transport-version v2 --resource-version v2")
 	}
 	return append(out, "try --transport-version v3 --resource-version v3")
+}
+
+// exceedsServerLimit reports whether the server has refused a request as too large. Both sides use the same words, so only the
+// limit in the text tells them apart.
+func exceedsServerLimit(text string, ownLimit int64) bool {
+	_, sizes, _ := strings.Cut(strings.ToLower(text), "received message larger than max ")
+	var size, limit int64
+	_, err := fmt.Sscanf(sizes, "(%d vs. %d)", &size, &limit)
+	return err == nil && limit != ownLimit
 }
