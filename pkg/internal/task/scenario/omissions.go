@@ -24,8 +24,8 @@ func (p *Plan) noteOmissions(s *Subject, r *simulate.Result, c *ResultContext) {
 	}
 
 	if front.Retries && reachesFailedHosts(r, c) && !mentionsRetries(r) {
-		const text = "the figures leave out the retries of a route to this cluster; to see how many requests succeed, use --route with --unreachable"
-		r.AddNotes(diag.Note{Code: "route-retries", Text: text})
+		const text = "the figures leave out the retries of a route to this cluster, which --unreachable simulates for that route"
+		r.AddNotes(diag.Note{Code: "route-retries", Text: text, Needs: diag.NeedsRoute})
 	}
 }
 
