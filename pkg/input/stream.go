@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -139,7 +140,7 @@ func readSpecial(ctx context.Context, name string, info fs.FileInfo, maxBytes in
 	defer func() { _ = file.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })() // ends a read that is waiting
 	r := bufio.NewReader(file)
-	if isPipe {
+	if isPipe && !isInherited(name) {
 		if err := waitForWriter(ctx, r); err != nil {
 			return content{}, err
 		}
@@ -149,6 +150,11 @@ func readSpecial(ctx context.Context, name string, info fs.FileInfo, maxBytes in
 		return content{}, ctx.Err()
 	}
 	return c, err
+}
+
+// isInherited reports whether a name stands for an open descriptor, as with a shell's <(command). No writer can still come to it.
+func isInherited(name string) bool {
+	return name == "/dev/stdin" || strings.HasPrefix(name, "/dev/fd/") || strings.HasPrefix(name, "/proc/self/fd/")
 }
 
 // waitForWriter waits until a pipe has data. If both the context's deadline and writerWait have passed, the error is that of
