@@ -90,7 +90,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if len(r.commands) > 0 {
 		err = r.renderRevisions(ctx, &sides)
 	}
-	if err == nil && r.reviews() {
+	if err == nil {
 		c.Change.FindLoaders(ctx, sides[1].config, r.changedInPaths())
 	}
 	return sides, submodules, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -19,14 +18,14 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 	if err != nil && len(files) == 0 {
 		return err
 	}
-	ws = ws.WithMisshapen(ws.FindMisshapen(ctx, files))
+	misshapen, unparsed := ws.FindUnusable(ctx, files)
+	ws = ws.WithMisshapen(misshapen)
 
 	var errs []error
 	if preview {
 		errs = append(errs, err)
 	}
-	differ := false
-	noted := map[string]bool{}
+	differing := map[string]bool{}
 	for _, file := range files {
 		if file.Name == input.Stdin && !preview {
 			return errFixStdin()
@@ -47,13 +46,21 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 			printLine(env.Stderr, "note: not fixed: %s", err)
 			continue
 		}
-		if preview && !fixed {
-			t.noteUnparsed(noted)
-		}
 		errs = append(errs, err)
-		differ = differ || fixed
+		if fixed {
+			differing[file.Name] = true
+		}
 	}
-	if err := errors.Join(errs...); err != nil || !differ || !preview {
+	if !preview {
+		return errors.Join(errs...)
+	}
+
+	for _, r := range unparsed {
+		if !differing[r.File] {
+			printLine(env.Stderr, "note: not checked for fixes: %s", workspace.AbsentError(r))
+		}
+	}
+	if err := errors.Join(errs...); err != nil || len(differing) == 0 {
 		return err
 	}
 	return errFindings()
@@ -62,21 +69,6 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 func isLockFailure(err error) bool {
 	_, isLock := errors.AsType[*lockError](err)
 	return isLock && !errors.Is(err, fs.ErrPermission)
-}
-
-// noteUnparsed names the file, and those that it references, if they cannot be parsed. noted has the files that were named before.
-func (t *editedFile) noteUnparsed(noted map[string]bool) {
-	entries := slices.Clone(t.Resources)
-	for _, c := range t.Configs {
-		entries = append(entries, c.Entry)
-	}
-
-	for _, r := range entries {
-		if workspace.IsUnparsed(r) && !noted[r.File] {
-			noted[r.File] = true
-			printLine(t.env.Stderr, "note: not checked for fixes: %s", workspace.AbsentError(r))
-		}
-	}
 }
 
 func errFixStdin() error {

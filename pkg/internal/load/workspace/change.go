@@ -36,6 +36,7 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	config.Compared = true
 	config.Sample = func(string) bool { return true }
 	s := newWorkspace(config.withDefaults()).newSearch(changed...)
+	s.readsTemplates = true // both sides get the same sample values
 	s.ignores = c.isInput
 	outside := s.listCandidates(ctx, nil)
 	referencing := s.referencing(outside.paths)
@@ -191,15 +192,15 @@ func (c *Change) loaderNotes(f *File) diag.Notes {
 	return nil
 }
 
+// isOutsidePaths reports whether f is a loader of a Change, and one of its files is read only for that reason.
+func (f *File) isOutsidePaths(name string) bool { return f.isCompared != nil && !f.isCompared(name) }
+
 // findUnnamed returns the names of the files that were read only because they belong to the loaders of a Change.
 func findUnnamed(files []*File) map[string]bool {
 	unnamed := map[string]bool{}
 	for _, f := range files {
-		if f.isCompared == nil {
-			continue
-		}
 		for _, name := range withFollowed([]*File{f}) {
-			if !f.isCompared(name) {
+			if f.isOutsidePaths(name) {
 				unnamed[name] = true
 			}
 		}

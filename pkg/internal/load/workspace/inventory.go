@@ -109,7 +109,9 @@ func (inv *Inventory) add(f *File) error {
 				otherClusters: f.otherUses[r],
 			})
 		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
-			errs = append(errs, AbsentError(r))
+			if !f.isOutsidePaths(r.File) {
+				errs = append(errs, AbsentError(r))
+			}
 		case r.Cluster == nil, inv.noteProblems(r, "eds-path-not-found"):
 			leftOut = append(leftOut, r)
 		default:

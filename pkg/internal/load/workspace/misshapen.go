@@ -22,8 +22,8 @@ func IsMisshapen(r *eds.Resource) bool {
 	return r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule)
 }
 
-// IsUnparsed reports whether a resource stands for text that could not be parsed. A misshapen mapping was.
-func IsUnparsed(r *eds.Resource) bool {
+// isUnparsed reports whether a resource stands for text that could not be parsed. A misshapen mapping was.
+func isUnparsed(r *eds.Resource) bool {
 	isWrongShape := slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "file-eds-wrong-shape" })
 	return r.Kind() == eds.KindUnreadable && !r.Node.IsValid() && !isWrongShape
 }
@@ -81,11 +81,30 @@ func (m Misshapen) mark(f *eds.File) {
 	}
 }
 
-// FindMisshapen returns the misshapen files among some inputs.
-func (w *Workspace) FindMisshapen(ctx context.Context, inputs []*input.File) Misshapen {
+// FindUnusable returns the misshapen files among some inputs, and an entry for each file that cannot be parsed.
+func (w *Workspace) FindUnusable(ctx context.Context, inputs []*input.File) (misshapen Misshapen, unparsed []*eds.Resource) {
 	files := w.readAll(ctx, inputs)
 	w.linkWithNeighbours(ctx, files)
-	return misshapenIn(files)
+	return misshapenIn(files), unparsedIn(files)
+}
+
+func unparsedIn(files []*File) (unparsed []*eds.Resource) {
+	var entries []*eds.Resource
+	for _, f := range files {
+		entries = append(entries, f.Resources...)
+		for _, c := range f.Configs {
+			entries = append(entries, c.Entry)
+		}
+	}
+
+	seen := map[string]bool{}
+	for _, r := range entries {
+		if isUnparsed(r) && !seen[r.File] {
+			seen[r.File] = true
+			unparsed = append(unparsed, r)
+		}
+	}
+	return unparsed
 }
 
 // WithMisshapen returns a workspace that reports the problems of misshapen files also when it reads them alone.

@@ -65,6 +65,8 @@ type search struct {
 	names []string
 	// unrelated has the names that show no sign of Envoy. A work tree has thousands, so only what git lists is searched for them.
 	unrelated map[string]bool
+	// readsTemplates is set if files such as envoy.yaml.tmpl are candidates.
+	readsTemplates bool
 	// ignores reports whether a file is no candidate.
 	ignores func(name string) bool
 	// isPartner reports whether a text belongs with one of the files although it may not load it. It must be safe for
@@ -75,6 +77,7 @@ type search struct {
 func (w *Workspace) newSearch(names ...string) *search {
 	s := &search{Workspace: w.derive(), names: names, isPartner: func(eds.FollowedFile) bool { return false }}
 	s.unrelated = map[string]bool{}
+	s.readsTemplates = !w.config.Compared
 	s.ignores = func(string) bool { return false }
 	s.focus = newFocus(w.config.Input.Tree, w.scope)
 	s.focus.addFiles(names...)

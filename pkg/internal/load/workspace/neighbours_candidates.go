@@ -125,7 +125,7 @@ func (l *candidateList) mayBeConfig(name string) bool {
 	if hasConfigExtension(name) {
 		return true
 	}
-	return !l.config.Compared && placeholder.MatchesSourceGlobs(name)
+	return l.readsTemplates && placeholder.MatchesSourceGlobs(name)
 }
 
 func (l *candidateList) add(name string) {
