@@ -30,6 +30,12 @@ func (r *reader) nameConflict() {
 	}
 }
 
+// hasConflictedResources reports whether a text has both a merge conflict and one of Envoy's types.
+func (r *reader) hasConflictedResources() bool {
+	_, found := findConflict(r.src)
+	return found && bytes.Contains(r.src, []byte("type.googleapis.com/envoy."))
+}
+
 // findConflict returns the place of the marker that opens the first merge conflict of a text.
 func findConflict(src []byte) (at diag.Span, found bool) {
 	const opening, closing = "<<<<<<<", ">>>>>>>"

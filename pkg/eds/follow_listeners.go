@@ -184,6 +184,11 @@ func envelopeProblems(file *File) []diag.Problem {
 func (r *reader) decodeConfigs(response document.Node, want proto.Message) []diag.Problem {
 	var problems []diag.Problem
 	for i, n := range envoyjson.Items(envoyjson.Child(response, "resources")) {
+		if isEmptyEntry(n) {
+			r.addConfig(want.ProtoReflect().New().Interface(), n, nil)
+			continue
+		}
+
 		n = unwrapped(n)
 		url := envoyjson.TextOf(n, "@type")
 		if hasTypePrefix(url) && envoyapi.MessageName(url) == string(proto.MessageName(want)) {

@@ -304,7 +304,7 @@ func (r *reader) rootMessage() string {
 
 // broken adds an absent resource for a text that cannot be read, if the text is meant for Envoy.
 func (r *reader) broken(p diag.Problem) {
-	if !r.named && !r.looksLikeEnvoy() {
+	if !r.named && !r.looksLikeEnvoy() && !r.hasConflictedResources() {
 		return
 	}
 	r.absent(p)

@@ -173,19 +173,27 @@ func itemName(n document.Node) string {
 func (r *reader) item(n document.Node, shape Shape, resp *Response, at string, i int) {
 	own := *resp
 	own.Index = i
-	v := envoyjson.ValueOf(n)
-	if v.Kind == envoyjson.Null || v.Kind == envoyjson.Object && !v.Node.First().IsValid() {
+	if isEmptyEntry(n) {
 		own.NoBody = true
 		r.noBody(n, placement{shape: shape, response: &own})
 		return
 	}
-	if v.Kind != envoyjson.Object {
+	if v := envoyjson.ValueOf(n); v.Kind != envoyjson.Object {
 		p := placement{shape: shape, response: &own, where: r.resourceWire(shape, at, i)}
 		p.problems = []diag.Problem{noAny(v, n, p.where, at)}
 		r.notRead(n, p)
 		return
 	}
 	r.typed(n, shape, &own, at, i)
+}
+
+// isEmptyEntry reports whether an entry of a response is null or {}, which Envoy reads as a resource without any fields.
+func isEmptyEntry(n document.Node) bool {
+	v := envoyjson.ValueOf(n)
+	if v.Kind == envoyjson.Object {
+		return !v.Node.First().IsValid()
+	}
+	return v.Kind == envoyjson.Null
 }
 
 // noBody adds the entry for a resource without content.

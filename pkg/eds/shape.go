@@ -130,8 +130,18 @@ func nearlyBootstrap(n document.Node) bool {
 	if envoyjson.Has(n, "node", "admin", "dynamic_resources", "cluster_manager", "layered_runtime") && slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "clusters")), isCluster) {
 		return true
 	}
+	if hasStrayClusters(envoyjson.Child(n, "node")) || hasStrayClusters(envoyjson.Child(n, "admin")) {
+		return true
+	}
 	return hasSectionLike(n, "static_resources", "clusters", "listeners") ||
 		hasSectionLike(n, "dynamic_resources", "cds_config", "lds_config", "ads_config")
+}
+
+// hasStrayClusters reports whether a section has the clusters of a static_resources line that was deleted below it.
+func hasStrayClusters(section document.Node) bool {
+	return slices.ContainsFunc(envoyjson.Items(envoyjson.Child(section, "clusters")), func(item document.Node) bool {
+		return envoyjson.Has(item, "load_assignment", "eds_cluster_config")
+	})
 }
 
 // hasSectionLike reports whether a mapping has a key that resembles a name, with one of some fields below it.

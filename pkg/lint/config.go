@@ -173,7 +173,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			k.router(m, v.Path)
 			k.perFilterConfigs(m.GetRouteConfig(), v.Path.Field("route_config"), m)
 		case *hcmv3.Rds:
-			k.subscription(m.GetConfigSource(), v.Path.Field("config_source"), &routev3.RouteConfiguration{})
+			k.rds(m, v.Path)
 		case *tlsv3.SdsSecretConfig:
 			k.secret(m, v)
 		case *routev3.RouteConfiguration:

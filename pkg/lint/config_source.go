@@ -3,11 +3,14 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 	"google.golang.org/protobuf/proto"
 
@@ -67,6 +70,15 @@ func missingNode() diag.Problem {
 		Message: "node.id and node.cluster are required for xDS (clusters, endpoints, listeners, routes or secrets from a config source)",
 		Hint:    "if Envoy is started with --service-node and --service-cluster, pass --node-id and --node-cluster",
 	}
+}
+
+// rds checks where a connection manager gets its routes from. An xdstp: name can take its source from the bootstrap.
+func (k configCheck) rds(m *hcmv3.Rds, at diag.Path) {
+	if m.GetConfigSource() == nil && !strings.HasPrefix(m.GetRouteConfigName(), "xdstp:") {
+		k.reject(problemf("config-source-invalid", at, "rds has no config_source"),
+			"An RDS config must have either a 'config_source' or an xDS-TP based 'route_config_name'. Error while parsing RDS config:\n<dump>")
+	}
+	k.subscription(m.GetConfigSource(), at.Field("config_source"), &routev3.RouteConfiguration{})
 }
 
 // subscription checks the config source, if there is one, for resources of the given type.
