@@ -153,6 +153,7 @@ func (c *comparison) compareAssignment(u *update) (*Result, error) {
 	switch {
 	case err != nil:
 		return r, err
+	case u.New == nil && c.movesToServer(u.Old): // the change of its cluster gets a review
 	case u.New == nil:
 		c.checkUnused(r, u.Old)
 	case u.Old != nil && mayAffectRequests:

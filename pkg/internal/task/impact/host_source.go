@@ -3,8 +3,11 @@ package impact
 import (
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // checkHostSource fails the gate if a cluster that may get requests is left with no source of hosts. The comparison of
@@ -26,6 +29,25 @@ func (c *comparison) checkHostSource(r *Result, p diff.Pair) {
 	r.Changes = append(r.Changes, change)
 	message := theSubject + " loses its hosts, because it has neither the type EDS nor a load_assignment"
 	r.addReason(newReason(reasonFailures, r.Name, change, message).causedBy(successor.removalOf(r.Name)))
+}
+
+// movesToServer reports whether an old assignment only seems removed: its EDS file remains, and its cluster now asks a server.
+func (c *comparison) movesToServer(old *eds.Resource) bool {
+	successor := c.proxiesOf(old).New
+	isFromFile := envoyapi.SourceFile(edsConfigOf(old)) != ""
+	if successor == nil || !isFromFile {
+		return false
+	}
+	if c.Checkout == nil || !c.comparesAll() || slices.Contains(c.Checkout.Changed, old.File) {
+		return false
+	}
+
+	config := edsConfigOf(successor.Assignment(clusterOf(old).GetName()))
+	return config.GetAds() != nil || config.GetApiConfigSource() != nil
+}
+
+func edsConfigOf(r *eds.Resource) *corev3.ConfigSource {
+	return clusterOf(r).GetEdsClusterConfig().GetEdsConfig()
 }
 
 // lacksHostSource reports whether a cluster has a type that takes its hosts from load_assignment, but not that field.

@@ -36,6 +36,7 @@ type chain struct {
 	corsFilter string // see corsFilterOf
 	at, routes place  // of the filter chain, and of its route configuration or TCP proxy
 	isDefault  bool
+	isSilent   bool
 	alias      string // its name, with a server name in place of an index if possible
 }
 
@@ -56,6 +57,7 @@ func (s *side) listenersOf(p *proxy) (listeners []*listener) {
 		l := listeners[len(listeners)-1]
 		ch := &chain{Outline: o, filters: linked.Filters, config: linked.Config, tcp: linked.TCP, at: l.at, routes: l.at.field("api_listener.api_listener.route_config")}
 		ch.corsFilter = corsFilterOf(linked.HTTP)
+		ch.isSilent = isSilent(linked)
 		if ch.filters != nil {
 			ch.at, ch.isDefault = l.at.field("default_filter_chain"), true
 			if i := slices.Index(message.GetFilterChains(), ch.filters); i >= 0 {

@@ -134,6 +134,7 @@ func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName 
 			})
 		}
 		r.Changes = c.changesOf(kindListener, found, was.at, now.at)
+		r.checkSilenced(was, now)
 	}
 	if !selectedByName {
 		r.ignoreName()
