@@ -81,26 +81,25 @@ func (inv *Inventory) add(f *File) error {
 		inv.Templates = append(inv.Templates, f)
 	}
 	inv.Notes = append(inv.Notes, customTypeNotes(f)...)
+
 	f.Profile.Validation.CustomTypes = []string{"*"}
 	f.report = sync.OnceValue(f.validate)
 	inv.addConfigs(f)
-	for _, c := range f.Configs {
-		inv.noteProblems(c.Entry, "config-path-not-found")
-		for _, p := range c.Entry.ProxyState() {
-			inv.Notes = append(inv.Notes, problemNote(c.Entry, p))
-		}
-	}
-	if !inv.omitConfigNotes {
-		inv.Notes = append(inv.Notes, ConfigNotes(f)...)
-	}
+	inv.noteConfigs(f)
+
 	var errs []error
 	var withoutEndpoints []string
 	var stateNotes diag.Notes
 	var leftOut []*eds.Resource
+	isNamedForOneResource := f.Named && len(f.Resources) == 1 && len(f.Configs) == 0
 	for _, r := range f.Used() {
+		isUndecoded := !f.Named && r.Unreadable && !coverage.IsDecoded(r)
+		if isUndecoded && (f.Unevaluated() || inv.noteProblems(r, ruleTemplate)) {
+			continue
+		}
+
 		switch {
-		case !f.Named && r.Unreadable && !coverage.IsDecoded(r) && (f.Unevaluated() || inv.noteProblems(r, ruleTemplate)):
-		case r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming || r.Kind() == eds.KindCluster && simulate.WithoutEndpoints(r):
+		case canBeSimulated(r):
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
@@ -108,7 +107,7 @@ func (inv *Inventory) add(f *File) error {
 				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r),
 				otherClusters: f.otherUses[r],
 			})
-		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
+		case r.Unreadable, r.Cluster == nil && isNamedForOneResource:
 			if !f.isOutsidePaths(r.File) {
 				errs = append(errs, AbsentError(r))
 			}
@@ -145,6 +144,30 @@ func (inv *Inventory) add(f *File) error {
 	})
 	inv.Notes = append(inv.Notes, slices.Compact(stateNotes)...)
 	return errors.Join(errs...)
+}
+
+// noteConfigs adds the notes on the bootstraps, listeners and routes of a file.
+func (inv *Inventory) noteConfigs(f *File) {
+	for _, c := range f.Configs {
+		inv.noteProblems(c.Entry, "config-path-not-found")
+		for _, p := range c.Entry.ProxyState() {
+			inv.Notes = append(inv.Notes, problemNote(c.Entry, p))
+		}
+	}
+	if !inv.omitConfigNotes {
+		inv.Notes = append(inv.Notes, ConfigNotes(f)...)
+	}
+}
+
+func canBeSimulated(r *eds.Resource) bool {
+	switch r.Kind() {
+	case eds.KindAssignment, eds.KindWarming:
+		return true
+	case eds.KindCluster:
+		return simulate.WithoutEndpoints(r)
+	default:
+		return false
+	}
 }
 
 func problemNote(r *eds.Resource, p diag.Problem) diag.Note {

@@ -19,7 +19,8 @@ var shapeRules = []string{"file-eds-wrong-shape", "file-eds-pb-garbage", "yaml-d
 
 // IsMisshapen reports whether a resource stands for a referenced file that holds no response.
 func IsMisshapen(r *eds.Resource) bool {
-	return r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule)
+	hasWrongShape := len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule)
+	return r.Followed && r.Absent && hasWrongShape
 }
 
 // isUnparsed reports whether a resource stands for text that could not be parsed. A misshapen mapping was.
@@ -63,13 +64,16 @@ func (m Misshapen) mark(f *eds.File) {
 	if len(m) == 0 {
 		return
 	}
+
 	p, isMisshapen := m[AbsPath(f.Name)]
-	if !isMisshapen || len(f.Docs) > 0 && envoyjson.Has(f.Docs[0].Root, "resources") {
+	isResponse := len(f.Docs) > 0 && envoyjson.Has(f.Docs[0].Root, "resources")
+	if !isMisshapen || isResponse {
 		return
 	}
 	if p.Rule != "yaml-document" {
 		p.Envoy.Effect = new(diag.Drop) // whatever source the shape of the file suggests
 	}
+
 	entries := f.Own()
 	for _, c := range f.Configs {
 		entries = append(entries, c.Entry)

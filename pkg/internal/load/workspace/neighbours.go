@@ -145,7 +145,9 @@ func (s *search) examine(name string, words []string) (c candidate) {
 		c.mayReference = mayReference(name, data)
 		c.isPartner = s.isPartner(eds.FollowedFile{Name: name, Source: data})
 	}
-	if c.isPartner || c.mayReference && mentionsAny(data, words) {
+
+	mayLoadSubject := c.mayReference && mentionsAny(data, words)
+	if c.isPartner || mayLoadSubject {
 		c.Source = data
 	}
 	return c
@@ -216,13 +218,21 @@ func (s *search) followTemplate(f *File) {
 
 // isWrittenConfig reports whether a file has configuration for a proxy, as opposed to a template or what a proxy has reported.
 func (f *File) isWrittenConfig() bool {
+	if !hasContent(f.File) || f.Unevaluated() {
+		return false
+	}
+
 	listsHosts := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape.ListsHosts() })
-	return len(f.Resources)+len(f.Configs) > 0 && f.Log == nil && !f.Unevaluated() && !isDump(f) && !listsHosts
+	isReported := f.Log != nil || isDump(f) || listsHosts
+	return !isReported
 }
 
 // mayReference reports whether a file may have a config source that names another file.
 func mayReference(name string, data []byte) bool {
-	return path.Ext(name) == ".pb" || containsAny(data, "path") && containsAny(data, "ds_config", "dsConfig", "_source", "onfigSource")
+	if path.Ext(name) == ".pb" {
+		return true
+	}
+	return containsAny(data, "path") && containsAny(data, "ds_config", "dsConfig", "_source", "onfigSource")
 }
 
 func hasEDSClusters(data []byte) bool {

@@ -71,8 +71,13 @@ func (s *search) listCandidates(ctx context.Context, inputs []string) *candidate
 func (s *search) upwards(dir string) []string {
 	absolute := s.scope.Abs(dir)
 	parent, err := os.Stat(filepath.Dir(absolute))
-	isShared := err != nil || parent.Mode()&fs.ModeSticky != 0 && parent.Mode()&0o002 != 0
-	if isShared || absolute == filepath.Dir(absolute) || s.scope.WorkTree(absolute) != s.scope.WorkTree(path.Join(dir, "file")) {
+	if err != nil {
+		return []string{dir}
+	}
+
+	isShared := parent.Mode()&fs.ModeSticky != 0 && parent.Mode()&0o002 != 0
+	isTop := absolute == filepath.Dir(absolute) || s.scope.WorkTree(absolute) != s.scope.WorkTree(path.Join(dir, "file"))
+	if isShared || isTop {
 		return []string{dir}
 	}
 	return append([]string{dir}, s.upwards(path.Join(dir, ".."))...)
