@@ -145,7 +145,7 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*
 	if o.base == "" {
 		r.sides, err = r.argumentSides(cmd.Context(), c, args)
 	} else {
-		r.sides, r.submodules, err = r.revisionSides(cmd.Context(), c, args)
+		err = r.resolveRevision(cmd.Context(), c, args)
 	}
 	if err != nil {
 		return nil, err
@@ -247,7 +247,7 @@ func withFullJSON(full *render.Diff, write func(io.Writer, string, render.Option
 
 // inputs returns the files that a report must not overwrite.
 func (r *diffRun) inputs(sides ...impact.Side) []string {
-	names := slices.Concat(r.sides[0].paths, r.sides[1].paths, []string{r.clusterFile, r.localCluster})
+	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.clusterFile, r.localCluster})
 	for _, side := range sides {
 		for _, f := range side.Files {
 			if !f.Skipped || len(f.Configs) > 0 {

@@ -18,7 +18,8 @@ func (f *loadFlag) Type() string   { return "FACTOR" }
 
 func (f *loadFlag) Set(text string) error {
 	factor, err := strconv.ParseFloat(text, 64)
-	if err != nil || math.IsNaN(factor) || math.IsInf(factor, 0) || factor < 1 {
+	isFinite := !math.IsNaN(factor) && !math.IsInf(factor, 0)
+	if err != nil || !isFinite || factor < 1 {
 		return errors.New("must be a number of at least 1, such as 2 or 1.5")
 	}
 	*f = loadFlag{text, factor, true}

@@ -9,23 +9,23 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
 // diffSide says how to load one side.
 type diffSide struct {
-	name   string
-	paths  []string
-	config workspace.Config
-	whole  bool // see impact.Side
+	revision.Side
+	name  string
+	whole bool // see impact.Side
 }
 
 // pathSides returns the sides for two arguments. Each looks for referenced files in its own directory first.
 func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
 	var dirs [2]string
 	for i, arg := range args {
-		sides[i] = diffSide{name: arg, paths: []string{arg}, config: c}
+		sides[i] = diffSide{name: arg, Side: revision.Side{Paths: []string{arg}, Config: c}}
 		if info, err := os.Stat(arg); err == nil && info.IsDir() {
 			sides[i].whole, dirs[i] = true, arg
 		} else if err == nil && info.Mode().IsRegular() {
@@ -38,7 +38,7 @@ func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
 	// The root of a side is where the two paths stop being alike: base and work for base/deploy and work/deploy.
 	for last := func(i int) string { return filepath.Base(workspace.AbsPath(dirs[i])) }; workspace.AbsPath(dirs[0]) != workspace.AbsPath(dirs[1]); {
 		if last(0) != last(1) {
-			sides[0].config.Root, sides[1].config.Root = dirs[0], dirs[1]
+			sides[0].Config.Root, sides[1].Config.Root = dirs[0], dirs[1]
 			break
 		}
 		dirs = [2]string{filepath.Join(dirs[0], ".."), filepath.Join(dirs[1], "..")}
@@ -71,7 +71,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 	}
 	// One side may be empty in a new or abandoned deployment, but a comparison of nothing with nothing proves nothing.
 	if empty := [2]bool{r.isEmpty(sides[0]), r.isEmpty(sides[1])}; empty[0] && empty[1] || (empty[0] || empty[1]) && !r.reviews() {
-		err = noneFound("diff", escape.Count(max(len(r.sides[0].paths), len(r.sides[1].paths)), "path"))
+		err = noneFound("diff", escape.Count(max(len(r.sides[0].Paths), len(r.sides[1].Paths)), "path"))
 	}
 	return sides[0], sides[1], err
 }
@@ -80,22 +80,22 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 // of less than everything could not say that it rests on a sample.
 func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (side impact.Side, err error) {
 	if len(r.liveInputs) == 0 && r.scope == scopeAll && r.name == "" {
-		s.config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
+		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
 	side.Path = s.name
-	side.Whole, side.Tree, s.config.Compared = s.whole, s.config.Input.Tree, true
-	s.config.OmitConfigNotes = r.revision != nil && r.scope == scopeAll && r.name == "" // the comparison adds those of changed files
-	if side.Workspace, err = workspace.Open(ctx, s.config); err != nil {
+	side.Whole, side.Tree, s.Config.Compared = s.whole, s.Config.Input.Tree, true
+	s.Config.OmitConfigNotes = r.revision != nil && r.scope == scopeAll && r.name == "" // the comparison adds those of changed files
+	if side.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
 		return side, err
 	}
 	if in := r.liveInputs[s.name]; in != nil {
 		side.Live = in.Ref
 		side.HasNoListeners = in.fetched != nil && !in.grpc && in.fetched.HasNoListeners()
 	}
-	side.Inventory, err = side.Workspace.Inventory(ctx, s.paths)
+	side.Inventory, err = side.Workspace.Inventory(ctx, s.Paths)
 	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(side.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {
 		// Text that Envoy would reject is a finding of the comparison. Only what could not be read is an error.
-		_, err = side.Workspace.Find(ctx, s.paths)
+		_, err = side.Workspace.Find(ctx, s.Paths)
 		for _, f := range side.Files {
 			err = errors.Join(err, f.Err)
 		}

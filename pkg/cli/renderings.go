@@ -4,15 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -60,8 +58,13 @@ func (o *renderingOptions) nameEvidence(report *diagnose.Report) {
 
 // checkSides checks the number of sides of a diff without --base. Renderings stand for those that no argument names.
 func (o *renderingOptions) checkSides(args []string) error {
+	sides := len(args)
+	if sides < 2 {
+		sides += len(o.commands)
+	}
+
 	switch {
-	case len(args) > 2 || len(args) < 2 && len(args)+len(o.commands) != 2:
+	case sides != 2:
 		return errors.New("needs two sides, OLD and NEW, or --base REV")
 	case len(args) == 2 && args[0] == "-" && args[1] == "-":
 		return errors.New("only one side can be standard input")
@@ -72,19 +75,9 @@ func (o *renderingOptions) checkSides(args []string) error {
 // argumentSides returns the sides of a diff without --base. For two directories, the commands run in each.
 func (r *diffRun) argumentSides(ctx context.Context, c workspace.Config, args []string) ([2]diffSide, error) {
 	if len(args) < 2 {
-		names, err := r.addRenderings(ctx, args)
-		if err != nil {
-			return [2]diffSide{}, err
-		}
-		sides := pathSides(c, names)
-		for i := range sides {
-			if out := r.rendered.Named(sides[i].name); out != nil {
-				sides[i].config.Renderings = rendering.Outputs{out}
-				sides[i].whole = true
-			}
-		}
-		return sides, nil
+		return r.renderedSides(ctx, c, args)
 	}
+
 	sides := pathSides(c, args)
 	if len(r.commands) == 0 {
 		return sides, nil
@@ -92,55 +85,25 @@ func (r *diffRun) argumentSides(ctx context.Context, c workspace.Config, args []
 	if !sides[0].whole || !sides[1].whole {
 		return sides, usagef("--render: needs --base, two directories to run in, or fewer than two other sides")
 	}
-	return sides, r.renderSides(ctx, &sides, [2]rendering.Site{r.siteIn(args[0]), r.siteIn(args[1])})
+
+	sites := [2]rendering.Site{r.siteIn(args[0]), r.siteIn(args[1])}
+	err := revision.Render(ctx, r.commands, sites, &sides[0].Side, &sides[1].Side)
+	return sides, err
 }
 
-// renderRevisions runs the commands in a temporary copy of each side.
-func (r *diffRun) renderRevisions(ctx context.Context, sides *[2]diffSide) error {
-	defer delayExit(ctx)()
-	temp, err := os.MkdirTemp("", "edsctl-render-")
+// renderedSides returns the sides for fewer than two arguments. The outputs of the commands stand for the missing ones.
+func (r *diffRun) renderedSides(ctx context.Context, c workspace.Config, args []string) ([2]diffSide, error) {
+	names, err := r.addRenderings(ctx, args)
 	if err != nil {
-		return fmt.Errorf("--render: %w", err)
+		return [2]diffSide{}, err
 	}
-	defer func() { _ = os.RemoveAll(temp) }() // the result does not depend on it
-	temp = workspace.AbsPath(temp)
-	root := r.revision.Abs(r.revision.Root())
-	below, _ := filepath.Rel(root, r.revision.Abs(".")) // both are absolute
-	var sites [2]rendering.Site
-	for i, name := range []string{"old", "new"} {
-		top := filepath.Join(temp, name)
-		sites[i] = rendering.Site{
-			Catalog: r.checkout.Catalogs[i], Dir: filepath.Join(top, below), MaxBytes: r.maxBytes,
-			// An absolute path would make both sides render the checkout.
-			Roots: []string{root, workspace.AbsPath(r.revision.Root())}, Copy: top,
+
+	sides := pathSides(c, names)
+	for i := range sides {
+		if out := r.rendered.Named(sides[i].name); out != nil {
+			sides[i].Config.Renderings = rendering.Outputs{out}
+			sides[i].whole = true
 		}
 	}
-	sites[0].CheckoutCopy = sites[1].Copy
-	var newErr error
-	wait := parallel.Go(func() { newErr = r.revision.CopyCheckout(ctx, sites[1].Copy) })
-	missing, oldErr := r.revision.CopyRevision(ctx, sites[0].Copy)
-	wait()
-	err = errors.Join(oldErr, newErr)
-	for _, site := range sites {
-		err = errors.Join(err, os.MkdirAll(site.Dir, 0o700), site.RelocateFiles(r.commands))
-	}
-	if err != nil {
-		return fmt.Errorf("--render: cannot copy the files: %w", err)
-	}
-	err = r.renderSides(ctx, sides, sites)
-	if i := slices.IndexFunc(missing, sides[0].config.Renderings.Use); i >= 0 {
-		return fmt.Errorf("--render: git cannot read %s in %s", r.revision.Rel(missing[i]), r.base)
-	}
-	return err
-}
-
-func (r *diffRun) renderSides(ctx context.Context, sides *[2]diffSide, sites [2]rendering.Site) error {
-	rendering.AssignNames(r.commands)
-	outputs, err := rendering.RunBoth(ctx, r.commands, sites)
-	for i := range sides {
-		sides[i].paths = append(sides[i].paths, outputs[i].Names()...)
-		sides[i].config.Renderings = outputs[i]
-		sides[i].config.OtherRenderings = outputs[1-i]
-	}
-	return err
+	return sides, nil
 }

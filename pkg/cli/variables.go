@@ -4,27 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
-
-// maxEnvFileBytes bounds a file given with --env-file.
-const maxEnvFileBytes = 1 << 20
 
 // variableOptions are the flags that fill in the placeholders of templates.
 type variableOptions struct {
 	vars     []map[string]string
-	envFiles []envFile
-}
-
-type envFile struct {
-	name   string
-	values map[string]string
+	envFiles []workspace.EnvFile
 }
 
 func (o *variableOptions) bind(flags *pflag.FlagSet) {
@@ -45,33 +37,16 @@ func parseVariable(s string) (map[string]string, error) {
 	return map[string]string{strings.TrimPrefix(name, "."): value}, nil
 }
 
-func readEnvFile(name string) (envFile, error) {
-	data, err := input.ReadFile(context.Background(), name, maxEnvFileBytes)
+func readEnvFile(name string) (workspace.EnvFile, error) {
+	data, err := input.ReadFile(context.Background(), name, workspace.MaxEnvFileBytes)
 	if err != nil {
-		return envFile{}, fmt.Errorf("cannot be read: %w", err)
+		return workspace.EnvFile{}, fmt.Errorf("cannot be read: %w", err)
 	}
 	values, err := plaintext.Variables(data)
-	return envFile{name, values}, err
-}
-
-func (o *variableOptions) fileNames() (names []string) {
-	for _, file := range o.envFiles {
-		names = append(names, file.name)
-	}
-	return names
+	return workspace.EnvFile{Name: name, Values: values}, err
 }
 
 // values returns the variables, or nil if neither flag was given. --var overrides the files, and later flags override earlier ones.
 func (o *variableOptions) values() map[string]string {
-	if len(o.vars)+len(o.envFiles) == 0 {
-		return nil
-	}
-	all := map[string]string{}
-	for _, file := range o.envFiles {
-		maps.Copy(all, file.values)
-	}
-	for _, set := range o.vars {
-		maps.Copy(all, set)
-	}
-	return all
+	return workspace.MergeVariables(o.envFiles, o.vars)
 }

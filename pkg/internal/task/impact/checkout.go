@@ -13,20 +13,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
-// Checkout is what git knows about a change. Its names are relative to the working directory.
+// Checkout is what git knows about a change, and how to report the files of it that need rendering.
 type Checkout struct {
-	// Changed are the files anywhere in the repository that may differ, except for those that the project excludes and
-	// those that were read as settings of the run.
-	Changed  []string
-	Catalogs [2]*rendering.Catalog // of the old and the new side
-	// Origins has the old names of the files that were moved into the compared paths, by their new names.
-	Origins map[string]string
-	// InScope reports whether a file or directory overlaps with the paths that are compared.
-	InScope func(name string) bool
+	revision.Checkout
 	// Gated says that a verdict will be given. Otherwise a chart that needs rendering gets a note.
 	Gated bool
 	// KeepTemplates keeps the reasons for single templates and values beside the one for their chart, for the pipelines
