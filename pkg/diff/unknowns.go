@@ -76,8 +76,10 @@ func completeHosts(hosts, reference *eds.Resource) *eds.Resource {
 	known := newEndpointPool(cla)
 	groups := map[place]*endpointv3.LocalityLbEndpoints{}
 	for _, g := range cla.GetEndpoints() {
-		g.LbEndpoints, groups[placeOf(g)] = nil, g
+		g.LbEndpoints = nil
+		groups[placeOf(g)] = g
 	}
+
 	healthOnly := !hosts.Shows().Has(eds.ShowsPlacement)
 	for _, host := range locate(hosts.Assignment) {
 		match, repeated := known.take(&host)
@@ -95,13 +97,16 @@ func completeHosts(hosts, reference *eds.Resource) *eds.Resource {
 		case healthOnly && len(groups) == 1:
 			host.place = placeOf(cla.GetEndpoints()[0])
 		}
+
 		g := groups[host.place]
 		if g == nil {
 			g = &endpointv3.LocalityLbEndpoints{Priority: host.place.priority, Locality: hosts.Assignment.GetEndpoints()[host.group].GetLocality()}
-			groups[host.place], cla.Endpoints = g, append(cla.Endpoints, g)
+			groups[host.place] = g
+			cla.Endpoints = append(cla.Endpoints, g)
 		}
 		g.LbEndpoints = append(g.LbEndpoints, host.LbEndpoint)
 	}
+
 	out := *hosts
 	out.Assignment, out.Original = cla, cla
 	return &out
