@@ -60,7 +60,9 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 
 // checkSnapshot also refuses a nil *cache.Snapshot, which would otherwise pass as an empty one.
 func checkSnapshot(s Snapshot) error {
-	if v := reflect.ValueOf(s); s == nil || v.Kind() == reflect.Pointer && v.IsNil() {
+	v := reflect.ValueOf(s)
+	isNilPointer := v.Kind() == reflect.Pointer && v.IsNil()
+	if s == nil || isNilPointer {
 		return errors.New("the snapshot is nil")
 	}
 	return nil
