@@ -35,6 +35,7 @@ func (f *File) Scan(ctx context.Context, s *Scanner) (any, error) {
 		}
 		return s.scanBytes(data)
 	}
+
 	info, err := d.statFile(f.Name)
 	if err != nil {
 		return nil, err
@@ -46,12 +47,14 @@ func (f *File) Scan(ctx context.Context, s *Scanner) (any, error) {
 		}
 		return s.scanBytes(c.data)
 	}
+
 	file, err := os.Open(f.Name)
 	if err != nil {
 		return nil, bare(err)
 	}
 	defer func() { _ = file.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })() // ends the scan
+
 	result, _, err := s.try(file, info.Size())
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
