@@ -51,12 +51,18 @@ func (r readers) lost(was, now *syscall.Stat_t) (names []string) {
 	if r.others {
 		return nil
 	}
-	canRead := func(gid string) bool { return slices.Contains(r.gids, gid) || r.group && gid == fmt.Sprint(now.Gid) }
+
+	canRead := func(gid string) bool {
+		readsAsNewGroup := r.group && gid == fmt.Sprint(now.Gid)
+		return readsAsNewGroup || slices.Contains(r.gids, gid)
+	}
+
 	if uid := fmt.Sprint(was.Uid); was.Uid != now.Uid && was.Uid != 0 && !slices.Contains(r.uids, uid) {
 		if name, groups := lookUpUser(uid); !slices.ContainsFunc(groups, canRead) {
 			names = append(names, "user "+name)
 		}
 	}
+
 	if group := fmt.Sprint(was.Gid); r.group && !canRead(group) {
 		if found, err := user.LookupGroupId(group); err == nil {
 			group = found.Name

@@ -22,10 +22,12 @@ var ErrLocked = errors.New("timed out waiting for another process to unlock the 
 func Lock(ctx context.Context, path string, onWait func()) (unlock func(), err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, lockTimeout, ErrLocked)
 	defer cancel()
+
 	for start := time.Now(); ; {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 			return func() {}, nil
 		}
+
 		lock := newLock(path)
 		unlock := func() { _ = lock.Close() }
 		locked, err := lock.TryLock()
@@ -38,6 +40,7 @@ func Lock(ctx context.Context, path string, onWait func()) (unlock func(), err e
 			return unlock, nil
 		}
 		unlock()
+
 		if onWait != nil && time.Since(start) > time.Second {
 			onWait()
 			onWait = nil
