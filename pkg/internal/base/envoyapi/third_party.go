@@ -36,9 +36,11 @@ func IsThirdParty(name string, version int) bool {
 	if UnknownTypeReason(name, version) == "" {
 		return false
 	}
+
 	pkg := packageOf(name)
-	ownedByEnvoy := IsOldAssignment(name) || v2Package.MatchString(pkg) || strings.HasPrefix(name, PolicyPackage) || strings.Contains(envoyTypes, "\n"+pkg+".")
-	return !ownedByEnvoy && NearestType(name) == ""
+	isOldAPI := IsOldAssignment(name) || v2Package.MatchString(pkg)
+	isCurrentAPI := strings.HasPrefix(name, PolicyPackage) || strings.Contains(envoyTypes, "\n"+pkg+".")
+	return !isOldAPI && !isCurrentAPI && NearestType(name) == ""
 }
 
 // Listed reports whether a type is among the patterns, which are full names or prefixes that end in "*". A pattern may be
@@ -46,6 +48,9 @@ func IsThirdParty(name string, version int) bool {
 func Listed(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		prefix, wildcard := strings.CutSuffix(MessageName(pattern), "*")
-		return name == prefix || wildcard && strings.HasPrefix(name, prefix)
+		if wildcard {
+			return strings.HasPrefix(name, prefix)
+		}
+		return name == prefix
 	})
 }

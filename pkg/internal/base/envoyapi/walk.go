@@ -39,6 +39,7 @@ func walk(v Visit, visit func(Visit) bool) {
 	if len(v.Path) > maxPathLength || !visit(v) {
 		return
 	}
+
 	m := v.Message.ProtoReflect()
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
@@ -46,6 +47,7 @@ func walk(v Visit, visit func(Visit) bool) {
 		if fd.Message() == nil || !m.Has(fd) {
 			continue
 		}
+
 		enter := func(value protoreflect.Value, path diag.Path) {
 			walk(Visit{Message: value.Message().Interface(), Path: path, Field: fd}, visit)
 		}
