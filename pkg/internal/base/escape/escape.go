@@ -24,7 +24,9 @@ func escapeAll(s, keep string) string {
 	var previous byte
 	for i := range len(s) {
 		c := s[i]
-		if c < ' ' || c > '~' || c == previous && (c == ':' || c == '#') {
+		isPrintable := c >= ' ' && c <= '~'
+		mayStartCommand := c == previous && (c == ':' || c == '#')
+		if !isPrintable || mayStartCommand {
 			return disableCommands(escapeControls(s, keep))
 		}
 		previous = c
@@ -39,13 +41,17 @@ func escapeControls(s, keep string) string {
 		if r >= ' ' && r <= '~' {
 			continue
 		}
+
 		_, size := utf8.DecodeRuneInString(s[i:])
-		if invalid := r == utf8.RuneError && size == 1; invalid || isControl(r) && !strings.ContainsRune(keep, r) {
+		isInvalid := r == utf8.RuneError && size == 1
+		isUnwantedControl := isControl(r) && !strings.ContainsRune(keep, r)
+		if isInvalid || isUnwantedControl {
 			b.WriteString(s[copied:i])
 			b.WriteString(strings.Trim(strconv.Quote(s[i:i+size]), `"`))
 			copied = i + size
 		}
 	}
+
 	if copied == 0 {
 		return s
 	}
