@@ -19,9 +19,12 @@ type Place struct{ Region, Zone, SubZone string }
 
 // String returns a path such as "eu/a", or a selector such as "zone=a" if a part of the path would be empty.
 func (p Place) String() string {
-	if hasGap := p.Region == "" && p.Zone != "" || p.Zone == "" && p.SubZone != ""; !hasGap {
+	skipsRegion := p.Region == "" && p.Zone != ""
+	skipsZone := p.Zone == "" && p.SubZone != ""
+	if !skipsRegion && !skipsZone {
 		return Locality(p.Region, p.Zone, p.SubZone)
 	}
+
 	var terms []string
 	for _, term := range [][2]string{{"region", p.Region}, {"zone", p.Zone}, {"sub_zone", p.SubZone}} {
 		if term[1] != "" {
