@@ -71,12 +71,18 @@ func (v Validator) Find(r *eds.Resource) *diag.Finding {
 // judge validates a resource. Envoy also rejects an EDS cluster for the load_assignment that it does not use, which is a resource of its own.
 func (v Validator) judge(r *eds.Resource) validate.Resource {
 	own := v.validate(r)
-	if r.Cluster == nil || r.Superseded || r.Cluster.Message.GetLoadAssignment() == nil || eds.ClusterType(r.Cluster.Message) != eds.TypeEDS {
+	if r.Cluster == nil || r.Superseded {
 		return own
 	}
+	hasUnusedAssignment := r.Cluster.Message.GetLoadAssignment() != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+	if !hasUnusedAssignment {
+		return own
+	}
+
 	inline := eds.FromProto(nil, r.Cluster.Message)
 	inline.File = r.Cluster.File
 	unused := v.validate(inline)
+
 	cause := unused.Subjects[diag.Envoy].Cause
 	isInAssignment := cause != nil && len(cause.Path) > 0 && cause.Path[0].Name != "cluster"
 	if isInAssignment && unused.Verdicts[diag.Envoy].Kind == diag.Rejected && own.Verdicts[diag.Envoy].Kind == diag.Accept {
