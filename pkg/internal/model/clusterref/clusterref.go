@@ -93,6 +93,7 @@ func clusterField(message proto.Message) (cluster, field string, use Use) {
 	if zipkin, ok := message.(*tracev3.ZipkinConfig); ok && zipkin.GetCollectorService() != nil {
 		return "", "", Other // the service replaces collector_cluster
 	}
+
 	switch m := message.(type) {
 	case *corev3.Node: // its cluster is a label
 	case *corev3.GrpcService:
