@@ -23,7 +23,10 @@ type Build struct {
 
 // Has reports whether the build is known to have a type that the stock Envoy lacks.
 func (b Build) Has(name string) bool {
-	if vendor := envoyapi.Vendor(name); b.Running || envoyapi.Listed(b.Listed, name) || vendor != "" && b.madeBy(vendor) {
+	if b.Running || envoyapi.Listed(b.Listed, name) {
+		return true
+	}
+	if vendor := envoyapi.Vendor(name); vendor != "" && b.madeBy(vendor) {
 		return true
 	}
 	return slices.ContainsFunc(b.Node.GetExtensions(), func(e *corev3.Extension) bool { return envoyapi.Listed(e.GetTypeUrls(), name) })
