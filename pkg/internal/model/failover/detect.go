@@ -57,6 +57,7 @@ func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int,
 	if config == nil {
 		return t, false
 	}
+
 	get := func(name string, value *wrapperspb.UInt32Value, otherwise uint32) uint64 {
 		return setting(cmp.Or(value, wrapperspb.UInt32(otherwise)), runtime["outlier_detection."+name])
 	}
@@ -64,10 +65,14 @@ func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int,
 	tries := func(enforcing uint64) float64 { return 100 / float64(min(enforcing, 100)) }
 	consecutive := func(name string, count, enforcing *wrapperspb.UInt32Value, enforcingDefault uint32) {
 		n, percent := get(name, count, 5), get("enforcing_"+name, enforcing, enforcingDefault)
-		if failures := float64(n) * tries(percent); n > 0 && percent > 0 && (!ok || failures < t.Failures) {
+		isEnabled := n > 0 && percent > 0
+		failures := float64(n) * tries(percent)
+		comesFirst := !ok || failures < t.Failures
+		if isEnabled && comesFirst {
 			t, ok = Trigger{Name: name, Failures: failures}, true
 		}
 	}
+
 	var bySuccess, byFailure uint64
 	if failure == LocalOrigin && config.GetSplitExternalLocalOriginErrors() {
 		consecutive("consecutive_local_origin_failure", config.GetConsecutiveLocalOriginFailure(), config.GetEnforcingConsecutiveLocalOriginFailure(), 100)
@@ -81,6 +86,7 @@ func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int,
 		bySuccess = get("enforcing_success_rate", config.GetEnforcingSuccessRate(), 100)
 		byFailure = get("enforcing_failure_percentage", config.GetEnforcingFailurePercentage(), 0)
 	}
+
 	interval := cmp.Or(config.GetInterval().AsDuration(), 10*time.Second)
 	if ms, set := eds.RuntimeInteger(runtime["outlier_detection.interval_ms"]); set {
 		interval = time.Duration(ms) * time.Millisecond
@@ -91,8 +97,10 @@ func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int,
 		}
 	}
 	statistical("failure_percentage", byFailure, config.GetFailurePercentageMinimumHosts(), get("failure_percentage_request_volume", config.GetFailurePercentageRequestVolume(), 50))
+
 	// A success rate of 0 is more than k standard deviations below the mean only if live > k² × dead.
-	if k := float64(get("success_rate_stdev_factor", config.GetSuccessRateStdevFactor(), 1900)) / 1000; float64(serving-dead) > k*k*float64(dead) {
+	k := float64(get("success_rate_stdev_factor", config.GetSuccessRateStdevFactor(), 1900)) / 1000
+	if float64(serving-dead) > k*k*float64(dead) {
 		statistical("success_rate", bySuccess, config.GetSuccessRateMinimumHosts(), get("success_rate_request_volume", config.GetSuccessRateRequestVolume(), 100))
 	}
 	return t, ok
