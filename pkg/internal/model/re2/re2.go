@@ -48,11 +48,12 @@ func ProgramSize(pattern string, encoding Encoding) (int, error) {
 
 // removeAnchor removes an anchor at its end of the pattern, which RE2 keeps as a flag.
 func removeAnchor(tree *syntax.Regexp, anchor syntax.Op) bool {
+	isSequence := tree.Op == syntax.OpConcat || tree.Op == syntax.OpCapture
 	switch {
 	case tree.Op == anchor:
 		tree.Op = syntax.OpEmptyMatch
 		return true
-	case tree.Op != syntax.OpConcat && tree.Op != syntax.OpCapture || len(tree.Sub) == 0:
+	case !isSequence || len(tree.Sub) == 0:
 		return false
 	case anchor == syntax.OpBeginText:
 		return removeAnchor(tree.Sub[0], anchor)
@@ -69,6 +70,7 @@ func (e Encoding) price(program *syntax.Prog) (size int) {
 		}
 		return i
 	}
+
 	arrivals, branches := make([]int, len(program.Inst)), make([]int, len(program.Inst))
 	arrivals[target(uint32(program.Start))]++
 	for _, inst := range program.Inst {
@@ -86,6 +88,7 @@ func (e Encoding) price(program *syntax.Prog) (size int) {
 		}
 		arrivals[target(inst.Out)]++
 	}
+
 	for i, n := range arrivals {
 		if n > 1 {
 			size += branches[i]
