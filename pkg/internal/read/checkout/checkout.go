@@ -103,10 +103,14 @@ func (s *Scope) realPath(path string) string {
 	if known, isKnown := s.dirs.Load(path); isKnown {
 		return known.(string)
 	}
+
 	info, err := os.Lstat(path)
-	if err != nil || !info.IsDir() && !info.Mode().IsRegular() || path == filepath.Dir(path) {
+	isFileOrDirectory := err == nil && (info.IsDir() || info.Mode().IsRegular())
+	isRoot := path == filepath.Dir(path)
+	if !isFileOrDirectory || isRoot {
 		return RealPath(path)
 	}
+
 	resolved := filepath.Join(s.realPath(filepath.Dir(path)), filepath.Base(path))
 	if info.IsDir() {
 		s.dirs.Store(path, resolved)
