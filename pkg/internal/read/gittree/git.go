@@ -29,17 +29,20 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	t.root = t.cwd
 	top, err := t.git(ctx, "rev-parse", "--show-toplevel")
 	if errors.Is(err, exec.ErrNotFound) {
 		return nil, hint.With(errors.New("git is not installed or not in PATH"), "install git, or give two paths to compare")
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, fmt.Errorf("the working directory is not in a usable git checkout: %w", err)
 	}
 	t.root, err = disk.RealPath(filepath.FromSlash(top))
 	if err != nil {
 		return nil, err
 	}
+
 	t.Commit, err = t.mergeBase(ctx, revision)
 	if err != nil {
 		return nil, err
@@ -47,6 +50,7 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 	if err := t.list(ctx); err != nil {
 		return nil, err
 	}
+
 	t.blobs, err = startBlobReader(t.command(ctx, "cat-file", "--batch"))
 	if err != nil {
 		return nil, err
