@@ -47,6 +47,7 @@ func (m *Model) Selections(reselections uint32, from func(endpoint int) bool) it
 				}
 			}
 		}
+
 		for len(tables) > 0 {
 			t, before := tables[0], len(tables)
 			tables = slices.DeleteFunc(tables, func(other *table) bool { return other == t })
@@ -67,24 +68,34 @@ const maxLowBits = 4
 
 // parts yields one hash for each part of the table's hash space, with the size of the part.
 func (t *table) parts(reselections uint32, from func(endpoint int) bool) iter.Seq2[uint64, float64] {
+	if t.ring != nil {
+		return t.ringParts(from)
+	}
+	return t.maglevParts(reselections, from)
+}
+
+func (t *table) ringParts(from func(endpoint int) bool) iter.Seq2[uint64, float64] {
 	return func(yield func(uint64, float64) bool) {
-		if t.ring != nil {
-			previous, _ := t.ring.Entry(t.ring.Len() - 1)
-			for i := range t.ring.Len() {
-				hash, host := t.ring.Entry(i)
-				arc := float64(hash-previous) / (1 << 64)
-				if i == 0 && hash == previous { // all entries have one hash
-					arc = 1
-				}
-				previous = hash
-				if from(int(t.hosts[host])) && !yield(hash, arc) {
-					return
-				}
+		previous, _ := t.ring.Entry(t.ring.Len() - 1)
+		for i := range t.ring.Len() {
+			hash, host := t.ring.Entry(i)
+			arc := float64(hash-previous) / (1 << 64)
+			if i == 0 && hash == previous { // all entries have one hash
+				arc = 1
 			}
-			return
+			previous = hash
+			if from(int(t.hosts[host])) && !yield(hash, arc) {
+				return
+			}
 		}
+	}
+}
+
+func (t *table) maglevParts(reselections uint32, from func(endpoint int) bool) iter.Seq2[uint64, float64] {
+	return func(yield func(uint64, float64) bool) {
 		// A reselection flips bits of the hash, so its entry depends on the first entry and on the lowest bits.
-		size, variants := uint64(t.maglev.Len()), uint64(1)<<min(bits.Len32(max(reselections, 1)-1), maxLowBits)
+		size := uint64(t.maglev.Len())
+		variants := uint64(1) << min(bits.Len32(max(reselections, 1)-1), maxLowBits)
 		for entry := range size {
 			if !from(int(t.hosts[t.maglev.Entry(int(entry))])) {
 				continue
