@@ -330,7 +330,9 @@ func TestOutputsAreAlike(t *testing.T) {
 				if err := f.Value.Set("log" + extension); err != nil {
 					t.Errorf("serve -o log%s: %v", extension, err)
 				}
-				f.Value.(*redirect).given = false
+				watched := f.Value.(*watchedValue)
+				watched.isSet = false
+				watched.Value.(*redirect).given = false
 				continue
 			default:
 				args = s.reading(cmd, "admin://"+s.admin)

@@ -43,7 +43,7 @@ type Inventory struct {
 
 // Inventory loads the files that the arguments name. The error joins the files that cannot be read; the result covers the rest.
 func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, error) {
-	parts, err := w.loadParts(ctx, args)
+	parts, err := w.loadParts(ctx, args, forTraffic)
 	inv, readErr := w.inventoryOf(parts)
 	return inv, errors.Join(err, readErr)
 }

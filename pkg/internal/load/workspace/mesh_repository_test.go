@@ -33,7 +33,7 @@ func shopOptions() *istio.Options {
 
 func loadRepository(t *testing.T, c Config) Mesh {
 	t.Helper()
-	parts, err := openWith(t, c).loadParts(t.Context(), []string{"."})
+	parts, err := openWith(t, c).loadParts(t.Context(), []string{"."}, forTraffic)
 	if err != nil {
 		t.Fatal(err)
 	}

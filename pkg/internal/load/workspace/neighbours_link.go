@@ -11,8 +11,18 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
+// purpose decides which neighbours of a file with clusters or routes count although they do not reference it.
+type purpose int
+
+const (
+	// forFindings uses all of them, so that a file has the findings that it has in its directory.
+	forFindings purpose = iota
+	// forTraffic uses only the bootstrap beside some clusters. Guessed clusters or hosts would change shares and assertions.
+	forTraffic
+)
+
 // linkWithNeighbours links some inputs as if the files that use them had been named too. Each input then has what these found in it.
-func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File) {
+func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use purpose) {
 	users := usersAmong(files)
 	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
 		hasLoaders := users[f] != nil && w.config.Change.hasSearched()
@@ -23,7 +33,7 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File) {
 		return
 	}
 
-	found := w.searchFor(subjects, users, files).run(ctx, namesOf(files)...)
+	found := w.searchFor(subjects, users, files, use).run(ctx, namesOf(files)...)
 	if neighbours := withoutReferenced(found.Files, files); len(neighbours) > 0 {
 		w.linkAndSelect(ctx, files, subjects, neighbours)
 	} else {
@@ -124,7 +134,7 @@ func (f *File) isEDSFile() bool {
 // searchFor returns the search for some inputs. Only a file that the user named and no input uses gets partners, because those of a
 // directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
 // alone must not relax.
-func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File) *search {
+func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File, use purpose) *search {
 	s := w.newSearch(namesOf(subjects)...)
 	hasBootstrap := slices.ContainsFunc(inputs, func(f *File) bool { return len(f.Bootstraps()) > 0 })
 	assignments := map[string][]*File{} // that a cluster may ask for by name, by directory
@@ -139,6 +149,7 @@ func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inpu
 		case slices.ContainsFunc(f.Resources, lacksCluster):
 			dir := deployment.DirectoryOf(f.Name)
 			assignments[dir] = append(assignments[dir], f)
+		case use == forTraffic && len(f.Configs) > 0:
 		case !hasBootstrap:
 			deployments[deployment.NameOf(f.Name)] = true
 		}
@@ -147,11 +158,18 @@ func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inpu
 	s.isPartner = func(text eds.FollowedFile) bool {
 		nearby := assignments[deployment.DirectoryOf(text.Name)]
 		asks := func(f *File) bool { return asksByName(text.Source, f) }
-		isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && MentionsEnvoy(text.Source)
+		isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && use.accepts(text.Source)
 		if isBeside {
 			return true
 		}
 		return len(nearby) > 0 && hasEDSClusters(text.Source) && slices.ContainsFunc(nearby, asks)
 	}
 	return s
+}
+
+func (p purpose) accepts(neighbour []byte) bool {
+	if p == forTraffic {
+		return containsAny(neighbour, "cds_config", "cdsConfig")
+	}
+	return MentionsEnvoy(neighbour)
 }

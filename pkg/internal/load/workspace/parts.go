@@ -19,7 +19,7 @@ type part struct {
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
 // and a file for each sidecar that Config.Istio asks for.
-func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, error) {
+func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) ([]*part, error) {
 	inputs, err := w.findWithPages(ctx, args)
 	files := w.readAll(ctx, inputs)
 	direct := &part{mesh: w.translate(ctx, files, args)}
@@ -33,7 +33,7 @@ func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, erro
 	}
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
-	w.linkWithNeighbours(ctx, direct.files)
+	w.linkWithNeighbours(ctx, direct.files, use)
 	for _, p := range parts[1:] {
 		Link(p.files)
 	}

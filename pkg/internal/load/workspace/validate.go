@@ -40,7 +40,7 @@ func (v *Validation) Coverage() coverage.Summary { return coverage.Summarize(v.i
 // Validate checks the files that the arguments name. The error joins the failures to read a file; the result covers the rest.
 // If names are given, only those assignments or clusters are checked, and any unreadable text that might contain them.
 func (w *Workspace) Validate(ctx context.Context, args []string, names ...string) (*Validation, error) {
-	parts, err := w.loadParts(ctx, args)
+	parts, err := w.loadParts(ctx, args, forFindings)
 	checked, readErr := w.validate(ctx, parts, names)
 	return checked, errors.Join(err, readErr)
 }
@@ -48,7 +48,7 @@ func (w *Workspace) Validate(ctx context.Context, args []string, names ...string
 // Examine is both Validate and Inventory, from one reading of the files. Text that cannot be decoded is a finding, not an error.
 // The inventory is nil if the translation of a mesh failed.
 func (w *Workspace) Examine(ctx context.Context, args []string) (*Inventory, *Validation, error) {
-	parts, err := w.loadParts(ctx, args)
+	parts, err := w.loadParts(ctx, args, forFindings)
 	checked, readErr := w.validate(ctx, parts, nil)
 	if parts[0].mesh.err != nil {
 		return nil, checked, errors.Join(err, readErr)
