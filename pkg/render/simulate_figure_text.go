@@ -81,6 +81,26 @@ func describeCapacity(r *simulate.Result, share float64, overloaded int) string 
 	return fmt.Sprintf("%d hosts get up to %s, above the capacity of %s", overloaded, load, limit)
 }
 
+// describeBusierCluster compares the busiest host of all results with the capacity, unless the leading answer has as busy a host.
+// Otherwise a line that leads with a loss could say "within the capacity" while another cluster exceeds it.
+func describeBusierCluster(answers []*answer, leading *answer) string {
+	accepted, _ := partition(answers, func(a *answer) bool { return a.refusal == nil && a.figure.kind == ofCapacity })
+	busiest := worstFigure(accepted)
+	if busiest == nil {
+		return ""
+	}
+	if leading.figure.kind == ofCapacity && busiest.peakShare() <= leading.peakShare()+roundingError {
+		return ""
+	}
+
+	r := busiest.Result
+	if len(r.Failures) > 0 {
+		hottest := hottestFailure(r)
+		return fmt.Sprintf("in %s, if %s fails, %s", busiest.name(), hottest.Name, survivorLoad(r, hottest))
+	}
+	return "in " + busiest.name() + ", " + describeCapacity(r, busiest.peakShare(), r.Capacity.Overloaded)
+}
+
 // loadText returns "25%", or "1500 requests/s" if the rate is known.
 func loadText(r *simulate.Result, share float64) string {
 	if r.RPS == 0 {

@@ -168,6 +168,7 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 		verb = "has"
 	}
 	text := joinNonEmpty(", ", condition.Settings, condition.Failure, oneLine(worst.problem().details))
+	text = joinNonEmpty("; ", text, describeBusierCluster(answers, worst))
 	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.name(), text, len(troubled), all, verb)
 	return h
 }
