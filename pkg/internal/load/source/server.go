@@ -179,8 +179,9 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return nil, s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
-		hadOtherService := errors.As(t.LastClose, &failed) && failed.Code == codes.Unimplemented && s.Service == xds.ServiceAuto
-		if failed != nil && t.Responses == 0 && !hadOtherService {
+		wasClosed := errors.As(t.LastClose, &failed)
+		hadOtherService := wasClosed && failed.Code == codes.Unimplemented && s.Service == xds.ServiceAuto
+		if wasClosed && t.Responses == 0 && !hadOtherService {
 			return nil, s.Explain(failed) // it was retried until the deadline
 		}
 	case err != nil:

@@ -31,7 +31,7 @@ func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests,
 	for _, c := range d.judgeLog(all, clusters, 0) {
 		key := symptom{c.Subject, c.flag}
 		affected := len(ofSources[key])
-		failsForAll := c.Effect != Warning && affected >= len(bySource(byDestination[c.Subject]))
+		failsForAll := affected > 0 && c.Effect != Warning && affected >= len(bySource(byDestination[c.Subject]))
 		if affected == 0 || failsForAll {
 			delete(ofSources, key)
 			d.add(c)

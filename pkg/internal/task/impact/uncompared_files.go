@@ -171,8 +171,8 @@ func (c *comparison) reviewUnparsed(p filePair) {
 	for i, problem := range slices.Concat(current, c.was.unreadableParts(p.Old)) {
 		inOld := i >= len(current)
 		f := versionsOf(c.was, c.now, p, problem.File)
-		oldIsReadable := inOld && problem.Rule != ruleSyntax
-		if !f.differs() || oldIsReadable || explains(c.report.all(), f.name, problem.Rule, inOld) {
+		isOldDecodingError := inOld && problem.Rule != ruleSyntax
+		if !f.differs() || isOldDecodingError || explains(c.report.all(), f.name, problem.Rule, inOld) {
 			continue
 		}
 		if problem.Rule != ruleSyntax && f.keepsObjectAt(problem.Span.Start.Line) {

@@ -131,10 +131,12 @@ func (w *Watcher) awaitsInline() bool {
 	if len(w.Names) > 0 {
 		return true
 	}
+	if len(w.clusters.subscriptions) > 0 {
+		return false
+	}
 
 	l := w.Subscriptions
-	listsAssignments := l != nil && len(l.Names(l.Assignments)) > 0
-	return len(w.clusters.subscriptions) == 0 && !listsAssignments
+	return l == nil || len(l.Names(l.Assignments)) == 0
 }
 
 // reportRemovedClusters names the clusters that a response has removed, as far as they are watched.

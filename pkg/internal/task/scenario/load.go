@@ -55,8 +55,8 @@ func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loa
 		}
 
 		// Idle hosts count towards the mean unless they are standing by in an unused priority.
-		isReady := e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
-		serving := load > 0 || isReady
+		isIdleButReady := load <= 0 && e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
+		serving := load > 0 || isIdleButReady
 		if !serving || dead(e) {
 			continue
 		}
