@@ -147,6 +147,14 @@ func (a *answer) peakShare() float64 {
 	return a.figure.parts[0].share
 }
 
+// exceedsCapacity reports whether a host is overloaded, now or after any of the ranked failures.
+func (a *answer) exceedsCapacity() bool {
+	if a.Capacity == nil {
+		return false
+	}
+	return a.Capacity.Overloaded > 0 || slices.ContainsFunc(a.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 })
+}
+
 // hottestFailure returns the first of the ranked failures that put the most load on a host.
 func hottestFailure(r *simulate.Result) simulate.Failure {
 	hottest := r.Failures[0]

@@ -170,6 +170,10 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 	text := joinNonEmpty(", ", condition.Settings, condition.Failure, oneLine(worst.problem().details))
 	text = joinNonEmpty("; ", text, describeBusierCluster(answers, worst))
 	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.name(), text, len(troubled), all, verb)
+	if overloaded, _ := partition(troubled, (*answer).exceedsCapacity); len(overloaded) > 0 && len(troubled) > 1 {
+		names := grouping.Map(overloaded, (*answer).name) // each client has an answer
+		h.text += "; the capacity is exceeded in " + phrase.List(slices.Compact(slices.Sorted(slices.Values(names))), phrase.Few)
+	}
 	return h
 }
 
