@@ -82,7 +82,7 @@ func describeCapacity(r *simulate.Result, share float64, overloaded int) string 
 }
 
 // describeBusierCluster compares the busiest host of all results with the capacity, unless the leading answer has as busy a host.
-// Otherwise a line that leads with a loss could say "within the capacity" while another cluster exceeds it.
+// Otherwise a line that leads with a loss would overstate the headroom.
 func describeBusierCluster(answers []*answer, leading *answer) string {
 	accepted, _ := partition(answers, func(a *answer) bool { return a.refusal == nil && a.figure.kind == ofCapacity })
 	busiest := worstFigure(accepted)
