@@ -227,6 +227,9 @@ func TestSyncPassesTheGate(t *testing.T) {
 // shareRow matches an endpoint with its shares before and after.
 var shareRow = regexp.MustCompile(`(?m)^\s*192\.0\.2\.\d+:80 +[\d.]+% +[\d.]+%`)
 
+// subsetTable matches the traffic of a routed subset, which diff --name does not show.
+var subsetTable = regexp.MustCompile(`(?m)^traffic \(.*, subset v=.*\n(  .*\n)*`)
+
 func shareRows(report string) (rows []string) {
 	for _, row := range shareRow.FindAllString(report, -1) {
 		rows = append(rows, strings.Join(strings.Fields(row), " "))
@@ -256,7 +259,7 @@ func TestEditAndDiffPrintTheSameShares(t *testing.T) {
 				}
 				report, _ := p.edit(append([]string{"-v", verb.name}, args...)...)
 				stdout, _, _ := runMain(t, "diff", "-v", "--name", "web", p.previous, p.dir)
-				got, want := shareRows(report), shareRows(stdout)
+				got, want := shareRows(subsetTable.ReplaceAllString(report, "")), shareRows(stdout)
 				if len(got) == 0 { // edit prints no table if nothing moves
 					want = slices.DeleteFunc(want, func(row string) bool { return strings.Fields(row)[1] == strings.Fields(row)[2] })
 				}
