@@ -15,20 +15,28 @@ import (
 )
 
 // ConfigNotes names the first error outside the clusters of a file and of each LDS or RDS file that it references. Such an
-// error does not stop a simulation, but the proxy may never route the way the result says.
+// error does not stop a simulation, but the proxy may never route the way the result says. A rejection takes precedence.
 func ConfigNotes(f *File) diag.Notes {
 	if len(f.Configs) == 0 {
 		return nil
 	}
 	report := validate.RunFile(&eds.File{Configs: f.Configs}, f.Profile.Validation)
+
 	var notes diag.Notes
-	noted := map[string]bool{}
+	positions := map[string]int{} // of each file's note
 	for _, finding := range report.Findings {
-		if finding.Severity != diag.Error || admindump.IsStateRule(finding.Rule) || noted[finding.File] {
+		if finding.Severity != diag.Error || admindump.IsStateRule(finding.Rule) {
 			continue
 		}
-		noted[finding.File] = true
-		notes = append(notes, obstacle.Note(&finding))
+
+		note := obstacle.Note(&finding)
+		switch i, isNoted := positions[finding.File]; {
+		case !isNoted:
+			positions[finding.File] = len(notes)
+			notes = append(notes, note)
+		case obstacle.IsRejection(note) && !obstacle.IsRejection(notes[i]):
+			notes[i] = note
+		}
 	}
 	return notes
 }
