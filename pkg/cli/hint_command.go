@@ -48,12 +48,13 @@ func (c hintCommand) String() string {
 }
 
 // typedFlags returns the words for those of the named flags that the user typed, for a hint that proposes another command.
+// Sources are read concurrently, so it avoids FlagSet.Visit, which writes a sorted list into the set.
 func typedFlags(flags *pflag.FlagSet, names ...string) (words []string) {
-	flags.Visit(func(f *pflag.Flag) {
-		if slices.Contains(names, f.Name) {
+	for _, name := range slices.Sorted(slices.Values(names)) {
+		if f := flags.Lookup(name); f != nil && isOnCommandLine(f) {
 			words = append(words, flagWords(f)...)
 		}
-	})
+	}
 	return words
 }
 
