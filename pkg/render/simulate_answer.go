@@ -295,5 +295,6 @@ func (a *answer) undetected(failed float64) problem {
 		return problem{}
 	}
 	const until = "fail until the hosts are marked down"
-	return problem{mayFailUnreported + failed, phrase.PercentColumn(failed) + " " + until, describePortions(a.Result, []portion{{failed, until}}) + "; then"}
+	details := describePortions(a.Result, []portion{{failed, until}}) + ", which Envoy will not do by itself; then"
+	return problem{mayFailUnreported + failed, phrase.PercentColumn(failed) + " " + until, details}
 }
