@@ -81,7 +81,9 @@ func (h host) transportLabel() string {
 	for _, metadata := range []*corev3.Metadata{h.GetMetadata(), h.group.GetMetadata()} {
 		fields := metadata.GetFilterMetadata()[hostfield.TransportNamespace].GetFields()
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
-			labels = append(labels, fmt.Sprintf("%s=%v", key, fields[key].AsInterface()))
+			if label := fmt.Sprintf("%s=%v", key, fields[key].AsInterface()); !slices.Contains(labels, label) {
+				labels = append(labels, label)
+			}
 		}
 	}
 	return strings.Join(labels, " ")
@@ -101,6 +103,8 @@ func (h host) network() string {
 	return "remote"
 }
 
+const socketCheck = "the transport socket that it now gets, with or without TLS, suits it"
+
 // traits are the settings that the hosts of a cluster usually share.
 var traits = []struct {
 	name, check string
@@ -109,10 +113,10 @@ var traits = []struct {
 	{portTrait, "it listens on that port", host.port},
 	{"kind of address", "every proxy reaches the service at that address", host.network},
 	{"health-check port", "it answers health checks on that port", host.healthCheckPort},
-	{"transport label", "the transport socket that it now gets, with or without TLS, suits it", host.transportLabel},
+	{"transport label", socketCheck, host.transportLabel},
 }
 
-// hostChange is the addition or removal of a host.
+// hostChange is the addition, move or removal of a host.
 type hostChange struct {
 	host
 	change diff.Change
@@ -156,6 +160,28 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 			r.addReason(r.adviceOnHost(reasonTaken, &h, message, "it runs the service that the cluster's requests are meant for"))
 			break
 		}
+	}
+}
+
+// reviewMovedHosts reports a host that may get another transport socket from the labels of its new locality.
+func (r *Result) reviewMovedHosts(p diff.Pair) {
+	for _, change := range r.Changes {
+		if change.Kind != diff.Moved {
+			continue
+		}
+		moved := hostChange{hostAt(p.New, change.NewPath), change}
+		was, now := hostAt(p.Old, change.OldPath).transportLabel(), moved.transportLabel()
+		if was == now {
+			continue
+		}
+		if p.Old.Reported() || p.New.Reported() { // a proxy does not report the metadata of localities
+			return
+		}
+
+		message := fmt.Sprintf("the moved host %s of %s gets another transport label: %s -> %s",
+			change.Address, theSubject, cmp.Or(was, "(unset)"), cmp.Or(now, "(unset)"))
+		r.addReason(r.adviceOnHost(reasonEndpoint, &moved, message, socketCheck))
+		return
 	}
 }
 

@@ -59,7 +59,8 @@ const (
 	// Advisory REVIEW: the old side cannot be rendered.
 	reasonBaseUnrendered = "base-unrendered"
 	// Advisory REVIEW: a new host's port, health-check port or transport label differs from the old hosts', or only it has
-	// a loopback address. The port does not count if three or more old hosts all have different ones.
+	// a loopback address. The port does not count if three or more old hosts all have different ones. Also if a move
+	// changes the transport label of a host.
 	reasonEndpoint = "new-host"
 	// Advisory REVIEW: a healthy new host gets less than a tenth of the share of a host that leaves.
 	reasonReplacement = "replacement"
