@@ -170,11 +170,18 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 	text := joinNonEmpty(", ", condition.Settings, condition.Failure, oneLine(worst.problem().details))
 	text = joinNonEmpty("; ", text, describeBusierCluster(answers, worst))
 	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.name(), text, len(troubled), all, verb)
+	if names := distinctNames(troubled); len(names) > 1 && len(fine) > 0 {
+		h.text += " (" + phrase.List(names, phrase.Few) + ")"
+	}
 	if overloaded, _ := partition(troubled, (*answer).exceedsCapacity); len(overloaded) > 0 && len(troubled) > 1 {
-		names := grouping.Map(overloaded, (*answer).name) // each client has an answer
-		h.text += "; the capacity is exceeded in " + phrase.List(slices.Compact(slices.Sorted(slices.Values(names))), phrase.Few)
+		h.text += "; the capacity is exceeded in " + phrase.List(distinctNames(overloaded), phrase.Few)
 	}
 	return h
+}
+
+// distinctNames returns each name once, although each client has an answer.
+func distinctNames(answers []*answer) []string {
+	return slices.Compact(slices.Sorted(slices.Values(grouping.Map(answers, (*answer).name))))
 }
 
 // leadingProblem returns the first of the ranked answers. Among overloads, it prefers one that the what-ifs may have caused.

@@ -155,6 +155,10 @@ func (s *Sweeps) headline(rejected []*answer) (h headline) {
 	condition := labelled("with", strings.Join(s.Sweeps[0].WhatIfs, " "))
 	names := slices.Compact(grouping.Map(s.Sweeps, func(sweep *simulate.Sweep) string { return sweep.Name }))
 	h.text = phrase.List(names, phrase.Few) + ": " + joinNonEmpty(", ", condition, "no step causes panic mode or leaves requests without an endpoint")
+	if len(s.Sweeps) == 1 {
+		h.text = joinNonEmpty("; ", h.text, describeFirstFailover(s.Sweeps[0]))
+	}
+
 	var first *simulate.SweepPoint
 	for _, sweep := range s.Sweeps {
 		at := slices.IndexFunc(sweep.Points, func(p simulate.SweepPoint) bool { return len(p.Panic) > 0 || p.Unavailable > 0 })
@@ -170,6 +174,18 @@ func (s *Sweeps) headline(rejected []*answer) (h headline) {
 		h = headline{text: sweep.Name + ": " + joinNonEmpty(", ", condition, failed, effect), alert: true}
 	}
 	return h
+}
+
+// describeFirstFailover names the first step at which a priority gains requests. It is empty if there is none.
+func describeFirstFailover(s *simulate.Sweep) string {
+	for _, point := range s.Points {
+		for i, share := range point.Shares {
+			if share > s.Points[0].Shares[i]+roundingError {
+				return fmt.Sprintf("requests move to %s with %d of %s down", levelName(s, i, "priority "), point.Failed, escape.Count(s.Selected, "selected endpoint"))
+			}
+		}
+	}
+	return ""
 }
 
 // sweepBlocks says where panic mode applies, and lists the points under a title, which may be empty.
