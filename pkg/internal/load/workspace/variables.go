@@ -104,6 +104,17 @@ func (w *Workspace) readSubstituted(from, name string) (string, []byte, error) {
 	return found, data, err
 }
 
+// ReferencedVariables is File.Variables for a referenced file whose placeholders were filled in with defaults or samples.
+func (w *Workspace) ReferencedVariables(name string) []string {
+	_, isFilled := w.substitutionOf(name)
+	if !isFilled && w.Sampled(name) == nil {
+		return nil
+	}
+
+	text, _ := w.readRegular(name) // it was loaded before, but the text with samples has lost the placeholders with defaults
+	return w.unsetVariables(placeholder.FindInTemplate(text))
+}
+
 func (w *Workspace) substitutionOf(name string) (substitution, bool) {
 	value, _ := w.substitutions.Load(name)
 	s, ok := value.(substitution)

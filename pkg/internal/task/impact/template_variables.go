@@ -20,12 +20,7 @@ var setsNoVariables = regexp.MustCompile(`(?i)(^|[._-])(example|sample)s?($|[._-
 // reviewVariables asks for a review of the files that give a variable of a template another value, and returns the others. The
 // values may be secret, so only their names are shown.
 func (c *comparison) reviewVariables(files []changedFile) (others []changedFile) {
-	users := map[string][]string{}
-	for _, f := range c.now.Files {
-		for _, name := range f.Variables() {
-			users[name] = append(users[name], f.Name)
-		}
-	}
+	users := c.now.templatesByVariable()
 	variables := slices.Sorted(maps.Keys(users))
 
 	for _, f := range files {
@@ -49,6 +44,22 @@ func (c *comparison) reviewVariables(files []changedFile) (others []changedFile)
 		c.add(u.advisory(f.name, f.name+" "+text, "the template is correct with the new value", advice))
 	}
 	return others
+}
+
+// templatesByVariable returns the inputs and referenced files that use each variable without a value.
+func (s *side) templatesByVariable() map[string][]string {
+	users := map[string][]string{}
+	for _, f := range s.Files {
+		for _, name := range f.Variables() {
+			users[name] = append(users[name], f.Name)
+		}
+		for _, referenced := range f.Followed {
+			for _, name := range s.Workspace.ReferencedVariables(referenced) {
+				users[name] = append(users[name], referenced)
+			}
+		}
+	}
+	return users
 }
 
 // isMovedAmong reports whether a file was added or removed, and another one with its text was removed or added.
