@@ -218,7 +218,8 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 	isKept := slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && t.Kept })
 	u.inPlace = !isKept && (u.Old.Shows() & u.New.Shows()).Has(eds.ShowsPolicy) && r.updatedInPlace(u.Pair)
 	if u.inPlace {
-		r.Findings = validate.Update(u.sent.Old, u.sent.New, u.was.Validation, u.now.Validation)
+		findings := validate.Update(u.sent.Old, u.sent.New, u.was.Validation, u.now.Validation)
+		r.Findings = u.now.RelevantUpdateFindings(findings)
 	}
 	if c.comparesAll() && slices.Contains(c.clients(), diag.Envoy) {
 		u.subsets = subsetUseOf(u.Old, u.proxies.Old, u.before)

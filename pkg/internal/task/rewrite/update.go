@@ -61,7 +61,8 @@ func (f *File) Unapplied(after *eds.File) (all []Unapplied) {
 		if now == nil {
 			continue
 		}
-		for _, finding := range validate.Update(was.Resource, now.Resource, was.Validation, now.Validation) {
+		findings := validate.Update(was.Resource, now.Resource, was.Validation, now.Validation)
+		for _, finding := range now.RelevantUpdateFindings(findings) {
 			// Clusters that share an assignment have the same findings.
 			repeated := func(u Unapplied) bool { return u.Resource == finding.Resource && u.Message == finding.Message }
 			if !slices.ContainsFunc(all, repeated) {
