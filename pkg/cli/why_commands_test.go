@@ -16,6 +16,7 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 	if err := flags.Parse([]string{"--context", "prod", "--header", "x-token: hunter2x"}); err != nil {
 		t.Fatal(err)
 	}
+	flags.Visit(func(f *pflag.Flag) { setOrigin(f, fromFlag) })
 
 	for _, tt := range []struct {
 		command            string
