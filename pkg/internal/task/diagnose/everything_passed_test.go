@@ -41,6 +41,8 @@ metadata: {name: web-1, namespace: shop, labels: {kubernetes.io/service-name: we
 		ownBootstrap.withGaps("what the files define"),
 		rig{}.observed("a loop of updates", counters{}, good.times(50).plus(count("web: update_no_rebuild=1400")),
 			"warning resend-loop | 700 updates a second"),
+		rig{}.observed("a loop of rejected responses", counters{}, good.times(50).plus(count("web: update_no_rebuild=1400 update_success=1 update_rejected=1400")),
+			"not_applied rejected web").withGaps("a later update"),
 		rig{}.observed("a few updates", counters{}, good.times(50).plus(count("web: update_no_rebuild=10"))),
 		rig{clusters: []string{zones}}.lifetime("weights without effect", good, "warning locality-weight-ignored web"),
 	})

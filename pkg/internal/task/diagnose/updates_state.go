@@ -156,6 +156,10 @@ func (d *diagnosis) addResendLoop(p *proxy) {
 		if seconds == 0 || usesDNS(r) || float64(n) < perSecond*max(seconds, 1) {
 			continue
 		}
+		// Envoy applies the assignments before the invalid one of a response, so their repeats belong to the rejection.
+		if slices.Contains(p.shared.rejected, name) {
+			continue
+		}
 		clusters = append(clusters, name)
 		fastest = max(fastest, float64(n)/seconds)
 		c.Evidence = append(c.Evidence, Evidence{File: p.fileOf("/stats"), Name: stats[0].to[unchangedUpdates].Name, Value: p.period.rise(n)})
