@@ -10,14 +10,16 @@ import (
 // MovedTraffic returns the fraction of all requests that goes elsewhere after a change: half the sum of the absolute changes
 // of all shares, including those of dropped and unavailable requests.
 func MovedTraffic(before, after *simulate.Result) float64 {
-	delta := map[string]float64{"dropped": after.Dropped - before.Dropped, "unavailable": after.Unavailable - before.Unavailable}
-	for _, e := range after.Endpoints {
-		delta["@"+e.Address] += e.Share
+	delta := make(map[string]float64, len(after.Endpoints)+len(before.Endpoints))
+	for i := range after.Endpoints {
+		delta[after.Endpoints[i].Address] += after.Endpoints[i].Share
 	}
-	for _, e := range before.Endpoints {
-		delta["@"+e.Address] -= e.Share
+	for i := range before.Endpoints {
+		delta[before.Endpoints[i].Address] -= before.Endpoints[i].Share
 	}
-	moved := make([]float64, 0, len(delta))
+
+	moved := make([]float64, 0, len(delta)+2)
+	moved = append(moved, math.Abs(after.Dropped-before.Dropped), math.Abs(after.Unavailable-before.Unavailable))
 	for _, d := range delta {
 		moved = append(moved, math.Abs(d))
 	}

@@ -80,6 +80,9 @@ func (h host) transportLabel() string {
 	var labels []string
 	for _, metadata := range []*corev3.Metadata{h.GetMetadata(), h.group.GetMetadata()} {
 		fields := metadata.GetFilterMetadata()[hostfield.TransportNamespace].GetFields()
+		if len(fields) == 0 { // sorting allocates even for no keys, and this runs for every host
+			continue
+		}
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
 			if label := fmt.Sprintf("%s=%v", key, fields[key].AsInterface()); !slices.Contains(labels, label) {
 				labels = append(labels, label)
