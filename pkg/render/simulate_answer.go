@@ -148,6 +148,7 @@ func (a *answer) describe() {
 		a.consequence.details = a.figure.describeAlone(r)
 	}
 
+	a.consequence.details = joinNonEmpty("; ", a.consequence.details, describeDetection(r))
 	a.consequence.status = cmp.Or(a.consequence.status, detours(r), escape.Count(len(r.Endpoints), "endpoint"))
 	if reason := lossReason(r); reason != "" {
 		a.reasons = append(a.reasons, reason)
@@ -288,6 +289,9 @@ func (a *answer) addCaveats() {
 	}
 }
 
+// notByItself keeps "until the hosts are marked down" from reading as a recovery.
+const notByItself = ", which Envoy will not do by itself"
+
 // undetected is the caveat for the share of requests that fail while the client does not know of a failure. It is empty if
 // the shares lose as many.
 func (a *answer) undetected(failed float64) problem {
@@ -295,6 +299,6 @@ func (a *answer) undetected(failed float64) problem {
 		return problem{}
 	}
 	const until = "fail until the hosts are marked down"
-	details := describePortions(a.Result, []portion{{failed, until}}) + ", which Envoy will not do by itself; then"
+	details := describePortions(a.Result, []portion{{failed, until}}) + notByItself + "; then"
 	return problem{mayFailUnreported + failed, phrase.PercentColumn(failed) + " " + until, details}
 }

@@ -218,7 +218,13 @@ func spillover(r *simulate.Result) (spilled portion) {
 func destinations(r *simulate.Result) string {
 	used, _ := partition(r.Clusters, func(c simulate.ClusterShare) bool { return c.Share > 0 })
 	if len(used) > 1 && len(used) <= phrase.Few {
-		return describePortions(r, grouping.Map(used, func(c simulate.ClusterShare) portion { return portion{c.Share, "go to " + c.Name} }))
+		return describePortions(r, grouping.Map(used, func(c simulate.ClusterShare) portion {
+			p := portion{c.Share, "go to " + c.Name}
+			if r.RPS > 0 {
+				p.verb += " (" + loadText(r, c.Share) + ")"
+			}
+			return p
+		}))
 	}
 	serving := servingEndpoints(r)
 	where := ""
@@ -247,6 +253,24 @@ func keptInZone(r *simulate.Result, node simulate.LocalityID) string {
 		return e.Locality.Region == node.Region && e.Locality.Zone == node.Zone
 	})
 	return fmt.Sprintf("%s of %s stay in the proxy's zone, %s", phrase.Percent(share), unitOf(r), zone)
+}
+
+// describeDetection says that the shares hold only once Envoy has found the unreachable hosts. It is empty if Envoy finds none.
+func describeDetection(r *simulate.Result) string {
+	if r.Outcome == nil {
+		return ""
+	}
+
+	detected, _ := partition(r.Outcome.Detection, func(d simulate.Detection) bool { return d.Detected > 0 })
+	times := slices.Compact(grouping.Map(detected, func(d simulate.Detection) string { return detectionTime(d, r) }))
+	const clause = "this holds once the failure is detected"
+	switch len(times) {
+	case 0:
+		return ""
+	case 1:
+		return clause + ", after about " + times[0]
+	}
+	return clause
 }
 
 // lossReason explains why requests go to failed hosts or find none, if the health of a priority is the reason.

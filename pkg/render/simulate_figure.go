@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -21,9 +22,13 @@ const (
 
 // figure is the number that answers a what-if or a rate, before any of the ranked failures.
 type figure struct {
-	kind   figureKind
-	parts  []figurePart // one for each what-if that sets a weight, or else the busiest host
-	isEven bool         // every host that gets requests is as busy
+	kind  figureKind
+	parts []figurePart // one for each what-if that sets a weight, or else the busiest host
+
+	// For the busiest host:
+	ties       int          // the other hosts that are as busy
+	isEven     bool         // all hosts that get requests are as busy
+	localities []figurePart // see weightedLocalities
 }
 
 type figurePart struct {
@@ -86,25 +91,58 @@ func shareAt(r *simulate.Result, positions []int) (share float64) {
 }
 
 func (a *answer) busiestFigure(busiest *simulate.HostLoad) figure {
-	isEven := a.servingHostsGet(busiest.Share, a.Result)
+	shares := sharesByAddress(a.Result)
+	var tied []string
+	for address, share := range shares {
+		if address != busiest.Address && isSameShare(share, busiest.Share) {
+			tied = append(tied, address)
+		}
+	}
+
 	part := figurePart{name: busiest.Address, share: busiest.Share}
 	if a.isCompared() {
-		before := shareOf(a.before, func(e *simulate.Endpoint) bool { return e.Address == busiest.Address })
-		if !isEven || a.servingHostsGet(before, a.before) {
-			part.before = &before
+		before := sharesByAddress(a.before)
+		differed := func(address string) bool { return !isSameShare(before[address], before[busiest.Address]) }
+		if !slices.ContainsFunc(tied, differed) {
+			part.before = new(before[busiest.Address])
 		}
 	}
-	return figure{kind: ofBusiestHost, parts: []figurePart{part}, isEven: isEven}
+	return figure{
+		kind: ofBusiestHost, parts: []figurePart{part},
+		ties: len(tied), isEven: len(tied)+1 == len(servingEndpoints(a.Result)), localities: weightedLocalities(a.Result),
+	}
 }
 
-// servingHostsGet reports whether each host that gets requests now has a certain share in a state.
-func (a *answer) servingHostsGet(share float64, state *simulate.Result) bool {
-	for i := range a.Endpoints {
-		if a.Endpoints[i].Share > 0 && math.Abs(state.Endpoints[i].Share-share) > roundingError {
-			return false
+// sharesByAddress sums the shares of a host that several clusters of a route have.
+func sharesByAddress(r *simulate.Result) map[string]float64 {
+	shares := map[string]float64{}
+	for i := range r.Endpoints {
+		shares[r.Endpoints[i].Address] += r.Endpoints[i].Share
+	}
+	return shares
+}
+
+func isSameShare(a, b float64) bool { return math.Abs(a-b) <= roundingError }
+
+// weightedLocalities returns the few localities among which their weights split the requests of a single cluster, or nil.
+// Their shares do not follow from that of a host.
+func weightedLocalities(r *simulate.Result) (parts []figurePart) {
+	serving, _ := partition(r.Priorities, func(p simulate.Priority) bool { return p.Share > 0 })
+	if len(serving) != 1 {
+		return nil
+	}
+
+	isWeighted := false
+	for _, l := range serving[0].Localities {
+		isWeighted = isWeighted || l.EffectiveWeight > 0
+		if l.Share > 0 {
+			parts = append(parts, figurePart{name: localityLabel(l.LocalityID), share: l.Share})
 		}
 	}
-	return true
+	if !isWeighted || len(parts) < 2 || len(parts) > phrase.Few {
+		return nil
+	}
+	return parts
 }
 
 // worstFigure returns the answer with the largest figure, or nil if none has one. Only a capacity concerns the results that

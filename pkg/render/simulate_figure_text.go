@@ -15,7 +15,7 @@ func (f figure) describe(r *simulate.Result) string {
 	case f.kind == ofWeighted:
 		return joinWithAnd(grouping.Map(f.parts, func(p figurePart) string { return p.name + " gets " + loadWithUnit(r, p.share) + p.was(r) }))
 	case f.kind == ofBusiestHost:
-		return f.describeBusiest(r)
+		return joinNonEmpty("; ", f.describeBusiest(r), f.describeLocalities(r))
 	case f.kind == ofCapacity && r.Capacity.Overloaded == 0:
 		return describeCapacity(r, f.parts[0].share, 0)
 	}
@@ -29,6 +29,8 @@ func (f figure) describeBusiest(r *simulate.Result) string {
 		return host.name + " gets " + loadWithUnit(r, host.share) + host.was(r)
 	case f.isEven:
 		return fmt.Sprintf("%d endpoints get %s each%s", serving, loadText(r, host.share), host.was(r))
+	case f.ties > 0:
+		return fmt.Sprintf("%s and %d more get the most, %s each%s", host.name, f.ties, loadText(r, host.share), host.was(r))
 	}
 	return host.name + " gets the most, " + loadText(r, host.share) + host.was(r)
 }
@@ -49,9 +51,23 @@ func (f figure) describeAlone(r *simulate.Result) string {
 	case isOnlyHost:
 		return destinations(r) + ", " + loadText(r, host.share) + host.was(r)
 	case f.isEven && len(r.Clusters) <= 1:
-		return destinations(r) + ", " + loadText(r, host.share) + " each" + host.was(r)
+		hosts := destinations(r) + ", " + loadText(r, host.share) + " each" + host.was(r)
+		return joinNonEmpty("; ", hosts, f.describeLocalities(r))
 	}
 	return destinations(r) + "; " + f.describe(r)
+}
+
+// describeLocalities returns a clause such as "eu/a gets 60% and eu/b 40%". It may be empty.
+func (f figure) describeLocalities(r *simulate.Result) string {
+	clauses := make([]string, len(f.localities))
+	for i, l := range f.localities {
+		subject := l.name
+		if i == 0 {
+			subject += " gets"
+		}
+		clauses[i] = subject + " " + loadText(r, l.share)
+	}
+	return joinWithAnd(clauses)
 }
 
 func (p figurePart) was(r *simulate.Result) string {

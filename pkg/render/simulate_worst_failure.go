@@ -20,7 +20,7 @@ func worstFailure(r *simulate.Result) (p problem) {
 	}
 	lost, unreported := first.Lost+first.ToDead, costliest.FailUnreported
 	failsUntilMarked := unreported > lost+r.Dropped+roundingError
-	untilMarked := describePortions(r, []portion{{unreported, "fail until it is marked down"}})
+	untilMarked := describePortions(r, []portion{{unreported, "fail until it is marked down"}}) + notByItself
 	worstCase := fmt.Sprintf("if %s fails (the worst case), ", first.Name)
 	otherCase := ""
 	if costliest.Name != first.Name {
