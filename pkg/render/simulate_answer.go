@@ -147,8 +147,10 @@ func (a *answer) describe() {
 	if a.consequence.details == "" {
 		a.consequence.details = a.figure.describeAlone(r)
 	}
+	if len(r.Failures) == 0 { // otherwise they would seem to be about the worst case
+		a.consequence.details = joinNonEmpty("; ", a.consequence.details, describeKey(r), describeDetection(r))
+	}
 
-	a.consequence.details = joinNonEmpty("; ", a.consequence.details, describeDetection(r))
 	a.consequence.status = cmp.Or(a.consequence.status, detours(r), escape.Count(len(r.Endpoints), "endpoint"))
 	if reason := lossReason(r); reason != "" {
 		a.reasons = append(a.reasons, reason)
@@ -241,9 +243,20 @@ func (a *answer) comparedWithBefore() string {
 
 func (a *answer) moved() float64 { return diff.MovedTraffic(a.before, a.Result) }
 
-// describeMoved completes a clause about the requests that move, or replaces it if none do.
+func (a *answer) movedKeys() float64 {
+	if a.context.IsUnselected || !a.before.HasPick() || !a.HasPick() {
+		return 0
+	}
+	return a.before.KeysMoved(a.Result)
+}
+
+// describeMoved completes a clause about the requests that move, or replaces it if none do. Under a hash policy it counts
+// the keys, because most of them can move while the shares hardly change.
 func (a *answer) describeMoved(clause string) string {
-	if a.moved() == 0 {
+	switch keys := a.movedKeys(); {
+	case keys > 0:
+		clause = phrase.Percent(keys) + " of the hash keys move"
+	case a.moved() == 0:
 		clause = "no " + unitOf(a.Result) + " move"
 	}
 	if a.before.LocalityWeighted != nil && a.LocalityWeighted == nil { // otherwise localityMode says so

@@ -255,24 +255,6 @@ func keptInZone(r *simulate.Result, node simulate.LocalityID) string {
 	return fmt.Sprintf("%s of %s stay in the proxy's zone, %s", phrase.Percent(share), unitOf(r), zone)
 }
 
-// describeDetection says that the shares hold only once Envoy has found the unreachable hosts. It is empty if Envoy finds none.
-func describeDetection(r *simulate.Result) string {
-	if r.Outcome == nil {
-		return ""
-	}
-
-	detected, _ := partition(r.Outcome.Detection, func(d simulate.Detection) bool { return d.Detected > 0 })
-	times := slices.Compact(grouping.Map(detected, func(d simulate.Detection) string { return detectionTime(d, r) }))
-	const clause = "this holds once the failure is detected"
-	switch len(times) {
-	case 0:
-		return ""
-	case 1:
-		return clause + ", after about " + times[0]
-	}
-	return clause
-}
-
 // lossReason explains why requests go to failed hosts or find none, if the health of a priority is the reason.
 func lossReason(r *simulate.Result) string {
 	i := slices.IndexFunc(r.Priorities, func(p simulate.Priority) bool {

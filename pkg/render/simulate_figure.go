@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -26,9 +25,8 @@ type figure struct {
 	parts []figurePart // one for each what-if that sets a weight, or else the busiest host
 
 	// For the busiest host:
-	ties       int          // the other hosts that are as busy
-	isEven     bool         // all hosts that get requests are as busy
-	localities []figurePart // see weightedLocalities
+	ties   int  // the other hosts that are as busy
+	isEven bool // all hosts that get requests are as busy
 }
 
 type figurePart struct {
@@ -99,18 +97,26 @@ func (a *answer) busiestFigure(busiest *simulate.HostLoad) figure {
 		}
 	}
 
-	part := figurePart{name: busiest.Address, share: busiest.Share}
-	if a.isCompared() {
-		before := sharesByAddress(a.before)
-		differed := func(address string) bool { return !isSameShare(before[address], before[busiest.Address]) }
-		if !slices.ContainsFunc(tied, differed) {
-			part.before = new(before[busiest.Address])
+	f := figure{
+		kind:   ofBusiestHost,
+		parts:  []figurePart{{name: busiest.Address, share: busiest.Share}},
+		ties:   len(tied),
+		isEven: len(tied)+1 == len(servingEndpoints(a.Result)),
+	}
+	if !a.isCompared() {
+		return f
+	}
+
+	before := sharesByAddress(a.before)
+	differed := func(address string) bool { return !isSameShare(before[address], before[busiest.Address]) }
+	if slices.ContainsFunc(tied, differed) {
+		if f.isEven {
+			return f
 		}
+		f.ties = 0 // the earlier share is that of the named host alone
 	}
-	return figure{
-		kind: ofBusiestHost, parts: []figurePart{part},
-		ties: len(tied), isEven: len(tied)+1 == len(servingEndpoints(a.Result)), localities: weightedLocalities(a.Result),
-	}
+	f.parts[0].before = new(before[busiest.Address])
+	return f
 }
 
 // sharesByAddress sums the shares of a host that several clusters of a route have.
@@ -123,27 +129,6 @@ func sharesByAddress(r *simulate.Result) map[string]float64 {
 }
 
 func isSameShare(a, b float64) bool { return math.Abs(a-b) <= roundingError }
-
-// weightedLocalities returns the few localities among which their weights split the requests of a single cluster, or nil.
-// Their shares do not follow from that of a host.
-func weightedLocalities(r *simulate.Result) (parts []figurePart) {
-	serving, _ := partition(r.Priorities, func(p simulate.Priority) bool { return p.Share > 0 })
-	if len(serving) != 1 {
-		return nil
-	}
-
-	isWeighted := false
-	for _, l := range serving[0].Localities {
-		isWeighted = isWeighted || l.EffectiveWeight > 0
-		if l.Share > 0 {
-			parts = append(parts, figurePart{name: localityLabel(l.LocalityID), share: l.Share})
-		}
-	}
-	if !isWeighted || len(parts) < 2 || len(parts) > phrase.Few {
-		return nil
-	}
-	return parts
-}
 
 // worstFigure returns the answer with the largest figure, or nil if none has one. Only a capacity concerns the results that
 // the what-ifs do not select, and a weight that moves traffic comes before one that does not.

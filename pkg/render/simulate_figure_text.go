@@ -15,7 +15,7 @@ func (f figure) describe(r *simulate.Result) string {
 	case f.kind == ofWeighted:
 		return joinWithAnd(grouping.Map(f.parts, func(p figurePart) string { return p.name + " gets " + loadWithUnit(r, p.share) + p.was(r) }))
 	case f.kind == ofBusiestHost:
-		return joinNonEmpty("; ", f.describeBusiest(r), f.describeLocalities(r))
+		return joinNonEmpty("; ", f.describeBusiest(r), describePlaces(r))
 	case f.kind == ofCapacity && r.Capacity.Overloaded == 0:
 		return describeCapacity(r, f.parts[0].share, 0)
 	}
@@ -52,22 +52,9 @@ func (f figure) describeAlone(r *simulate.Result) string {
 		return destinations(r) + ", " + loadText(r, host.share) + host.was(r)
 	case f.isEven && len(r.Clusters) <= 1:
 		hosts := destinations(r) + ", " + loadText(r, host.share) + " each" + host.was(r)
-		return joinNonEmpty("; ", hosts, f.describeLocalities(r))
+		return joinNonEmpty("; ", hosts, describePlaces(r))
 	}
 	return destinations(r) + "; " + f.describe(r)
-}
-
-// describeLocalities returns a clause such as "eu/a gets 60% and eu/b 40%". It may be empty.
-func (f figure) describeLocalities(r *simulate.Result) string {
-	clauses := make([]string, len(f.localities))
-	for i, l := range f.localities {
-		subject := l.name
-		if i == 0 {
-			subject += " gets"
-		}
-		clauses[i] = subject + " " + loadText(r, l.share)
-	}
-	return joinWithAnd(clauses)
 }
 
 func (p figurePart) was(r *simulate.Result) string {

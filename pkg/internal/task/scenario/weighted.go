@@ -17,10 +17,13 @@ type Weighted struct {
 	MovesTraffic bool   // the shares would differ without the new weight
 }
 
+// weightChanges include SetAge, because slow start scales the weight of a young host.
+var weightChanges = []simulate.ChangeKind{simulate.SetWeight, simulate.SetLocalityWeight, simulate.SetAge}
+
 // examineWeights returns what the what-ifs of a result have weighted, and notes a weight that was meant for a locality.
 func examineWeights(s *Subject, r *simulate.Result) (all []Weighted, err error) {
 	for i, change := range s.Options.Changes {
-		if change.Kind != simulate.SetWeight && change.Kind != simulate.SetLocalityWeight {
+		if !slices.Contains(weightChanges, change.Kind) {
 			continue
 		}
 
@@ -53,7 +56,7 @@ func weightedBy(change simulate.Change, r *simulate.Result) Weighted {
 			groups[e.Group] = true
 		}
 	}
-	if change.Kind == simulate.SetWeight {
+	if change.Kind != simulate.SetLocalityWeight {
 		if len(selected.Endpoints) == 1 {
 			selected.Name = r.Endpoints[selected.Endpoints[0]].Address
 		}
