@@ -48,7 +48,7 @@ func (w *Workspace) templatesIn(dir string) map[string][]string {
 // readStandIn fills in a template that is read for a missing file. It fails if placeholders remain that would be reported as
 // errors in a file that Envoy never reads, or that would hide a change from a comparison.
 func (w *Workspace) readStandIn(name string, text []byte, missing string) (string, []byte, error) {
-	filled := w.referencedWithSamples(name, w.substitute(name, text, true).Text)
+	filled := w.fillReferenced(name, text, true)
 	marks := slices.DeleteFunc(placeholder.FindInTemplate(filled), placeholder.Mark.IsImport)
 	note := diag.Note{Code: "template-linked", File: name, Text: "the template is read in place of the missing file " + missing}
 	if len(marks) > 0 {

@@ -95,24 +95,31 @@ func (w *Workspace) readSubstituted(from, name string) (string, []byte, error) {
 			return w.readStandIn(template, text, name)
 		}
 	}
-	if err == nil && w.config.Variables != nil {
-		data = w.substitute(found, data, false).Text
+	if err != nil {
+		return found, data, err
 	}
-	if err == nil {
-		data = w.referencedWithSamples(found, data)
+	return found, w.fillReferenced(found, data, false), nil
+}
+
+// fillReferenced fills in a referenced file. It records the variables, because the filled text no longer shows them.
+func (w *Workspace) fillReferenced(name string, text []byte, isSource bool) []byte {
+	filled := text
+	if isSource || w.config.Variables != nil {
+		filled = w.substitute(name, text, isSource).Text
 	}
-	return found, data, err
+	filled = w.referencedWithSamples(name, filled)
+
+	if !bytes.Equal(filled, text) {
+		w.variables.Store(name, w.unsetVariables(placeholder.FindInTemplate(text)))
+	}
+	return filled
 }
 
 // ReferencedVariables is File.Variables for a referenced file whose placeholders were filled in with defaults or samples.
 func (w *Workspace) ReferencedVariables(name string) []string {
-	_, isFilled := w.substitutionOf(name)
-	if !isFilled && w.Sampled(name) == nil {
-		return nil
-	}
-
-	text, _ := w.readRegular(name) // it was loaded before, but the text with samples has lost the placeholders with defaults
-	return w.unsetVariables(placeholder.FindInTemplate(text))
+	value, _ := w.variables.Load(name)
+	names, _ := value.([]string)
+	return names
 }
 
 func (w *Workspace) substitutionOf(name string) (substitution, bool) {

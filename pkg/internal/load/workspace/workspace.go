@@ -87,6 +87,7 @@ type Workspace struct {
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 	sampled       *sync.Map // a *Sampled for each template that has samples, by name
+	variables     *sync.Map // the ReferencedVariables of each file, by name
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
 	mu        sync.Mutex
@@ -135,7 +136,7 @@ func (c Config) withDefaults() Config {
 
 func newWorkspace(c Config) *Workspace {
 	return &Workspace{
-		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{},
+		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
 	}
 }
@@ -144,7 +145,7 @@ func newWorkspace(c Config) *Workspace {
 func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
-	derived.sampled = w.sampled
+	derived.sampled, derived.variables = w.sampled, w.variables
 	return derived
 }
 
