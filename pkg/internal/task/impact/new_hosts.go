@@ -78,8 +78,8 @@ func (h host) healthCheckPort() string {
 // transportLabel is the metadata that selects a transport socket. Envoy tries that of the locality next.
 func (h host) transportLabel() string {
 	var labels []string
-	for _, metadata := range []*corev3.Metadata{h.GetMetadata(), h.group.GetMetadata()} {
-		fields := metadata.GetFilterMetadata()[hostfield.TransportNamespace].GetFields()
+	for _, m := range []hostfield.Message{h.LbEndpoint, h.group} {
+		fields := hostfield.SocketLabels(m)
 		if len(fields) == 0 { // sorting allocates even for no keys, and this runs for every host
 			continue
 		}
