@@ -147,9 +147,6 @@ func (a *answer) describe() {
 	if a.consequence.details == "" {
 		a.consequence.details = a.figure.describeAlone(r)
 	}
-	if len(r.Failures) == 0 { // otherwise they would seem to be about the worst case
-		a.consequence.details = joinNonEmpty("; ", a.consequence.details, describeKey(r), describeDetection(r))
-	}
 
 	a.consequence.status = cmp.Or(a.consequence.status, detours(r), escape.Count(len(r.Endpoints), "endpoint"))
 	if reason := lossReason(r); reason != "" {
@@ -243,21 +240,13 @@ func (a *answer) comparedWithBefore() string {
 
 func (a *answer) moved() float64 { return diff.MovedTraffic(a.before, a.Result) }
 
-func (a *answer) movedKeys() float64 {
-	if a.context.IsUnselected || !a.before.HasPick() || !a.HasPick() {
-		return 0
-	}
-	return a.before.KeysMoved(a.Result)
-}
-
-// describeMoved completes a clause about the requests that move, or replaces it if none do. Under a hash policy it counts
-// the keys, because most of them can move while the shares hardly change.
+// describeMoved completes a clause about the requests that move, or replaces it if none do.
 func (a *answer) describeMoved(clause string) string {
-	switch keys := a.movedKeys(); {
-	case keys > 0:
-		clause = phrase.Percent(keys) + " of the hash keys move"
-	case a.moved() == 0:
+	if a.moved() == 0 {
 		clause = "no " + unitOf(a.Result) + " move"
+	}
+	if scenario.DependsOnHashes(a.Result) { // many more keys can change their host
+		clause += " on balance"
 	}
 	if a.before.LocalityWeighted != nil && a.LocalityWeighted == nil { // otherwise localityMode says so
 		clause += ", unless the cluster is locality-weighted"
@@ -302,9 +291,6 @@ func (a *answer) addCaveats() {
 	}
 }
 
-// notByItself keeps "until the hosts are marked down" from reading as a recovery.
-const notByItself = ", which Envoy will not do by itself"
-
 // undetected is the caveat for the share of requests that fail while the client does not know of a failure. It is empty if
 // the shares lose as many.
 func (a *answer) undetected(failed float64) problem {
@@ -312,6 +298,6 @@ func (a *answer) undetected(failed float64) problem {
 		return problem{}
 	}
 	const until = "fail until the hosts are marked down"
-	details := describePortions(a.Result, []portion{{failed, until}}) + notByItself + "; then"
+	details := describePortions(a.Result, []portion{{failed, until}}) + ", which Envoy will not do by itself; then"
 	return problem{mayFailUnreported + failed, phrase.PercentColumn(failed) + " " + until, details}
 }

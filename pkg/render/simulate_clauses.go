@@ -1,35 +1,36 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // These clauses follow the figure in the first line. Each is empty if it does not apply.
 
-// describePlaces says where the requests of a result without a spillover go.
+// describePlaces says where the requests go, if one priority gets them all.
 func describePlaces(r *simulate.Result) string {
-	isStandby := func(p simulate.Priority) bool { return p.Priority > 0 && p.Hosts > 0 && p.Share == 0 }
-	if slices.ContainsFunc(r.Priorities, isStandby) {
-		return joinNonEmpty("; ", describeLocalities(r), "nothing spills over")
+	used, unused := partition(r.Priorities, func(p simulate.Priority) bool { return p.Share > 0 })
+	if len(used) != 1 {
+		return ""
 	}
-	return describeLocalities(r)
+
+	localities := describeLocalities(r, used[0].Localities)
+	isStandby := func(p simulate.Priority) bool { return p.Priority > used[0].Priority && p.Hosts > 0 }
+	if !slices.ContainsFunc(unused, isStandby) {
+		return localities
+	}
+	return joinNonEmpty("; ", localities, fmt.Sprintf("only priority %d is used", used[0].Priority))
 }
 
 // describeLocalities returns a clause such as "eu/a gets 60% and eu/b 40%". The share of a locality that has a weight does not
 // follow from that of a host.
-func describeLocalities(r *simulate.Result) string {
-	priorities, _ := partition(r.Priorities, func(p simulate.Priority) bool { return p.Share > 0 })
-	if len(priorities) != 1 {
-		return ""
-	}
-
-	serving, _ := partition(priorities[0].Localities, func(l simulate.Locality) bool { return l.Share > 0 })
+func describeLocalities(r *simulate.Result, localities []simulate.Locality) string {
+	serving, _ := partition(localities, func(l simulate.Locality) bool { return l.Share > 0 })
 	haveWeights := slices.ContainsFunc(serving, func(l simulate.Locality) bool { return l.Weight > 0 })
 	if !haveWeights || len(serving) < 2 || len(serving) > phrase.Few {
 		return ""
@@ -46,32 +47,44 @@ func describeLocalities(r *simulate.Result) string {
 	return joinWithAnd(clauses)
 }
 
-// describeKey names the endpoint of the only hash key.
-func describeKey(r *simulate.Result) string {
-	if len(r.Keys) != 1 || len(r.Clusters) > 1 || r.LocalityWeighted != nil {
-		return ""
+// describeInFull returns the consequence for a line about one subject. A summary leaves out these clauses, which would seem
+// to hold for all subjects.
+func (a *answer) describeInFull() string {
+	if len(a.Failures) > 0 || a.LocalityWeighted != nil {
+		return a.consequence.details
 	}
-	return fmt.Sprintf("the key %q goes to %s", r.Keys[0].Key, cmp.Or(r.Keys[0].Address, "no endpoint"))
+	return joinNonEmpty("; ", a.consequence.details, a.describeKeys(), describeDetection(a.Result))
 }
 
-// describeDetection says that the shares hold only once Envoy has found the unreachable hosts.
+// describeKeys counts the hash keys that move, which can be most of them while the shares hardly change, and names the host
+// of a single key. It is empty if a route or a subset has a say.
+func (a *answer) describeKeys() string {
+	decidesAlone := a.HasPick() && a.Route == nil && a.Subset == nil
+	if !decidesAlone || !scenario.DependsOnHashes(a.Result) {
+		return ""
+	}
+
+	var moved, host string
+	if a.before != nil && a.before.HasPick() && !a.isBystander() {
+		moved = phrase.Percent(a.before.KeysMoved(a.Result)) + " of the hash keys change their host"
+	}
+	if len(a.Keys) == 1 {
+		host = labelled(fmt.Sprintf("the key %q maps to", a.Keys[0].Key), a.Keys[0].Address)
+	}
+	return joinNonEmpty("; ", moved, host)
+}
+
+// describeDetection says that the shares hold only after some time, if Envoy finds all unreachable hosts.
 func describeDetection(r *simulate.Result) string {
-	if r.Outcome == nil {
+	isPartial := func(d simulate.Detection) bool { return d.Detected < d.Unreachable }
+	if r.Outcome == nil || len(r.Outcome.Detection) == 0 || slices.ContainsFunc(r.Outcome.Detection, isPartial) {
 		return ""
 	}
 
-	clause := "this holds once the failure is detected"
-	if r.Outcome.Failed == 0 && r.Untraced == 0 {
-		clause = "no " + unitOf(r) + " fail once the failure is detected"
+	const clause = "this holds once Envoy has detected the failure"
+	times := slices.Compact(grouping.Map(r.Outcome.Detection, func(d simulate.Detection) string { return detectionTime(d, r) }))
+	if len(times) > 1 {
+		return clause
 	}
-
-	detected, _ := partition(r.Outcome.Detection, func(d simulate.Detection) bool { return d.Detected > 0 })
-	times := slices.Compact(grouping.Map(detected, func(d simulate.Detection) string { return detectionTime(d, r) }))
-	switch len(times) {
-	case 0:
-		return ""
-	case 1:
-		return clause + ", after about " + times[0]
-	}
-	return clause
+	return clause + ", after about " + times[0]
 }

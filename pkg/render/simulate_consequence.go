@@ -132,6 +132,8 @@ func losses(r *simulate.Result) []portion {
 	toDead := portion{deadShare(r), "go to failed hosts"}
 	if r.Outcome != nil {
 		toDead.verb += " and are retried"
+	} else if lossReason(r) != "" {
+		toDead.verb += " in panic mode"
 	}
 	return []portion{{r.Unavailable, "find no endpoint"}, toDead, {r.Dropped, "are dropped"}}
 }

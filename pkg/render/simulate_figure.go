@@ -48,7 +48,9 @@ func (a *answer) chooseFigure() figure {
 		return figure{}
 	case r.Capacity != nil:
 		return figure{kind: ofCapacity, parts: []figurePart{{name: busiest.Address, share: busiest.Share}}}
-	case isDisrupted(r), r.LocalityWeighted != nil:
+	case isFailing(r), r.LocalityWeighted != nil:
+		return figure{}
+	case isDisrupted(r) && r.RPS == 0:
 		return figure{}
 	case len(a.context.Weighted) > 0:
 		return a.weightedFigure()
@@ -57,11 +59,15 @@ func (a *answer) chooseFigure() figure {
 	}
 }
 
-// isDisrupted reports whether requests are lost, spill over, or go to draining hosts in a panic. That is then the answer.
+// isFailing reports whether requests fail other than by a drop, or go to draining hosts in a panic. That is then the answer.
+func isFailing(r *simulate.Result) bool {
+	toUnusable := shareOf(r, func(e *simulate.Endpoint) bool { return isDead(e) || e.Health == "DRAINING" })
+	return toUnusable > 0 || r.Unavailable > 0 || failsAtHosts(r)
+}
+
+// isDisrupted also counts drops and spillovers, which are the whole answer unless a rate was asked for.
 func isDisrupted(r *simulate.Result) bool {
-	toDraining := shareOf(r, func(e *simulate.Endpoint) bool { return e.Health == "DRAINING" })
-	isLosing := slices.ContainsFunc(losses(r), func(p portion) bool { return p.share > 0 })
-	return isLosing || toDraining > 0 || spillover(r).share > 0
+	return isFailing(r) || r.Dropped > 0 || spillover(r).share > 0
 }
 
 // isCompared reports whether there is a state before the what-ifs that has the same hosts.

@@ -128,11 +128,16 @@ func groupHeadline(group []*answer, condition scenario.Condition, stated *object
 
 // describeClients names each client with its consequence, unless all agree and no other client is mentioned.
 func describeClients(group []*answer, othersRefuse bool) string {
-	alike := groupBy(group, func(a *answer) string { return a.consequence.details })
-	if len(alike) == 1 && !othersRefuse {
-		return group[0].consequence.details
+	clauses := grouping.Map(group, (*answer).describeInFull)
+	allAgree := len(slices.Compact(slices.Clone(clauses))) == 1
+	if allAgree && !othersRefuse {
+		return clauses[0]
 	}
-	return strings.Join(grouping.Map(group, func(a *answer) string { return "in " + clientTitle(a.Client) + ", " + a.consequence.details }), "; ")
+
+	for i, a := range group {
+		clauses[i] = "in " + clientTitle(a.Client) + ", " + clauses[i]
+	}
+	return strings.Join(clauses, "; ")
 }
 
 // groupPlace names the file, the clients and their policies.
@@ -169,7 +174,7 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 	}
 	text := joinNonEmpty(", ", condition.Settings, condition.Failure, oneLine(worst.problem().details))
 	text = joinNonEmpty("; ", text, describeBusierCluster(answers, worst))
-	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.name(), text, len(troubled), all, verb)
+	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.nameWithMatch(), text, len(troubled), all, verb)
 	if names := distinctNames(troubled); len(names) > 1 && len(fine) > 0 {
 		h.text += " (" + phrase.List(names, phrase.Few) + ")"
 	}
@@ -181,7 +186,18 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 
 // distinctNames returns each name once, although each client has an answer.
 func distinctNames(answers []*answer) []string {
-	return slices.Compact(slices.Sorted(slices.Values(grouping.Map(answers, (*answer).name))))
+	return slices.Compact(slices.Sorted(slices.Values(grouping.Map(answers, (*answer).nameWithMatch))))
+}
+
+// nameWithMatch adds the requests that a route matches, because its name may be no more than a position.
+func (a *answer) nameWithMatch() string {
+	if a.Route == nil || a.Route.Request != "" || len(a.Route.Matches) != 1 {
+		return a.name()
+	}
+	if match := a.Route.Matches[0].Match; match != "" {
+		return a.name() + " [" + match + "]"
+	}
+	return a.name()
 }
 
 // leadingProblem returns the first of the ranked answers. Among overloads, it prefers one that the what-ifs may have caused.

@@ -20,8 +20,8 @@ func worstFailure(r *simulate.Result) (p problem) {
 	}
 	lost, unreported := first.Lost+first.ToDead, costliest.FailUnreported
 	failsUntilMarked := unreported > lost+r.Dropped+roundingError
-	untilMarked := describePortions(r, []portion{{unreported, "fail until it is marked down"}}) + notByItself
-	worstCase := fmt.Sprintf("if %s fails (the worst case), ", first.Name)
+	untilMarked := describePortions(r, []portion{{unreported, "fail until it is marked down"}})
+	worstCase := fmt.Sprintf("if %s fails (%s), ", first.Name, describeRank(r.Failures))
 	otherCase := ""
 	if costliest.Name != first.Name {
 		otherCase = fmt.Sprintf("if %s fails, ", costliest.Name)
@@ -36,7 +36,8 @@ func worstFailure(r *simulate.Result) (p problem) {
 	case failsUntilMarked && otherCase == "":
 		p.details = worstCase + untilMarked + "; then " + survivorLoad(r, first)
 	case failsUntilMarked:
-		p.details = fmt.Sprintf("%s%s; if %s fails, %s", otherCase, untilMarked, first.Name, survivorLoad(r, first))
+		p.details = fmt.Sprintf("if %s fails (the most errors), %s; if %s fails (the highest load), %s",
+			costliest.Name, untilMarked, first.Name, survivorLoad(r, first))
 	case first.Hottest != nil && first.Untraced == 0 && r.Capacity == nil:
 		p.details = worstCase + "no " + unitOf(r) + " are lost once that is detected, and " + survivorLoad(r, first)
 	default:
@@ -54,6 +55,23 @@ func worstFailure(r *simulate.Result) (p problem) {
 		p = p.and(problem{severity: mayFailUnreported + unreported, status: "a failure can lose requests until hosts are marked down"})
 	}
 	return p
+}
+
+// describeRank says whether the first of the ranked failures is the only one that is so bad.
+func describeRank(failures []simulate.Failure) string {
+	first := failures[0]
+	ties := len(first.Equivalent)
+	for _, f := range failures[1:] {
+		losesAsMany := isSameShare(f.Lost+f.ToDead, first.Lost+first.ToDead) && isSameShare(f.FailUnreported, first.FailUnreported)
+		if losesAsMany && isSameShare(survivorShare(f), survivorShare(first)) {
+			ties += 1 + len(f.Equivalent)
+		}
+	}
+
+	if ties == 0 {
+		return "the worst case"
+	}
+	return fmt.Sprintf("the worst case, tied with %d more", ties)
 }
 
 func survivorLoad(r *simulate.Result, f simulate.Failure) string {

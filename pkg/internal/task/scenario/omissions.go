@@ -19,7 +19,7 @@ func (p *Plan) noteOmissions(s *Subject, r *simulate.Result, c *ResultContext) {
 	r.AddNotes(filterNotes(front)...)
 
 	reliesOnShares := r.RPS > 0 || p.HasAssertions
-	if reliesOnShares && dependsOnHashes(r) {
+	if reliesOnShares && DependsOnHashes(r) {
 		r.AddNotes(diag.Note{Code: "request-hash", Text: "the shares are averages over all hashes; a frequent key puts more load on its host"})
 	}
 
@@ -41,8 +41,8 @@ func filterNotes(front *route.Front) diag.Notes {
 	return front.FilterNotes(fieldclass.Pins, fieldclass.Aborts, fieldclass.Throttles)
 }
 
-// dependsOnHashes reports whether the keys of requests choose between hosts.
-func dependsOnHashes(r *simulate.Result) bool {
+// DependsOnHashes reports whether the keys of requests choose between hosts.
+func DependsOnHashes(r *simulate.Result) bool {
 	isRandom := slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == "hash-ineffective" && n.Subject == "" })
 	if isRandom || len(r.Endpoints) < 2 {
 		return false
