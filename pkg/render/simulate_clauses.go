@@ -13,13 +13,13 @@ import (
 // These clauses follow the figure in the first line. Each is empty if it does not apply.
 
 // describePlaces says where the requests go, if one priority gets them all.
-func describePlaces(r *simulate.Result) string {
-	used, unused := partition(r.Priorities, func(p simulate.Priority) bool { return p.Share > 0 })
+func (a *answer) describePlaces() string {
+	used, unused := partition(a.Priorities, func(p simulate.Priority) bool { return p.Share > 0 })
 	if len(used) != 1 {
 		return ""
 	}
 
-	localities := describeLocalities(r, used[0].Localities)
+	localities := a.describeLocalities(&used[0])
 	isStandby := func(p simulate.Priority) bool { return p.Priority > used[0].Priority && p.Hosts > 0 }
 	if !slices.ContainsFunc(unused, isStandby) {
 		return localities
@@ -29,8 +29,8 @@ func describePlaces(r *simulate.Result) string {
 
 // describeLocalities returns a clause such as "eu/a gets 60% and eu/b 40%". The share of a locality that has a weight does not
 // follow from that of a host.
-func describeLocalities(r *simulate.Result, localities []simulate.Locality) string {
-	serving, _ := partition(localities, func(l simulate.Locality) bool { return l.Share > 0 })
+func (a *answer) describeLocalities(p *simulate.Priority) string {
+	serving, _ := partition(p.Localities, func(l simulate.Locality) bool { return l.Share > 0 })
 	haveWeights := slices.ContainsFunc(serving, func(l simulate.Locality) bool { return l.Weight > 0 })
 	if !haveWeights || len(serving) < 2 || len(serving) > phrase.Few {
 		return ""
@@ -38,11 +38,14 @@ func describeLocalities(r *simulate.Result, localities []simulate.Locality) stri
 
 	clauses := make([]string, len(serving))
 	for i, l := range serving {
-		subject := localityLabel(l.LocalityID)
+		part := figurePart{name: localityLabel(l.LocalityID), share: l.Share}
 		if i == 0 {
-			subject += " gets"
+			part.name += " gets"
 		}
-		clauses[i] = subject + " " + loadText(r, l.Share)
+		if a.isCompared() {
+			part.before = new(shareOf(a.before, func(e *simulate.Endpoint) bool { return e.Locality == l.LocalityID }))
+		}
+		clauses[i] = part.name + " " + loadText(a.Result, part.share) + part.was(a.Result)
 	}
 	return joinWithAnd(clauses)
 }
@@ -86,5 +89,5 @@ func describeDetection(r *simulate.Result) string {
 	if len(times) > 1 {
 		return clause
 	}
-	return clause + ", after about " + times[0]
+	return clause + ", within about " + times[0]
 }

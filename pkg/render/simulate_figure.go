@@ -2,9 +2,9 @@ package render
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -25,14 +25,16 @@ type figure struct {
 	parts []figurePart // one for each what-if that sets a weight, or else the busiest host
 
 	// For the busiest host:
-	ties   int  // the other hosts that are as busy
-	isEven bool // all hosts that get requests are as busy
+	ties   int    // the other hosts that are as busy
+	isEven bool   // all hosts that get requests are as busy
+	places string // see describePlaces
 }
 
 type figurePart struct {
-	name   string
-	share  float64
-	before *float64 // nil unless it is compared
+	name      string
+	share     float64
+	before    *float64 // nil unless it is compared
+	wasUneven bool     // before is the largest of several shares
 }
 
 // chooseFigure decides what the first line gives besides losses and detours.
@@ -95,34 +97,29 @@ func shareAt(r *simulate.Result, positions []int) (share float64) {
 }
 
 func (a *answer) busiestFigure(busiest *simulate.HostLoad) figure {
-	shares := sharesByAddress(a.Result)
-	var tied []string
-	for address, share := range shares {
-		if address != busiest.Address && isSameShare(share, busiest.Share) {
-			tied = append(tied, address)
+	r := a.Result
+	peak := loadText(r, busiest.Share)
+	hosts := []string{busiest.Address}
+	for address, share := range sharesByAddress(r) {
+		if address != busiest.Address && share > 0 && loadText(r, share) == peak { // Maglev's shares differ in digits that are not shown
+			hosts = append(hosts, address)
 		}
 	}
 
-	f := figure{
+	part := figurePart{name: busiest.Address, share: busiest.Share}
+	if a.isCompared() {
+		all := sharesByAddress(a.before)
+		before := grouping.Map(hosts, func(address string) float64 { return all[address] })
+		part.before = new(slices.Max(before))
+		part.wasUneven = loadText(r, slices.Min(before)) != loadText(r, *part.before)
+	}
+	return figure{
 		kind:   ofBusiestHost,
-		parts:  []figurePart{{name: busiest.Address, share: busiest.Share}},
-		ties:   len(tied),
-		isEven: len(tied)+1 == len(servingEndpoints(a.Result)),
+		parts:  []figurePart{part},
+		ties:   len(hosts) - 1,
+		isEven: len(hosts) == len(servingEndpoints(r)),
+		places: a.describePlaces(),
 	}
-	if !a.isCompared() {
-		return f
-	}
-
-	before := sharesByAddress(a.before)
-	differed := func(address string) bool { return !isSameShare(before[address], before[busiest.Address]) }
-	if slices.ContainsFunc(tied, differed) {
-		if f.isEven {
-			return f
-		}
-		f.ties = 0 // the earlier share is that of the named host alone
-	}
-	f.parts[0].before = new(before[busiest.Address])
-	return f
 }
 
 // sharesByAddress sums the shares of a host that several clusters of a route have.
@@ -133,8 +130,6 @@ func sharesByAddress(r *simulate.Result) map[string]float64 {
 	}
 	return shares
 }
-
-func isSameShare(a, b float64) bool { return math.Abs(a-b) <= roundingError }
 
 // worstFigure returns the answer with the largest figure, or nil if none has one. Only a capacity concerns the results that
 // the what-ifs do not select, and a weight that moves traffic comes before one that does not.

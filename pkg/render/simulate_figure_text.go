@@ -15,7 +15,7 @@ func (f figure) describe(r *simulate.Result) string {
 	case f.kind == ofWeighted:
 		return joinWithAnd(grouping.Map(f.parts, func(p figurePart) string { return p.name + " gets " + loadWithUnit(r, p.share) + p.was(r) }))
 	case f.kind == ofBusiestHost:
-		return joinNonEmpty("; ", f.describeBusiest(r), describePlaces(r))
+		return joinNonEmpty("; ", f.describeBusiest(r), f.places)
 	case f.kind == ofCapacity && r.Capacity.Overloaded == 0:
 		return describeCapacity(r, f.parts[0].share, 0)
 	}
@@ -52,19 +52,24 @@ func (f figure) describeAlone(r *simulate.Result) string {
 		return destinations(r) + ", " + loadText(r, host.share) + host.was(r)
 	case f.isEven && len(r.Clusters) <= 1:
 		hosts := destinations(r) + ", " + loadText(r, host.share) + " each" + host.was(r)
-		return joinNonEmpty("; ", hosts, describePlaces(r))
+		return joinNonEmpty("; ", hosts, f.places)
 	}
 	return destinations(r) + "; " + f.describe(r)
 }
 
 func (p figurePart) was(r *simulate.Result) string {
-	switch {
-	case p.before == nil:
+	if p.before == nil {
 		return ""
-	case r.RPS > 0:
-		return " (was " + perSecond(*p.before*r.RPS) + ")"
 	}
-	return " (was " + phrase.Percent(*p.before) + ")"
+
+	load := phrase.Percent(*p.before)
+	if r.RPS > 0 {
+		load = perSecond(*p.before * r.RPS)
+	}
+	if p.wasUneven {
+		load = "up to " + load
+	}
+	return " (was " + load + ")"
 }
 
 // describeCapacity compares the share of the busiest host with the limit, which a number of hosts exceed.

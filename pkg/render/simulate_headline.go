@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // headline is the first line of a report or of one of its parts, and the sentences that explain it.
@@ -232,7 +233,7 @@ func describeUntroubled(answers []*answer) string {
 		text = "whether requests are lost is not known"
 	case len(served) == 0:
 		text = "the proxy answers requests itself" + scope(traced)
-	case slices.ContainsFunc(traced, (*answer).hasFailedHosts): // otherwise the claim would rest on no more than a default
+	case slices.ContainsFunc(traced, (*answer).hasHostsOutOfService): // otherwise the claim would rest on no more than a default
 		text = "no requests are dropped or go to failed hosts"
 		if len(unknown) > 0 {
 			text += scope(traced)
@@ -283,7 +284,12 @@ func describeSpread(answers []*answer) string {
 	}
 }
 
-func (a *answer) hasFailedHosts() bool { return slices.ContainsFunc(pointersTo(a.Endpoints), isDead) }
+func (a *answer) hasHostsOutOfService() bool {
+	return slices.ContainsFunc(pointersTo(a.Endpoints), func(e *simulate.Endpoint) bool {
+		isDrained := e.Health == "DRAINING" && e.Share == 0
+		return isDead(e) || (isDrained && len(a.WhatIfs) > 0)
+	})
+}
 
 func (a *answer) isUntraced() bool { return a.Untraced > 0 || !hasShares(a.Result) }
 

@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -73,6 +74,8 @@ func describeRank(failures []simulate.Failure) string {
 	}
 	return fmt.Sprintf("the worst case, tied with %d more", ties)
 }
+
+func isSameShare(a, b float64) bool { return math.Abs(a-b) <= roundingError }
 
 func survivorLoad(r *simulate.Result, f simulate.Failure) string {
 	if f.Hottest == nil {
