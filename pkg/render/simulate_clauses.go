@@ -50,8 +50,8 @@ func (a *answer) describeLocalities(p *simulate.Priority) string {
 	return joinWithAnd(clauses)
 }
 
-// describeInFull returns the consequence for a line about one subject. A summary leaves out these clauses, which would seem
-// to hold for all subjects.
+// describeInFull returns the consequence for a line about one subject. A summary leaves out the keys and the detection,
+// which would seem to hold for all subjects.
 func (a *answer) describeInFull() string {
 	if len(a.Failures) > 0 || a.LocalityWeighted != nil {
 		return a.consequence.details

@@ -233,7 +233,7 @@ func describeUntroubled(answers []*answer) string {
 		text = "whether requests are lost is not known"
 	case len(served) == 0:
 		text = "the proxy answers requests itself" + scope(traced)
-	case slices.ContainsFunc(traced, (*answer).hasHostsOutOfService): // otherwise the claim would rest on no more than a default
+	case slices.ContainsFunc(traced, (*answer).hasFailedHosts), isCleanDrain(traced): // otherwise the claim would rest on no more than a default
 		text = "no requests are dropped or go to failed hosts"
 		if len(unknown) > 0 {
 			text += scope(traced)
@@ -284,11 +284,15 @@ func describeSpread(answers []*answer) string {
 	}
 }
 
-func (a *answer) hasHostsOutOfService() bool {
-	return slices.ContainsFunc(pointersTo(a.Endpoints), func(e *simulate.Endpoint) bool {
-		isDrained := e.Health == "DRAINING" && e.Share == 0
-		return isDead(e) || (isDrained && len(a.WhatIfs) > 0)
-	})
+func (a *answer) hasFailedHosts() bool { return slices.ContainsFunc(pointersTo(a.Endpoints), isDead) }
+
+// isCleanDrain reports whether there are draining hosts after the what-ifs, and none of them gets requests.
+func isCleanDrain(answers []*answer) bool {
+	hasDrainingHosts := func(a *answer) bool {
+		return len(a.WhatIfs) > 0 && slices.ContainsFunc(a.Endpoints, func(e simulate.Endpoint) bool { return e.Health == "DRAINING" })
+	}
+	usesThem := func(a *answer) bool { return isFailing(a.Result) }
+	return slices.ContainsFunc(answers, hasDrainingHosts) && !slices.ContainsFunc(answers, usesThem)
 }
 
 func (a *answer) isUntraced() bool { return a.Untraced > 0 || !hasShares(a.Result) }
