@@ -190,9 +190,10 @@ func distinctNames(answers []*answer) []string {
 	return slices.Compact(slices.Sorted(slices.Values(grouping.Map(answers, (*answer).nameWithMatch))))
 }
 
-// nameWithMatch adds the requests that a route matches, because its name may be no more than a position.
+// nameWithMatch adds the requests that a route matches after a what-if, because its name may be no more than a position.
 func (a *answer) nameWithMatch() string {
-	if a.Route == nil || a.Route.Request != "" || len(a.Route.Matches) != 1 {
+	isWholeRoute := a.Route != nil && a.Route.Request == "" && len(a.Route.Matches) == 1
+	if !isWholeRoute || len(a.WhatIfs) == 0 {
 		return a.name()
 	}
 	if match := a.Route.Matches[0].Match; match != "" {
