@@ -234,7 +234,7 @@ func describeUntroubled(answers []*answer) string {
 		text = "whether requests are lost is not known"
 	case len(served) == 0:
 		text = "the proxy answers requests itself" + scope(traced)
-	case slices.ContainsFunc(traced, (*answer).hasFailedHosts), isCleanDrain(traced): // otherwise the claim would rest on no more than a default
+	case canRuleOutLoss(traced):
 		text = "no requests are dropped or go to failed hosts"
 		if len(unknown) > 0 {
 			text += scope(traced)
@@ -283,6 +283,16 @@ func describeSpread(answers []*answer) string {
 	default:
 		return fmt.Sprintf("%d to %d endpoints share all requests", least, most)
 	}
+}
+
+// canRuleOutLoss reports whether a summary may say that no requests are lost. Without failed or drained hosts, the claim would
+// rest on no more than a default. Without a route, the shares leave out the other subsets of a cluster.
+func canRuleOutLoss(answers []*answer) bool {
+	hasOtherSubsets := func(a *answer) bool { return a.Subset != nil && a.Route == nil }
+	if slices.ContainsFunc(answers, hasOtherSubsets) {
+		return false
+	}
+	return slices.ContainsFunc(answers, (*answer).hasFailedHosts) || isCleanDrain(answers)
 }
 
 func (a *answer) hasFailedHosts() bool { return slices.ContainsFunc(pointersTo(a.Endpoints), isDead) }
