@@ -50,7 +50,7 @@ func TestFetchAndWatchExplainRefusals(t *testing.T) {
 	}{
 		"credentials":   {refusingREST(t, http.StatusUnauthorized), "--bearer-token-file", "--node-id"},
 		"default node":  {refusingREST(t, http.StatusNotFound), "--transport rest --plaintext --bootstrap FILE", "--authority"},
-		"own node":      {append(refusingREST(t, http.StatusNotFound), "--node-id=edge"), "404", "--bootstrap"},
+		"own node":      {append(refusingREST(t, http.StatusNotFound), "--node-id=edge"), "HTTP status 404", "--bootstrap"},
 		"stream":        {refusingGRPC(t, codes.NotFound), "--node-id", "--authority"},
 		"unimplemented": {refusingGRPC(t, codes.Unimplemented), "--authority", "--node-id"},
 		"plaintext":     {refusingGRPC(t, codes.Unauthenticated), "--bearer-token-file", "--cert"},
