@@ -49,6 +49,24 @@ type notes struct {
 	marker string // as in paragraph; noteMarker if empty
 }
 
+// facts are labelled lines below a title. Text aligns them, and wraps them on a terminal.
+type facts []fact
+
+// fact is a label with a text, or with a list. A list is joined by commas, and is broken between its items if possible.
+type fact struct {
+	label string
+	items []string
+}
+
+// add appends a fact without its empty items, unless all are empty.
+func (f *facts) add(label string, items ...string) {
+	if kept, _ := partition(items, func(item string) bool { return item != "" }); len(kept) > 0 {
+		*f = append(*f, fact{label, kept})
+	}
+}
+
+func (f fact) text() string { return lineJoiner.Replace(strings.Join(f.items, ", ")) }
+
 // gap is an empty line between two blocks of text. The other formats space their blocks themselves.
 type gap struct{}
 
@@ -63,6 +81,7 @@ func (blocks) isBlock()    {}
 func (heading) isBlock()   {}
 func (paragraph) isBlock() {}
 func (notes) isBlock()     {}
+func (facts) isBlock()     {}
 func (grid) isBlock()      {}
 func (gap) isBlock()       {}
 func (verbatim) isBlock()  {}

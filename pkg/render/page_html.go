@@ -3,6 +3,7 @@ package render
 import (
 	"math"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
 )
 
@@ -20,12 +21,18 @@ func addToHTML(s *htmlreport.Section, page ...block) {
 			}
 		case notes:
 			s.Assumptions = append(s.Assumptions, b.texts...)
+		case facts:
+			s.Lead.Facts = append(s.Lead.Facts, b.html()...)
 		case grid:
 			if len(b.rows) > 0 {
 				s.Tables = append(s.Tables, b.html())
 			}
 		}
 	}
+}
+
+func (f facts) html() []htmlreport.Fact {
+	return grouping.Map(f, func(f fact) htmlreport.Fact { return htmlreport.Fact{Label: f.label, Text: f.text()} })
 }
 
 func (c gridCell) html() htmlreport.Cell {

@@ -98,6 +98,12 @@ func (m markdownWriter) block(b block) string {
 			each.add(paragraph{marker: cmp.Or(b.marker, noteMarker), text: plain(note)})
 		}
 		return m.render(each...)
+	case facts:
+		var each blocks
+		for _, f := range b {
+			each.add(paragraph{marker: "- ", text: spans{strong(f.label + ":"), {text: " " + f.text()}}})
+		}
+		return m.render(each...)
 	case grid:
 		return m.table(b)
 	case collapsible:

@@ -165,3 +165,30 @@ a-long-name.example:80  fine   -
 		checkLayout(t, Options{Width: 44}, g, want)
 	}
 }
+
+func TestFacts(t *testing.T) {
+	var list facts
+	list.add("source", "a_b\x1b.yaml")
+	list.add("left out", "")
+	list.add("checks", "interval 1s", "", "timeout 2s", "path /")
+	list.add("because", "a long reason wraps at any space")
+
+	checkLayout(t, Options{Width: 32}, list, `
+  source   a_b\x1b.yaml
+  checks   interval 1s,
+           timeout 2s, path /
+  because  a long reason wraps
+           at any space
+`)
+	checkLayout(t, Options{}, list[1:2], "  checks  interval 1s, timeout 2s, path /\n")
+
+	if got, want := (markdownWriter{}).render(list[:1]), `- **source:** a\_b\\x1b.yaml`+"\n"; got != want {
+		t.Errorf("Markdown is %q, want %q", got, want)
+	}
+
+	var section htmlreport.Section
+	addToHTML(&section, list[1:2])
+	if diff := cmp.Diff([]htmlreport.Fact{{Label: "checks", Text: "interval 1s, timeout 2s, path /"}}, section.Lead.Facts); diff != "" {
+		t.Errorf("HTML (-want +got):\n%s", diff)
+	}
+}

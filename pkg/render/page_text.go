@@ -47,6 +47,8 @@ func (t *textWriter) write(page ...block) {
 			for _, note := range b.texts {
 				t.paragraph(paragraph{prefix: b.indent + "note: ", text: plain(note), wrap: b.wrap})
 			}
+		case facts:
+			t.facts(b)
 		case grid:
 			t.grid(b)
 		case gap:
@@ -108,6 +110,40 @@ func (t *textWriter) paragraph(p paragraph) {
 		text = text[:lastStart] + "\n" + strings.Replace(text[lastStart:], "  ", "", 1)
 	}
 	t.wrapped(printable(p.prefix), text, p.hang, width)
+}
+
+func (t *textWriter) facts(list facts) {
+	labelWidth := 0
+	for _, f := range list {
+		labelWidth = max(labelWidth, len(f.label))
+	}
+
+	for _, f := range list {
+		prefix := "  " + t.span(span{text: f.label, style: dim}) + spaces(labelWidth-len(f.label)+columnGap)
+		text := printable(f.text())
+		if t.Width > 0 {
+			text = breakBetween(f.items, t.Width-textwrap.Width(prefix))
+		}
+		t.wrapped(prefix, text, 0, t.Width)
+	}
+}
+
+// breakBetween escapes and joins the items of a list. An item that would exceed the width starts a new line.
+func breakBetween(items []string, width int) string {
+	var lines []string
+	for i, item := range items {
+		item = oneLine(item)
+		if i < len(items)-1 {
+			item += ","
+		}
+
+		if last := len(lines) - 1; last >= 0 && textwrap.Width(lines[last]+" "+item) <= width {
+			lines[last] += " " + item
+		} else {
+			lines = append(lines, item)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // wrapped writes escaped text after a prefix, within a width unless that is 0.

@@ -14,16 +14,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// fact is one unescaped line about a result as a whole.
-type fact struct {
+// detailLine is one unescaped line about a result as a whole.
+type detailLine struct {
 	text  string
 	color style
 }
 
-type facts []fact
+type detailLines []detailLine
 
-func (f *facts) add(color style, format string, args ...any) {
-	*f = append(*f, fact{fmt.Sprintf(format, args...), color})
+func (f *detailLines) add(color style, format string, args ...any) {
+	*f = append(*f, detailLine{fmt.Sprintf(format, args...), color})
 }
 
 // factBlocks lists what neither the headline nor the table shows. verbose adds how the shares come about. Each line starts
@@ -33,7 +33,7 @@ func (a *answer) factBlocks(label string, verbose bool) (page blocks) {
 		return nil
 	}
 
-	var f facts
+	var f detailLines
 	r := a.Result
 	f.addOutcome(r)
 	f.addRoute(r)
@@ -73,7 +73,7 @@ func zoneModeWords(mode string) string {
 	return mode
 }
 
-func (f *facts) addRoute(r *simulate.Result) {
+func (f *detailLines) addRoute(r *simulate.Result) {
 	route := r.Route
 	if route == nil {
 		return
@@ -92,7 +92,7 @@ func (f *facts) addRoute(r *simulate.Result) {
 }
 
 // addDecisions adds the clusters, drops and priorities, in the order in which a request meets them.
-func (f *facts) addDecisions(r *simulate.Result) {
+func (f *detailLines) addDecisions(r *simulate.Result) {
 	if r.Cluster != nil {
 		f.add(unstyled, "%s cluster %s", r.Cluster.Type, r.Cluster.Name)
 	}
@@ -109,7 +109,7 @@ func (f *facts) addDecisions(r *simulate.Result) {
 }
 
 // addOutcome says what becomes of requests when endpoints refuse connections.
-func (f *facts) addOutcome(r *simulate.Result) {
+func (f *detailLines) addOutcome(r *simulate.Result) {
 	o := r.Outcome
 	if o == nil {
 		return
@@ -153,7 +153,7 @@ func detectionTime(d simulate.Detection, r *simulate.Result) string {
 }
 
 // addLoad adds the traffic between zones and the hottest host. before may be nil.
-func (f *facts) addLoad(r, before *simulate.Result) {
+func (f *detailLines) addLoad(r, before *simulate.Result) {
 	hottest := cmp.Or(r.Capacity, &simulate.Capacity{}).Hottest
 	if r.Fleet != nil {
 		hottest = r.Fleet.Hottest

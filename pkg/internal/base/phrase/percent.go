@@ -35,6 +35,19 @@ func PercentColumn(share float64) string {
 	return fmt.Sprintf("%.2f%%", 100*share)
 }
 
+// Share formats a share for a sentence beside a table. It has the digits of PercentColumn, without zeros at the end:
+// "50%", "12.5%", "4.76%", "0.025%".
+func Share(share float64) string {
+	return trimDecimals(strings.TrimSuffix(PercentColumn(share), "%")) + "%"
+}
+
+func trimDecimals(number string) string {
+	if !strings.Contains(number, ".") {
+		return number
+	}
+	return strings.TrimSuffix(strings.TrimRight(number, "0"), ".")
+}
+
 // ExactPercent formats a share that the user wrote, such as a limit. It keeps the millionths that Envoy's API allows.
 func ExactPercent(share float64) string { return significant(share, 6) }
 

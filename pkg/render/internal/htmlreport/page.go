@@ -31,8 +31,12 @@ type Page struct {
 type Lead struct {
 	Text, Detail string
 	Place        string // follows Text
+	Facts        []Fact
 	Alert        bool
 }
+
+// Fact is a labelled line below a lead.
+type Fact struct{ Label, Text string }
 
 // Section is the part of a page about one cluster or route.
 type Section struct {

@@ -1,0 +1,19 @@
+package phrase
+
+import "testing"
+
+func TestRate(t *testing.T) {
+	for rate, want := range map[float64]string{0: "0/s", 0.025: "0.025/s", 2.5: "2.5/s", 9.99: "10/s", 907.2: "907/s", 1594.29: "1594/s", 1e300: "1e+300/s"} {
+		if got := Rate(rate); got != want {
+			t.Errorf("Rate(%v) = %q, want %q", rate, got, want)
+		}
+	}
+}
+
+func TestShare(t *testing.T) {
+	for share, want := range map[float64]string{0: "0%", 0.00025: "0.025%", 1.0 / 21: "4.76%", 0.1: "10%", 0.125: "12.5%", 0.999999: ">99.99%", 1: "100%"} {
+		if got := Share(share); got != want {
+			t.Errorf("Share(%v) = %q, want %q", share, got, want)
+		}
+	}
+}
