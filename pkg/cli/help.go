@@ -64,6 +64,7 @@ func subNames(cmd *cobra.Command) (names []string) {
 // helpTopics are texts that hang on no command: commands that cannot be run, which Cobra lists apart.
 func helpTopics(root *cobra.Command) []*cobra.Command {
 	return []*cobra.Command{
+		{Use: optionsTopic, Short: "Input, proxy, Istio, connection and security flags", Long: optionsHelp},
 		{Use: "exit-codes", Short: "What the exit codes mean", Long: exitCodesHelp()},
 		{Use: "selectors", Short: "How endpoints are selected", Long: selectorsHelp},
 		{Use: "assertions", Short: "What --assert checks", Long: assertionsHelp},

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,8 +50,7 @@ func briefHelp(cmd *cobra.Command) string {
 func briefFlags(cmd *cobra.Command) string {
 	var rows [][2]string
 	for _, brief := range everydayFlags(cmd.Name()) {
-		name, _, _ := strings.Cut(brief.usage, " ")
-		f := cmd.Flags().Lookup(name)
+		f := cmd.Flags().Lookup(brief.name())
 		if f == nil {
 			continue
 		}
@@ -66,12 +64,9 @@ func briefFlags(cmd *cobra.Command) string {
 	return briefList("Everyday flags", rows)
 }
 
-// briefCommands lists the commands in the order in which a new user needs them.
 func briefCommands(root *cobra.Command) string {
-	order := strings.Fields("validate simulate diff why fetch watch status replay serve edit create convert format schema rules")
-	rank := func(cmd *cobra.Command) uint { return uint(slices.Index(order, cmd.Name())) } // the others come last
 	var rows [][2]string
-	for _, sub := range slices.SortedStableFunc(slices.Values(root.Commands()), func(a, b *cobra.Command) int { return cmp.Compare(rank(a), rank(b)) }) {
+	for _, sub := range orderedCommands(root) {
 		if sub.IsAvailableCommand() {
 			rows = append(rows, [2]string{sub.Name(), sub.Short})
 		}

@@ -1,8 +1,15 @@
 package cli
 
+import "strings"
+
 // briefFlag is a line of -h. usage is the flag's name and a word for its value. In the description, VALUES stands for the
 // values that the flag accepts.
 type briefFlag struct{ usage, description string }
+
+func (f briefFlag) name() string {
+	name, _, _ := strings.Cut(f.usage, " ")
+	return name
+}
 
 // everydayFlags returns the flags that -h lists for a command: those that its ordinary runs and its hints need.
 func everydayFlags(command string) []briefFlag {
@@ -34,9 +41,11 @@ func everydayFlags(command string) []briefFlag {
 			{"name NAME", "simulate only this assignment or cluster"},
 			cluster,
 			route,
-			{"fail SELECTOR[=P%]", "mark these hosts, or P% of them, as unhealthy"},
-			{"unreachable SELECTOR", "make these hosts refuse connections"},
-			{"sweep SELECTOR", "fail 0 to 100% of these hosts, step by step"},
+			{"fail SELECTOR[=P%]", "mark these endpoints, or P% of them, as unhealthy"},
+			{"unreachable SELECTOR", "make these endpoints refuse connections"},
+			{"set-weight SELECTOR=N", "give these endpoints the weight N"},
+			{"set-drop CATEGORY=P%", "drop P% of the requests"},
+			{"sweep SELECTOR", "fail 0 to 100% of these endpoints, step by step"},
 			{"failures KIND", "fail each in turn: VALUES"},
 			{"max-failed PERCENT", "exit 1 if more requests than this fail"},
 			output,

@@ -68,16 +68,23 @@ func wrapExamples(examples string) string {
 	return strings.Join(lines, "\n")
 }
 
+// flagGroup is a heading in the help, and the names of its flags.
+type flagGroup struct{ title, flags string }
+
 // flagGroups are the headings of flags in the help. Other flags come first, under "Flags".
-var flagGroups = []struct{ title, flags string }{
+var flagGroups = []flagGroup{
 	{"What-if flags", "fail set-health set-weight set-locality-weight set-drop unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor as-documented compare sweep"},
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
-	{"Istio flags", "workload all-workloads zones istiod-env"},
 	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
 	{"Gate flags", "base max-load max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
+}
+
+// sharedFlagGroups are the headings of the flags that the options topic lists for all commands.
+var sharedFlagGroups = []flagGroup{
 	{"Input flags", "include exclude input-format input-shape api-version path-map var env-file max-bytes"},
 	{"Proxy flags", "client envoy-version custom-type cluster cluster-origin source expect-name unknown-fields node-id node-cluster node-locality node-metadata local-cluster runtime resolve"},
+	{"Istio flags", "workload all-workloads zones istiod-env"},
 	{"Connection flags", "kubeconfig context bootstrap as transport transport-version resource-version service ack retry timeout connect-timeout cluster-wait keepalive refresh-delay max-msg-size authority header"},
 	{"Security flags", "plaintext insecure cacert cert key client-ca servername bearer-token-file"},
 }
@@ -94,7 +101,7 @@ func writeFlags(b *strings.Builder, heading string, set *pflag.FlagSet) {
 	titles, sections := []string{heading}, map[string]string{}
 	titleOf := map[string]string{}
 	if len(flags) > maxUngrouped {
-		for _, g := range flagGroups {
+		for _, g := range slices.Concat(flagGroups, sharedFlagGroups) {
 			titles = append(titles, g.title)
 			for name := range strings.FieldsSeq(g.flags) {
 				titleOf[name] = g.title

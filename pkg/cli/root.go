@@ -144,9 +144,9 @@ func NewRoot(env *Env) *cobra.Command {
 		root.AddCommand(cmd)
 	}
 	root.AddGroup(
-		&cobra.Group{ID: groupCheck, Title: "Check and simulate:"},
-		&cobra.Group{ID: groupLive, Title: "Debug control planes and proxies:"},
 		&cobra.Group{ID: groupAuthor, Title: "Write assignments:"},
+		&cobra.Group{ID: groupCheck, Title: "Compare and explain:"},
+		&cobra.Group{ID: groupLive, Title: "Debug control planes and proxies:"},
 	)
 	root.AddCommand(helpTopics(root)...)
 	env.loadConfigs(root)
@@ -163,7 +163,7 @@ func newRoot(env *Env) *cobra.Command {
 		Long: `edsctl tells you what Envoy and gRPC will do with endpoint assignments (ClusterLoadAssignment, EDS): whether they accept
 them, and where the traffic goes. It does not need either to be installed.`,
 		Example: `  edsctl validate envoy.yaml
-  edsctl simulate envoy.yaml --fail zone=a --compare
+  edsctl simulate envoy.yaml --fail zone=a
   edsctl fetch 127.0.0.1:18000 -o table
   edsctl edit eds.yaml drain 192.0.2.7:8080`,
 		Args: unknownCommand,
