@@ -23,7 +23,10 @@ archives:
     ids: [edsctl-istio]
     name_template: "edsctl-istio_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     formats: [tar.gz]
-    files: [LICENSE, NOTICE]
+    files:
+      - LICENSE
+      - NOTICE
+      - {src: bin/_licenses/edsctl-istio, dst: licenses}
   - id: edsctl
     ids: [edsctl]
     formats: [tar.gz]
@@ -34,6 +37,8 @@ archives:
       - NOTICE
       - README.md
       - CHANGELOG.md
+      - docs/upgrading.md
+      - {src: bin/_licenses/edsctl, dst: licenses}
       - {src: bin/completions/*, dst: completions, strip_parent: true}
       - {src: bin/man/*, dst: man, strip_parent: true}
 nfpms:
@@ -49,6 +54,7 @@ nfpms:
     contents:
       - {src: LICENSE, dst: /usr/share/doc/edsctl-istio/copyright}
       - {src: NOTICE, dst: /usr/share/doc/edsctl-istio/NOTICE}
+      - {src: bin/_licenses/edsctl-istio, dst: /usr/share/doc/edsctl-istio/licenses, type: tree}
   - id: edsctl
     ids: [edsctl]
     formats: [deb]
@@ -59,6 +65,7 @@ nfpms:
     contents:
       - {src: LICENSE, dst: /usr/share/doc/edsctl/copyright}
       - {src: NOTICE, dst: /usr/share/doc/edsctl/NOTICE}
+      - {src: bin/_licenses/edsctl, dst: /usr/share/doc/edsctl/licenses, type: tree}
       - {src: bin/man/*, dst: /usr/share/man/man1/}
       - {src: bin/completions/edsctl.bash, dst: /usr/share/bash-completion/completions/edsctl}
       - {src: bin/completions/edsctl.zsh, dst: /usr/share/zsh/vendor-completions/_edsctl}

@@ -6,6 +6,7 @@ GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 GREMLINS ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
 ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GOVULNCHECK ?= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0
+GO_LICENSES ?= github.com/google/go-licenses/v2@v2.0.1
 VERSION ?= $(shell sed -n 's/^var version = "\(.*\)"$$/\1/p' cmd/edsctl/version.go)
 COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
 LINKFLAGS = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
@@ -30,7 +31,7 @@ MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/rewrite engine/hostload)
 
 .PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
-.PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes
+.PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes licenses
 
 # Envoy's API takes minutes to compile, and any other compiler flag or CGO_ENABLED would compile it again. So these targets keep
 # Go's defaults and share the build cache with a plain go run, go install or go test. Packages and benchmarks have their own settings.
@@ -95,8 +96,13 @@ man:
 	rm -rf bin/man
 	SOURCE_DATE_EPOCH=$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct)} $(GO) run -ldflags '$(LINKFLAGS)' ./internal/manpages bin/man
 
+# The tool is installed, because go run would compile it for each GOOS that the script sets.
+licenses:
+	GOBIN='$(CURDIR)/bin/tools' $(GO) install $(GO_LICENSES)
+	.ci/collect-licenses '$(CURDIR)/bin/tools/go-licenses'
+
 # What the packages hold besides the programs.
-dist-files: build man
+dist-files: build man licenses
 	mkdir -p bin/completions
 	for shell in bash zsh fish; do bin/edsctl completion $$shell >bin/completions/edsctl.$$shell || exit 1; done
 	bin/edsctl completion powershell >bin/completions/edsctl.ps1
@@ -111,10 +117,10 @@ test-dist: dist-files
 	VERSION=$(VERSION) $(GORELEASER) release --snapshot --clean --config bin/goreleaser.yaml
 	.ci/test-dist
 
-# Prints the top section of the changelog, unless TAG is for another version.
+# Prints the top section of the changelog, unless TAG is for another version. Its links must work outside the repository.
 release-notes:
 	@test "$$TAG" = 'v$(VERSION)' || { echo "the tag is '$$TAG', but must be v$(VERSION) to match cmd/edsctl/version.go" >&2; exit 1; }
-	@awk '/^## / { section++; next } section == 1' CHANGELOG.md
+	@awk '/^## / { section++; next } section == 1' CHANGELOG.md | sed 's|](docs/|](https://github.com/edsctl/edsctl/blob/v$(VERSION)/docs/|g'
 
 # The pages about Istio are rewritten only after make build-istio.
 docs:
