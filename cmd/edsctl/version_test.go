@@ -41,6 +41,9 @@ func TestReleaseNotes(t *testing.T) {
 	if err != nil || !strings.Contains(notes, "\n- ") || strings.Contains(notes, "\n## ") {
 		t.Errorf("want one section of the changelog, got %v:\n%s", err, notes)
 	}
+	if link := "/blob/v" + version + "/docs/upgrading.md#"; !strings.Contains(notes, link) {
+		t.Errorf("the notes do not link to %s:\n%s", link, notes)
+	}
 	for _, tag := range []string{"", version, "v0.4.0", "v" + version + "-rc1"} {
 		if out, err := releaseNotes(tag); err == nil || !strings.Contains(out, "must be v"+version) {
 			t.Errorf("the tag %q was not refused: %v\n%s", tag, err, out)
