@@ -312,9 +312,13 @@ func (o *liveOptions) readClient(ctx context.Context, say *remarks, in *liveInpu
 	return c.MissingError(render.OneLine(in.Name), in.snapshot.Missing(c.Names))
 }
 
-// notesAbout prints notes, each after the argument that it is about unless that is empty.
+// notesAbout prints notes, each after the argument that it is about unless that is empty. Routine ones need -v.
 func (r *remarks) notesAbout(arg string, notes diag.Notes) {
+	verbose, _ := r.cmd.Flags().GetCount("verbose") // r.verbose is set only where -v also logs requests
 	for _, note := range notes {
+		if note.Routine && verbose == 0 {
+			continue
+		}
 		note.File = arg
 		r.note(note.Format(adviceFor(r.cmd)))
 	}

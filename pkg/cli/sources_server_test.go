@@ -54,7 +54,7 @@ func TestValidateAsksAsTheClient(t *testing.T) {
 		{"no API listener", envoy, ordinaryADS, " --as=grpc", 1, "has no api_listener"},
 		{"Envoy's clusters judged for gRPC", envoy, ordinaryADS, " --client=grpc", 0, "lists no API listener"},
 		{"no cache for routes", envoy, muxWithoutRoutes, "", 1, `does not answer the request for route configuration "main"`},
-		{"no listeners", envoy.without("lds", "rds"), ordinaryADS, " --transport=delta", 0, "the server has no listeners for this node"},
+		{"no listeners", envoy.without("lds", "rds"), ordinaryADS, " --transport=delta -v", 0, "the server has no listeners for this node"},
 		{"ADS mode and one target", proxyless, cacheInADSMode, "/shop --as=grpc", 0, "1 assignment"},
 		{"ADS mode and one of two targets", twoTargets, cacheInADSMode, "/shop --as=grpc", 1, `withholds listener "shop" .* "cart"`},
 		{"ADS mode and any of two targets", twoTargets, cacheInADSMode, " --client=grpc", 1, "ads=false"},

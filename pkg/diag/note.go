@@ -24,6 +24,9 @@ type Note struct {
 	Source string
 	// Rule is the rule whose finding says the same, if there is one. A report that has the finding omits the note.
 	Rule string
+	// Routine is set if sound input often gets the note, and nothing in the input suggests that it changes a figure. Text shows
+	// it only on request.
+	Routine bool
 
 	format string // of Text; tells apart the statements that share a code
 }

@@ -123,8 +123,19 @@ func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Opti
 			t.LocalityWeighted = &weighted
 		}
 	}
+	t.weighMissingCluster()
 	r.Traffic = append(r.Traffic, t)
 	return nil
+}
+
+// weighMissingCluster makes the note about a missing cluster routine, unless the shares depend on one of its settings.
+func (t *Traffic) weighMissingCluster() {
+	matters := t.LocalityWeighted != nil || t.Before.UsesPanic() || t.After.UsesPanic()
+	for i, n := range t.notes {
+		if n.Code == "no-cluster" {
+			t.notes[i].Routine = !matters
+		}
+	}
 }
 
 func (r *Result) simulate(p Pair, client diag.Client, before, after *simulate.Options) (Traffic, error) {

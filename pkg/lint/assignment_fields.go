@@ -80,6 +80,11 @@ func staleAfterChecks(c *Context, report func(diag.Problem)) {
 		p.Rule = "stale-after-removes"
 		p.Message = fmt.Sprintf("if no new assignment arrives within %s, Envoy removes all endpoints", d.AsDuration())
 	}
+	if c.ClusterType() != TypeEDS || c.InLoadAssignment() {
+		p.Message = "endpoint_stale_after has no effect, because these endpoints do not come from EDS"
+		p.Hint = "remove it"
+		p.Envoy = diag.Override{Effect: new(diag.Ignore)}
+	}
 	report(p)
 }
 

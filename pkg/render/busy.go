@@ -30,7 +30,7 @@ func dependsOnLoad(t *diff.Traffic) bool {
 func idleCaveat(subjects []impact.Subject) string {
 	for _, s := range subjects {
 		if s.Result != nil && slices.ContainsFunc(s.Result.Traffic, func(t diff.Traffic) bool { return dependsOnLoad(&t) }) {
-			return " while the hosts are idle; the shares differ under load"
+			return " while the endpoints are idle; the shares differ under load"
 		}
 	}
 	return ""

@@ -132,13 +132,13 @@ func (b brief) whyItPasses() string {
 	load := b.HighestLoad
 	switch {
 	case b.MaxShift != nil && b.LargestShift > roundingError:
-		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.PercentColumn(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
+		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.Share(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
 	case !slices.ContainsFunc(b.Subjects, func(s impact.Subject) bool { return largestMoveOf(&s) > roundingError }):
 		return text + ", and no existing traffic moves"
 	case load != nil && !load.Exceeds(1):
-		return text + ", and no host gets more than its usual load"
+		return text + ", and no endpoint gets more than its usual load"
 	case load != nil && b.MaxLoad != nil:
-		return fmt.Sprintf("%s, and no host gets more than %g times its usual load", text, *b.MaxLoad)
+		return fmt.Sprintf("%s, and no endpoint gets more than %g times its usual load", text, *b.MaxLoad)
 	}
 	return text
 }

@@ -175,7 +175,7 @@ func sharedNotes(parts []noted, showAll bool) (notes diag.Notes) {
 
 // withoutSourceNotes returns a copy of the diff without the notes that name the files of clusters and nodes. They stay if
 // only one version of an assignment takes its cluster from another file, because that can surprise.
-// It also cuts the clients' messages to their cause.
+// It also omits routine notes, and cuts the clients' messages to their cause.
 func (d *Diff) withoutSourceNotes() *Diff {
 	out := *d
 	out.Assignments = slices.Clone(d.Assignments)
@@ -187,11 +187,11 @@ func (d *Diff) withoutSourceNotes() *Diff {
 			t := &a.Traffic[j]
 			t.OldMessage = phrase.LastClause(t.OldMessage)
 			t.NewMessage = phrase.LastClause(t.NewMessage)
-			if needsSourceNotes(t) {
-				continue
-			}
 
-			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Source != "" })
+			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Routine })
+			if !needsSourceNotes(t) {
+				kept = slices.DeleteFunc(kept, func(n diag.Note) bool { return n.Source != "" })
+			}
 			t.Notes = nil
 			t.AddNotes(kept...)
 		}

@@ -48,7 +48,7 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	if t.Unit == simulate.UnitConnections {
 		detail = joinNonEmpty(", ", "new connections", detail)
 	}
-	client := joinNonEmpty(", ", t.Client, policies(t), detail)
+	client := joinNonEmpty(", ", clientTitle(t.Client), policies(t), detail)
 	verdict := verdictShift(t)
 	switch title := "traffic (" + client + ")"; {
 	case p.medium == inMarkdown:
@@ -165,7 +165,7 @@ func shiftRemarks(t *diff.Traffic) (lines []string) {
 		lines = append(lines, busyshare.Summary(t.After))
 	}
 	if t.KeysMoved != nil {
-		lines = append(lines, phrase.PercentColumn(*t.KeysMoved)+" of the hash keys move to another endpoint")
+		lines = append(lines, phrase.Share(*t.KeysMoved)+" of the hash keys move to another endpoint")
 	}
 	return lines
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -36,8 +35,12 @@ type shiftRow struct {
 
 func priorityName(priority uint32) string { return fmt.Sprintf("priority %d", priority) }
 
+// localityName leaves out priority 0, which is the only one in most clusters.
 func localityName(priority uint32, id simulate.LocalityID) string {
-	return fmt.Sprintf("P%d %s", priority, phrase.Place(id))
+	if priority == 0 {
+		return localityLabel(id)
+	}
+	return localityLabel(id) + " in " + priorityName(priority)
 }
 
 // shiftRows are the lines of the traffic table, the sums first.

@@ -38,10 +38,10 @@ func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
 		}
 	}
 	if moved > 0 {
-		parts = append(parts, phrase.Percent(moved)+" of requests move")
+		parts = append(parts, phrase.Share(moved)+" of requests move")
 	}
 	if failing > 0 {
-		parts = append(parts, phrase.Percent(failing)+" of requests fail or go to hosts that are down")
+		parts = append(parts, phrase.Share(failing)+" of requests fail or go to unhealthy endpoints")
 	}
 	return parts
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// omitExpectedSources removes the notes about the files that were used, unless the choice could surprise: the file is in
-// another part of the tree than the assignment, or the same assignment is also shown with another file.
+// omitExpectedSources removes the routine notes. It also removes those about the files that were used, unless the choice could
+// surprise: the file is in another part of the tree than the assignment, or the same assignment is also shown with another file.
 func omitExpectedSources(parts []noted) {
 	type choice struct{ name, place, subject, code string }
 	choiceIn := func(part *noted, n partNote) (c choice, file string) {
@@ -34,7 +34,7 @@ func omitExpectedSources(parts []noted) {
 		part.notes = slices.DeleteFunc(part.notes, func(n partNote) bool {
 			c, file := choiceIn(part, n)
 			if file == "" || varies[c] {
-				return false
+				return n.Routine
 			}
 			return isAtOrAbove(file, part.file) || isAtOrAbove(part.file, file)
 		})

@@ -135,6 +135,9 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 		text = append(text, span{text: ", and loads nothing from a CDS file that it cannot parse"})
 	} else if acceptsRest {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
+		if v.needsXDS(client, hasErrors) {
+			text = append(text, span{text: " (bare assignments over xDS)"})
+		}
 	}
 
 	if end != "" {

@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -21,10 +20,6 @@ func (v *Validation) summary(omitted omissions) spans {
 		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
 	}
 
-	passesForEnvoy := counts[diag.Error] == 0 && slices.Contains(v.Clients, diag.Envoy) && v.countVerdicts(diag.Envoy, diag.Accept) > 0
-	if v.HasBareFile && passesForEnvoy {
-		text = append(text, span{text: " Bare assignments load only from a control plane."})
-	}
 	if n := v.countFixable(); n > 0 {
 		text = append(text, span{text: " --fix can repair " + escape.Count(n, "finding") + "."})
 	}
@@ -151,6 +146,9 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 			lead += "still "
 		}
 		text = append(text, span{text: lead}, verdictSpan(kind), span{text: " " + someOf(n, total)})
+		if kind == diag.Accept && v.needsXDS(client, hasErrors) {
+			text = append(text, span{text: " over xDS"})
+		}
 	}
 	if len(text) > 0 {
 		text = append(text, span{text: v.notChecked(client) + "."})
@@ -165,6 +163,11 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 		text = append(text, span{text: fmt.Sprintf(" The other %d were not checked for %s.", n, title)})
 	}
 	return text
+}
+
+// needsXDS reports whether a pass holds only if a control plane sends the bare assignments, which Envoy cannot load from a file.
+func (v *Validation) needsXDS(client diag.Client, hasErrors bool) bool {
+	return v.HasBareFile && client == diag.Envoy && !hasErrors
 }
 
 // someOf names n of the things that were just counted.

@@ -62,7 +62,9 @@ func (s *run) noteMissingCluster(r *eds.Resource) {
 		s.result.ask(diag.NeedsLocalityMode, "no-cluster",
 			"no cluster was given, so default settings are assumed, which ignore locality weights")
 	case len(groups) > 1 || isOneGroupOfSeveral:
-		s.result.ask(diag.NeedsCluster, "no-cluster", "no cluster was given, so default settings are assumed")
+		s.result.AddNotes(diag.Note{
+			Code: "no-cluster", Text: "no cluster was given, so default settings are assumed", Needs: diag.NeedsCluster, Routine: true,
+		})
 	}
 }
 
@@ -118,11 +120,15 @@ func (s *run) noteUnknownZone(in *envoy.Input, config *eds.PolicyConfig) {
 	}
 
 	lacksBootstrap := s.resource.Surroundings() == nil && s.result.Cluster != nil
-	mayBeZoneAware := config.Picker().ZoneAware.Path != nil || uint64(hosts) >= minClusterSize(in)
+	isConfigured := config.Picker().ZoneAware.Path != nil
+	mayBeZoneAware := isConfigured || uint64(hosts) >= minClusterSize(in)
 	switch {
 	case in.Local != nil || in.Policy.Name == envoy.LoadAwareLocality:
 		s.result.ask(diag.NeedsLocality, "no-node-locality", "the node's locality is not known, so no zone is preferred")
 	case lacksBootstrap && mayBeZoneAware:
-		s.result.ask(diag.NeedsZones, "no-bootstrap", "no bootstrap was given, so zone-aware routing is assumed to be off")
+		s.result.AddNotes(diag.Note{
+			Code: "no-bootstrap", Text: "no bootstrap was given, so zone-aware routing is assumed to be off",
+			Needs: diag.NeedsZones, Routine: !isConfigured,
+		})
 	}
 }

@@ -102,7 +102,9 @@ func (s *run) surroundingNotes(in *envoy.Input) {
 		s.result.note("partial-input", "a config dump shows DRAINING endpoints as UNHEALTHY; use 'edsctl fetch --admin URL' to tell them apart")
 	}
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {
-		s.result.note("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
+		note := diag.Notef("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
+		note.Routine = true
+		s.result.AddNotes(note)
 	}
 	if b := s.resource.Surroundings(); b != nil && len(in.Drops) > 0 {
 		if over := b.AggregateOf(s.cluster().GetName()); over != nil {

@@ -1,6 +1,8 @@
 package simulate
 
 import (
+	"slices"
+
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -272,3 +274,8 @@ type Step struct {
 
 // Accepted tells whether the client takes the assignment, so that the shares are those of its traffic.
 func (r *Result) Accepted() bool { return r.Verdict == "accept" }
+
+// UsesPanic reports whether some requests go to the endpoints of a priority that is in panic.
+func (r *Result) UsesPanic() bool {
+	return slices.ContainsFunc(r.Priorities, func(p Priority) bool { return p.Panic && p.Share > 0 })
+}

@@ -115,7 +115,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 		add("no-clusters", "%s", text)
 	}
 	if s.Client == diag.Envoy && f.HasNoListeners() {
-		add("no-listeners", "the server has no listeners for this node")
+		notes.Add(diag.Note{Code: "no-listeners", Text: "the server has no listeners for this node", Routine: !l.IsOwed(l.Listeners)})
 	}
 
 	isShown := map[string]bool{}

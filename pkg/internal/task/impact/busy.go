@@ -10,7 +10,7 @@ import (
 )
 
 // The load is not known, so a limit that only the shares under load exceed gives an advisory review.
-const checkBusy = "the hosts can serve their shares under load; " + busyshare.Remedy
+const checkBusy = "the endpoints can serve their shares under load; " + busyshare.Remedy
 
 // underLoad returns the traffic between busy hosts, or nil if the load makes no difference.
 func underLoad(t *diff.Traffic) *diff.Traffic {

@@ -180,7 +180,7 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 		reasons[shift].Load = load.Load
 		return load.Load, reasons
 	default:
-		load = load.asAdvice("that host can serve it")
+		load = load.asAdvice("that endpoint can serve it")
 	}
 	return load.Load, append(reasons, load)
 }
