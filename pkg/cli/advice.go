@@ -37,6 +37,9 @@ func adviceFor(cmd *cobra.Command) diag.Advice {
 		}
 	}
 
+	if cmd.Name() != "simulate" { // the others name the flag in their findings
+		delete(advice, diag.NeedsDocumented)
+	}
 	if advice[diag.NeedsLocalityMode] == "" && advice[diag.NeedsCluster] != "" {
 		advice[diag.NeedsLocalityMode] = advice[diag.NeedsCluster]
 	}

@@ -77,7 +77,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runCreate(cmd, env, &o, args) },
 	}
 	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(eds.V3))
-	o.profile.bind(cmd, "client", "envoy-version")
+	o.profile.bind(cmd, "client", "envoy-version", documentedFlag)
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
 	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
@@ -189,6 +189,13 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 		return errFindings()
 	}
 	item := rewrite.NewItem(assignment, made)
+	isDocumented, err := o.documentedFiles(cmd, env)
+	if err != nil {
+		return err
+	}
+	if o.file != "" {
+		o.asDocumented = isDocumented(o.file)
+	}
 	findings, err := rewrite.ReviewNew(item, t, o.resolve(env.clientGetenv()).Validation)
 	if err != nil {
 		return fmt.Errorf("create: %w", err)

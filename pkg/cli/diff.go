@@ -95,7 +95,7 @@ than doubles the load of a host.`,
 	o.gateOptions.bind(cmd)
 	o.inputOptions.bind(cmd)
 	o.bindRender(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
+	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type", documentedFlag)
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.callerOptions.bind(cmd)
 	noProject(cmd.Flags(), "node-locality")

@@ -25,10 +25,13 @@ type profile struct {
 	client, source, origin                string
 	envoyVersion, expectName, unknownKeys string
 	scope                                 string
+	asDocumented                          bool
 	customTypes                           []string
 	rules                                 map[string]diag.Severity
 	maxFindings                           *uint // nil for commands without the flag
 }
+
+const documentedFlag = "as-documented"
 
 const defaultMaxFindings uint = 25_000
 
@@ -92,6 +95,10 @@ func (p *profile) bind(cmd *cobra.Command, names ...string) {
 	if len(names) == 0 || slices.Contains(names, "custom-type") {
 		listVar(cmd.Flags(), &p.customTypes, "custom-type", "TYPE", "type that your build adds to Envoy, or a prefix that ends in * (repeatable)", parseCustomType)
 	}
+	if len(names) == 0 || slices.Contains(names, documentedFlag) {
+		cmd.Flags().BoolVar(&p.asDocumented, documentedFlag, false, "accept the parts of the original API that today's clients lack")
+		noEnv(cmd.Flags(), documentedFlag) // a setting that was meant for simulate must not make a check pass
+	}
 }
 
 var customTypePattern = regexp.MustCompile(`^(\S+/)?([\w.]+|[\w.]*\*)$`)
@@ -108,7 +115,7 @@ func pathFlags() (names []string) {
 	for _, f := range new(profile).flags() {
 		names = append(names, f.name)
 	}
-	return names
+	return append(names, documentedFlag)
 }
 
 // with returns the profile for one file: the overrides of the project's file in their order, where neither the command
@@ -126,7 +133,7 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 		}
 		for _, f := range p.flags() {
 			setting, ok := o.Flags[f.name]
-			if declared := flags.Lookup(f.name); !ok || declared == nil || isExplicit(declared) {
+			if !ok || !canOverride(flags, f.name) {
 				continue
 			}
 			text := strings.Join(setting.Values, ",")
@@ -142,8 +149,37 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 			}
 			*f.value = text
 		}
+		if setting, ok := o.Flags[documentedFlag]; ok && canOverride(flags, documentedFlag) {
+			text := strings.Join(setting.Values, ",")
+			var err error
+			if p.asDocumented, err = strconv.ParseBool(text); err != nil {
+				return p, flagValueError(setting.Where, text, errors.New("must be true or false"))
+			}
+		}
 	}
 	return p, nil
+}
+
+func canOverride(flags *pflag.FlagSet, name string) bool {
+	declared := flags.Lookup(name)
+	return declared != nil && !isExplicit(declared)
+}
+
+// documentedFiles returns the value of --as-documented for each file, for the commands that take no other override.
+func (p *profile) documentedFiles(cmd *cobra.Command, env *Env) (func(file string) bool, error) {
+	project, err := env.projectConfig()
+	if err != nil {
+		return nil, usageError(err)
+	}
+
+	base := profile{asDocumented: p.asDocumented, rules: map[string]diag.Severity{}}
+	if _, err := base.with(project.All(), cmd.Flags(), nil); err != nil {
+		return nil, err
+	}
+	return func(file string) bool {
+		own, _ := base.with(project.For(file), cmd.Flags(), nil) // checked above
+		return own.asDocumented
+	}, nil
 }
 
 // clients are those that --client selects.
@@ -176,6 +212,7 @@ func (p *profile) resolve(getenv func(string) string) workspace.Profile {
 			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.rules, Getenv: getenv,
 			MaxFindings:     int(*cmp.Or(p.maxFindings, new(defaultMaxFindings))),
 			CustomTypes:     p.customTypes,
+			AsDocumented:    p.asDocumented,
 			AssignmentsOnly: p.scope == "assignments",
 		},
 	}

@@ -54,7 +54,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runServe(cmd, env, &o, args) },
 	}
 	o.inputOptions.bind(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "envoy-version")
+	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "envoy-version", documentedFlag)
 	fs := cmd.Flags()
 	fs.StringVar(&o.clusterFile, "cluster", "", "file with the clusters to serve with the assignments")
 	fs.StringVar(&o.listen, "listen", "127.0.0.1:18000", "address to listen on, HOST:PORT or unix:PATH; port 0 picks a free port")
@@ -77,6 +77,9 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
 	config := reload.Config{Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.SetPartial}
+	if config.AsDocumented, err = o.documentedFiles(cmd, env); err != nil {
+		return err
+	}
 	if !o.noWatch {
 		config.Written = func(file string) bool { return files.Written(file) } // only a reload asks
 	}

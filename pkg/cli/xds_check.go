@@ -22,7 +22,7 @@ type xdsCheck struct {
 }
 
 func (c *xdsCheck) bind(cmd *cobra.Command) {
-	c.profile.bind(cmd, "client", "envoy-version", "unknown-fields")
+	c.profile.bind(cmd, "client", "envoy-version", "unknown-fields", documentedFlag)
 	c.clientFlag = cmd.Flags().Lookup("client")
 	enumVar(cmd, &c.validate, "validate", "on", []string{"on", "off"}, "validate the assignments")
 }

@@ -202,7 +202,7 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 	res.Assignment, res.Name = v3, v3.GetClusterName()
 	for _, path := range lost {
 		res.Problems = append(res.Problems, diag.Problem{
-			Rule: "disable-overprovisioning-removed", Path: path,
+			Rule: "disable-overprovisioning-removed", Path: path, RemovedAPI: true,
 			Message: "\"disable_overprovisioning\" does not exist in v3 and never had an effect in Envoy",
 			Envoy:   stage.UnknownField.Says(unknownNumberText("envoy.config.endpoint.v3.ClusterLoadAssignment.Policy", []string{envoyapi.AssignmentMessage}, []string{"5"})),
 		})

@@ -129,7 +129,7 @@ func (r *reader) decodeAssignment(n document.Node, p placement, firstWins bool) 
 	}
 	for _, path := range lost {
 		res.Problems = append(res.Problems, diag.Problem{
-			Rule: "disable-overprovisioning-removed", Path: path, Span: res.Span(path),
+			Rule: "disable-overprovisioning-removed", Path: path, Span: res.Span(path), RemovedAPI: true,
 			Message: "\"disable_overprovisioning\" does not exist in v3 and never had an effect in Envoy",
 			Envoy:   stage.UnknownField.Says("type envoy.config.endpoint.v3.ClusterLoadAssignment.Policy(envoy.config.endpoint.v3.ClusterLoadAssignment) with unknown field set {5}"),
 		})

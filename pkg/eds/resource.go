@@ -100,6 +100,10 @@ type Resource struct {
 	// Alternative is the same resource read with the other choice where both spellings of a field are present: Envoy
 	// chooses at random, and the verdict is that of the worse one. Usually nil.
 	Alternative *Resource
+	// Unresolved is set if the resource is read as the original API documents it, and is the resource as it was written.
+	Unresolved *Resource
+	// OldTypeRequested is set if the client asked a server for the v2 or v3alpha type, which is then not among the Problems.
+	OldTypeRequested bool
 	// Followed: it came from the EDS file that a bootstrap names.
 	Followed bool
 	// NamedBy is the entry of the cluster whose EDS file it stands in, with the problems of that cluster's own file; else nil.

@@ -176,10 +176,11 @@ func (r *reader) removedInText() {
 				res = other
 			}
 		}
+		envoyapi.SetDisableOverprovisioning(res.Assignment.GetPolicy(), true)
 		res.Problems = append(res.Problems, diag.Problem{
 			Rule: "disable-overprovisioning-removed", Span: r.text.Source.Span(m[2], m[3]), Path: envoyapi.DisableOverprovisioningPath,
 			Message: "\"disable_overprovisioning\" was removed in v3 and never had an effect in Envoy", Hint: "delete it",
-			Envoy: stage.Never.With(diag.None),
+			Envoy: stage.Never.With(diag.None), RemovedAPI: true,
 		})
 	}
 }

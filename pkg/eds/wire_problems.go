@@ -34,7 +34,8 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 		}
 		p := diag.Problem{Rule: "unknown-field", Path: path, Message: fmt.Sprintf("%s has no field number %s", m.Descriptor().Name(), strings.Join(numbers, ", "))}
 		if strings.HasSuffix(name, "ClusterLoadAssignment.Policy") && len(numbers) == 1 && numbers[0] == "5" {
-			p.Rule = "disable-overprovisioning-removed"
+			_, kind, _ := protowire.ConsumeTag(m.GetUnknown())
+			p.Rule, p.RemovedAPI = "disable-overprovisioning-removed", kind == protowire.VarintType
 			p.Message = "field 5 of the policy is v2's \"disable_overprovisioning\", which was removed in v3 and never had an effect in Envoy"
 		}
 		p.Envoy = stage.UnknownField.Says(unknownNumberText(name, parents, numbers))

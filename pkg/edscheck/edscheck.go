@@ -34,6 +34,9 @@ type Options struct {
 	EnvoyVersion int
 	// Getenv looks up the environment of a gRPC client. By default no variable is set.
 	Getenv func(string) string
+	// AsDocumented stands for a client that implements all of the original API: several drop categories, named endpoints and
+	// disable_overprovisioning. A known cluster still decides whether locality weights count.
+	AsDocumented bool
 	// WhatIf holds further inputs of a simulation, such as failed endpoints or the caller's locality. Its Check, EnvoyVersion
 	// and Getenv fields are replaced.
 	WhatIf *simulate.Options
@@ -50,7 +53,7 @@ func (o Options) check() error {
 }
 
 func (o Options) validation() validate.Options {
-	return validate.Options{Clients: []diag.Client{o.Client}, EnvoyVersion: o.EnvoyVersion, Getenv: o.Getenv}
+	return validate.Options{Clients: []diag.Client{o.Client}, EnvoyVersion: o.EnvoyVersion, Getenv: o.Getenv, AsDocumented: o.AsDocumented}
 }
 
 func (o Options) loader() *eds.Loader {

@@ -53,7 +53,7 @@ func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
 			c.result.note("grpc-bootstrap", "grpc-go rejects the lb_policy CLUSTER_PROVIDED of %s; the shares assume that a control plane sends ROUND_ROBIN instead", u.name)
 		}
 	}
-	if d, judged := c.o.decide(func() *eds.Resource { return &r }, c.client); judged {
+	if d, judged := c.o.decide(c.o.read(&r), c.client); judged {
 		c.reject(u, d)
 	}
 	return clusterOf(&r)
@@ -62,7 +62,7 @@ func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
 // envoyInputOf returns the hosts and settings of a cluster after the what-ifs.
 func (c *composite) envoyInputOf(u *upstream, t Target) (envoy.Input, error) {
 	s := c.newRun(u, &arrival{Target: t})
-	if err := s.prepare(u.resource); err != nil {
+	if err := s.prepare(s.o.read(u.resource)); err != nil {
 		return envoy.Input{}, err
 	}
 	in, _, err := s.envoyInput()

@@ -13,8 +13,10 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -32,14 +34,13 @@ type changedResource struct {
 func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 	out := changedResource{Resource: r}
 	edits := slices.ContainsFunc(o.Changes, func(c Change) bool { return c.Kind != Unreachable && c.Kind != SetAge })
-	documented := o.AsDocumented && o.OverprovisioningFactor == nil && disablesOverprovisioning(r)
-	if edits || len(o.Drops) > 0 || o.OverprovisioningFactor != nil || documented {
+	if edits || len(o.Drops) > 0 || o.OverprovisioningFactor != nil {
 		clone := *r
 		clone.Assignment = editable(r.Assignment)
 		if !hasUnhealthy(r.Assignment) {
 			clone.CoarseHealth = false // the health that a what-if sets is exact
 		}
-		if r.Original == proto.Message(r.Assignment) {
+		if r.Original == proto.Message(r.Assignment) || oldapi.IsResolved(r) {
 			clone.Original = clone.Assignment
 		}
 		out.Resource = &clone
@@ -65,11 +66,8 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 			}
 		}
 	}
-	factor := o.OverprovisioningFactor
-	if documented {
-		factor = new(uint32(documentedFactor))
-	}
-	if factor != nil {
+	if factor := o.OverprovisioningFactor; factor != nil {
+		envoyapi.SetDisableOverprovisioning(out.Assignment.GetPolicy(), false)
 		policyOf(out.Assignment).OverprovisioningFactor = wrapperspb.UInt32(*factor)
 	}
 	for _, d := range o.Drops {

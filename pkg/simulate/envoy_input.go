@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
@@ -18,8 +19,9 @@ import (
 // envoyContext is what decides where requests go beside the assignment. The zero value is a cluster without any
 // configuration, under the newest Envoy.
 type envoyContext struct {
-	version      int
-	asDocumented bool
+	version           int
+	asDocumented      bool
+	noGradualFailover bool // disable_overprovisioning is followed
 	// keepCopies: the cluster is STATIC or takes names from DNS, where copies of an address stay.
 	keepCopies bool
 	static     bool // the cluster is STATIC
@@ -72,6 +74,9 @@ func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Inp
 	}
 	if c.panicThreshold != nil {
 		in.HealthyPanicThreshold = c.panicThreshold
+	}
+	if c.noGradualFailover {
+		in.OverprovisioningFactor, in.WeightedPriorityHealth = oldapi.UnlimitedFactor, false
 	}
 	if c.overprovisioningFactor != nil {
 		in.OverprovisioningFactor = *c.overprovisioningFactor

@@ -17,7 +17,7 @@ func LocalityModeUnknown(r *eds.Resource, client diag.Client, o *Options) bool {
 		o = &Options{}
 	}
 
-	isDecided := r.Cluster != nil || o.LocalityWeighted != nil || o.AsDocumented
+	isDecided := r.Cluster != nil || o.LocalityWeighted != nil || o.followsOriginalAPI(r)
 	if client != diag.Envoy || isDecided || !r.Shows().Has(eds.ShowsPolicy) {
 		return false
 	}

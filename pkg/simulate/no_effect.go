@@ -8,8 +8,10 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -111,16 +113,16 @@ func (s *run) mayUseLocalityWeights() bool {
 // noteOverprovisioning names disable_overprovisioning if following it would change a share. loaded is the resource without
 // the what-ifs.
 func (s *run) noteOverprovisioning(loaded *eds.Resource) {
-	isOverridden := s.o.AsDocumented || s.o.OverprovisioningFactor != nil
-	if s.client != diag.Envoy || isOverridden || !disablesOverprovisioning(loaded) {
+	isOverridden := oldapi.IsResolved(loaded) || s.o.OverprovisioningFactor != nil
+	if s.client != diag.Envoy || isOverridden || !envoyapi.DisablesOverprovisioning(loaded.Assignment.GetPolicy()) {
 		return
 	}
 
 	o := *s.o
-	o.OverprovisioningFactor = new(uint32(documentedFactor))
+	o.OverprovisioningFactor = new(uint32(oldapi.UnlimitedFactor))
 	documented, err := s.rerun(loaded, o)
 	if err == nil && !documented.SameShares(s.result) {
-		s.result.note("overprovisioning-kept", "Envoy ignores disable_overprovisioning, which would change these shares; set overprovisioning_factor: 100 instead")
+		s.result.note("overprovisioning-kept", "Envoy ignores disable_overprovisioning, which would change these shares; set a very large overprovisioning_factor instead")
 	}
 }
 

@@ -28,7 +28,11 @@ type Options struct {
 	EnvoyVersion int // minor version: 40 is 1.40; 0 is the newest
 	// Policy replaces the cluster's load balancing policy: one of Policies.
 	Policy string
-	// AsDocumented follows the API's documentation where the client does not, and accepts the types of v2 and v3alpha.
+	// OriginalAPI follows the parts of the original API that validate.Options.AsDocumented accepts. Locality weights count
+	// unless a known cluster ignores them.
+	OriginalAPI bool
+	// AsDocumented implies OriginalAPI. It also uses locality weights in every cluster, and reads a plain number as a
+	// drop_percentage.
 	AsDocumented bool
 	// Force computes the shares of an assignment that the client rejects, as if it did not.
 	Force bool

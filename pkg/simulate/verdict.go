@@ -26,7 +26,7 @@ func (s *run) judge() {
 		s.result.Message = "a cluster of type " + s.result.Cluster.Type + " does not use an endpoint assignment"
 		return
 	}
-	if d, judged := s.o.decide(s.judged, s.client); judged {
+	if d, judged := s.o.decide(s.resource, s.client); judged {
 		s.result.setVerdict(d)
 		s.ignoredWeights = d.IgnoredWeights
 	} else {
@@ -36,14 +36,14 @@ func (s *run) judge() {
 
 // decide returns a client's verdict on a resource, or false if the options cannot judge it. All verdicts of a simulation
 // come from here.
-func (o *Options) decide(resource func() *eds.Resource, client diag.Client) (d coverage.Decision, judged bool) {
+func (o *Options) decide(r *eds.Resource, client diag.Client) (d coverage.Decision, judged bool) {
 	switch {
 	case o.AssumeAccepted:
 		d.Kind = diag.Accept
 	case o.Check != nil:
-		d.Verdict = o.Check(resource())[client]
+		d.Verdict = o.Check(r)[client]
 	case o.Judge != nil:
-		d = o.Judge(resource())[client]
+		d = o.Judge(r)[client]
 	default:
 		return d, false
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -28,7 +29,7 @@ func RunFile(f *eds.File, o Options) Report {
 		return len(r.Problems) == 1 && r.Problems[0].Rule == "no-assignment"
 	})
 	all := newCollector(o.MaxFindings)
-	judged := judgeAll(resources, o, all)
+	judged := judgeByAPI(resources, o, all)
 
 	clusters := clusterNames(f)
 	// An empty CDS file yields an entry too, but one without a verdict on the bootstrap.
@@ -51,6 +52,11 @@ func RunFile(f *eds.File, o Options) Report {
 			}
 		})
 
+		entry.AsDocumented = o.AsDocumented
+		if config.Entry.Shape == eds.ShapeBootstrap && slices.ContainsFunc(judged, func(r Resource) bool { return r.Today != nil }) {
+			entry.Today = new(entry)
+			adoptClusterVerdict(entry.Today, grouping.Map(judged, Resource.ForToday))
+		}
 		if isRejected := adoptClusterVerdict(&entry, judged); isRejected || listed {
 			judged = append(judged, entry)
 			all.merge(own)

@@ -6,4 +6,4 @@ import (
 )
 
 // Context is what the checks see of a resource under options, for callers that run checks of their own (lint.Update).
-func Context(r *eds.Resource, o Options) *lint.Context { return newContext(r, o) }
+func Context(r *eds.Resource, o Options) *lint.Context { return newContext(o.read(r), o) }

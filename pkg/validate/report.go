@@ -52,6 +52,12 @@ type Resource struct {
 	Kind string
 	// Subjects say what each verdict applies to and which finding decided it, for the edsctl command.
 	Subjects [len(diag.Clients)]coverage.Subject
+
+	// AsDocumented is set if Verdicts are those of clients that implement all of the original API.
+	AsDocumented bool
+	// Today has the verdicts of today's clients if they may differ from Verdicts: with Options.AsDocumented, or for a response
+	// in an old API version that was requested. Otherwise it is nil.
+	Today *Resource
 }
 
 // Cluster is what a report says about the Cluster around an assignment, in the words of the API.

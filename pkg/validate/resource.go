@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -163,7 +164,7 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 			if unreadable && losesValue(p.Rule) || build.lacks(p) {
 				lost = append(lost, p.Path)
 			}
-			if build.keep(&p) {
+			if build.keep(&p) && appliesUnderAPI(c.Resource, &p) {
 				emit(produced{p, around, in})
 			}
 		}
@@ -183,7 +184,8 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 	}
 	slices.SortFunc(lost, comparePaths)
 	report := func(p diag.Problem) {
-		if !follows(p.Path, lost) && build.keep(&p) {
+		p = oldapi.Restate(c.Resource, p)
+		if !follows(p.Path, lost) && build.keep(&p) && appliesUnderAPI(c.Resource, &p) {
 			emit(produced{Problem: p, in: c})
 		}
 	}

@@ -37,6 +37,10 @@ type Options struct {
 	// AssignmentsOnly limits the checks to assignments, their clusters and the parts of a bootstrap that these depend on.
 	AssignmentsOnly bool
 
+	// AsDocumented accepts what the original API documents and today's clients lack: the v2 and v3alpha types of an assignment,
+	// several drop categories, named endpoints and disable_overprovisioning. See Resource.Today.
+	AsDocumented bool
+
 	// CustomTypes are the message types that the proxy's build adds to Envoy: full names, or prefixes that end in "*".
 	CustomTypes []string
 
@@ -64,7 +68,7 @@ func (o *Options) level(file, rule string) (severity diag.Severity, set bool) {
 // Run judges resources. The order of the report does not depend on the number of workers.
 func Run(resources []*eds.Resource, o Options) Report {
 	all := newCollector(o.MaxFindings)
-	return all.report(judgeAll(resources, o, all))
+	return all.report(judgeByAPI(resources, o, all))
 }
 
 // judgeAll returns the verdicts on the resources and adds their findings to all.

@@ -184,6 +184,7 @@ func (r *response) acceptVersion(requested string) {
 		if a == nil || requested == current || a.Response.AnyURL != requested {
 			continue
 		}
+		a.OldTypeRequested = true
 		a.Response.AnyURL = current
 		if a.Response.TypeURL == requested {
 			a.Response.TypeURL = current

@@ -173,7 +173,9 @@ func (p *pruner) unknown(m protoreflect.Message, path diag.Path) {
 		}
 		rest = rest[n:]
 		if num == 5 && strings.HasSuffix(string(m.Descriptor().FullName()), ".v3.ClusterLoadAssignment.Policy") {
-			p.lose(path, "unknown field 5 in %s: it is \"disable_overprovisioning\" of v2, which v3 does not have", path)
+			if !p.fromText && !p.whole { // in text, it is a problem of the resource
+				p.lose(path, "unknown field 5 in %s: it is \"disable_overprovisioning\" of v2, which v3 does not have", path)
+			}
 			continue
 		}
 		where := path.String()

@@ -7,7 +7,7 @@ import (
 
 // drops is the effect of drop_overloads: the parts of all requests that fail before load balancing.
 //
-// Envoy takes one category: its ratio is a 32-bit float, bounded by the runtime limit (upstream_impl.cc,
+// Envoy takes one category: its ratio is bounded by the runtime limit (upstream_impl.cc,
 // parseDropOverloadConfig), and rejected holds its message when it refuses the configuration. Several categories follow
 // the API's documentation, each on what the ones before let through: 60 % and 50 % drop 0.6 and 0.4 * 0.5 = 0.2.
 func (in *Input) drops() (shares []DropShare, dropped float64, rejected string) {
@@ -20,7 +20,7 @@ func (in *Input) drops() (shares []DropShare, dropped float64, rejected string) 
 			rejected = fmt.Sprintf("load_balancing_policy.drop_overload_limit runtime key config %d is invalid. The valid range is 0~100",
 				*in.DropLimitPercent)
 		} else {
-			limit = float64(float32(*in.DropLimitPercent) / float32(100))
+			limit = float64(*in.DropLimitPercent) / 100
 		}
 	}
 	if in.MaintenancePercent > 0 {
@@ -33,9 +33,6 @@ func (in *Input) drops() (shares []DropShare, dropped float64, rejected string) 
 		if why != "" && rejected == "" {
 			rejected = why
 		}
-		if len(in.Drops) > 1 && d.Denominator > 0 {
-			rate = min(1, float64(d.Numerator)/float64(d.Denominator)) // as documented, without Envoy's rounding
-		}
 		rate = min(rate, limit)
 		shares = append(shares, DropShare{Category: d.Category, Rate: rate, Share: pass * rate})
 		dropped += pass * rate
@@ -44,7 +41,7 @@ func (in *Input) drops() (shares []DropShare, dropped float64, rejected string) 
 	return shares, dropped, rejected
 }
 
-// rate is numerator / denominator as Envoy's 32-bit float, at most 1.
+// rate is numerator / denominator and at most 1. Envoy decides with a 32-bit float whether it is too large.
 func (d Drop) rate() (rate float64, rejected string) {
 	switch d.Denominator {
 	case 100, 10_000, 1_000_000:
@@ -57,5 +54,5 @@ func (d Drop) rate() (rate float64, rejected string) {
 		return 1, fmt.Sprintf("Cluster drop_overloads config is invalid. drop_ratio=%s(Numerator %d / Denominator %d). The valid range is 0~1.",
 			strconv.FormatFloat(float64(ratio), 'g', -1, 32), d.Numerator, d.Denominator)
 	}
-	return float64(ratio), ""
+	return float64(d.Numerator) / float64(d.Denominator), ""
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -31,6 +32,7 @@ type Validator struct {
 func (v Validator) SimulationOptions(base *simulate.Options) *simulate.Options {
 	out := *cmp.Or(base, &simulate.Options{})
 	out.EnvoyVersion, out.Getenv = v.Options.EnvoyVersion, v.Options.Getenv
+	out.OriginalAPI = out.OriginalAPI || v.Options.AsDocumented
 	out.Judge = func(r *eds.Resource) coverage.Decisions { return OwnVerdicts(new(v.judge(r))) }
 	return &out
 }
@@ -81,6 +83,9 @@ func (v Validator) judge(r *eds.Resource) validate.Resource {
 
 	inline := eds.FromProto(nil, r.Cluster.Message)
 	inline.File = r.Cluster.File
+	if oldapi.IsResolved(r) {
+		inline = oldapi.Resolve(inline)
+	}
 	unused := v.validate(inline)
 
 	cause := unused.Subjects[diag.Envoy].Cause

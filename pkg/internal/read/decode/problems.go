@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -107,7 +108,7 @@ func TypeName(fd protoreflect.FieldDescriptor) string {
 	return fd.Kind().String()
 }
 
-const disableOverprovisioningHint = "delete it; to turn overprovisioning off, set overprovisioning_factor: 100"
+const disableOverprovisioningHint = "delete it; to stop gradual failover, set a very large overprovisioning_factor"
 
 const mergeKeyText = "Envoy does not support YAML merge keys: `<<` is an unknown field and its values are lost"
 
@@ -146,11 +147,26 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	p.Replacement = guess.rename
 	p.Meant = guess.meant
 	p.RemovedAPI = replaced != "" || wasRemoved(md, e.text())
+	if rule == "disable-overprovisioning-removed" {
+		p.RemovedAPI = md.Parent().Name() == "ClusterLoadAssignment" && d.keepDisableOverprovisioning(envoyjson.ValueOf(e.value))
+	}
 	p.Envoy = stage.UnknownName.Says(d.Location.UnknownFieldText(d.invalidIn(md, fmt.Sprintf("no such field: '%s'", name))))
 	d.add(p)
 
 	d.unknownUTF8(e.key, e.text())
 	d.skipValue(e.value)
+}
+
+// keepDisableOverprovisioning writes the field as v2 and v3alpha do, and reports whether they accept its value.
+func (d *Decoder) keepDisableOverprovisioning(v envoyjson.Value) (ok bool) {
+	if v.Kind != envoyjson.Bool && v.Kind != envoyjson.String {
+		return v.Kind == envoyjson.Null
+	}
+	disabled, ok := quotedBool(v.Text)
+	if disabled {
+		d.out = envoyapi.AppendDisableOverprovisioning(d.out)
+	}
+	return ok
 }
 
 // wasRemoved reports whether a message of Envoy's API reserves a name, as it does those of its removed fields.

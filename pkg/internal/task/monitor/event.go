@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -124,6 +125,9 @@ func (c clusterIndex) Complete() bool { return true }
 func (c *Checker) simulate(r *eds.Resource) *version {
 	// The checker already has the verdict.
 	options := &simulate.Options{EnvoyVersion: c.Options.EnvoyVersion, Getenv: c.Options.Getenv, Force: true, AssumeAccepted: true}
+	if c.Options.AsDocumented {
+		r = oldapi.Resolve(r)
+	}
 	v := &version{resource: r}
 	if r.Dumped != nil && r.IsAggregate() {
 		options.Clusters = clusterIndex(r.Dumped.Assignments)

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -162,6 +163,7 @@ func (r *round) take(loaded *eds.File) {
 	whole := true // everything could be read
 
 	for _, res := range servable(loaded) {
+		res = oldapi.AsV3(res) // each client gets the type that it asks for
 		name := res.Assignment.GetClusterName()
 		a := r.withCluster(res, file)
 		nameIsUnreadable := res.Unreadable && name == ""

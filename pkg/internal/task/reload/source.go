@@ -20,6 +20,9 @@ import (
 
 // Config says what to read and where to publish it.
 type Config struct {
+	// AsDocumented, if set, selects the files that may use the parts of the original API.
+	AsDocumented func(file string) bool
+
 	Workspace workspace.Config
 	Paths     []string
 	Force     bool // also publish assignments that a client would reject

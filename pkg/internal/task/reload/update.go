@@ -24,9 +24,7 @@ func (s *Source) unapplied(was, now servedAssignment) []Unapplied {
 	if !proto.Equal(before.Cluster.Message, after.Cluster.Message) { // Envoy builds a changed cluster anew
 		return nil
 	}
-	options := s.config.Workspace.Profile.Validation
-	options.Source = after.Source
-	options.Origin = after.Origin
+	options := s.validation(after)
 	var all []Unapplied
 	for _, finding := range validate.Update(before, after, options, options) {
 		all = append(all, Unapplied{finding, now.Message})

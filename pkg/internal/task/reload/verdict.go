@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -99,10 +100,19 @@ func ignoredHosts(r *eds.Resource) string {
 	return ""
 }
 
-// verdict is refused with the file that is to blame.
-func (s *Source) verdict(r *eds.Resource) (file, why string) {
+// validation returns the options by which a resource is judged.
+func (s *Source) validation(r *eds.Resource) validate.Options {
 	options := s.config.Workspace.Profile.Validation
 	options.Source, options.Origin = r.Source, r.Origin
+	if s.config.AsDocumented != nil {
+		options.AsDocumented = s.config.AsDocumented(r.File)
+	}
+	return options
+}
+
+// verdict is refused with the file that is to blame.
+func (s *Source) verdict(r *eds.Resource) (file, why string) {
+	options := s.validation(r)
 	report := validate.Run([]*eds.Resource{r}, options)
 
 	for _, c := range options.Clients {
@@ -117,6 +127,9 @@ func (s *Source) verdict(r *eds.Resource) (file, why string) {
 
 		for _, f := range report.Findings {
 			if f.Rule == v.Rule {
+				if oldapi.Allows(r, diag.Problem{Rule: f.Rule, Path: f.Path}) {
+					f.Message += "; --as-documented accepts that"
+				}
 				return cmp.Or(f.File, r.File), fmt.Sprintf("%s: %s [%s]", describeVerdict(c, v), f.Message, f.Rule)
 			}
 		}

@@ -73,7 +73,7 @@ func (f *File) validateAsDocumented(version *eds.File) validate.Report {
 		if isSound[r.Name] {
 			return r
 		}
-		return oldapi.Resolve(r)
+		return oldapi.Resolve(oldapi.Lenient(r))
 	})
 
 	report := f.ws.Report(&resolved, f.withRoutes)

@@ -111,6 +111,7 @@ func ValidateOnce(o *simulate.Options) *simulate.Options {
 func Rebase(o, caller *simulate.Options) *simulate.Options {
 	out := *o
 	out.Judge, out.EnvoyVersion, out.Getenv, out.Clusters = caller.Judge, caller.EnvoyVersion, caller.Getenv, caller.Clusters
+	out.OriginalAPI = caller.OriginalAPI
 	out.NodeLocality, out.LocalCluster, out.MetadataMatch = caller.NodeLocality, caller.LocalCluster, caller.MetadataMatch
 	return &out
 }
