@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -37,19 +38,24 @@ func TestEditWarnsWhenTheGateObjects(t *testing.T) {
 	warnings := map[string]*regexp.Regexp{
 		"failures": regexp.MustCompile(`(?m)^warning: web: .*requests that fail`),
 		"warm-up":  regexp.MustCompile(`(?m)^warning: web: .*(its new hosts|before the new ones are checked)`),
+		"standby":  regexp.MustCompile(`(?m)^warning: web: .*standby`),
+		"new-host": regexp.MustCompile(`(?m)^warning: web: .*transport label`),
 	}
 	objected := map[string]int{}
 	edits := 0
 	for seed := range *syncCases {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			p := drawProxy(t, seed)
+			if _, code := p.edit("set", "--locality", "zone=a", "metadata.envoy.transport_socket_match.tls=on"); code != 0 {
+				t.Fatalf("exit code %d", code)
+			}
 			for step := range 5 {
 				report, code := p.edit(p.drawEdit(100 + 10*step)...)
 				if code != 0 {
 					continue
 				}
 				edits++
-				reasons := p.objections("2", "failures", "warm-up")
+				reasons := p.objections("2", slices.Collect(maps.Keys(warnings))...)
 				for kind, warning := range warnings {
 					objects := slices.ContainsFunc(reasons, func(r gateReason) bool { return r.Kind == kind })
 					if objects != warning.MatchString(report) {

@@ -67,7 +67,7 @@ func Highest(before, after *simulate.Result) (highest Load, ok bool) {
 		}
 	}
 
-	if !slices.ContainsFunc(now, func(h host) bool { return h.machine == machine && h.address != highest.Address }) {
+	if !slices.ContainsFunc(now, func(h servingHost) bool { return h.machine == machine && h.address != highest.Address }) {
 		highest.name = machine
 	}
 	return highest, true
@@ -79,16 +79,16 @@ type locality struct {
 	id       simulate.LocalityID
 }
 
-type host struct {
+type servingHost struct {
 	address, machine string
 	locality         locality
 	share            float64
 }
 
 // servingHosts returns the hosts that get requests, with shares that add up to 1, or nil if any of them is a DNS name.
-func servingHosts(r *simulate.Result) (hosts []host, positions map[string]int) {
+func servingHosts(r *simulate.Result) (hosts []servingHost, positions map[string]int) {
 	positions = make(map[string]int, len(r.Endpoints))
-	hosts = make([]host, 0, len(r.Endpoints))
+	hosts = make([]servingHost, 0, len(r.Endpoints))
 	total := 0.0
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
@@ -103,7 +103,7 @@ func servingHosts(r *simulate.Result) (hosts []host, positions map[string]int) {
 		if !seen { // a STATIC cluster keeps copies of an address
 			position = len(hosts)
 			positions[e.Address] = position
-			hosts = append(hosts, host{address: e.Address, machine: machine, locality: locality{e.Priority, e.Locality}})
+			hosts = append(hosts, servingHost{address: e.Address, machine: machine, locality: locality{e.Priority, e.Locality}})
 		}
 		hosts[position].share += e.Share
 		total += e.Share

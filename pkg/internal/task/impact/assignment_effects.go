@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -28,7 +29,7 @@ func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Dif
 		if change.Kind != diff.Cluster || c.AssignmentsOnly {
 			change.Effect = assignmentEffect(&change, p)
 			if change.Kind == diff.Metadata {
-				change.Summary = summarizeMark(hostAt(p.Old, change.OldPath), hostAt(p.New, change.NewPath))
+				change.Summary = summarizeMark(hostload.HostAt(p.Old, change.OldPath), hostload.HostAt(p.New, change.NewPath))
 			}
 			was, now := placesOf(&change, p)
 			out = append(out, c.located(change, was, now))
@@ -126,13 +127,13 @@ func assignmentEffect(c *diff.Change, p diff.Pair) diff.Effect {
 // otherMetadata returns the metadata of the endpoint at a path that load balancing does not read. It can select a transport
 // socket, or reach a filter.
 func otherMetadata(r *eds.Resource, endpointPath string) *corev3.Metadata {
-	other, _ := withoutMark(hostAt(r, endpointPath))
+	other, _ := withoutMark(hostload.HostAt(r, endpointPath))
 	delete(other.FilterMetadata, "envoy.lb")
 	return other
 }
 
 // withoutMark returns a copy of a host's metadata without the mark of edit sync, and reports whether it had one.
-func withoutMark(e host) (rest *corev3.Metadata, marked bool) {
+func withoutMark(e hostload.Host) (rest *corev3.Metadata, marked bool) {
 	rest = &corev3.Metadata{}
 	proto.Merge(rest, e.GetMetadata())
 	_, marked = rest.FilterMetadata[hostlist.MarkNamespace]
@@ -141,7 +142,7 @@ func withoutMark(e host) (rest *corev3.Metadata, marked bool) {
 }
 
 // summarizeMark describes a change of metadata that is only the bookkeeping of edit sync. It returns "" for any other.
-func summarizeMark(was, now host) string {
+func summarizeMark(was, now hostload.Host) string {
 	before, wasMarked := withoutMark(was)
 	after, isMarked := withoutMark(now)
 	switch {
@@ -237,4 +238,8 @@ func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) diag.Notes
 		return nil
 	}
 	return diag.Notes{diag.Notef("one-zone", "routing is zone-aware, and these are the shares of a proxy in %s; use --node-locality for another one", canonical.Place(l))}
+}
+
+func hostAt(r *eds.Resource, endpointPath string) hostload.Host {
+	return hostload.HostAt(r, endpointPath)
 }

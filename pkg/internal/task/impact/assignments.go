@@ -203,8 +203,6 @@ func (c *comparison) checkChanges(r *Result, u *update) {
 	r.checkPorts(u.sent)
 	r.checkLabels(u.sent)
 	c.reviewHosts(r, u.sent)
-	r.reviewMovedHosts(u.sent)
-	r.reviewStandby(u.sent)
 	r.reviewUnmarked(u.sent)
 	r.checkAffinity(u.Pair, u.was.Deployment, u.now.Deployment)
 }

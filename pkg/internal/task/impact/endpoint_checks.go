@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 // checkPorts fails the gate if an assignment keeps hosts but none of its ports. That is not a replacement of hosts, and
@@ -22,8 +23,8 @@ func (r *Result) checkPorts(p diff.Pair) {
 
 func socketsOf(r *eds.Resource) (hosts map[string]bool, ports map[uint32]bool) {
 	hosts, ports = map[string]bool{}, map[uint32]bool{}
-	for _, h := range hostsOf(r) {
-		if socket := h.socket(); socket.GetPortValue() != 0 {
+	for _, h := range hostload.HostsOf(r) {
+		if socket := h.Socket(); socket.GetPortValue() != 0 {
 			hosts[socket.GetAddress()], ports[socket.GetPortValue()] = true, true
 		}
 	}
@@ -61,7 +62,7 @@ func (r *Result) checkLabels(p diff.Pair) {
 // labelsOf returns the keys and values that can select a subset.
 func labelsOf(r *eds.Resource) map[[2]string]bool {
 	labels := map[[2]string]bool{}
-	for _, h := range hostsOf(r) {
+	for _, h := range hostload.HostsOf(r) {
 		for key, value := range h.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields() {
 			labels[[2]string{key, value.String()}] = true
 		}

@@ -8,13 +8,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 // checkHostSource fails the gate if a cluster that may get requests is left with no source of hosts. The comparison of
 // assignments does not show that if the old EDS file remains, or if the hosts came from a server.
 func (c *comparison) checkHostSource(r *Result, p diff.Pair) {
 	usedUnseenEDS := p.Old.Kind() == eds.KindCluster && !lacksEDS(p.Old)
-	hadHosts := usedUnseenEDS || len(hostsOf(p.Old)) > 0
+	hadHosts := usedUnseenEDS || len(hostload.HostsOf(p.Old)) > 0
 	if !hadHosts || !lacksHostSource(p.New) {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -121,8 +122,8 @@ func withHealth(r *eds.Resource, hosts []*adminv3.HostStatus, health func(*admin
 	out := *r
 	out.Assignment = proto.CloneOf(r.Assignment)
 	copies := hoststatus.CopiesOf(hosts)
-	for _, h := range hostsOf(&out) {
-		if status := copies.Take(h.address()); status != nil {
+	for _, h := range hostload.HostsOf(&out) {
+		if status := copies.Take(h.Address()); status != nil {
 			h.HealthStatus = health(status, h.GetHealthStatus())
 		}
 	}

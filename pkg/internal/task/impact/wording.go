@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 )
 
@@ -117,7 +118,7 @@ func (r *Result) describeExistence(p diff.Pair) {
 		return
 	}
 
-	addresses := grouping.Map(hostsOf(p.New), host.address)
+	addresses := grouping.Map(hostload.HostsOf(p.New), hostload.Host.Address)
 	r.Changes[0].Summary = "new " + kind
 	if len(addresses) > 0 {
 		r.Changes[0].Summary += " with " + phrase.List(addresses, phrase.Many)

@@ -34,7 +34,7 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 			}
 			r.Notes = append(r.Notes, j.sessionNotes()...)
 			r.Effects = append(r.Effects, j.effects...)
-			warnings = append(summarize(j.concerns), socketWarnings(p)...)
+			warnings = append(summarize(j.concerns), j.hostWarnings()...)
 		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
 			warnings = diag.Notes{diag.Notef("name-in-use", "cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
 		}
@@ -92,6 +92,24 @@ func (j *judgement) run(f *File) error {
 		}
 	}
 	return j.findUnselected(views)
+}
+
+// doubtCodes are the codes of the warnings about changed hosts. A new address or port gets none, because the user has just given it.
+var doubtCodes = map[hostload.DoubtKind]string{
+	hostload.OddCheckPort: "odd-check-port",
+	hostload.OddSocket:    "odd-socket",
+	hostload.MovedSocket:  "moved-socket",
+	hostload.NoStandby:    "no-standby",
+}
+
+// hostWarnings names the side effects for which the gate would ask for a review.
+func (j *judgement) hostWarnings() (warnings diag.Notes) {
+	for _, doubt := range hostload.ReviewHosts(j.pair(), j.changes.Changes) {
+		if code, isWarning := doubtCodes[doubt.Kind]; isWarning {
+			warnings.Add(diag.Notef(code, "%s; check that %s", doubt.Describe("the cluster"), doubt.Check()))
+		}
+	}
+	return warnings
 }
 
 // compare records the concerns of a viewpoint, and returns its shares as diff shows them.

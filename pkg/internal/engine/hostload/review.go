@@ -1,0 +1,149 @@
+package hostload
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+)
+
+// ReviewHosts returns the first doubt of each kind about the changes between two versions of an assignment.
+func ReviewHosts(p diff.Pair, changes []diff.Change) []Doubt {
+	return slices.Concat(reviewNewHosts(p, changes), reviewMovedHosts(p, changes), reviewStandby(p, changes))
+}
+
+// traits are the settings that the hosts of a cluster usually share.
+var traits = []struct {
+	kind DoubtKind
+	of   func(Host) string
+}{
+	{OddPort, Host.port},
+	{OddNetwork, Host.network},
+	{OddCheckPort, Host.healthCheckPort},
+	{OddSocket, Host.transportLabel},
+}
+
+// hostChange is the addition or removal of a host.
+type hostChange struct {
+	Host
+	change diff.Change
+}
+
+// reviewNewHosts finds new hosts that may not work although the shares assume that they do.
+func reviewNewHosts(p diff.Pair, changes []diff.Change) (doubts []Doubt) {
+	var added, removed []hostChange
+	for _, change := range changes {
+		switch change.Kind {
+		case diff.Added:
+			added = append(added, hostChange{HostAt(p.New, change.NewPath), change})
+		case diff.Removed:
+			removed = append(removed, hostChange{HostAt(p.Old, change.OldPath), change})
+		}
+	}
+	added = slices.DeleteFunc(added, hostChange.LacksAddress)
+	if len(added) == 0 {
+		return nil
+	}
+
+	old := HostsOf(p.Old)
+	for _, trait := range traits {
+		if trait.kind == OddPort && haveOwnPorts(old) {
+			continue
+		}
+		if odd, usual := firstOddHost(old, added, removed, trait.of); odd != nil {
+			doubts = append(doubts, Doubt{Kind: trait.kind, Change: odd.change, was: usual, now: trait.of(odd.Host)})
+		}
+	}
+	return append(doubts, reviewDNSNames(old, added, removed)...)
+}
+
+// haveOwnPorts reports whether hosts get their ports from a scheduler, so that a new one says nothing. Two could be chance.
+func haveOwnPorts(hosts []Host) bool {
+	return len(hosts) >= 3 && len(grouping.Set(hosts, Host.port)) == len(hosts)
+}
+
+// firstOddHost returns a new host with a value of a trait that no old host had, or that takes the place of another value.
+// usual lists the values that it is compared with.
+func firstOddHost(old []Host, added, removed []hostChange, trait func(Host) string) (odd *hostChange, usual []string) {
+	had := grouping.Set(old, trait)
+	balance := grouping.Growth(removed, added, func(h hostChange) string { return trait(h.Host) })
+	lost := maps.Clone(had)
+	maps.DeleteFunc(lost, func(value string, _ bool) bool { return balance[value] >= 0 })
+
+	i := slices.IndexFunc(added, func(h hostChange) bool {
+		value := trait(h.Host)
+		isNewValue := len(had) > 0 && !had[value]
+		replacesValue := len(lost) > 0 && balance[value] > 0
+		return isNewValue || replacesValue
+	})
+	if i < 0 {
+		return nil, nil
+	}
+
+	if len(lost) > 0 {
+		had = lost
+	}
+	return &added[i], slices.Sorted(maps.Keys(had))
+}
+
+// reviewDNSNames finds a host that is replaced by one with another name. A name that is only added is harmless until it
+// resolves.
+func reviewDNSNames(old []Host, added, removed []hostChange) []Doubt {
+	if len(removed) == 0 {
+		return nil
+	}
+
+	nameOf := func(h Host) string { return strings.ToLower(h.Socket().GetAddress()) }
+	known := grouping.Set(old, nameOf)
+	former := removed[max(0, slices.IndexFunc(removed, hostChange.hasDNSName))]
+	for _, h := range added {
+		involvesDNS := h.hasDNSName() || former.hasDNSName()
+		if involvesDNS && !known[nameOf(h.Host)] {
+			return []Doubt{{Kind: NewDNSName, Change: h.change, was: []string{former.change.Address}, now: h.change.Address}}
+		}
+	}
+	return nil
+}
+
+// reviewMovedHosts finds a host that may get another transport socket from the labels of its new locality.
+func reviewMovedHosts(p diff.Pair, changes []diff.Change) []Doubt {
+	if p.Old.Reported() || p.New.Reported() { // a proxy does not report the metadata of localities
+		return nil
+	}
+
+	for _, change := range changes {
+		if change.Kind != diff.Moved {
+			continue
+		}
+		was, now := HostAt(p.Old, change.OldPath).transportLabel(), HostAt(p.New, change.NewPath).transportLabel()
+		if was != now {
+			return []Doubt{{Kind: MovedSocket, Change: change, was: []string{was}, now: now}}
+		}
+	}
+	return nil
+}
+
+// reviewStandby finds out whether the priority that serves the requests is the only one left that could.
+func reviewStandby(p diff.Pair, changes []diff.Change) []Doubt {
+	before, after := usablePriorities(p.Old), usablePriorities(p.New)
+	losesStandby := len(before) > 1 && len(after) == 1
+	if !losesStandby || len(changes) == 0 {
+		return nil
+	}
+
+	ofStandby := func(c diff.Change) bool { return c.Priority != nil && *c.Priority != after[0] }
+	at := changes[max(0, slices.IndexFunc(changes, ofStandby))]
+	return []Doubt{{Kind: NoStandby, Change: at, priority: after[0]}}
+}
+
+func usablePriorities(r *eds.Resource) (priorities []uint32) {
+	for _, h := range HostsOf(r) {
+		if !IsDown(h.GetHealthStatus().String()) && !slices.Contains(priorities, h.group.GetPriority()) {
+			priorities = append(priorities, h.group.GetPriority())
+		}
+	}
+	return priorities
+}
