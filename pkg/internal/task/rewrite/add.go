@@ -21,12 +21,32 @@ type Add struct {
 
 // AddVerb returns the edit for a.
 func (f *File) AddVerb(a *Add) author.Verb {
-	return stepsOf(f, len(a.Hosts), a.plan, func(add *author.Verb, step int, cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
-		return add.Steps[step](cla)
-	})
+	return stepsOf(f, len(a.Hosts), a.plan, (*addPlan).take)
 }
 
-func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*author.Verb, error) {
+// addPlan has the hosts of an Add, as they were given and as they are to be written.
+type addPlan struct {
+	given []*hostlist.Host
+	specs []*author.EndpointSpec
+}
+
+// take adds one host, and describes it as sync does.
+func (p *addPlan) take(step int, cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+	outcome, err := author.Add(p.specs[step : step+1]).Steps[0](cla)
+	if err != nil {
+		return nil, err
+	}
+
+	written, groups := p.specs[step].Endpoint, outcome.Want.GetEndpoints()
+	g := slices.IndexFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool { return slices.Contains(g.GetLbEndpoints(), written) })
+	added := arrival{given: p.given[step].Endpoint, written: written, group: groups[g], isGroupNew: g >= len(cla.GetEndpoints())}
+
+	outcome.Messages = nil
+	outcome.AddNotes(added.describe().About(addressOf(written)))
+	return outcome, nil
+}
+
+func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*addPlan, error) {
 	p := planOf(cla, users)
 	p.isAdd = true
 	for _, h := range p.hosts {
@@ -48,7 +68,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 		specs = append(specs, SpecOf(h.listed, p.complete(h, peers.modelFor(h))))
 	}
 	a.Remarks = p.appendAdvice(a.Remarks)
-	return new(author.Add(specs)), nil
+	return &addPlan{given: hosts, specs: specs}, nil
 }
 
 // SpecOf returns an endpoint with the place that a host's description gives it.

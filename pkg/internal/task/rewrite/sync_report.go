@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -23,7 +22,7 @@ func (p *syncPlan) describe() diag.Notes {
 		case h.next == nil:
 			removed = append(removed, diag.Notef("removed", "removed (%s)", canonical.Group(p.groups[h.from])).About(h.address))
 		case h.old == nil:
-			added = append(added, p.describeAdded(h).About(h.address))
+			added = append(added, p.arrivalOf(h).describe().About(h.address))
 		case h.isParked, h.listed == nil:
 			leaving = append(leaving, describeLeaving(h).About(h.address))
 		default:
@@ -58,18 +57,12 @@ func describeLeaving(h *syncedHost) diag.Note {
 	return diag.Notef("leaving", "leaving, but still in service")
 }
 
-func (p *syncPlan) describeAdded(h *syncedHost) diag.Note {
-	details := canonical.Group(p.groups[h.to])
-	if h.to >= len(p.old.GetEndpoints()) {
-		details = "new: " + details
+func (p *syncPlan) arrivalOf(h *syncedHost) arrival {
+	a := arrival{written: h.next, group: p.groups[h.to], isGroupNew: h.to >= len(p.old.GetEndpoints())}
+	if h.predecessor == nil { // replace is given only an address
+		a.given = h.listed.Endpoint
 	}
-	if weightOf(h.next) > 1 {
-		details += fmt.Sprintf(", weight %d", weightOf(h.next))
-	}
-	if h.next.GetHealthStatus() > corev3.HealthStatus_HEALTHY {
-		details += ", " + h.next.GetHealthStatus().String()
-	}
-	return diag.Notef("added", "added (%s)", details)
+	return a
 }
 
 func (p *syncPlan) describeUpdate(h *syncedHost) (changes diag.Notes) {
