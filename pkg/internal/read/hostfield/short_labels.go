@@ -51,7 +51,8 @@ func (all ShortLabels) ParseSettings(text string, owner Owner) (settings []Setti
 	startsField := func(rest string) bool {
 		name := NameOf(rest)
 		_, err := Parse(name, owner)
-		return err == nil || all.has(name)
+		isPlace := placeName.MatchString(canonicalName(name, owner)) // to be refused, instead of ending up in a label
+		return err == nil || isPlace || all.has(name)
 	}
 
 	for _, part := range Split(text, startsField) {

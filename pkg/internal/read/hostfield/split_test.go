@@ -11,7 +11,10 @@ func TestParseSettings(t *testing.T) {
 	for text, want := range map[string][]string{
 		"metadata.a.b=next,weight=2":               {"metadata.a.b next", "weight 2"},
 		"weight=2,stage=a,b":                       {"weight 2", "metadata.envoy.lb.stage a,b"},
-		"metadata.a.b=CN=x,OU=y,zone=z":            {"metadata.a.b CN=x,OU=y,zone=z"},
+		"metadata.a.b=CN=x,OU=y":                   {"metadata.a.b CN=x,OU=y"},
+		"metadata.a.b=CN=x,OU=y,zone=z":            nil,
+		"stage=a,priority=1":                       nil,
+		"hostname=h,locality=r/z":                  nil,
 		`stage:="x,weight=2"`:                      {`metadata.envoy.lb.stage "x,weight=2"`},
 		"metadata.a.b:=[1,2],weight:=2,hostname=h": {"metadata.a.b [1,2]", "weight 2", "hostname h"},
 		"stag=a":             nil,
