@@ -22,6 +22,7 @@ type Front struct {
 
 	filters      map[fieldclass.Purpose][]string // the names of those that are in effect
 	pinsDraining bool
+	pinsStrictly bool
 }
 
 // FrontOf examines every route and TCP proxy that leads to a cluster. It finds them in o.Clusters, if that is a deployment.
@@ -78,6 +79,7 @@ func (f *Front) addHTTPFilters(s *splitter, to destination) {
 		purpose := fieldclass.FilterPurpose(filter.GetName(), filter.GetTypedConfig())
 		if s.implements(purpose) && s.isHTTPFilterInEffect(filter, to) {
 			f.add(purpose, filter.GetName())
+			f.pinsStrictly = f.pinsStrictly || s.isStrictSession(filter, to)
 		}
 	}
 }
@@ -118,6 +120,8 @@ func (f *Front) describe(purpose fieldclass.Purpose) string {
 		return "traffic above a rate limit is refused"
 	case f.pinsDraining:
 		return "a session stays on its host, even a draining one"
+	case f.pinsStrictly:
+		return "a strict session stays on its host, and its requests get 503 if that host is draining"
 	}
 	return "a session stays on its host, but leaves a draining one"
 }

@@ -53,6 +53,18 @@ func (s *splitter) isInEffect(config proto.Message, to destination) bool {
 	return true
 }
 
+// isStrictSession reports whether a filter fails a request whose pinned host cannot be used, instead of choosing another.
+func (s *splitter) isStrictSession(f *hcmv3.HttpFilter, to destination) bool {
+	config, _ := s.filterConfig(f, to)
+	switch c := fromTypedStruct(config).(type) {
+	case *sessionv3.StatefulSession:
+		return c.GetStrict()
+	case *sessionv3.StatefulSessionPerRoute:
+		return c.GetStatefulSession().GetStrict()
+	}
+	return false
+}
+
 // switchable is the local rate limit of a listener or a filter chain.
 type switchable interface {
 	GetRuntimeEnabled() *corev3.RuntimeFeatureFlag
