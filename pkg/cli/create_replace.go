@@ -55,13 +55,5 @@ func hasHosts(f *eds.File) bool {
 // reportReplaced says that a file was replaced, and names the other assignments that it held.
 func (o *createOptions) reportReplaced(env *Env, old *eds.File, name string) {
 	printLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, o.shape)
-	var lost []string
-	for _, r := range old.Resources {
-		if r.Kind() == eds.KindAssignment && r.Name != name {
-			lost = append(lost, r.Name)
-		}
-	}
-	if len(lost) > 0 {
-		printLine(env.Stderr, "warning: %s no longer contains %s", o.file, someNames(lost))
-	}
+	warnOfLostAssignments(env, old, []string{name})
 }

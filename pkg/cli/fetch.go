@@ -72,7 +72,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	noEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
 	cmd.Flags().BoolVar(&o.withListeners, "with-listeners", false, "print a redacted config dump with the listeners, routes, clusters and assignments")
-	(&redirect{format: &o.output, formats: render.AssignmentFormats(), review: warnIfUnloadable}).bind(cmd)
+	(&redirect{format: &o.output, formats: render.AssignmentFormats(), review: reviewFetched}).bind(cmd)
 	return cmd
 }
 

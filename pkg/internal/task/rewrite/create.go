@@ -63,7 +63,12 @@ func ReviewNew(item convert.Item, t convert.Target, options validate.Options) ([
 		r.File = "" // so that no message names a line of this text, which the user does not see
 	}
 	report := validate.Run(resources, options)
-	return slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info }), nil
+
+	findings := slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info })
+	if !slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == ruleWeightMissing }) {
+		findings = append(findings, reviewNewWeights(resources)...)
+	}
+	return findings, nil
 }
 
 // EndpointAt returns the endpoint that a finding's path leads into, or nil.
