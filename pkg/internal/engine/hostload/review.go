@@ -128,7 +128,7 @@ func reviewMovedHosts(p diff.Pair, changes []diff.Change) []Doubt {
 
 // reviewStandby finds out whether the priority that serves the requests is the only one left that could.
 func reviewStandby(p diff.Pair, changes []diff.Change) []Doubt {
-	before, after := usablePriorities(p.Old), usablePriorities(p.New)
+	before, after := UsablePriorities(p.Old), UsablePriorities(p.New)
 	losesStandby := len(before) > 1 && len(after) == 1
 	if !losesStandby || len(changes) == 0 {
 		return nil
@@ -139,7 +139,8 @@ func reviewStandby(p diff.Pair, changes []diff.Change) []Doubt {
 	return []Doubt{{Kind: NoStandby, Change: at, priority: after[0]}}
 }
 
-func usablePriorities(r *eds.Resource) (priorities []uint32) {
+// UsablePriorities returns the priorities that have a host which is not down.
+func UsablePriorities(r *eds.Resource) (priorities []uint32) {
 	for _, h := range HostsOf(r) {
 		if !IsDown(h.GetHealthStatus().String()) && !slices.Contains(priorities, h.group.GetPriority()) {
 			priorities = append(priorities, h.group.GetPriority())

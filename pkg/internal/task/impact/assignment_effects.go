@@ -239,7 +239,3 @@ func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) diag.Notes
 	}
 	return diag.Notes{diag.Notef("one-zone", "routing is zone-aware, and these are the shares of a proxy in %s; use --node-locality for another one", canonical.Place(l))}
 }
-
-func hostAt(r *eds.Resource, endpointPath string) hostload.Host {
-	return hostload.HostAt(r, endpointPath)
-}

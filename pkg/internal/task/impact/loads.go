@@ -194,7 +194,7 @@ func (r *Result) reviewUnmarked(p diff.Pair) {
 		if change.Kind != diff.Health {
 			continue
 		}
-		was, now := hostAt(p.Old, change.OldPath).GetHealthStatus(), hostAt(p.New, change.NewPath).GetHealthStatus()
+		was, now := hostload.HostAt(p.Old, change.OldPath).GetHealthStatus(), hostload.HostAt(p.New, change.NewPath).GetHealthStatus()
 		if was == corev3.HealthStatus_DRAINING || !hostload.IsDown(was.String()) || hostload.IsDown(now.String()) {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -28,7 +29,7 @@ func (r *Result) doubtSubsets(isSubsetsFault func(*diff.Traffic) bool) {
 
 // lacksOnlySubset reports whether a cluster, which may be nil, has hosts that could serve if requests selected them.
 func lacksOnlySubset(r *eds.Resource) bool {
-	return r != nil && r.HasSubsets() && len(usablePriorities(r)) > 0
+	return r != nil && r.HasSubsets() && len(hostload.UsablePriorities(r)) > 0
 }
 
 // filterMayChooseSubset reports whether all requests of a proxy, which may be nil, to a cluster pass a filter that can set
