@@ -127,7 +127,7 @@ func TestLoadUnderOtherPolicies(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
-	const sentence = "192.0.2.1 gets 3.0 times its load (33% -> 100%)"
+	const sentence = "192.0.2.1 gets 3.0 times its load (33.33% -> 100%)"
 	if got := shrunk.Gate(Policy{Mode: Harm}).Reasons[0].Message; !strings.HasSuffix(got, sentence) {
 		t.Errorf("got %q, want %q at its end", got, sentence)
 	}

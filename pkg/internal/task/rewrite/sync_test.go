@@ -134,7 +134,7 @@ func TestSync(t *testing.T) {
 			{"@1 @4 @5", "if the cluster uses locality weights"},
 		}},
 		{"subsets", "1,metadata.envoy.lb.v=x 2,metadata.envoy.lb.v=x 3,metadata.envoy.lb.v=x 4 5", subsetCluster, []run{
-			{"@1 @4 @5", "3.0 times its load (33% -> 100%) in subset v=x"},
+			{"@1 @4 @5", "3.0 times its load (33.33% -> 100%) in subset v=x"},
 		}},
 		{"drain, then remove", "1 2 3", checkedCluster, []run{{"@1 @2 @4", "1 2 3=DRAINING~ 4"}, {"@1 @2 @4", "1 2 4"}}},
 		{"half may stay", "1 2", checkedCluster, []run{{"@1 @3", "1 2=DRAINING~ 3"}}},
