@@ -24,6 +24,8 @@ type Verb struct {
 	Steps []Step
 	// Optional: assignments in which the selector matches nothing are passed over, if it matches in one.
 	Optional bool
+	// AsDocumented lets the steps write disable_overprovisioning into an assignment that is read as v3.
+	AsDocumented bool
 }
 
 // Step is one pass of a verb. The messages tell the user what changes, and what was deliberately left alone.
@@ -79,7 +81,7 @@ type Load func(data []byte) *eds.File
 func Edit(data []byte, file *eds.File, load Load, pick func(*eds.Resource) bool, verb Verb) (*Edited, error) {
 	out := &Edited{Data: data, File: file}
 	for i, step := range verb.Steps {
-		noMatch, err := out.step(load, pick, step)
+		noMatch, err := out.step(load, pick, step, verb.AsDocumented)
 		if err == nil && !(verb.Optional && (noMatch.some || i > 0)) {
 			err = noMatch.err
 		}
@@ -91,7 +93,7 @@ func Edit(data []byte, file *eds.File, load Load, pick func(*eds.Resource) bool,
 }
 
 // step makes one pass over the file.
-func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (match matching, err error) {
+func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step, asDocumented bool) (match matching, err error) {
 	want := map[int]*endpointv3.ClusterLoadAssignment{}
 	p := newPending(e.Data)
 	first := map[*endpointv3.ClusterLoadAssignment]int{} // an assignment is listed once for each cluster that uses it
@@ -119,7 +121,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		if o == nil {
 			continue
 		}
-		if o.needsOldAPI && r.APIVersion == eds.V3 {
+		if o.needsOldAPI && r.APIVersion == eds.V3 && !asDocumented {
 			return match, fmt.Errorf("%s: %w", r.Name, errNeedsOldAPI)
 		}
 		if o.changes.IsEmpty() && o.Want != nil {

@@ -8,12 +8,12 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
-	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
@@ -105,13 +105,10 @@ func (s *PolicySetting) weighted(value string) error {
 	return nil
 }
 
-// The name and the number of the field that only the policies of v2 and v3alpha have.
-const (
-	disableOverprovisioning       = "disable_overprovisioning"
-	disableOverprovisioningNumber = 5
-)
+// disableOverprovisioning is the field that only the policies of v2 and v3alpha have.
+const disableOverprovisioning = "disable_overprovisioning"
 
-var errNeedsOldAPI = errors.New("disable_overprovisioning exists only in v2 and v3alpha; in v3, set overprovisioning_factor=100")
+var errNeedsOldAPI = errors.New("disable_overprovisioning exists only in v2 and v3alpha; use --as-documented, or set a very large overprovisioning_factor")
 
 func (s PolicySetting) withOverprovisioningDisabled(value string) (PolicySetting, error) {
 	switch value {
@@ -122,11 +119,9 @@ func (s PolicySetting) withOverprovisioningDisabled(value string) (PolicySetting
 		return s, fmt.Errorf("%s %q must be true, false or none", s.field, value)
 	}
 
-	var unknown []byte // an upgraded policy keeps it as its only unknown field
-	if value == "true" {
-		unknown = protowire.AppendVarint(protowire.AppendTag(nil, disableOverprovisioningNumber, protowire.VarintType), 1)
+	s.apply = func(p *endpointv3.ClusterLoadAssignment_Policy) {
+		envoyapi.SetDisableOverprovisioning(p, value == "true")
 	}
-	s.apply = func(p *endpointv3.ClusterLoadAssignment_Policy) { p.ProtoReflect().SetUnknown(unknown) }
 	return s, nil
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 )
 
@@ -39,6 +40,7 @@ func (c *comparison) policy(was, now *endpointv3.ClusterLoadAssignment_Policy) {
 		return // the rest is not in a dump
 	}
 	report("endpoint_stale_after", durationText(was), durationText(now))
+	report("disable_overprovisioning", strconv.FormatBool(envoyapi.DisablesOverprovisioning(was)), strconv.FormatBool(envoyapi.DisablesOverprovisioning(now)))
 	report("weighted_priority_health", strconv.FormatBool(was.GetWeightedPriorityHealth()), strconv.FormatBool(now.GetWeightedPriorityHealth()))
 }
 

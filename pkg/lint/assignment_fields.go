@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -34,7 +35,7 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 		})
 	}
 	policy := a.GetPolicy()
-	if f := policy.GetOverprovisioningFactor(); f != nil && f.GetValue() > 0 && f.GetValue() < 100 {
+	if f := policy.GetOverprovisioningFactor(); f.GetValue() > 0 && f.GetValue() < 100 && !oldapi.StopsGradualFailover(c.Resource) {
 		var envoy diag.Override
 		if !slices.ContainsFunc(a.GetEndpoints(), dependsOnOverprovisioning) {
 			envoy.Effect = new(diag.None)

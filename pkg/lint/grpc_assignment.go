@@ -7,6 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -123,8 +124,9 @@ func (g *grpcWalk) spill(a *endpointv3.ClusterLoadAssignment) {
 	if active < 0 || len(counts) < 2 {
 		return
 	}
+	percent, byWeight := oldapi.Overprovisioning(g.c.Resource)
 	cfg := lbenvoy.LoadConfig{
-		OverprovisioningFactor: a.GetPolicy().GetOverprovisioningFactor().GetValue(), WeightedPriorityHealth: a.GetPolicy().GetWeightedPriorityHealth(),
+		OverprovisioningFactor: percent, WeightedPriorityHealth: byWeight,
 		PanicThreshold: g.c.PanicThreshold(), LevelByLevel: g.c.EnvoyVersion < 40,
 	}
 	loads := lbenvoy.PriorityLoads(counts, cfg)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -90,9 +91,9 @@ func (w *walk) trafficChecks() {
 	if t.total == 0 {
 		return
 	}
-	policy := w.c.Resource.Assignment.GetPolicy()
+	percent, byWeight := oldapi.Overprovisioning(w.c.Resource)
 	cfg := lbenvoy.LoadConfig{
-		OverprovisioningFactor: policy.GetOverprovisioningFactor().GetValue(), WeightedPriorityHealth: policy.GetWeightedPriorityHealth(),
+		OverprovisioningFactor: percent, WeightedPriorityHealth: byWeight,
 		PanicThreshold: w.c.PanicThreshold(), LevelByLevel: w.c.EnvoyVersion < 40,
 	}
 	loads := lbenvoy.PriorityLoads(t.counts, cfg)

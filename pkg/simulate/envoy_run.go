@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -160,12 +161,13 @@ const maxTieNotes = 8
 // envoyContext collects what is known around the assignment; the options win over the bootstrap. Errors: those of resolve.
 func (s *run) envoyContext() (envoyContext, error) {
 	c := envoyContext{
-		version: s.version(), asDocumented: s.o.AsDocumented || s.o.Force, cluster: s.cluster(),
+		version: s.version(), asDocumented: oldapi.IsResolved(s.resource) || s.o.Force, cluster: s.cluster(),
 		static: s.kind == kindStatic, logicalDNS: s.kind == kindLogicalDNS, strictDNS: s.kind == kindStrictDNS,
 		keepCopies:   s.kind != kindEDS || s.resource.Reported(),
 		runtime:      s.runtime(),
 		nodeLocality: s.o.NodeLocality, local: s.o.LocalCluster, match: s.o.MetadataMatch,
 		panicThreshold: s.o.PanicThreshold, localityWeighted: s.o.LocalityWeighted,
+		noGradualFailover: oldapi.StopsGradualFailover(s.resource),
 	}
 	b := s.resource.Surroundings()
 	if b == nil {

@@ -49,9 +49,6 @@ func (r Resource) ForToday() Resource {
 
 // appliesUnderAPI reports whether a problem counts for a resource. It adds a hint to one that would not count as documented.
 func appliesUnderAPI(r *eds.Resource, p *diag.Problem) bool {
-	if p.Rule == "overprovisioning-below-100" {
-		return !oldapi.StopsGradualFailover(r)
-	}
 	if !oldapi.Allows(r, *p) {
 		return true
 	}

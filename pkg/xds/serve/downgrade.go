@@ -8,11 +8,21 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
-// downgrade removes from cla what an older API version cannot express, and returns the sorted names of what it removed.
+// downgrade removes from cla what an API version cannot express, and returns the sorted names of what it removed.
 // The versions share their field numbers, so cla then encodes as a message of that version.
 func downgrade(cla *endpointv3.ClusterLoadAssignment, version eds.APIVersion) []string {
+	if version == eds.V3 {
+		wasSet := envoyapi.DisablesOverprovisioning(cla.GetPolicy())
+		envoyapi.SetDisableOverprovisioning(cla.GetPolicy(), false)
+		if wasSet {
+			return []string{"Policy.disable_overprovisioning"}
+		}
+		return nil
+	}
+
 	omitted := map[string]bool{}
 	for _, group := range cla.GetEndpoints() {
 		// Clearing only the address would leave an endpoint that makes the client reject the whole assignment.

@@ -2,6 +2,7 @@ package serve
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -10,10 +11,12 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // requestedVersion returns the version of the assignment type that a request names, or else fallback.
@@ -25,7 +28,8 @@ func requestedVersion(typeURL string, fallback eds.APIVersion) (version eds.APIV
 }
 
 // translator rewrites the v3 responses of the store for clients of v2 and v3alpha. The discovery messages of all three
-// versions are compatible on the wire, so only the assignments and type URLs change.
+// versions are compatible on the wire, so only the assignments and type URLs change. The store keeps
+// disable_overprovisioning, which v3 reserves, so that field is removed for clients of v3.
 type translator struct {
 	log      func(Event)
 	reported sync.Map // the last omissions reported, by version and assignment name
@@ -33,26 +37,54 @@ type translator struct {
 
 // response returns m in the given version. It does not modify m, whose resources all clients share.
 func (t *translator) response(m proto.Message, version eds.APIVersion) (proto.Message, error) {
-	if typed, ok := m.(interface{ GetTypeUrl() string }); !ok || version == eds.V3 || typed.GetTypeUrl() != assignmentURL {
+	if typed, ok := m.(interface{ GetTypeUrl() string }); !ok || typed.GetTypeUrl() != assignmentURL {
 		return m, nil
 	}
+	if version == eds.V3 && !slices.ContainsFunc(resourcesOf(m), hasUnknownPolicyField) {
+		return m, nil
+	}
+
 	m = proto.Clone(m)
-	var resources []*anypb.Any
 	switch m := m.(type) {
 	case *discoveryv3.DiscoveryResponse:
-		m.TypeUrl, resources = eds.AssignmentURL(version), m.GetResources()
+		m.TypeUrl = eds.AssignmentURL(version)
 	case *discoveryv3.DeltaDiscoveryResponse:
 		m.TypeUrl = eds.AssignmentURL(version)
-		for _, r := range m.GetResources() {
-			resources = append(resources, r.GetResource())
-		}
 	}
-	for _, r := range resources {
+	for _, r := range resourcesOf(m) {
 		if err := t.rewrite(r, version); err != nil {
 			return nil, fmt.Errorf("convert an assignment to %s: %w", version, err)
 		}
 	}
 	return m, nil
+}
+
+func resourcesOf(response proto.Message) []*anypb.Any {
+	switch response := response.(type) {
+	case *discoveryv3.DiscoveryResponse:
+		return response.GetResources()
+	case *discoveryv3.DeltaDiscoveryResponse:
+		return grouping.Map(response.GetResources(), (*discoveryv3.Resource).GetResource)
+	}
+	return nil
+}
+
+// hasUnknownPolicyField reports whether an assignment may have disable_overprovisioning. It runs for every response, and so
+// does not decode the endpoints.
+func hasUnknownPolicyField(assignment *anypb.Any) bool {
+	const policyNumber = 4
+	for rest := assignment.GetValue(); len(rest) > 0; {
+		number, _, size := protowire.ConsumeField(rest)
+		if size < 0 {
+			break
+		}
+		if number == policyNumber {
+			only := &endpointv3.ClusterLoadAssignment{}
+			return proto.Unmarshal(rest[:size], only) == nil && len(only.GetPolicy().ProtoReflect().GetUnknown()) > 0
+		}
+		rest = rest[size:]
+	}
+	return false
 }
 
 func (t *translator) rewrite(resource *anypb.Any, version eds.APIVersion) (err error) {

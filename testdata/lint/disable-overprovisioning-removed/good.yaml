@@ -1,5 +1,5 @@
 cluster_name: backend
-policy: {overprovisioning_factor: 100}
+policy: {overprovisioning_factor: 50000}
 endpoints:
 - locality: {zone: a}
   load_balancing_weight: 1

@@ -8,8 +8,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -36,6 +38,17 @@ func (a *Assignment) SimulationOptions(base *simulate.Options) *simulate.Options
 		o.Clusters = a.Deployment
 	}
 	return o
+}
+
+// Resolved returns the assignment as it is judged: with its named endpoints in place if it is validated as documented.
+func (a *Assignment) Resolved() *Assignment {
+	if !a.Validation.AsDocumented || !oldapi.IsUsedBy(a.Resource) {
+		return a
+	}
+	out := *a
+	out.Resource = oldapi.Resolve(a.Resource)
+	out.otherClusters = grouping.Map(a.otherClusters, oldapi.Resolve)
+	return &out
 }
 
 // Validator judges the assignment and changed copies of it.

@@ -103,10 +103,11 @@ func (inv *Inventory) add(f *File) error {
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
-			inv.Assignments = append(inv.Assignments, Assignment{
+			a := Assignment{
 				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r),
 				otherClusters: f.otherUses[r],
-			})
+			}
+			inv.Assignments = append(inv.Assignments, *a.Resolved())
 		case r.Unreadable, r.Cluster == nil && isNamedForOneResource:
 			if !f.isOutsidePaths(r.File) {
 				errs = append(errs, AbsentError(r))

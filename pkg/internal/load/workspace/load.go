@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -99,8 +100,21 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
+	w.resolveFollowed(f)
 	f.standIns = append(w.standInNotes(f.Followed), w.bypassedFileNotes(name, f.Followed)...)
 	return f
+}
+
+// resolveFollowed applies AsDocumented to the referenced files that have it, although the file that names them does not.
+func (w *Workspace) resolveFollowed(f *File) {
+	if f.Profile.Validation.AsDocumented {
+		return
+	}
+	for _, r := range f.Resources {
+		if r.Followed && oldapi.IsUsedBy(r) && w.config.ProfileFor(r.File).Validation.AsDocumented {
+			*r = *oldapi.Resolve(new(*r)) // in place, because its bootstrap points to it
+		}
+	}
 }
 
 // Read reads and parses one file.

@@ -86,8 +86,7 @@ func (s *selection) dropOutside(report *validate.Report) {
 	all := report.Findings
 	own := slices.DeleteFunc(slices.Clone(all), func(f diag.Finding) bool { return s.outside[f.File] })
 	caused := map[string]bool{} // by rule
-	for i := range report.Resources {
-		r := &report.Resources[i]
+	decideAgain := func(r *validate.Resource, i int) {
 		decisions := obstacle.OwnVerdicts(r)
 		for _, client := range diag.Clients {
 			subject, decision := &r.Subjects[client], decisions[client]
@@ -105,6 +104,14 @@ func (s *selection) dropOutside(report *validate.Report) {
 			if subject.Kind == coverage.Bootstrap {
 				subject.Kind = coverage.Assignment
 			}
+		}
+	}
+
+	for i := range report.Resources {
+		decideAgain(&report.Resources[i], i)
+		// Without the findings of today's clients, only an obstacle can be set aside.
+		if today := report.Resources[i].Today; today != nil && today.Subjects[diag.Envoy].Obstacle != nil {
+			decideAgain(today, i)
 		}
 	}
 

@@ -227,6 +227,7 @@ func restorePlaceholders(report *validate.Report, restore func(string) string) {
 		if r.Cluster != nil {
 			r.Cluster.Name = restore(r.Cluster.Name)
 		}
+		r.Today = nil // it holds only for the samples
 		for client, v := range r.Verdicts {
 			r.Verdicts[client].Message = restore(v.Message)
 			if v.Kind != diag.NotApplicable && !errorRules[v.Rule] {

@@ -23,17 +23,17 @@ func HasRemovedParts(r *eds.Resource) bool {
 	return AsV3(r) != r || withoutProblems(r, isRemovedField) != r
 }
 
-// IsUsedBy reports whether a resource is written with a part of the original API.
+// IsUsedBy reports whether a resource is written with a part of the original API, or with what Lenient accepts.
 func IsUsedBy(r *eds.Resource) bool {
 	r = Written(r)
 	hasSeveralDrops := len(r.Assignment.GetPolicy().GetDropOverloads()) > 1
-	hasNamedEndpoints := len(r.Assignment.GetNamedEndpoints()) > 0
-	return HasOldVersion(r) || hasSeveralDrops || hasNamedEndpoints || HasRemovedParts(r)
+	return hasSeveralDrops || UsesEndpointNames(r) || HasRemovedParts(r) || Lenient(r) != r
 }
 
 // UsesEndpointNames reports whether a resource is written with an endpoint_name that it defines.
 func UsesEndpointNames(r *eds.Resource) bool {
-	return len(Resolve(r).Assignment.GetNamedEndpoints()) < len(Written(r).Assignment.GetNamedEndpoints())
+	defined := len(Written(r).Assignment.GetNamedEndpoints())
+	return defined > 0 && len(Resolve(r).Assignment.GetNamedEndpoints()) < defined
 }
 
 // Resolve returns a copy of a resource that validation and simulation treat as the API documents it. Its named endpoints are

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -30,8 +31,7 @@ type File struct {
 	withRoutes bool             // the edit changes routes
 	accepted   *eds.File        // a version that Review found every client to accept
 
-	toleratesOldAPI     bool
-	isRejectedForOldAPI map[string]bool // by the name of the assignment
+	toleratesOldAPI bool
 }
 
 // Read loads a file. A caller that will save it should hold its atomicfile lock.
@@ -77,6 +77,7 @@ func (f *File) Edit(chosen []*eds.Resource, verb author.Verb) (*author.Edited, e
 		return r.Kind() == eds.KindAssignment && !r.Followed && !others[identify(r)]
 	}
 
+	verb.AsDocumented = f.Profile.Validation.AsDocumented
 	if values := f.values(f.Data); len(values) > 0 {
 		return f.editTemplate(newMask(f.Data, values), pick, verb)
 	}
@@ -123,6 +124,9 @@ func (f *File) Fix() *author.Fixed {
 		delete(suppressed, problem{finding.Rule, finding.Path.String()})
 	}
 	return author.Fix(f.Data, f.File.File, f.Parse, func(p diag.Problem) bool {
+		if options.AsDocumented && oldapi.FixRemovesPart(p.Rule) {
+			return false
+		}
 		level, set := options.RuleLevels[p.Rule]
 		return (!set || level != diag.Off) && !suppressed[problem{p.Rule, p.Path.String()}]
 	})

@@ -22,22 +22,14 @@ func (f *File) HasPlainPercentages() bool {
 	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.WithPlainPercentages() != r })
 }
 
-// TolerateOldAPI makes Review accept the parts of the original API in a file of an old version, or one that is rejected for them.
+// TolerateOldAPI makes Review accept the parts of the original API in the assignments that already have one.
 func (f *File) TolerateOldAPI() {
-	if !slices.ContainsFunc(f.Resources, oldapi.IsUsedBy) {
-		return
-	}
-
-	f.isRejectedForOldAPI = map[string]bool{}
-	for _, x := range f.oldAPIErrors(f.Parse(f.Data)) {
-		f.isRejectedForOldAPI[x.Resource] = true
-	}
-
-	if len(f.isRejectedForOldAPI) > 0 || slices.ContainsFunc(f.Resources, oldapi.HasOldVersion) {
-		f.toleratesOldAPI = true
-		f.report = nil
+	if slices.ContainsFunc(f.Resources, isOld) {
+		f.toleratesOldAPI, f.report = true, nil
 	}
 }
+
+func isOld(r *eds.Resource) bool { return oldapi.HasOldVersion(r) || oldapi.IsUsedBy(r) }
 
 // PlanningSettings returns the settings for a verb that decides by shares. A rejected assignment has those only as documented.
 func (f *File) PlanningSettings(settings Settings) Settings {
@@ -47,57 +39,41 @@ func (f *File) PlanningSettings(settings Settings) Settings {
 
 	return func(a *workspace.Assignment) *simulate.Options {
 		options := *settings(a)
-		options.AsDocumented = f.isRejectedForOldAPI[a.Name]
+		options.OriginalAPI = options.OriginalAPI || oldapi.IsUsedBy(a.Resource)
+		options.AsDocumented = oldapi.Lenient(a.Resource) != a.Resource
 		return &options
 	}
 }
 
 // validate returns the report by which a version is reviewed.
 func (f *File) validate(version *eds.File) validate.Report {
-	if f.toleratesOldAPI {
-		return f.validateAsDocumented(version)
+	if !f.toleratesOldAPI {
+		return f.ws.Report(version, f.withRoutes)
 	}
-	return f.ws.Report(version, f.withRoutes)
-}
 
-// validateAsDocumented looks past the original API, except in the assignments that did not use it before. It would not do to
-// filter the findings, because an old type keeps all other rules from running.
-func (f *File) validateAsDocumented(version *eds.File) validate.Report {
-	isSound := map[string]bool{}
+	wasCurrent := map[string]bool{}
 	for _, r := range f.Resources {
-		isSound[r.Name] = !oldapi.IsUsedBy(r)
+		wasCurrent[r.Name] = !isOld(r)
 	}
-
-	resolved := *version
-	resolved.Resources = grouping.Map(version.Resources, func(r *eds.Resource) *eds.Resource {
-		if isSound[r.Name] {
+	tolerated := *version
+	tolerated.Resources = grouping.Map(version.Resources, func(r *eds.Resource) *eds.Resource {
+		if wasCurrent[r.Name] {
 			return r
 		}
-		return oldapi.Resolve(oldapi.Lenient(r))
+		return oldapi.Lenient(oldapi.Resolve(r))
 	})
-
-	report := f.ws.Report(&resolved, f.withRoutes)
-	report.Findings = slices.DeleteFunc(report.Findings, func(x diag.Finding) bool {
-		isDocumented := x.Rule == oldapi.DropsRule || x.Rule == "named-endpoints-ignored"
-		return isDocumented && !isSound[x.Resource]
-	})
-	return report
+	return f.ws.Report(&tolerated, f.withRoutes)
 }
 
-// oldAPIErrors returns the errors that a version has only because it uses the original API.
-func (f *File) oldAPIErrors(version *eds.File) []diag.Finding {
-	report, documented := f.ws.Report(version, f.withRoutes), f.validateAsDocumented(version)
-	errs := f.countErrors(&report).increasedSince(f.countErrors(&documented))
-	return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 })
-}
-
-// OldAPIWarning returns one warning if a version has parts of the original API that Review tolerates.
+// OldAPIWarning returns one warning if a version has errors that Review tolerates only because of TolerateOldAPI.
 func (f *File) OldAPIWarning(version *eds.File) []Remark {
 	if !f.toleratesOldAPI {
 		return nil
 	}
 
-	errs := f.oldAPIErrors(version)
+	strict, tolerant := f.ws.Report(version, f.withRoutes), f.validate(version)
+	tolerated := f.countErrors(&strict).increasedSince(f.countErrors(&tolerant))
+	errs := filter(&strict, func(x diag.Finding) bool { return tolerated[key{x.Resource, x.Rule}] > 0 })
 	if len(errs) == 0 {
 		return nil
 	}

@@ -41,10 +41,10 @@ func (f *File) pairs(after *eds.File) (all []versions) {
 	}
 	edited := map[identity][]*workspace.Assignment{}
 	for _, a := range f.assignments(after) {
-		edited[identify(a)] = append(edited[identify(a)], a)
+		edited[identify(a)] = append(edited[identify(a)], a.Resolved())
 	}
 	for _, was := range f.assignments(f.File.File) {
-		pair := versions{was: was}
+		pair := versions{was: was.Resolved()}
 		if namesakes := edited[identify(was)]; len(namesakes) > 0 {
 			pair.now = namesakes[0]
 			edited[identify(was)] = namesakes[1:]

@@ -111,7 +111,7 @@ type ClusterLoadAssignment_Policy struct {
 	OverprovisioningFactor *wrapperspb.UInt32Value `protobuf:"bytes,3,opt,name=overprovisioning_factor,json=overprovisioningFactor,proto3" json:"overprovisioning_factor,omitempty"`
 	// How long the endpoints may be used without a newer assignment; for ever when absent.
 	EndpointStaleAfter *durationpb.Duration `protobuf:"bytes,4,opt,name=endpoint_stale_after,json=endpointStaleAfter,proto3" json:"endpoint_stale_after,omitempty"`
-	// Whether to count without overprovisioning, as with a factor of 100. No client implements it, and v3 does not
+	// Whether to stop gradual failover, as a very large factor does. No client implements it, and v3 does not
 	// have it.
 	DisableOverprovisioning bool `protobuf:"varint,5,opt,name=disable_overprovisioning,json=disableOverprovisioning,proto3" json:"disable_overprovisioning,omitempty"`
 	unknownFields           protoimpl.UnknownFields

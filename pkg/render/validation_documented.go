@@ -1,0 +1,53 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// forToday returns the validation with the verdicts of today's clients, which are the only ones to report under their names.
+func (v *Validation) forToday() *Validation {
+	today := *v
+	today.Resources = grouping.Map(v.Resources, validate.Resource.ForToday)
+	return &today
+}
+
+// validityByAPI returns a sentence if the input passes by another API than that of today's clients, or else "".
+func (v *Validation) validityByAPI(hasErrors bool) string {
+	if hasErrors {
+		return ""
+	}
+
+	claim := ""
+	for i := range v.Resources {
+		r := &v.Resources[i]
+		switch kind := v.verdictByAPI(r).Kind; {
+		case kind == diag.NotApplicable:
+		case kind != diag.Accept:
+			return ""
+		case r.AsDocumented:
+			claim = " The input is valid as the API documents it."
+		case r.Today != nil && slices.Contains([]eds.APIVersion{eds.V2, eds.V3Alpha}, r.APIVersion):
+			claim = fmt.Sprintf(" The response is valid for the %s API.", r.APIVersion)
+		}
+	}
+	return claim
+}
+
+// verdictByAPI returns the first refusal by a selected client, supposing that it implements the API by which r was judged.
+func (v *Validation) verdictByAPI(r *validate.Resource) diag.Verdict {
+	verdict := r.Verdicts[diag.Envoy]
+	for _, client := range v.Clients {
+		if own := r.Verdicts[client]; own.Kind == diag.Accept {
+			verdict = own
+		} else if own.Kind != diag.NotApplicable {
+			return own
+		}
+	}
+	return verdict
+}
