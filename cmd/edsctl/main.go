@@ -25,7 +25,17 @@ func run(stdout, stderr io.Writer) int {
 
 // interruptible ends the context with the first signal; a second one ends the process at once.
 func interruptible(ctx context.Context) context.Context {
-	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, stop)
+	ctx, cancel := context.WithCancelCause(ctx)
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+
+	go func() {
+		cause := context.Canceled
+		if <-signals == syscall.SIGTERM {
+			cause = cli.ErrTerminated
+		}
+		signal.Stop(signals)
+		cancel(cause)
+	}()
 	return ctx
 }

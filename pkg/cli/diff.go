@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -86,7 +87,7 @@ than doubles the load of a host.`,
 			if err != nil {
 				return err
 			}
-			return o.withUnanswered(runDiff(cmd.Context(), env, run))
+			return o.outcome.exit(runDiff(cmd.Context(), env, run))
 		},
 	}
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")
@@ -203,8 +204,9 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report), env.scope.Relative
-	passes := out.Gate != nil && out.Gate.Passed || out.Gate == nil && out.Same()
+	out.Gate, out.RepositoryPath = r.judge(env, report, r.outcome.isComplete()), env.scope.Relative
+	r.outcome.Failure, r.outcome.isQuiet = diffFailure(out)
+	passes := r.outcome.Failure == ""
 	if passes {
 		out.AddInputNotes(report.UncheckedNotes().WithAdvice(r.shared.Advice)...)
 	}
@@ -218,21 +220,38 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
-	if err := writeTargets(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
+	if err := r.outcome.writeReports(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
 		return err
 	}
 	if out.Same() {
-		if out.Gate == nil && len(out.Other) == 0 && len(brief.Notes()) > 0 { // a note alone would read as a failure to compare
+		isBlank := out.Gate == nil && len(out.Other) == 0 && r.outcome.isComplete()
+		if isBlank && len(brief.Notes()) > 0 { // a note alone would read as a failure to compare
 			_, _ = fmt.Fprintln(env.Stderr, "no differences found")
 		}
 		for _, note := range brief.Notes() { // text output has none when nothing differs
 			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
 		}
 	}
-	if !passes {
-		return errFindings()
-	}
 	return nil
+}
+
+// diffFailure says why a comparison fails, or returns "". A mere difference is an ordinary answer, and therefore quiet.
+func diffFailure(d *render.Diff) (failure string, isQuiet bool) {
+	switch {
+	case d.Gate != nil && !d.Gate.Passed:
+		return "the change failed the gate with the verdict " + strings.ToUpper(string(d.Gate.Level)), false
+	case d.Gate != nil || d.Same():
+		return "", false
+	}
+
+	for _, a := range d.Assignments {
+		for _, t := range a.Traffic {
+			if impact.IsNewlyRefused(&t) {
+				return fmt.Sprintf("%s rejects the new version of %q", t.Client, a.Name), false
+			}
+		}
+	}
+	return "the two sides differ", true
 }
 
 // withFullJSON writes JSON from the diff that has every note, and leaves the other formats to write.

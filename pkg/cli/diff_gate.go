@@ -63,11 +63,11 @@ func (o *gateOptions) addProjectAcceptances(cmd *cobra.Command, env *Env) error 
 }
 
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *Env, report *impact.Report) *impact.Verdict {
+func (o *gateOptions) judge(env *Env, report *impact.Report, isComplete bool) *impact.Verdict {
 	if !o.gated() {
 		return nil
 	}
-	policy := impact.Policy{Mode: o.gateMode(), Accepted: o.accepted}
+	policy := impact.Policy{Mode: o.gateMode(), Accepted: o.accepted, Incomplete: !isComplete}
 	if o.maxShift.set {
 		policy.MaxShift = &o.maxShift.fraction
 	}

@@ -34,6 +34,7 @@ type Env struct {
 	sweeper                   *atomicfile.Sweeper
 	confidential              *redact.Confidential // what the inputs hold inside Kubernetes Secrets
 	assumedDirectory          bool                 // see assumeDirectory
+	replaced                  []string             // the files of --output that this run has written
 }
 
 // Version of the program, as the linker or the module's build information tells it.

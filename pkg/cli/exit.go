@@ -122,12 +122,17 @@ func leaves(err error) []error {
 	return out
 }
 
+// isReported reports whether an error has only an exit code, because the output has the rest.
+func isReported(err error) bool {
+	coded, ok := errors.AsType[*codeError](err)
+	return ok && coded.err == nil
+}
+
 // printError says what went wrong, one line an error with its hints below. What has been reported, and an interrupt,
 // need no words. Names of files and answers of servers may hold control characters, which are not printed.
 func printError(w io.Writer, err error) {
 	for _, leaf := range leaves(err) {
-		var coded *codeError
-		if errors.As(leaf, &coded) && coded.err == nil || errors.Is(leaf, context.Canceled) {
+		if isReported(leaf) || errors.Is(leaf, context.Canceled) {
 			continue
 		}
 		fmt.Fprintf(w, "edsctl: %s\n", render.Printable(leaf.Error()))

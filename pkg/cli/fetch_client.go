@@ -106,7 +106,7 @@ func (o *fetchOptions) printClientStatus(ctx context.Context, env *Env, say *rem
 // rejectionError makes a NACK by the client count like a finding.
 func (o *fetchOptions) rejectionError(s *source.Snapshot) error {
 	if len(s.Rejections) > 0 && o.failOn != failNever {
-		return errFindings()
+		return &codeError{exitFindings, errors.New("fetch: the client has rejected an update")}
 	}
 	return nil
 }

@@ -3,9 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -152,6 +150,7 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source
 			continue
 		}
 		o.liveInputs[in.Name] = in
+		o.outcome.addGaps(in.unanswered)
 		fmt.Fprint(env.Stderr, in.notes.String())
 		if in.grpc && !cmd.Flags().Changed("client") {
 			o.client = diag.GRPC.String()
@@ -269,16 +268,6 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 		say.noCluster(in.snapshot.WithoutCluster()...)
 	}
 	return nil
-}
-
-// withUnanswered adds to a command's result the errors of the servers whose partial answers it has judged.
-func (o *sourceOptions) withUnanswered(err error) error {
-	for _, name := range slices.Sorted(maps.Keys(o.liveInputs)) {
-		if unanswered := o.liveInputs[name].unanswered; unanswered != nil {
-			err = errors.Join(err, unanswered)
-		}
-	}
-	return err
 }
 
 // unreadTypes names the types of resources that the servers did not supply.

@@ -42,8 +42,9 @@ func Main(ctx context.Context, env Env, args []string) int {
 	root.SetArgs(args)
 	help := &checkedWriter{w: env.Stdout}
 	root.SetOut(help)
-	err := reportingPanics(&env, root, args, func() error {
-		cmd, err := root.ExecuteContextC(ctx)
+	var cmd *cobra.Command
+	err := reportingPanics(&env, root, args, func() (err error) {
+		cmd, err = root.ExecuteContextC(ctx)
 		return withRunHints(cmd, args, err)
 	})
 	if err == nil && help.err != nil {
@@ -54,7 +55,9 @@ func Main(ctx context.Context, env Env, args []string) int {
 	}
 	env.warnOfUnreadStdin()
 	printError(env.Stderr, err)
-	return exitCodeOf(err)
+	code := exitCodeOf(err)
+	noteKeptReports(&env, cmd, code)
+	return code
 }
 
 // checkedWriter keeps the first error: Cobra does not look at those of the help that it prints.

@@ -4,14 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -108,9 +106,10 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 			if err != nil {
 				return err
 			}
-			err = o.withUnanswered(runSimulate(cmd, env, &o, args))
+			err = runSimulate(cmd, env, &o, args)
 			o.listSkipped(env, o.gaps.skipped)
-			return errors.Join(o.gaps.report(env, adviceFor(cmd)), err)
+			o.gaps.printNotes(env, adviceFor(cmd))
+			return o.outcome.exit(err)
 		},
 	}
 	flags := cmd.Flags()
@@ -198,12 +197,21 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	if err != nil {
 		return err
 	}
-	return errors.Join(
+
+	results := outcome.Results
+	if o.sweep != "" {
+		results = outcome.NotSwept
+	}
+	o.outcome.Failure = simulationFailure(results, outcome.ObstacleNotes(), violations)
+	o.outcome.isQuiet = len(violations) > 0 // they are printed in any case
+
+	err = errors.Join(
 		o.write(cmd, env, outcome, violations, warnings),
 		o.warnIneffective(cmd, env, subjects, outcome),
-		reportViolations(env, violations, warnings),
-		o.rejected(outcome),
 	)
+	o.noteBesideCSV(env, results)
+	reportViolations(env, violations, warnings)
+	return err
 }
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
@@ -282,8 +290,8 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 	}
 }
 
-// reportViolations prints false assertions and overloads, and returns exit code 1 unless all are warnings.
-func reportViolations(env *Env, violations, warnings []scenario.Violation) error {
+// reportViolations prints false assertions and overloads.
+func reportViolations(env *Env, violations, warnings []scenario.Violation) {
 	report := func(label string, list []scenario.Violation) {
 		for _, v := range list {
 			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.String()))
@@ -294,31 +302,18 @@ func reportViolations(env *Env, violations, warnings []scenario.Violation) error
 	}
 	report("warning", warnings)
 	report("edsctl", violations)
-	if len(violations) > 0 {
-		return errFindings()
-	}
-	return nil
 }
 
-// rejected returns exit code 1 if a client rejects an assignment. It includes the reasons if no output has them.
-func (o *simulateOptions) rejected(outcome *scenario.Outcome) error {
-	results := outcome.Results
-	if o.sweep != "" {
-		results = outcome.NotSwept
+// simulationFailure names the first rejection or broken limit, or returns "".
+func simulationFailure(results []*simulate.Result, obstacles diag.Notes, violations []scenario.Violation) string {
+	const failed = "the simulation failed: "
+	switch i := slices.IndexFunc(results, scenario.Rejected); {
+	case i >= 0:
+		return failed + fmt.Sprintf("the verdict of %s on %q is %s", results[i].Client, results[i].Name, results[i].Verdict)
+	case len(obstacles) > 0:
+		return failed + "the client rejects the configuration around an assignment"
+	case len(violations) > 0:
+		return failed + violations[0].String()
 	}
-	var errs []error
-	if len(outcome.ObstacleNotes()) > 0 {
-		errs = append(errs, errFindings())
-	}
-	for _, r := range results {
-		switch {
-		case !scenario.Rejected(r):
-		case !o.onlyCSV():
-			return errFindings()
-		default:
-			text := fmt.Sprintf("%s (%s): %s: %s", render.OneLine(r.Name), r.Client, r.Verdict, render.Reason(obstacle.Describe(r)))
-			errs = append(errs, &codeError{exitFindings, errors.New(strings.TrimSuffix(text, ": "))})
-		}
-	}
-	return errors.Join(errs...)
+	return ""
 }

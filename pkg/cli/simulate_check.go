@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -84,7 +83,7 @@ func noteCheckedMode(cmd *cobra.Command, results []*simulate.Result) {
 	}
 }
 
-// warnIneffective reports the flags and runtime keys that made no difference, and the notes that CSV has no place for.
+// warnIneffective reports the flags and runtime keys that made no difference.
 func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects []scenario.Subject, outcome *scenario.Outcome) error {
 	warnIf := func(condition bool, message string) {
 		if condition {
@@ -95,6 +94,7 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects
 	unseen := o.onlyCSV() && len(o.assertions) == 0
 	warnIf(cmd.Flags().Changed("seed") && o.requests == 0, "--seed has no effect without --requests")
 	warnIf(cmd.Flags().Changed("capacity") && o.capacity == 0, "--capacity 0 turns the capacity check off")
+	warnIf(isOnCommandLine(cmd.Flags().Lookup("max-failed")) && !o.maxFailed.set, "--max-failed is empty, so the limit is off")
 	warnIf(unseen && o.hasHashKeys(), "CSV output does not include hash keys; use -o table or -o json")
 	warnIf(unseen && o.explain, "CSV output does not include --explain; use -o table or -o json")
 	if o.onlyCSV() && o.failures != "" {
@@ -117,14 +117,6 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects
 			message = append(message, didYouMean(r.key, simulate.RuntimeKeys(), "")...)
 		}
 		warnIf(!matters, strings.Join(message, "; "))
-	}
-
-	if o.onlyCSV() {
-		for _, r := range outcome.Results {
-			for _, note := range r.Notes {
-				fmt.Fprintf(env.Stderr, "note: %s (%s): %s\n", escape.Line(r.Name), r.Client, escape.Line(note))
-			}
-		}
 	}
 	return nil
 }

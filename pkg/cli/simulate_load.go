@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -37,9 +36,8 @@ func (o *callerOptions) matchForAll(in []workspace.Assignment) map[string]any {
 
 // inputGaps collects what a run's input lacked, to be reported after the results.
 type inputGaps struct {
-	notes      diag.Notes
-	unreadable error
-	skipped    []*workspace.File
+	notes   diag.Notes
+	skipped []*workspace.File
 }
 
 func (g *inputGaps) addNotes(notes ...diag.Note) {
@@ -59,24 +57,13 @@ func (g *inputGaps) dropRepeated(results []*simulate.Result) {
 	}
 }
 
-// report prints the notes and returns the errors of the files that could not be read.
-func (g *inputGaps) report(env *Env, advice diag.Advice) error {
+func (g *inputGaps) printNotes(env *Env, advice diag.Advice) {
 	for _, note := range g.notes.Format(advice) {
 		fmt.Fprintf(env.Stderr, "note: %s\n", escape.Line(note))
 	}
-	return g.unreadable
 }
 
-// allNotes returns the notes for a report that is read without the run's standard error.
-func (g *inputGaps) allNotes(advice diag.Advice) []string {
-	notes := g.notes.Format(advice)
-	for _, err := range leaves(g.unreadable) {
-		notes = append(notes, "not read: "+err.Error())
-	}
-	return notes
-}
-
-// loadInventory reads the paths. An unreadable file does not hide the others: its error goes to o.gaps.
+// loadInventory reads the paths. An unreadable file does not hide the others: its error goes to o.outcome.
 func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []string) (*workspace.Inventory, error) {
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
@@ -97,7 +84,8 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 	if len(inv.Templates) > 0 && len(inv.Assignments) == 0 && len(inv.Proxies()) == 0 {
 		return nil, hint.With(fmt.Errorf("%s: no assignment found outside templates", cmd.Name()), inv.Notes.Format(adviceFor(cmd))...)
 	}
-	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), errors.Join(o.gaps.unreadable, err), append(o.gaps.skipped, inv.Skipped...)}
+	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), append(o.gaps.skipped, inv.Skipped...)}
+	o.outcome.addGaps(err)
 	return inv, nil
 }
 

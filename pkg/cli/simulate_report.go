@@ -38,8 +38,8 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	gaps.addNotes(obstacles...)
 	o.gaps.notes = slices.DeleteFunc(o.gaps.notes, func(n diag.Note) bool { return slices.Contains(obstacles, n) })
 
-	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.allNotes(adviceFor(cmd)), checks...)}
-	forPeople.Context = scenario.Context{Condition: o.condition(cmd.Flags()), Unread: len(leaves(o.gaps.unreadable)), Results: outcome.Contexts(violations)}
+	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.notes.Format(adviceFor(cmd)), checks...)}
+	forPeople.Context = scenario.Context{Condition: o.condition(cmd.Flags()), Results: outcome.Contexts(violations)}
 	if i := slices.IndexFunc(o.gaps.notes, obstacle.IsRejection); i >= 0 {
 		forPeople.Context.RejectedAt = o.gaps.notes[i].File
 		if at := o.gaps.notes[i].At; at.IsKnown() {
@@ -49,7 +49,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 
 	forPrograms := &render.Simulation{
 		Results: outcome.WithObstacles(outcome.Results), Before: outcome.WithObstacles(outcome.Before),
-		Notes: append(gaps.allNotes(adviceFor(cmd)), checks...),
+		Notes: append(gaps.notes.Format(adviceFor(cmd)), checks...),
 	}
 	if !slices.ContainsFunc(o.outputs, func(t target) bool { return t.file == "" && t.format == "table" }) {
 		o.gaps = gaps // so that standard error names the obstacles
@@ -62,14 +62,14 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		}
 		return redact.HideConfidential(report, env.confidential).Write(w, format, options)
 	}
-	return writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
+	return o.outcome.writeReports(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
 }
 
 func (o *simulateOptions) writeSweeps(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
 	o.gaps.addNotes(outcome.ObstacleNotes()...)
-	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes(adviceFor(cmd))}
+	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.notes.Format(adviceFor(cmd))}
 	out = redact.HideConfidential(out, env.confidential)
-	err := writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
+	err := o.outcome.writeReports(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {
 		err = writePlot(cmd.Context(), env, o.plot, out)
 	}

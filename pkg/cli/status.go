@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -58,7 +60,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 			if err := o.complete(cmd, env, args); err != nil {
 				return err
 			}
-			return runStatus(cmd.Context(), env, &o)
+			return o.outcome.exit(runStatus(cmd.Context(), env, &o))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -113,15 +115,17 @@ func runStatus(ctx context.Context, env *Env, o *statusOptions) error {
 		return err
 	}
 	report.Notes = append(report.Notes, o.skipped...)
+	o.outcome.addGaps(statusGaps(report))
+	o.outcome.Failure = statusFailure(report)
+
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Status(w, format, report, options)
 	}
-	err = writeTargets(ctx, env, o.outputs, write, o.render)
-	return errors.Join(err, statusExit(report))
+	return o.outcome.writeReports(ctx, env, o.outputs, write, o.render)
 }
 
-// statusExit returns only exit codes, since the report has the details.
-func statusExit(report *drift.Report) error {
+// statusGaps returns only exit codes for the proxies that were not compared, since the report has the details.
+func statusGaps(report *drift.Report) error {
 	var errs []error
 	for _, p := range report.Proxies {
 		switch {
@@ -131,12 +135,25 @@ func statusExit(report *drift.Report) error {
 			errs = append(errs, errUnanswered(nil))
 		case p.Err != nil || p.State == drift.Unknown:
 			errs = append(errs, &codeError{code: exitFailure})
-		case p.State != drift.InSync:
-			errs = append(errs, errFindings())
 		}
 	}
-	if report.Deviations() > 0 {
-		errs = append(errs, errFindings())
-	}
 	return errors.Join(errs...)
+}
+
+// statusFailure says what is wrong with the proxies, or returns "".
+func statusFailure(report *drift.Report) string {
+	var names []string
+	for _, p := range report.Proxies {
+		if p.State != drift.InSync || p.Err != nil {
+			names = append(names, fmt.Sprintf("%s (%s)", p.Source, p.State))
+		}
+	}
+
+	if len(names) > 0 {
+		return "the check failed for " + phrase.List(names, phrase.Few)
+	}
+	if n := report.Deviations(); n > 0 {
+		return "the check failed for " + escape.Count(n, "endpoint") + " with an unexpected share"
+	}
+	return ""
 }

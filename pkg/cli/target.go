@@ -112,6 +112,9 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 	if err := ctx.Err(); err != nil { // what was interrupted leaves what was there
 		return err
 	}
+	for _, t := range targets {
+		env.replaced = append(env.replaced, t.file)
+	}
 	for i, f := range pending.files {
 		if err := atomicfile.Commit(f); err != nil {
 			return fmt.Errorf("%s: %w", pending.names[i], err)

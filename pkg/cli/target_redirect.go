@@ -103,6 +103,9 @@ func applyRedirect(cmd *cobra.Command, env *Env) {
 				return err
 			}
 		case code != exitOK && code != exitFindings:
+			if code == exitFailure || code == exitUnanswered {
+				noteIfKept(env, r.file)
+			}
 			return err // an incomplete document does not replace the file
 		}
 
@@ -163,6 +166,7 @@ func (e *eventFile) finish(err error) error {
 		_, err = e.Write(nil) // without events, the file must not keep those of an earlier run
 	}
 	if e.file == nil {
+		noteIfKept(e.env, e.name)
 		return err
 	}
 	return errors.Join(err, e.file.Close())

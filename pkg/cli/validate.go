@@ -13,6 +13,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -69,7 +71,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 			if err != nil {
 				return err
 			}
-			return o.withUnanswered(runValidate(cmd.Context(), env, ws, &o))
+			return o.outcome.exit(runValidate(cmd.Context(), env, ws, &o))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -186,6 +188,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 		names = []string{o.name}
 	}
 	checked, inputErr := ws.Validate(ctx, o.paths, names...)
+	o.outcome.addGaps(inputErr)
 	if !o.fix && len(o.liveInputs) == 0 {
 		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(o.paths), rendering.IsName), checked.Findings)
 	}
@@ -200,9 +203,9 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
-		return inputErr
+		return nil // there is nothing to report but the outcome
 	case o.name != "" && len(result.Resources) == 0:
-		return errors.Join(inputErr, fmt.Errorf("--name: no assignment or cluster is named %q", o.name))
+		return fmt.Errorf("--name: no assignment or cluster is named %q", o.name)
 	}
 	inputs := slices.Concat(result.Read, o.paths, []string{o.baseline.readFrom, o.baseline.writeTo})
 	if o.stdinName != "" {
@@ -217,26 +220,30 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	for _, note := range notes.Format(o.advice) {
 		printLine(env.Stderr, "note: %s", note)
 	}
-	incomplete := inputErr
-	if !o.allowEmpty {
-		incomplete = errors.Join(inputErr, foundNone(result))
+	if err := foundNone(result); err != nil && !o.allowEmpty {
+		o.outcome.addGap(outcome.Empty, err)
 	}
-	if err := o.report(ctx, env, result, checked, incomplete == nil); err != nil {
-		return errors.Join(inputErr, err)
+	if err := o.baseline.apply(ctx, env, result, checked.Lines.Source, o.outcome.isComplete(), o.quiet); err != nil {
+		return err
 	}
-	return errors.Join(incomplete, failOn(result, o.failOn))
+
+	o.outcome.Failure = validationFailure(result, o.failOn)
+	o.outcome.isQuiet = o.quiet
+	return o.report(ctx, env, result, checked)
 }
 
-// report applies the baseline and writes the outputs. An incomplete result is not written to files, where it would
-// later look complete.
-func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation, complete bool) error {
-	if err := o.baseline.apply(ctx, env, result, checked.Lines.Source, complete && o.withUnanswered(nil) == nil, o.quiet); err != nil {
-		return err
+// report writes the outputs.
+func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation) error {
+	if slices.ContainsFunc(o.outputs, func(t target) bool { return t.format == "gitlab" }) {
+		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	result = redact.HideConfidential(result, env.confidential)
-	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })
-	err := writeTargets(ctx, env, targets, o.reportWriter(result), func(t target) render.Options {
+
+	// A server's partial answer is still written to files. After any other gap, they keep the earlier reports.
+	keepsFiles := slices.ContainsFunc(o.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
+	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && keepsFiles })
+	err := o.outcome.writeReports(ctx, env, targets, o.reportWriter(result), func(t target) render.Options {
 		return render.Options{
 			Color: t.file == "" && o.color, Width: env.widthOf(t), Version: env.Version.Number,
 			FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet, Verbose: o.verbose > 0,
@@ -277,28 +284,31 @@ func noneFound(command, where string) error {
 		"an assignment is a ClusterLoadAssignment: alone, in a cluster's load_assignment, or in a discovery response")
 }
 
-// failOn makes findings at or above the threshold an error, and a verdict that could not be given.
+// failOn is validationFailure for a command that prints its findings on standard error.
 func failOn(v *render.Validation, threshold string) error {
-	if threshold == failNever {
-		return nil
-	}
-	least, err := diag.ParseSeverity(threshold)
-	if err != nil {
-		return err
-	}
-	for severity := least; severity <= diag.Error; severity++ {
-		if v.Count(severity) > 0 {
-			return errFindings()
-		}
-	}
-	for i := range v.Resources {
-		for _, client := range v.Clients {
-			if v.Resources[i].Verdicts[client].Kind == diag.Unknown {
-				return errFindings()
-			}
-		}
+	if validationFailure(v, threshold) != "" {
+		return errFindings()
 	}
 	return nil
+}
+
+// validationFailure counts the findings at or above the threshold. It is empty if there are none.
+func validationFailure(v *render.Validation, threshold string) string {
+	if threshold == failNever {
+		return ""
+	}
+
+	least, _ := diag.ParseSeverity(threshold) // the flag allows no other values
+	var counts []string
+	for severity := diag.Error; severity >= max(least, diag.Info); severity-- {
+		if n := v.Count(severity); n > 0 {
+			counts = append(counts, escape.Count(n, severity.String()))
+		}
+	}
+	if len(counts) == 0 {
+		return ""
+	}
+	return "validation failed with " + strings.Join(counts, ", ")
 }
 
 // noteUnmatched names the assignments that no cluster of --cluster asks for, which usually means a misspelt name.

@@ -26,6 +26,10 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
 func (o *baselineOptions) apply(ctx context.Context, env *Env, result *render.Validation, source baseline.Source, complete, quiet bool) error {
+	if o.writeTo != "" && !complete {
+		printLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)
+	}
+
 	var known *baseline.Baseline
 	var err error
 	switch {

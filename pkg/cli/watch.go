@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
@@ -43,7 +41,8 @@ reconnects if the connection is lost.
 ` + sourceHelp + `
 
 Ctrl-C, --for, --max-updates and --until end the watch with exit code 0.
-To gate a rollout, combine --until with --timeout, which exits 4.`,
+To gate a rollout, combine --until with --timeout, which exits 4.
+SIGTERM exits 130 if the condition of --until does not hold yet.`,
 		Example: `  edsctl watch 127.0.0.1:18000
   edsctl watch --bootstrap envoy.yaml -o json | jq .
   edsctl watch 127.0.0.1:18000/backend --until 'size(endpoints) >= 3' --timeout 60s`,
@@ -103,17 +102,12 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) erro
 	switch {
 	case out.err != nil:
 		return out.err
-	case err == nil || ctx.Err() == nil:
+	case err == nil:
+		return o.end(env, out, nil)
+	case ctx.Err() == nil:
 		return err
-	case !errors.Is(context.Cause(ctx), errWatchTimeout):
-		return nil // --for or Ctrl-C
-	case until == nil:
-		return errUnanswered(fmt.Errorf("watch: fewer than %s within %s", escape.Count(o.maxUpdates, "update"), o.timeout))
 	}
-	if unmet := w.Unmet(); unmet != nil {
-		return errUnanswered(fmt.Errorf("watch: --until did not hold within %s: %w", o.timeout, unmet))
-	}
-	return nil
+	return o.end(env, out, context.Cause(ctx))
 }
 
 var errWatchTimeout = errors.New("--timeout has passed")

@@ -19,6 +19,8 @@ type watchOutput struct {
 	format  string
 	options render.Options
 	err     error // of the first failed write
+
+	hasUpdate bool
 }
 
 func newWatchOutput(cmd *cobra.Command, env *Env, w *monitor.Watcher, format string, verbose int) *watchOutput {
@@ -29,7 +31,9 @@ func newWatchOutput(cmd *cobra.Command, env *Env, w *monitor.Watcher, format str
 }
 
 func (o *watchOutput) write(ev monitor.Event) {
-	isHidden := ev.Kind == monitor.Connecting && o.format != "ndjson"
+	o.hasUpdate = o.hasUpdate || ev.Kind == monitor.Updated
+	isForPrograms := ev.Kind == monitor.Connecting || ev.Kind == monitor.TimedOut
+	isHidden := isForPrograms && o.format != "ndjson"
 	if o.err != nil || isHidden {
 		return
 	}

@@ -70,7 +70,7 @@ only possible.`,
 			if err := o.complete(cmd, env, args); err != nil {
 				return err
 			}
-			return o.withUnanswered(runWhy(cmd.Context(), env, &o))
+			return o.outcome.exit(runWhy(cmd.Context(), env, &o))
 		},
 	}
 	flags := cmd.Flags()
@@ -165,17 +165,18 @@ func runWhy(ctx context.Context, env *Env, o *whyOptions) error {
 		return err
 	}
 
+	o.outcome.addGaps(err)
+	if report.Failed() {
+		o.outcome.Failure = "found a cause of failing requests or updates"
+	}
+
 	o.nameEvidence(report)
 	o.addAccessFlags(report.Unchecked)
 	report = redact.HideConfidential(report, env.confidential)
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Why(w, format, report, options)
 	}
-	err = errors.Join(err, writeTargets(ctx, env, o.outputs, write, o.render))
-	if report.Failed() {
-		return errors.Join(err, errFindings())
-	}
-	return err
+	return o.outcome.writeReports(ctx, env, o.outputs, write, o.render)
 }
 
 // firstContainer returns the arguments of kubectl for the first source that is a pod, or "".

@@ -27,6 +27,8 @@ type sourceOptions struct {
 
 	disk input.Tree // shared by all workspaces of a run, because a pipe can be read only once
 	gaps inputGaps  // filled while loading
+
+	outcome runOutcome
 }
 
 // bindNodeFlags declares the flags that override a bootstrap's node. xdsFlags includes them.

@@ -111,6 +111,7 @@ func (l *Loader) Load(name string, src []byte, named bool) *File {
 		in.read()
 		in.findConfigs()
 	})
+	reportRepeatedNames(in.file.Resources)
 	if l.opts.ReadFile != nil {
 		in.followFiles()
 	}

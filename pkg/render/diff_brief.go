@@ -61,10 +61,11 @@ func briefMarkdown(d *Diff, o Options) string {
 type brief struct {
 	diffParts
 	*outline
+	isIncomplete bool // the run did not get all of its input
 }
 
 func newBrief(v *impact.Verdict, m medium, o Options) brief {
-	return brief{diffParts{medium: m, showAll: o.ShowAll, verbose: o.Verbose}, newOutline(v)}
+	return brief{diffParts{medium: m, showAll: o.ShowAll, verbose: o.Verbose}, newOutline(v), o.isIncomplete()}
 }
 
 // shown returns how many of n entries, lines or tables the report has.
@@ -89,6 +90,8 @@ func (b brief) headline() string {
 
 	text := "REVIEW: " + escape.Count(len(open), "edit") + " to review"
 	switch {
+	case b.isIncomplete && len(open) == 0:
+		return "REVIEW: the comparison is incomplete (blocking)"
 	case harmful == len(open):
 		text = "FAIL: " + escape.Count(harmful, "harmful edit")
 	case harmful > 0:
@@ -102,6 +105,8 @@ func (b brief) headline() string {
 
 	switch {
 	case harmful > 0:
+	case b.isIncomplete:
+		text += ", and the comparison is incomplete (blocking)"
 	case b.Passed:
 		text += " (not blocking)"
 	case blocking == len(open):

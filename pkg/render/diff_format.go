@@ -69,6 +69,10 @@ func DiffFormats() []string { return []string{"text", "json", "markdown", "html"
 
 // Write writes the difference in one of DiffFormats.
 func (d *Diff) Write(w io.Writer, format string, o Options) error {
+	if err := writeGaps(w, format, o); err != nil {
+		return err
+	}
+
 	d = redact.Report(d)
 	if !o.Verbose && format != "json" && format != "html" {
 		d = d.withoutSourceNotes()
@@ -77,7 +81,7 @@ func (d *Diff) Write(w io.Writer, format string, o Options) error {
 	case "text":
 		return diffText(w, d, o)
 	case "json":
-		return diffJSON(w, d)
+		return diffJSON(w, d, o)
 	case "markdown":
 		return diffMarkdown(w, d, o)
 	case "html":

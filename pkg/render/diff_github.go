@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -13,17 +14,19 @@ import (
 // annotationLevels has GitHub's name for the level of an entry.
 var annotationLevels = map[impact.Level]string{impact.Pass: "notice", impact.Review: "warning", impact.Fail: "error"}
 
+var findingLevels = map[diag.Severity]impact.Level{diag.Info: impact.Pass, diag.Warning: impact.Review, diag.Error: impact.Fail}
+
 // diffGitHub writes workflow commands, which GitHub shows as annotations: errors for harmful edits, warnings for what needs
 // review, and notices for the rest.
 func diffGitHub(w io.Writer, d *Diff, o Options) error {
-	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{}}
+	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{impact.Fail: len(o.gaps())}}
 	remarks := d.Notes()
 	if d.Gate != nil {
 		b := newBrief(d.Gate, inText, o)
 		a.entries(b)
 		_, remarks = b.effects(d)
 	} else {
-		a.changes(d.groups())
+		a.changes(d.groups(o))
 	}
 	for _, note := range remarks {
 		a.log("note: " + note)
@@ -40,6 +43,9 @@ type annotator struct {
 
 func (a annotator) entries(b brief) {
 	a.log(b.headline())
+	if text := b.SetAsideSummary(); text != "" {
+		a.log("note: " + b.limited(text))
+	}
 	for _, s := range b.sections() {
 		for _, e := range s.list {
 			level, title := impact.Pass, s.title
@@ -65,11 +71,29 @@ func (a annotator) changes(groups diffGroups) {
 		}
 	}
 	for _, subject := range groups.computed {
-		if len(subject.Changes) > 0 {
-			a.annotate(impact.Pass, siteOf("", &subject.Changes[0]), subject.Name, subject.summary())
+		a.computed(subject)
+	}
+	a.log(groups.verdict().text.String())
+}
+
+// computed annotates a subject with its changes, the verdicts other than acceptance, and what an update will not do.
+func (a annotator) computed(subject DiffAssignment) {
+	var at site
+	if len(subject.Changes) > 0 {
+		at = siteOf("", &subject.Changes[0])
+		a.annotate(impact.Pass, at, subject.Name, subject.summary())
+	}
+
+	for _, t := range subject.Traffic {
+		if impact.IsNewlyRefused(&t) {
+			a.annotate(impact.Fail, at, subject.Name, verdictShift(&t))
+		} else if verdicts := verdictShift(&t); verdicts != "" {
+			a.log("note: " + subject.Name + ": " + verdicts)
 		}
 	}
-	a.log(groups.summary())
+	for _, f := range subject.Findings {
+		a.annotate(findingLevels[f.Severity], at, subject.Name, f.Message+" ["+f.Rule+"]")
+	}
 }
 
 func (a annotator) log(text string) { _, _ = fmt.Fprintln(a.out, escape.Line(text)) }

@@ -18,10 +18,14 @@ const (
 )
 
 // diffGroups are the changes of a Diff by their effect. A subject can be in several groups.
-type diffGroups struct{ computed, notComputed, noEffect []DiffAssignment }
+type diffGroups struct {
+	computed, notComputed, noEffect []DiffAssignment
 
-func (d *Diff) groups() diffGroups {
-	g := diffGroups{noEffect: d.Other}
+	isIncomplete bool // the run did not get all of its input
+}
+
+func (d *Diff) groups(o Options) diffGroups {
+	g := diffGroups{noEffect: d.Other, isIncomplete: o.isIncomplete()}
 	for _, a := range d.Assignments {
 		computed, rest := *a.Result, *a.Result
 		computed.Changes, rest.Changes, rest.Traffic = nil, nil, nil
@@ -73,6 +77,9 @@ func (g diffGroups) summary() string {
 	add(g.computed, "whose effect on traffic is shown")
 	add(g.notComputed, "that can affect requests but whose effect is not computed")
 	add(g.noEffect, "that cannot affect requests")
+	if len(parts) == 0 && g.isIncomplete {
+		return "The parts that were received do not differ."
+	}
 	return cmp.Or(strings.Join(parts, "; "), "No changes") + "."
 }
 

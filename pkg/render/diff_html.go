@@ -17,7 +17,7 @@ import (
 // diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.
 func diffHTML(w io.Writer, d *Diff, o Options) error {
 	d = d.withNotesOnce(o.ShowAll)
-	groups := d.groups()
+	groups := d.groups(o)
 	page := htmlreport.Page{
 		Title: "Traffic diff", Subtitle: fmt.Sprintf("%s → %s: %s", d.Old, d.New, groups.summary()),
 		Version: o.Version, ShowAll: o.ShowAll, Notes: d.Notes(),
@@ -46,7 +46,7 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 	if d.Gate == nil {
 		page.Lead = firstAlert(page.Sections)
 	}
-	return page.Write(w)
+	return withGaps(page, o).Write(w)
 }
 
 // firstAlert makes a lead of the first section with an alert. It is empty if there is none.

@@ -4,14 +4,16 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
 type jsonDiff struct {
 	FormatVersion string          `json:"format_version"`
+	Incomplete    []outcome.Gap   `json:"incomplete,omitempty"` // what was not read or answered
 	Old           string          `json:"old"`
 	New           string          `json:"new"`
-	Same          bool            `json:"same"`
+	Same          bool            `json:"same"` // false after an incomplete run
 	Gate          *impact.Verdict `json:"gate,omitempty"`
 	// Assignments has each assignment, cluster, listener, route or file with a change that can affect requests.
 	Assignments  []jsonDiffAssignment `json:"assignments"`
@@ -38,8 +40,9 @@ type jsonDiffFinding struct {
 }
 
 // diffJSON writes the difference for machines: assignments without changes are left out.
-func diffJSON(w io.Writer, d *Diff) error {
-	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Same: d.Same(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
+func diffJSON(w io.Writer, d *Diff, o Options) error {
+	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Incomplete: o.gaps(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
+	doc.Same = d.Same() && !o.isIncomplete()
 	doc.Gate, doc.OtherChanges = d.Gate, []jsonOtherChange{}
 	for _, a := range d.Other {
 		for _, c := range a.Changes {

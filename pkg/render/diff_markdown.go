@@ -23,7 +23,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 		return err
 	}
 	d = d.withNotesOnce(o.ShowAll)
-	groups := d.groups()
+	groups := d.groups(o)
 	m := markdownWriter{o.ShowAll}
 	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
 	group := func(title string, group []DiffAssignment, open bool, room int) string {

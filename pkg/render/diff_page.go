@@ -16,7 +16,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		return writeText(w, o, briefText(d, o))
 	}
 	d = d.withNotesOnce(o.ShowAll)
-	groups := d.groups()
+	groups := d.groups(o)
 	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
 	var page blocks
 	var end block = closing(groups.verdict)

@@ -21,7 +21,7 @@ import (
 func WatchFormats() []string { return []string{"table", "ndjson"} }
 
 // WatchLine is one line of a watch. Event is update, removed, error, expired, stalled, warning, clusters, connecting,
-// connected or disconnected.
+// connected, disconnected or timeout.
 type WatchLine struct {
 	Event   string
 	Code    string // identifies a fault of the server
@@ -182,8 +182,8 @@ func (l *WatchLine) findings() []diag.Finding {
 
 type watchJSON struct {
 	FormatVersion string `json:"format_version"`
-	// Event is update, removed, error, expired, stalled, warning, clusters, connecting, connected or disconnected. An
-	// assignment that does not arrive in time is stalled.
+	// Event is update, removed, error, expired, stalled, warning, clusters, connecting, connected, disconnected or timeout. An
+	// assignment that does not arrive in time is stalled. If --timeout passes, the last event is timeout.
 	Event   string    `json:"event"`
 	Code    string    `json:"code,omitempty"` // set for a fault of the server
 	Time    time.Time `json:"time"`

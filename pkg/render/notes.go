@@ -140,7 +140,7 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 	var parts []noted
 	var traffic []*diff.Traffic
 	for i := range out.Assignments {
-		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups().computed) == 0 {
+		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups(Options{}).computed) == 0 {
 			continue // its traffic is not shown
 		}
 		a := &out.Assignments[i]

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -32,6 +33,8 @@ type Validation struct {
 	AssumedDirectory bool
 	// HasBareFile is set if a file has a bare assignment, and a bootstrap that was not found may load it.
 	HasBareFile bool
+	// Identities has, for each of Findings, what identifies it to GitLab. The edsctl command sets it; other programs leave it nil.
+	Identities []string
 }
 
 func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }
@@ -51,7 +54,7 @@ func (v *Validation) count() (counts [diag.Error + 1]int) {
 	return counts
 }
 
-// Options say how a format is written; the formats for machines do not look at them.
+// Options say how a format is written.
 type Options struct {
 	Color bool
 	// Terminal: the output is a terminal, which shows bars and charts.
@@ -62,6 +65,8 @@ type Options struct {
 	Verbose  bool   // show the whole message of a client, every host and every note
 	Version  string // of edsctl, for formats that name the tool
 	FailOn   string // the value of --fail-on, for formats that tell failures
+	// Outcome is how the run ended, which every format shows. The edsctl command sets it; other programs leave it nil.
+	Outcome *outcome.Run
 }
 
 type validationFormat struct {
@@ -91,6 +96,10 @@ func ValidationFormats() []string {
 
 // Write writes what validate found in one of ValidationFormats.
 func (v *Validation) Write(w io.Writer, format string, o Options) error {
+	if err := writeGaps(w, format, o); err != nil {
+		return err
+	}
+
 	v = redact.Report(v)
 	for _, f := range validationFormats {
 		if f.name == format {

@@ -47,6 +47,10 @@ func SimulationFormats() []string {
 
 // Write writes the results in one of SimulationFormats.
 func (s *Simulation) Write(w io.Writer, format string, o Options) error {
+	if err := writeGaps(w, format, o); err != nil {
+		return err
+	}
+
 	s = redact.Report(s)
 	for _, f := range simulationFormats {
 		if f.name == format {

@@ -57,7 +57,7 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 		page.Notes = append(page.Notes, fmt.Sprintf("to keep this page small, it has no details for the last %s of the overview; "+
 			"select one with --name or --route, or use --show-all", escape.Count(omitted, "result")))
 	}
-	return page.Write(w)
+	return withGaps(page, o).Write(w)
 }
 
 // heightInRows estimates the size of a section in rows of a table.

@@ -2,20 +2,34 @@ package render
 
 import (
 	"io"
+	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 type jsonSimulation struct {
 	FormatVersion string             `json:"format_version"`
-	Results       []*simulate.Result `json:"results"`          // one for each assignment and client
-	Before        []*simulate.Result `json:"before,omitempty"` // with --compare: without the what-ifs
-	Notes         []string           `json:"notes,omitempty"`  // what the input lacks, and failed checks
+	Incomplete    []outcome.Gap      `json:"incomplete,omitempty"` // what was not read or answered
+	Results       []*simulate.Result `json:"results"`              // one for each assignment and client
+	Before        []*simulate.Result `json:"before,omitempty"`     // with --compare: without the what-ifs
+	Notes         []string           `json:"notes,omitempty"`      // what the input lacks, and failed checks
 }
 
 // simulationJSON writes the document described in docs/reference/json.md.
-func simulationJSON(w io.Writer, s *Simulation, _ Options) error {
-	return writeJSON(w, jsonSimulation{formatVersion, s.Results, s.Before, s.Notes})
+func simulationJSON(w io.Writer, s *Simulation, o Options) error {
+	return writeJSON(w, jsonSimulation{formatVersion, o.gaps(), s.Results, s.Before, withUnread(s.Notes, o)})
+}
+
+// withUnread adds the unread inputs to the notes, for the programs that look for them there.
+func withUnread(notes []string, o Options) []string {
+	notes = slices.Clip(notes)
+	for _, g := range o.gaps() {
+		if g.Kind == outcome.Unread {
+			notes = append(notes, "not read: "+g.Message)
+		}
+	}
+	return notes
 }
 
 // simulationYAML is the same document in YAML.

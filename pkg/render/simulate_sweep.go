@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -28,6 +29,7 @@ type Sweeps struct {
 
 type jsonSweeps struct {
 	FormatVersion string             `json:"format_version"`
+	Incomplete    []outcome.Gap      `json:"incomplete,omitempty"` // what was not read or answered
 	Sweeps        []*simulate.Sweep  `json:"sweeps"`
 	Rejected      []*simulate.Result `json:"rejected,omitempty"` // those that the client does not accept
 	Notes         []string           `json:"notes,omitempty"`
@@ -35,9 +37,13 @@ type jsonSweeps struct {
 
 // Write writes the curves in one of SimulationFormats.
 func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
+	if err := writeGaps(w, format, o); err != nil {
+		return err
+	}
+
 	s = redact.Report(s)
 	asJSON := func(w io.Writer) error {
-		doc := jsonSweeps{formatVersion, s.Sweeps, s.Rejected, s.Notes}
+		doc := jsonSweeps{formatVersion, o.gaps(), s.Sweeps, s.Rejected, withUnread(s.Notes, o)}
 		if doc.Sweeps == nil {
 			doc.Sweeps = []*simulate.Sweep{}
 		}

@@ -30,7 +30,7 @@ func (s *Sweeps) html(w io.Writer, o Options) error {
 		page.Sections = append(page.Sections, a.section())
 	}
 	page.Lead = s.headline(rejected).lead()
-	return page.Write(w)
+	return withGaps(page, o).Write(w)
 }
 
 func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {

@@ -16,11 +16,12 @@ import (
 const maxAnnotations = 10
 
 // validationGitHub writes workflow commands, which GitHub shows as annotations. Findings beyond its limit become plain log
-// lines, and a summary follows whenever a finding has no annotation.
+// lines, and the summary follows.
 func validationGitHub(w io.Writer, v *Validation, o Options) error {
 	out := bufio.NewWriter(w)
 	findings, otherClients := v.forReview(o)
 	var counts [diag.Error + 1]int
+	counts[diag.Error] = len(o.gaps())
 	logged := 0
 	for _, f := range findings {
 		if counts[f.Severity]++; counts[f.Severity] > maxAnnotations && !o.ShowAll {
@@ -44,8 +45,8 @@ func validationGitHub(w io.Writer, v *Validation, o Options) error {
 	if logged > 0 {
 		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), maxAnnotations)
 	}
-	if logged+otherClients > 0 {
-		_, _ = fmt.Fprintln(out, v.summary(omissions{otherClients: otherClients, namesOthers: true}))
+	if logged > 0 || !o.Quiet {
+		_, _ = fmt.Fprintln(out, v.summary(omissions{otherClients: otherClients, namesOthers: true, inputs: o.isIncomplete()}))
 	}
 	return out.Flush()
 }

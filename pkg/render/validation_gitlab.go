@@ -4,11 +4,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
-	"path/filepath"
 	"strconv"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 )
 
 type gitlabIssue struct {
@@ -28,23 +27,45 @@ var gitlabSeverities = map[diag.Severity]string{diag.Info: "info", diag.Warning:
 
 // validationGitLab writes a GitLab Code Quality report.
 func validationGitLab(w io.Writer, v *Validation, o Options) error {
-	findings, _ := v.forReview(o)
-	issues := make([]gitlabIssue, len(findings))
+	issues := []gitlabIssue{}
 	seen := map[string]int{}
-	for i, f := range findings {
-		issue := gitlabIssue{Description: messageWithHint(f), CheckName: f.Rule, Fingerprint: f.Fingerprint, Severity: gitlabSeverities[f.Severity]}
-		issue.Location.Path, issue.Location.Lines.Begin = v.repositoryPath(f.File), max(f.Span.Start.Line, 1)
-		if filepath.IsAbs(f.File) { // GitLab compares pipelines, whose checkouts are in different directories
-			sum := sha256.Sum256([]byte(strings.Join([]string{issue.Location.Path, f.Resource, f.Rule, f.Path.String(), ""}, "\x00")))
-			issue.Fingerprint = hex.EncodeToString(sum[:16])
-		}
+	add := func(issue gitlabIssue, path string, line int, identity string) {
+		issue.Location.Path = path
+		issue.Location.Lines.Begin = max(line, 1)
+
+		sum := sha256.Sum256([]byte(path + "\x00" + identity))
+		issue.Fingerprint = hex.EncodeToString(sum[:16])
 		seen[issue.Fingerprint]++
 		if seen[issue.Fingerprint] > 1 { // GitLab keeps one issue per fingerprint
 			issue.Fingerprint += "-" + strconv.Itoa(seen[issue.Fingerprint])
 		}
-		issues[i] = issue
+		issues = append(issues, issue)
+	}
+
+	for _, g := range o.gaps() {
+		add(gitlabIssue{Description: g.Message, CheckName: incompleteID, Severity: "blocker"}, ".", 1, g.Message)
+	}
+	identities := v.identities()
+	findings, _ := v.forReview(o)
+	for _, f := range findings {
+		issue := gitlabIssue{Description: messageWithHint(f), CheckName: f.Rule, Severity: gitlabSeverities[f.Severity]}
+		add(issue, v.repositoryPath(f.File), f.Span.Start.Line, identities[f])
 	}
 	return writeJSON(w, issues)
+}
+
+// identities returns Identities by finding. If they are not set, it makes them without the text of the files.
+func (v *Validation) identities() map[*diag.Finding]string {
+	list := v.Identities
+	if len(list) != len(v.Findings) {
+		list = baseline.Identities(v.Findings, func(string) []byte { return nil })
+	}
+
+	byFinding := make(map[*diag.Finding]string, len(list))
+	for i, identity := range list {
+		byFinding[&v.Findings[i]] = identity
+	}
+	return byFinding
 }
 
 func messageWithHint(f *diag.Finding) string {

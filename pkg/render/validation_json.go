@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -15,6 +16,7 @@ const formatVersion = "1"
 
 type jsonValidation struct {
 	FormatVersion string         `json:"format_version"`
+	Incomplete    []outcome.Gap  `json:"incomplete,omitempty"` // what was not read or answered
 	Resources     []jsonResource `json:"resources"`
 	Findings      []jsonFinding  `json:"findings"`
 	Summary       jsonSummary    `json:"summary"`
@@ -107,9 +109,10 @@ type jsonSummary struct {
 }
 
 // validationJSON writes the document that docs/reference/json.md describes.
-func validationJSON(w io.Writer, v *Validation, _ Options) error {
+func validationJSON(w io.Writer, v *Validation, o Options) error {
 	doc := jsonValidation{
 		FormatVersion: formatVersion,
+		Incomplete:    o.gaps(),
 		Resources:     make([]jsonResource, len(v.Resources)),
 		Findings:      make([]jsonFinding, len(v.Findings)),
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 )
 
 type junitSuites struct {
@@ -16,6 +17,7 @@ type junitSuites struct {
 	Name     string       `xml:"name,attr"`
 	Tests    int          `xml:"tests,attr"`
 	Failures int          `xml:"failures,attr"`
+	Errors   int          `xml:"errors,attr,omitempty"`
 	Suites   []junitSuite `xml:"testsuite"`
 }
 
@@ -25,15 +27,18 @@ type junitSuite struct {
 	Failures int         `xml:"failures,attr"`
 	Errors   int         `xml:"errors,attr"`
 	Cases    []junitCase `xml:"testcase"`
+
+	uses map[string]int // of each name of a case
 }
 
 type junitCase struct {
-	Name      string         `xml:"name,attr"`
-	ClassName string         `xml:"classname,attr"`
-	File      string         `xml:"file,attr"`
-	Line      int            `xml:"line,attr,omitempty"`
-	Failures  []junitFailure `xml:"failure"`
-	SystemOut string         `xml:"system-out,omitempty"`
+	Name      string        `xml:"name,attr"`
+	ClassName string        `xml:"classname,attr"`
+	File      string        `xml:"file,attr,omitempty"`
+	Line      int           `xml:"line,attr,omitempty"`
+	Failure   *junitFailure `xml:"failure"`
+	Error     *junitFailure `xml:"error"`
+	SystemOut string        `xml:"system-out,omitempty"`
 }
 
 type junitFailure struct {
@@ -43,7 +48,7 @@ type junitFailure struct {
 }
 
 // validationJUnit writes a test suite a file and a test case an assignment. Errors, and what else fails the run, are its
-// failures; weaker findings stand in its output.
+// failure; weaker findings stand in its output.
 func validationJUnit(w io.Writer, v *Validation, o Options) error {
 	failing := o.failing()
 	doc := junitSuites{Name: "edsctl validate"}
@@ -53,7 +58,7 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 		if !ok {
 			i = len(doc.Suites)
 			at[file] = i
-			doc.Suites = append(doc.Suites, junitSuite{Name: escape.Line(file)})
+			doc.Suites = append(doc.Suites, junitSuite{Name: escape.Line(file), uses: map[string]int{}})
 		}
 		return &doc.Suites[i]
 	}
@@ -82,32 +87,60 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 	for _, file := range files {
 		suite(file).add(junitCase{Name: "(file)"}, ofFile[file], failing)
 	}
+	for _, g := range o.gaps() {
+		suite("(run)").addGap(g)
+	}
 	for i := range doc.Suites {
+		doc.Errors += doc.Suites[i].Errors
 		doc.Tests += doc.Suites[i].Tests
 		doc.Failures += doc.Suites[i].Failures
 	}
 	return writeXML(w, doc)
 }
 
+// add puts all failing findings of a case in one failure, because Jenkins reads no more.
 func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Severity) {
-	c.ClassName, c.File = s.Name, s.Name
-	var rest []string
-	for _, f := range findings {
-		if f.Severity >= failing {
-			c.Failures = append(c.Failures, junitFailure{
-				Message: xmlText(f.Message), Type: f.Rule,
-				Text: xmlText(place(f.File, f.Span.Start) + "\n" + details(f)),
-			})
-			continue
+	failed, rest := partition(findings, func(f *diag.Finding) bool { return f.Severity >= failing })
+	if len(failed) > 0 {
+		message := failed[0].Message
+		if len(failed) > 1 {
+			message += " (and " + escape.Count(len(failed)-1, "more finding") + ")"
 		}
-		rest = append(rest, fmt.Sprintf("%s: %v: %s [%s]", place(f.File, f.Span.Start), f.Severity, details(f), f.Rule))
-	}
-	c.SystemOut = xmlText(strings.Join(rest, "\n"))
-	s.Cases = append(s.Cases, c)
-	s.Tests++
-	if len(c.Failures) > 0 {
+		c.Failure = &junitFailure{Message: xmlText(message), Type: failed[0].Rule, Text: junitText(failed)}
 		s.Failures++
 	}
+
+	c.File = s.Name
+	c.SystemOut = junitText(rest)
+	s.addCase(c)
+}
+
+func (s *junitSuite) addGap(g outcome.Gap) {
+	text := xmlText(g.Message)
+	s.addCase(junitCase{Name: incompleteID, Error: &junitFailure{Message: text, Type: string(g.Kind), Text: text}})
+	s.Errors++
+}
+
+// addCase numbers a name that is in use, because GitLab keeps one test of each name.
+func (s *junitSuite) addCase(c junitCase) {
+	name := c.Name
+	for s.uses[c.Name] > 0 {
+		s.uses[name]++
+		c.Name = fmt.Sprintf("%s (%d)", name, s.uses[name])
+	}
+	s.uses[c.Name]++
+
+	c.ClassName = s.Name
+	s.Cases = append(s.Cases, c)
+	s.Tests++
+}
+
+func junitText(findings []*diag.Finding) string {
+	var lines []string
+	for _, f := range findings {
+		lines = append(lines, fmt.Sprintf("%s: %v: %s [%s]", place(f.File, f.Span.Start), f.Severity, details(f), f.Rule))
+	}
+	return xmlText(strings.Join(lines, "\n"))
 }
 
 // xmlText replaces what XML 1.0 cannot hold.

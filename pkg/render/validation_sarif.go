@@ -143,11 +143,20 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 		ColumnKind: "unicodeCodePoints",
 		Results:    make([]sarifResult, len(findings)),
 	}
+
+	var notifications []sarifNotification
+	for _, g := range o.gaps() {
+		notifications = append(notifications, sarifNotification{"error", sarifText{g.Message}})
+	}
 	counts := v.count()
 	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - otherClients - len(findings); omitted > 0 {
 		message := sarifText{escape.Count(omitted, "finding") + " omitted to limit the size of this report"}
-		run.Invocations = []sarifInvocation{{true, []sarifNotification{{"warning", message}}}}
+		notifications = append(notifications, sarifNotification{"warning", message})
 	}
+	if len(notifications) > 0 {
+		run.Invocations = []sarifInvocation{{ExecutionSuccessful: !o.isIncomplete(), Notifications: notifications}}
+	}
+
 	index := map[string]int{}
 	for i, f := range findings {
 		at, ok := index[f.Rule]

@@ -46,13 +46,14 @@ type omissions struct {
 	followers    [diag.Error + 1]int // by severity; see followersOfErrors
 	minor        int                 // see isMinor; these are still in the totals
 	namesOthers  bool                // the summary says how to see those about other clients
+	inputs       bool                // some were not read or answered
 }
 
 // forPeople is forReview without the findings that the missing cluster may well refute, that only follow from an error or that
 // are minor, unless they fail the run.
 func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
 	shown, otherClients := v.forReview(o)
-	omitted := omissions{otherClients: otherClients, namesOthers: o.Verbose}
+	omitted := omissions{otherClients: otherClients, namesOthers: o.Verbose, inputs: o.isIncomplete()}
 	if o.Verbose || o.ShowAll {
 		return shown, omitted
 	}

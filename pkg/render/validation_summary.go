@@ -15,7 +15,7 @@ func (v *Validation) summary(omitted omissions) spans {
 	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info] + omitted.followers[diag.Info]
 	counts[diag.Warning] -= omitted.followers[diag.Warning]
 
-	text := plain(v.checked() + ": " + v.found(counts) + ".")
+	text := plain(v.checked() + ": " + v.found(counts, omitted.inputs) + ".")
 	for _, client := range v.Clients {
 		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
 	}
@@ -84,7 +84,7 @@ func (v *Validation) checked() string {
 
 var severityNouns = [...]string{diag.Info: "informational finding", diag.Warning: "warning", diag.Error: "error"}
 
-func (v *Validation) found(counts [diag.Error + 1]int) string {
+func (v *Validation) found(counts [diag.Error + 1]int, isIncomplete bool) string {
 	var parts []string
 	if counts[diag.Error]+counts[diag.Warning] == 0 {
 		parts = append(parts, "no errors or warnings")
@@ -99,6 +99,9 @@ func (v *Validation) found(counts [diag.Error + 1]int) string {
 	}
 	if v.Baselined > 0 {
 		parts = append(parts, escape.Count(v.Baselined, "finding")+" in the baseline")
+	}
+	if isIncomplete {
+		return strings.Join(parts, ", ") + ", but the run is incomplete"
 	}
 	if len(parts) == 1 && counts[diag.Error]+counts[diag.Warning] == 0 && v.allAccepted() {
 		return "no problems found"

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -29,12 +30,17 @@ type whyPage struct {
 
 // Why writes the report of the why command as "json" or as text.
 func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
+	if err := writeGaps(w, format, o); err != nil {
+		return err
+	}
+
 	r = redact.Report(r)
 	if format == "json" {
 		return writeJSON(w, struct {
-			FormatVersion string `json:"format_version"`
+			FormatVersion string        `json:"format_version"`
+			Incomplete    []outcome.Gap `json:"incomplete,omitempty"` // what was not read or answered
 			*diagnose.Report
-		}{formatVersion, r})
+		}{formatVersion, o.gaps(), r})
 	}
 
 	p := &whyPage{showAll: o.ShowAll}

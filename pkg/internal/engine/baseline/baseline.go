@@ -69,6 +69,17 @@ func Introduced(before, after []diag.Finding, oldSource, newSource Source) []dia
 	return uncovered(after, Covered(before, after, oldSource, newSource))
 }
 
+// Identities returns, for each finding, a digest of what a baseline knows it by within its file. It stays the same when other
+// items of a list come or go.
+func Identities(findings []diag.Finding, source Source) []string {
+	identities := make([]string, len(findings))
+	for i, e := range (&Baseline{anyFile: true}).entries(findings, source) {
+		e = e.withoutIndexes()
+		identities[i] = digest(strings.Join([]string{e.Resource, e.Rule, e.Severity, e.Path, e.Subject}, "\x00"))
+	}
+	return identities
+}
+
 // IsBaseline reports whether data was written as a baseline, even if it has since been damaged by a merge conflict.
 func IsBaseline(data []byte) bool { return bytes.Contains(document.ToUTF8(data), []byte(`"`+kind+`"`)) }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -37,12 +38,14 @@ type Policy struct {
 	// MaxLoad limits the load factor of hosts. Unless MaxShift is set too, moves that the factors describe are then no shifts.
 	MaxLoad  *float64
 	Accepted []Acceptance
+	// Incomplete is set if a part of either side is missing. The change then cannot pass, whatever is accepted.
+	Incomplete bool
 }
 
 // Verdict says whether a change passes the gate.
 type Verdict struct {
 	Level    Level    `json:"verdict"`
-	Passed   bool     `json:"passed"` // no reason stops the change
+	Passed   bool     `json:"passed"` // the run is complete, and no reason stops the change
 	Mode     Mode     `json:"mode,omitempty"`
 	MaxShift *float64 `json:"max_shift,omitempty"`
 	MaxLoad  *float64 `json:"max_load,omitempty"`
@@ -127,7 +130,10 @@ func (report *Report) Gate(p Policy) *Verdict {
 	if len(v.Reasons) > 0 {
 		v.Level = v.Reasons[0].Level
 	}
-	v.Passed = !slices.ContainsFunc(v.Reasons, isBlocking)
+	if p.Incomplete && v.Level == Pass {
+		v.Level = Review
+	}
+	v.Passed = !p.Incomplete && !slices.ContainsFunc(v.Reasons, isBlocking)
 
 	// The review of a rejected file says that its errors matter, so the same verdict does not list them as set aside.
 	v.SetAside = slices.DeleteFunc(slices.Clone(report.setAside), func(e SharedError) bool {
@@ -190,6 +196,15 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 func (r *Result) changesDestination(c *diff.Change) bool {
 	isActionField := slices.Contains([]string{"cluster", "route", "redirect", "direct_response"}, c.Field)
 	return c.Kind == diff.Route && (isActionField || r.settings[c.Field].Splits())
+}
+
+// IsNewlyRefused reports whether a client refuses the new version, and did not treat the old one in the same way.
+func IsNewlyRefused(t *diff.Traffic) bool {
+	switch diag.VerdictKind(t.NewVerdict) {
+	case diag.Rejected, diag.Crashes, diag.Ignored:
+		return t.NewVerdict != t.OldVerdict
+	}
+	return false
 }
 
 func trueFirst(a, b bool) int {

@@ -27,6 +27,7 @@ const (
 	Connecting      Kind = "connecting"
 	Connected       Kind = "connected"
 	Disconnected    Kind = "disconnected"
+	TimedOut        Kind = "timeout"
 )
 
 // Code identifies a fault of a server. The values appear in JSON output.

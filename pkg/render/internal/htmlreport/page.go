@@ -18,6 +18,7 @@ import (
 type Page struct {
 	Title, Subtitle string
 	Version         string // of edsctl
+	Incomplete      Lead   // what the run did not read; it comes first
 	Lead            Lead
 	Lists           []List
 	Notes           []string // always visible

@@ -1,0 +1,218 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"encoding/xml"
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// outcomeInputs are files and servers with which a run can fail in each way.
+type outcomeInputs struct{ sound, moved, rejected, missing, proxy, server, partial string }
+
+func bareAssignment(hosts ...string) string {
+	text := "cluster_name: web\nendpoints:\n- lb_endpoints:\n"
+	for _, host := range hosts {
+		address, port, _ := strings.Cut(host, ":")
+		text += "  - endpoint: {address: {socket_address: {address: " + address + ", port_value: " + port + "}}}\n"
+	}
+	return text
+}
+
+func newOutcomeInputs(t *testing.T) outcomeInputs {
+	dir := t.TempDir()
+	resources := shopResources(socketListener)
+	return outcomeInputs{
+		sound:    saveIn(t, dir, "a.yaml", bareAssignment("192.0.2.1:80")),
+		moved:    saveIn(t, dir, "b.yaml", bareAssignment("192.0.2.2:80")),
+		rejected: saveIn(t, dir, "c.yaml", bareAssignment("192.0.2.1:70000")),
+		missing:  filepath.Join(dir, "absent.yaml"),
+		proxy:    saveIn(t, t.TempDir(), "config_dump.json", dumpOfNewEnvoy),
+		server:   resources.asServer(t, ordinaryADS),
+		partial:  resources.plus("cds name: spare, "+edsOverADS).asServer(t, withholdsSpare),
+	}
+}
+
+func outputFormatsOf(t *testing.T, command string) []string {
+	cmd, _, err := NewRoot(&Env{}).Find([]string{command})
+	if err != nil {
+		t.Fatal(err)
+	}
+	formats := cmd.Flags().Lookup("output").Annotations[valuesAnnotation]
+	if len(formats) < 2 {
+		t.Fatalf("%s has the formats %q", command, formats)
+	}
+	return formats
+}
+
+func TestEveryFormatShowsAFailure(t *testing.T) {
+	t.Parallel()
+	in := newOutcomeInputs(t)
+	allClear := regexp.MustCompile(`no problems found|PASS|No changes|"(passed|same|executionSuccessful)": true|"verdict": "pass"`)
+
+	for _, tt := range []struct {
+		name  string
+		args  []string
+		code  int
+		cause string // a regular expression
+	}{
+		{"unread", []string{"validate", in.sound, in.missing}, exitFailure, "absent"},
+		{"unanswered", []string{"validate", in.partial}, exitUnanswered, "incomplete.*spare"},
+		{"error", []string{"validate", in.rejected}, exitFindings, "65535"},
+		{"unread", []string{"simulate", in.sound, in.missing}, exitFailure, "absent"},
+		{"unread sweep", []string{"simulate", "--sweep=all", in.sound, in.missing}, exitFailure, "absent"},
+		{"unanswered", []string{"simulate", in.partial}, exitUnanswered, "(incomplete|edsctl: ).*spare"},
+		{"refusal", []string{"simulate", in.rejected}, exitFindings, "reject"},
+		{"assertion", []string{"simulate", in.sound, "--assert=size(endpoints) == 4711"}, exitFindings, "== 4711"},
+		{"overload", []string{"simulate", in.sound, "--rps=10", "--capacity=5"}, exitFindings, "(over|exceeds|above)[a-z -]*capacity"},
+		{"losses", []string{"simulate", in.sound, "--unreachable=all", "--max-failed=7%"}, exitFindings, `max-failed|\b7% of`},
+		{"unanswered", []string{"diff", in.partial, in.partial}, exitUnanswered, "incomplete.*spare"},
+		{"unanswered gate", []string{"diff", "--gate=harm", in.partial, in.partial}, exitUnanswered, "incomplete.*spare"},
+		{"refusal", []string{"diff", in.sound, in.rejected}, exitFindings, "reject"},
+		{"limit", []string{"diff", "--max-shift=7%", in.sound, in.moved}, exitFindings, "--accept shift|\"shift\""},
+		{"unread", []string{"status", in.proxy, in.missing}, exitFailure, "absent"},
+		{"drift", []string{"status", in.proxy, "--against", in.server}, exitFindings, ` stale|"state": "stale"`},
+		{"unread", []string{"why", in.sound, in.missing}, exitFailure, "absent"},
+	} {
+		for _, format := range outputFormatsOf(t, tt.args[0]) {
+			t.Run(tt.args[0]+"/"+tt.name+"/"+format, func(t *testing.T) {
+				t.Parallel()
+				report, stderr, code := runMain(t, slices.Concat(tt.args, []string{"-o", format})...)
+				if format == "csv" {
+					report = stderr
+				}
+
+				hasCause := regexp.MustCompile("(?is)" + tt.cause).MatchString(report)
+				if code != tt.code || !hasCause || allClear.MatchString(report) {
+					t.Errorf("exit code %d, want %d, %q and no all-clear in:\n%s%s", code, tt.code, tt.cause, report, stderr)
+				}
+			})
+		}
+	}
+}
+
+func TestFailureBesideReportFiles(t *testing.T) {
+	t.Parallel()
+	in := newOutcomeInputs(t)
+	for _, tt := range []struct {
+		args   []string
+		lines  int // that begin with "edsctl: "
+		isKept bool
+	}{
+		{[]string{"validate", in.sound}, 0, false},
+		{[]string{"validate", in.rejected}, 1, false},
+		{[]string{"validate", in.rejected, "-q"}, 0, false},
+		{[]string{"validate", in.rejected, "-o=text"}, 0, false},
+		{[]string{"validate", in.sound, in.missing}, 1, true},
+		{[]string{"simulate", in.rejected}, 1, false},
+		{[]string{"simulate", in.sound, "--rps=10", "--capacity=5"}, 1, false},
+		{[]string{"simulate", in.missing}, 1, true},
+		{[]string{"diff", in.sound, in.moved}, 0, false},
+		{[]string{"diff", in.sound, in.rejected}, 1, false},
+		{[]string{"diff", in.sound, in.moved, "--max-shift=1%"}, 1, false},
+		{[]string{"diff", in.sound, in.missing}, 1, true},
+		{[]string{"status", in.proxy, "--against", in.server}, 1, false},
+		{[]string{"why", in.rejected}, 1, false},
+	} {
+		file := saveIn(t, t.TempDir(), "report.json", "earlier")
+		_, stderr, _ := runMain(t, append(tt.args, "-o", file)...)
+		report, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if lines := strings.Count("\n"+stderr, "\nedsctl: "); lines != tt.lines {
+			t.Errorf("%q: want %d errors, got:\n%s", tt.args, tt.lines, stderr)
+		}
+		isKept := string(report) == "earlier"
+		if isKept != tt.isKept || strings.Contains(stderr, "note: "+file) != tt.isKept {
+			t.Errorf("%q: kept is %t, want %t and a note to match:\n%s", tt.args, isKept, tt.isKept, stderr)
+		}
+	}
+}
+
+func TestJUnitHasUniqueTestsWithOneFailure(t *testing.T) {
+	t.Parallel()
+	twoErrors := bareAssignment("192.0.2.1:70001", "192.0.2.2:70002")
+	file := saveIn(t, t.TempDir(), "eds.yaml", twoErrors+"---\n"+twoErrors)
+	var report struct {
+		Cases []struct {
+			Name     string   `xml:"name,attr"`
+			Failures []string `xml:"failure"`
+		} `xml:"testsuite>testcase"`
+	}
+	if err := xml.Unmarshal([]byte(expectRun(t, exitFindings, "", "validate", file, "-o=junit")), &report); err != nil {
+		t.Fatal(err)
+	}
+
+	var names []string
+	for _, c := range report.Cases {
+		names = append(names, c.Name)
+		if len(c.Failures) != 1 || strings.Count(c.Failures[0], ": error: ") != 2 {
+			t.Errorf("%s has the failures %q, want one with two errors", c.Name, c.Failures)
+		}
+	}
+	if want := []string{"web", "web (2)"}; !slices.Equal(names, want) {
+		t.Errorf("got the tests %q, want %q", names, want)
+	}
+}
+
+func TestGitLabFingerprintFollowsItsHost(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	issuesOf := func(hosts ...string) (issues []struct{ Fingerprint string }) {
+		report, _, _ := runMain(t, "validate", "-o=gitlab", saveIn(t, dir, "eds.yaml", bareAssignment(hosts...)))
+		if err := json.Unmarshal([]byte(report), &issues); err != nil || len(issues) != len(hosts) {
+			t.Fatalf("want one issue for each host, got %v:\n%s", err, report)
+		}
+		return issues
+	}
+
+	before := issuesOf("192.0.2.1:0", "192.0.2.2:0")
+	if after := issuesOf("192.0.2.2:0"); after[0] != before[1] {
+		t.Errorf("got %v, want the last of %v", after, before)
+	}
+}
+
+func TestSimulateExplainsOnStandardError(t *testing.T) {
+	t.Parallel()
+	file := saveIn(t, t.TempDir(), "eds.yaml", bareAssignment("192.0.2.1:80"))
+	expectRun(t, exitOK, "note: .* 15% .*dropped", "simulate", file, "--set-drop=throttle=15%", "-o=csv")
+	expectRun(t, exitOK, "warning: --max-failed", "simulate", file, "--max-failed=")
+}
+
+// cancelAtUpdate is the output of a watch, which it ends at the first update.
+type cancelAtUpdate func()
+
+func (cancel cancelAtUpdate) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), `"update"`) {
+		cancel()
+	}
+	return len(line), nil
+}
+
+func TestWatchThatEndsBeforeItsCondition(t *testing.T) {
+	t.Parallel()
+	watch := []string{"watch", shopResources(socketListener).asServer(t, ordinaryADS), "--until=size(endpoints) > 7", "-o=ndjson"}
+	expectRun(t, exitOK, "warning: .*--until", append(watch, "--max-updates=1")...)
+	expectRun(t, exitOK, "warning: .*--until", append(watch, "--for=1ms")...)
+	expectRun(t, exitUnanswered, `"event":"timeout"[^{]*$`, append(watch, "--timeout=1ms")...)
+
+	for cause, want := range map[error]int{ErrTerminated: exitInterrupted, context.Canceled: exitOK} {
+		ctx, cancel := context.WithCancelCause(t.Context())
+		var stderr strings.Builder
+		env := Env{
+			Stdout: cancelAtUpdate(func() { cancel(cause) }), Stderr: &stderr, Getenv: func(string) string { return "" },
+			UserConfigDir: func() (string, error) { return "", errors.New("none") },
+		}
+		if code := Main(ctx, env, watch); code != want || !strings.Contains(stderr.String(), "--until") {
+			t.Errorf("%v: exit code %d, want %d and a line about --until:\n%s", cause, code, want, &stderr)
+		}
+	}
+}
