@@ -96,7 +96,7 @@ func TestBareAddress(t *testing.T) {
 					access += " " + strings.Replace(trust, "=", " ", 1)
 				}
 				same := fmt.Sprintf(tt.same, access)
-				stdout, stderr, code := runMain(t, append(words, tt.address)...)
+				stdout, stderr, code := runMain(t, append(words, tt.address, "-v")...)
 				if strings.Count(stderr, "note: found ") != 1 || !strings.Contains(stderr, "this is the same as "+same+"\n") {
 					t.Errorf("want one note with %q:\n%s", same, stderr)
 				}
@@ -209,7 +209,7 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 		}
 	}
 	expectRun(t, exitFailure, "speaks HTTP/1, not gRPC", "fetch", serveHandler(t, http.NotFound), "--transport=sotw")
-	expectRun(t, exitFailure, "^note: found a server without TLS.*/v3/discovery:clusters: HTTP status 404.*HOST:PORT/NAME", "fetch", serveHandler(t, http.NotFound))
+	expectRun(t, exitFailure, "/v3/discovery:endpoints: HTTP status 404.*HOST:PORT/NAME.*--node-id", "fetch", serveHandler(t, http.NotFound))
 	expectRun(t, exitFailure, "not a control plane hint: write admin://", "fetch", "xds://"+serveHandler(t, shopResources(socketListener).asAdmin(t)))
 	for _, other := range []string{"web.invalid:18000", "unix:" + filepath.Join(t.TempDir(), "xds.sock")} {
 		expectRun(t, exitFailure, "no such file or directory.*write xds://", "validate", other)
@@ -224,7 +224,7 @@ func TestControlPlaneOfTheOtherInputIsContacted(t *testing.T) {
 	t.Parallel()
 	address := shopResources(socketListener).atAddress(t, ordinaryADS)
 	bootstrap := strings.TrimPrefix(bootstrapFor(t, address, ""), "--bootstrap=")
-	expectRun(t, 0, "found a control plane", "validate", bootstrap, address)
+	expectRun(t, 0, "found a control plane", "validate", bootstrap, address, "-v")
 	expectRun(t, exitUsage, "the proxy's control plane: write xds://", "why", bootstrap, address)
 }
 
@@ -237,7 +237,7 @@ func TestOneNoteSaysWhatWasFound(t *testing.T) {
 		base.atAddress(t, streamPerType):                   "sotw",
 		serveHandler(t, inline.overREST(t, true)) + "/web": "rest",
 	} {
-		_, stderr, code := runMain(t, "fetch", arg, patientWait)
+		_, stderr, code := runMain(t, "fetch", arg, patientWait, "-v")
 		if code != 0 || strings.Count(stderr, "note: ") != 1 || !strings.Contains(stderr, "--transport "+transport) {
 			t.Errorf("exit code %d, want 0 and one note with the transport %s:\n%s", code, transport, stderr)
 		}

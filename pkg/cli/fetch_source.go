@@ -14,8 +14,8 @@ import (
 
 const sourceHelp = `A SOURCE is HOST:PORT, and may end in /NAME. edsctl finds out whether it is a
 control plane (xds://HOST:PORT) or an Envoy (admin://HOST:PORT). It can also be
-a pod (k8s://NAMESPACE/POD) or a gRPC client (csds://HOST:PORT). --server,
---bootstrap, --admin and --csds can name it instead.`
+a REST server's URL, a pod (k8s://NAMESPACE/POD) or a gRPC client
+(csds://HOST:PORT). --server, --bootstrap, --admin and --csds can name it too.`
 
 // takeSource removes the source URL from the arguments of fetch or watch, if there is one, and lets it replace the
 // values of --server, --admin and --csds. It returns the names of the assignments.
@@ -32,7 +32,7 @@ func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, arg
 		ref, isSource := source.Parse(arg)
 		usesServerFlag := addressFlag == "server" && ref.Scheme == source.XDS && ref.Address == ""
 		switch {
-		case !isSource, ref.IsHTTP() && hasSourceFlag:
+		case !isSource, ref.IsHTTP() && ref.Scheme == source.Admin && hasSourceFlag:
 			names = append(names, arg) // a cluster may be named like a web address
 		case c.url != nil:
 			return nil, usageError(hint.With(errors.New("only one source can be given"), "use 'edsctl status' to compare several proxies"))

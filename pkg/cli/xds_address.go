@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -153,33 +152,6 @@ func (f *xdsFlags) plaintextError(target, obstacle string) error {
 	return hint.With(fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle), "to connect without TLS, "+remedy)
 }
 
-// foundNote says what edsctl has found out about a control plane, as arguments that the user can repeat. transport is empty if
-// it is unknown. The result is empty if the command line already says it all.
-func (f *xdsFlags) foundNote(o xds.Options, names []string, transport xds.Transport) string {
-	hasFoundKind := f.found != nil && transport != ""
-	hasFoundTransport := f.findsTransport && (transport == xds.Delta || transport == xds.REST)
-	if !hasFoundKind && !hasFoundTransport && !f.hasFallenBack {
-		return ""
-	}
-	same := f.server
-	if !strings.Contains(same, "://") {
-		same = string(source.XDS) + cmp.Or(same, o.Dial.Target)
-	}
-	words := append([]string{same}, names...)
-	if ref, _ := source.Parse(same + "/" + strings.Join(names, ",")); len(names) > 0 && slices.Equal(ref.Names, names) {
-		words = []string{ref.Arg}
-	}
-	words = append(words, f.accessFlags()...)
-	if o.Dial.Plaintext {
-		words = append(words, "--plaintext")
-	}
-	if transport == "" { // nothing has shown yet that it speaks xDS
-		return "found a server without TLS; this is the same as " + shellWords(words)
-	}
-	words = append(words, "--transport", string(transport))
-	return "found a control plane; this is the same as " + shellWords(words)
-}
-
 // accessFlags returns the typed flags without which the server cannot be reached.
 func (f *xdsFlags) accessFlags() []string {
 	return typedFlags(f.flags, "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "kubeconfig", "context")
@@ -188,13 +160,8 @@ func (f *xdsFlags) accessFlags() []string {
 // proxyCommand returns the command that asks the same server with a proxy's bootstrap. It names the server, because a
 // bootstrap often has the address that a container sees, and a bare address beside --bootstrap may be taken for a name.
 func (f *xdsFlags) proxyCommand(d xds.Dial) string {
-	server := []string{string(source.XDS) + d.Target}
-	if strings.Contains(d.Target, "/") && !strings.HasPrefix(d.Target, "unix:/") { // after xds://, such a slash would begin the names
-		server = []string{"--server", d.Target}
-	}
-
 	protocol := typedFlags(f.flags, "as", "transport", "service", "transport-version", "resource-version")
-	words := slices.Concat([]string{"edsctl", "fetch"}, server, f.accessFlags(), protocol)
+	words := slices.Concat([]string{"edsctl", "fetch"}, f.serverWords(d), f.accessFlags(), protocol)
 	if d.Plaintext {
 		words = append(words, "--plaintext")
 	}

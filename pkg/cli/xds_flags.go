@@ -52,10 +52,12 @@ type xdsFlags struct {
 	waitsForServer bool
 	// found is what is at the address of the server, if that was given without a scheme.
 	found *source.Found
+	// lacksAdminPages is set if the server is a URL that was first read as an Envoy.
+	lacksAdminPages bool
 
 	// The remaining fields are set by options.
 
-	findsTransport  bool // no flag, preset or bootstrap has chosen one
+	open            source.OpenChoices
 	hasDefaultNode  bool // nothing has given it an id
 	hasFallenBack   bool // to plaintext
 	bootstrapHasTLS bool // for its server
@@ -84,7 +86,7 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant, found by trying if not given")
 	fs.Lookup("transport").Value = guessingEnum{fs.Lookup("transport").Value, transportGuesses}
 	enumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
-	enumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests")
+	enumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests, found by trying if not given")
 	enumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources")
 	fs.StringVar(&f.nodeID, "node-id", "", `node id to send (default "edsctl")`)
 	fs.StringVar(&f.nodeCluster, "node-cluster", "", `node cluster to send (default "edsctl")`)
@@ -131,15 +133,18 @@ func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, nam
 	}
 	say.notes(notes)
 	s := &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap), SkipRouting: !withRouting}
-	s.FindsTransport = f.findsTransport
+	s.Focus, _ = f.flags.GetString("name") // in fetch and watch it is a list, and among the names
+	s.Open = f.open
+	s.LacksAdminPages = f.lacksAdminPages
 	s.HasDefaultNode = f.hasDefaultNode
 	s.ProxyCommand = f.proxyCommand(options.Dial)
 	s.IsFirstAttempt = f.found != nil
 	s.GivesUpOnNames = f.found != nil && !f.waitsForServer && !f.flags.Changed("timeout")
 	s.SkipClusters = f.clusterWait == 0
 	s.OnSlowPoll = say.warn
-	s.OnFound = func(transport xds.Transport) {
-		if text := f.foundNote(options, names, transport); text != "" {
+	s.OnFound = func(p source.Protocol) {
+		verbosity, _ := f.flags.GetCount("verbose")
+		if text := f.foundNote(options, s, p, verbosity > 0); text != "" {
 			say.note(text)
 		}
 	}
@@ -255,15 +260,13 @@ func (f *xdsFlags) options(ctx context.Context, env *Env, say *remarks) (o xds.O
 	if f.as == "kuma" && b.Transport != "" {
 		preset.Transport = b.Transport // older releases have no delta, and their bootstrap says so
 	}
-	f.choose("transport-version", "", string(b.Version), func(s string) { o.TransportVersion = xds.Version(s) })
-	f.choose("resource-version", "", string(b.Version), func(s string) { o.ResourceVersion = xds.Version(s) })
-	f.choose("transport", string(preset.Transport), string(b.Transport), func(s string) { o.Transport = xds.Transport(s) })
-	f.findsTransport = !f.flags.Changed("transport") && preset.Transport == "" && b.Transport == "" && !b.GRPC
-	f.choose("service", string(preset.Service), string(b.Service), func(s string) { o.Service = xds.Service(s) })
 	if o.Node, err = f.node(b.Node, &preset, env); err != nil {
 		return o, nil, err
 	}
 	if o.Dial, err = f.dial(b, env); err != nil {
+		return o, nil, err
+	}
+	if err := f.chooseProtocol(&o, preset, b); err != nil {
 		return o, nil, err
 	}
 	if source.IsKubernetes(f.server) {

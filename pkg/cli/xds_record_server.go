@@ -9,13 +9,23 @@ import (
 )
 
 // serverRecording records the events of a server. The header of a run says how to read them, so it begins a new run if the
-// server turns out to need another transport, or the names to be gRPC targets.
+// server turns out to need another protocol or to lack clusters, or the names to be gRPC targets.
 type serverRecording struct {
 	*xds.Recorder
-	server    *source.Server
-	open      func() (*xds.Recorder, error)
-	transport xds.Transport
-	hasNames  bool
+	server *source.Server
+	open   func() (*xds.Recorder, error)
+	run    recordedRun
+}
+
+// recordedRun is what must stay the same within a run.
+type recordedRun struct {
+	transport          xds.Transport
+	version            xds.Version
+	hasNames, wantsAll bool
+}
+
+func runOf(s *source.Server) recordedRun {
+	return recordedRun{s.Transport, s.ResourceVersion, len(s.Names) > 0, s.Proxy.Subscriptions.WantsAllAssignments()}
 }
 
 func recordServer(ctx context.Context, file string, s *source.Server) (*serverRecording, error) {
@@ -25,8 +35,7 @@ func recordServer(ctx context.Context, file string, s *source.Server) (*serverRe
 }
 
 func (r *serverRecording) begin() error {
-	r.transport = r.server.Transport
-	r.hasNames = len(r.server.Names) > 0
+	r.run = runOf(r.server)
 	next, err := r.open() // first, so that the reader of a pipe sees no end
 	if err != nil {
 		return err
@@ -37,7 +46,7 @@ func (r *serverRecording) begin() error {
 }
 
 func (r *serverRecording) Record(ev *xds.Event) error {
-	if ev.Kind != monitor.Tick && (r.transport != r.server.Transport || r.hasNames != (len(r.server.Names) > 0)) {
+	if ev.Kind != monitor.Tick && r.run != runOf(r.server) {
 		if err := r.begin(); err != nil {
 			return err
 		}

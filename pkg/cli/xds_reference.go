@@ -30,8 +30,8 @@ func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref
 	if err != nil {
 		return nil, err
 	}
-	if text := flags.foundNote(options, ref.Names, ""); text != "" {
-		say.note(text)
+	if flags.hasFallenBack {
+		say.note("found a server without TLS; this is the same as " + shellWords(flags.sameServer(options.Dial, ref.Names)))
 	}
 	if source.IsKuma(f.as, options.Node) && !allowLockout {
 		return nil, usageError(drift.ErrLockout)

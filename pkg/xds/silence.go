@@ -295,7 +295,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	code, cause, hint := failure.Explain()
 	switch {
 	case code == connfail.NeedsCertificate && o.Dial.hasCertificate():
-		return "the server does not accept the client certificate: it may not trust the issuer", nil
+		return o.Dial.whyCertificateIsRefused(o.Now()), nil
 	case code == connfail.TimedOut && err.Code == codes.DeadlineExceeded:
 		return noReply, nil
 	case hint != "":
@@ -309,7 +309,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case err.Code == codes.Unimplemented:
 		return "the server does not have this service", append(otherService(err.Method, o), "if a proxy in front of the server routes by host name, give that name with --authority")
 	case err.HTTP == http.StatusNotFound && strings.HasSuffix(err.Method, "discovery:clusters"):
-		return "", []string{nameAssignments}
+		return "", []string{delivery.NameAssignments}
 	case err.HTTP == http.StatusUnauthorized:
 		return "", []string{"give credentials with --bearer-token-file or -H 'name: value'"}
 	case err.Code == codes.Unauthenticated && o.Dial.Plaintext: // which excludes a certificate
@@ -335,8 +335,6 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	return "", nil
 }
 
-const nameAssignments = "if it serves only EDS, name the assignments: HOST:PORT/NAME"
-
 // otherService proposes what a server that lacks a service may have instead.
 func otherService(method string, o Options) []string {
 	var out []string
@@ -344,7 +342,7 @@ func otherService(method string, o Options) []string {
 		out = append(out, "try --transport sotw")
 	}
 	if strings.HasSuffix(method, "Clusters") {
-		out = append(out, nameAssignments)
+		out = append(out, delivery.NameAssignments)
 	}
 	if o.Service != ServiceAuto {
 		other := ServiceADS
@@ -354,7 +352,7 @@ func otherService(method string, o Options) []string {
 		out = append(out, fmt.Sprintf("try --service %s", other))
 	}
 	if o.TransportVersion == V3 {
-		return append(out, "an old server may speak --transport-version v2 --resource-version v2")
+		return append(out, delivery.OlderAPI)
 	}
 	return append(out, "try --transport-version v3 --resource-version v3")
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
@@ -115,6 +116,25 @@ func (d *Dial) loadCertificate(ctx context.Context, cfg *tls.Config) error {
 func (d *Dial) hasCertificate() bool {
 	return d.Cert != "" || firstOf(d.TLS.GetTlsCertificates()).GetCertificateChain() != nil ||
 		sdsPath(firstOf(d.TLS.GetTlsCertificateSdsSecretConfigs())) != ""
+}
+
+// whyCertificateIsRefused looks at the client certificate itself, because many servers close the connection without a reason.
+func (d *Dial) whyCertificateIsRefused(now time.Time) string {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second) // the file may be a pipe
+	defer cancel()
+
+	var cfg tls.Config
+	_ = d.loadCertificate(ctx, &cfg) // without it, the general cause remains
+	for _, pair := range cfg.Certificates {
+		switch leaf := pair.Leaf; {
+		case leaf == nil:
+		case now.After(leaf.NotAfter):
+			return "the client certificate expired at " + leaf.NotAfter.Format(time.RFC3339)
+		case now.Before(leaf.NotBefore):
+			return "the client certificate is not valid until " + leaf.NotBefore.Format(time.RFC3339)
+		}
+	}
+	return "the server does not accept the client certificate: it may not trust the issuer"
 }
 
 // readData returns the content of file, or of source if file is empty.

@@ -107,7 +107,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return Other, "the server's certificate is for another name", "give the name with --servername"
 	case has("signed by unknown authority"):
 		return Other, "the server's certificate is signed by an unknown authority", "give the authority's certificate with --cacert"
-	case has("certificate required", "bad certificate", "unknown certificate"):
+	case has("certificate required", "bad certificate", "unknown certificate", "expired certificate"):
 		return NeedsCertificate, "the server requires a trusted client certificate", giveCertificate
 	case silent && has(InHandshake, "TLS handshake timeout"):
 		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, " + f.UsePlaintext()

@@ -3,7 +3,9 @@ package source
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -31,6 +33,8 @@ type Client struct {
 	narrow  admindump.Narrow // of the last reading
 	state   *admindump.State // as of ReadWithState
 	reading *Reading         // likewise
+
+	lacksPages bool // the server has no /config_dump, and so is no Envoy
 }
 
 // Reading is the admin pages of an Envoy at one time.
@@ -79,6 +83,9 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 // readAdmin reads the config dump and the hosts of an Envoy.
 func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
 	admin, pages, err := applied.Read(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
+	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
+		c.lacksPages = lacksPath(failed) && strings.Contains(failed.Method, "/config_dump")
+	}
 	if err != nil {
 		return nil, nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -21,6 +22,8 @@ import (
 
 // UnansweredError reports that a source did not deliver what was asked for in time.
 type UnansweredError struct{ error }
+
+func (e UnansweredError) Unwrap() error { return e.error }
 
 // Unanswered returns an UnansweredError with a formatted text.
 func Unanswered(format string, args ...any) error {
@@ -88,7 +91,7 @@ func (s *Server) Explain(failed *xds.StreamError) error {
 
 // Advise is xds.ExplainClose with the hints about the node.
 func (s *Server) Advise(failed *xds.StreamError) (cause string, hints []string) {
-	cause, hints = xds.ExplainClose(failed, s.Options)
+	cause, hints = s.explainClose(failed)
 	nodeHint := s.withProxyCommand(delivery.RefusedNode)
 	if i := slices.Index(hints, delivery.RefusedNode); i >= 0 {
 		hints[i] = nodeHint
@@ -97,6 +100,31 @@ func (s *Server) Advise(failed *xds.StreamError) (cause string, hints []string) 
 
 	if s.HasDefaultNode && !s.hasAnswered.Load() && mayRefuseNode(failed, cause) {
 		hints = append(hints, nodeHint)
+	}
+	return cause, hints
+}
+
+// explainClose is xds.ExplainClose with the hints that remain after the search.
+func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []string) {
+	o := s.Options
+	if s.Open.Service {
+		o.Service = xds.ServiceAuto
+	}
+	cause, hints = xds.ExplainClose(failed, o)
+	if s.Open.TransportVersion && s.Open.ResourceVersion {
+		hints = without(hints, []string{delivery.OlderAPI})
+	}
+	if s.hasAnswered.Load() {
+		return cause, hints
+	}
+
+	hasName := len(s.FixedNames()) > 0 || s.Focus != ""
+	mayNeedName := !hasName && cause == "" && isTypeRefused(failed)
+	if mayNeedName && !slices.Contains(hints, delivery.NameAssignments) {
+		hints = append(hints, delivery.NameAssignments)
+	}
+	if s.LacksAdminPages && lacksPath(failed) {
+		hints = append(hints, "it has no /config_dump either; for an Envoy, use the port of the admin interface")
 	}
 	return cause, hints
 }
@@ -133,9 +161,17 @@ func (s *Server) silentNode() string {
 	return fmt.Sprintf("%s accepted the stream, but sent nothing for the node %q", s.Dial.Target, s.Node.GetId())
 }
 
-// silentEDSError is for a server that refuses CDS, and does not answer a request for all assignments.
-func (s *Server) silentEDSError() error {
-	return hint.With(errors.New(s.silentNode()), s.NodeHint(), "it has no CDS, so it may need the names of the assignments: HOST:PORT/NAME")
+// nothingServed is the error for a server that has sent neither clusters nor, in answer to b, an assignment.
+func (s *Server) nothingServed(b *standby) error {
+	target, node := s.Dial.Target, s.Node.GetId()
+	nodeHint := s.withProxyCommand(delivery.RefusedNode)
+	switch names := b.list.Names(b.list.Assignments); {
+	case !b.isEmpty():
+		return hint.With(errors.New(s.silentNode()), s.NodeHint(), delivery.NameAssignments)
+	case len(names) > 0:
+		return hint.With(Unanswered("%s has no assignment named %s for the node %q", target, phrase.QuotedList(names, phrase.Few), node), nodeHint)
+	}
+	return hint.With(fmt.Errorf("%s lists no assignments for the node %q", target, node), delivery.NameAssignments, nodeHint)
 }
 
 // explained puts what a server says and what it means into one line.

@@ -56,6 +56,7 @@ type Fetched struct {
 	// serviceNames has the assignment of each EDS cluster whose name the user has given in its place.
 	serviceNames map[string]string
 
+	hasNoClusters  bool // the server has answered the request for all clusters with none
 	isNamed        bool // the user chose the assignments
 	lacksListeners bool // the client waits for them, and the time ran out
 	endedEarly     bool // the server evidently lacks the names that were still awaited
@@ -144,14 +145,14 @@ type fetch struct {
 
 // Fetch asks for what the client would ask for, except secrets. The result has what arrived even if there is an error, which
 // is one of xds.Fetch. onEvent sees the events of xds.Fetch.
-func (s *Server) Fetch(ctx context.Context, onEvent handler) (fetched *Fetched, err error) {
+func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 	var output sync.Mutex // timers write notes too
 	ctx, polls := s.checkPolls(ctx, func(text string) {
 		output.Lock()
 		defer output.Unlock()
 		s.OnSlowPoll(text)
 	})
-	err = s.withTransport(onEvent, func(onEvent handler) error {
+	return s.search(ctx, onEvent, func(onEvent handler) (*Fetched, error) {
 		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests(), polls: polls}
 		f.onEvent = func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
@@ -168,10 +169,8 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (fetched *Fetched, 
 				s.OnSilence(text)
 			}
 		}
-		fetched = &f.Fetched
-		return f.fetch(ctx)
+		return &f.Fetched, f.fetch(ctx)
 	})
-	return fetched, err
 }
 
 func (f *fetch) fetch(ctx context.Context) (err error) {
@@ -280,7 +279,7 @@ func (f *fetch) everything(ctx context.Context) error {
 	read := <-result
 	f.recordListeners(read)
 	f.recordRoutes(read.routes)
-	if f.list.WantsAllAssignments() && f.list.Listeners.Assumed && f.Unread[served.Listeners] != "" {
+	if f.Unread[served.Clusters] != "" && f.list.Listeners.Assumed && f.Unread[served.Listeners] != "" {
 		f.Unread[served.Listeners] = f.Unread[served.Clusters]
 	}
 	return err
@@ -295,25 +294,23 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 	}
 
 	isOwed := l.IsOwed(l.Clusters)
-	var withoutClusters *xds.Options
-	var whyNot string
+	state := cdsServed
 	err := f.run(ctx, f.server.Options, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
-		search := &clusterSearch{server: f.server, onEvent: onEvent}
-		search.ask = func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
+		clusters := &clusterSearch{server: f.server, onEvent: onEvent, onWait: f.onWait}
+		clusters.ask = func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
 			return xds.Fetch(ctx, o, nil, onEvent)
 		}
-		search.onGiveUp = func(o xds.Options, why string) { withoutClusters, whyNot = &o, why }
-		return search.run(ctx)
+		clusters.onGiveUp = func(why cdsState) { state = why }
+		return clusters.run(ctx)
 	})
 
-	if withoutClusters != nil {
-		f.server.dropClusters(*withoutClusters)
-		f.Unread[served.Clusters] = whyNot
-		if f.server.IsFirstAttempt {
-			f.mu.Lock()
-			f.latency = 0 // it was the wait for clusters, which must not be repeated for listeners
-			f.mu.Unlock()
-		}
+	if state == cdsSilent {
+		f.mu.Lock()
+		f.latency = 0 // it was the wait for clusters, which must not be repeated for listeners
+		f.mu.Unlock()
+	}
+	if state == cdsSilent || state == cdsRefused {
+		f.Unread[served.Clusters] = state.reason()
 		if isOwed {
 			f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Clusters, Silent: true})
 		}
@@ -322,6 +319,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 
 	if f.clusters.answered {
 		f.Versions[served.Clusters] = f.clusters.version
+		f.hasNoClusters = len(f.clusters.resources) == 0
 	}
 	f.Clusters = f.Tracker.Clusters()
 	f.addClusters(f.clusters)

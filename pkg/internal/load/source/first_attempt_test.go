@@ -63,7 +63,7 @@ func TestFirstAttemptWaitsLittle(t *testing.T) {
 				rpc := grpc.NewServer(grpc.UnknownServiceHandler(tt.server.handle))
 				go func() { _ = rpc.Serve(socket) }() // Stop ends it
 				defer rpc.Stop()
-				s := &Server{Names: tt.names, Proxy: NewProxy(nil, nil), FindsTransport: true, IsFirstAttempt: true, GivesUpOnNames: true}
+				s := &Server{Names: tt.names, Proxy: NewProxy(nil, nil), Open: OpenChoices{Transport: true, Service: true}, IsFirstAttempt: true, GivesUpOnNames: true}
 				s.Options = xds.Options{Dial: xds.Dial{Target: "server", Plaintext: true, Connect: socket.DialContext}, Service: xds.ServiceAuto, ClusterWait: 500 * time.Millisecond}
 				ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 				defer cancel()

@@ -1,17 +1,13 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"net/http"
-	"slices"
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -29,38 +25,53 @@ func (s *Server) Watch(ctx context.Context, onEvent handler) error {
 			return onEvent(ev)
 		})
 	}
-	return s.withTransport(onEvent, func(onEvent handler) error {
-		search := &clusterSearch{server: s, ask: watch, onEvent: onEvent}
-		search.onGiveUp = func(o xds.Options, whyNot string) {
-			s.dropClusters(o)
-			_ = onEvent(&xds.Event{Kind: xds.Note, Time: time.Now(), Text: "clusters are not watched: " + whyNot}) // a failure to write recurs
+
+	_, err := s.search(ctx, onEvent, func(onEvent handler) (*Fetched, error) {
+		note := func(text string) {
+			_ = onEvent(&xds.Event{Kind: xds.Note, Time: time.Now(), Text: text}) // a failure to write recurs
 		}
-		_, err := search.run(ctx)
-		return err
+		clusters := &clusterSearch{server: s, ask: watch, onEvent: onEvent, onWait: note}
+		clusters.onGiveUp = func(why cdsState) { note("clusters are not watched: " + why.reason()) }
+		_, err := clusters.run(ctx)
+		return nil, err
 	})
+	return err
 }
 
-// dropClusters takes over the options with which a server without CDS has answered.
-func (s *Server) dropClusters(o xds.Options) {
-	s.Service = o.Service
-	s.Proxy.Subscriptions.Clusters = o.Subscriptions.Clusters
-	s.Proxy.Subscriptions.Assignments = o.Subscriptions.Assignments
+// cdsState is what a request for all clusters has shown so far.
+type cdsState int
+
+const (
+	cdsSilent cdsState = iota
+	cdsRefused
+	cdsEmpty
+	cdsServed
+)
+
+// reason says why there are no clusters.
+func (state cdsState) reason() string {
+	switch state {
+	case cdsRefused:
+		return "the server has EDS, but refuses CDS"
+	case cdsEmpty:
+		return "the server has no clusters for this node"
+	}
+	return "the server answers only requests for assignments (if it is slow, raise --cluster-wait)"
 }
 
-// clusterSearch asks for the clusters and their assignments. If the server turns out to have only assignments, it continues on
-// the stream that has shown that.
+// clusterSearch asks for the clusters and their assignments with one protocol. If CDS is refused, empty or silent, it asks for
+// assignments alone.
 type clusterSearch struct {
 	server  *Server
 	ask     asker
 	onEvent handler
+	onWait  func(text string) // see Server.OnWait
 	// onGiveUp is called before the events of the request without clusters.
-	onGiveUp func(o xds.Options, whyNot string)
+	onGiveUp func(why cdsState)
 
-	mu          sync.Mutex // guards the fields below, and onEvent until the clusters are given up
-	hasClusters bool
-	isGivenUp   bool
-	hasCutPoll  bool       // a poll that would have been repeated was ended, because the server lacks its path
-	attempt     *xds.Event // the note that another service is tried, which matters only if that one has clusters
+	mu        sync.Mutex // guards the fields below, and onEvent until the clusters are given up
+	state     cdsState
+	isGivenUp bool
 }
 
 func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
@@ -71,92 +82,133 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 		return c.ask(ctx, o, c.onEvent)
 	}
 
-	asking, stopAsking := context.WithCancel(ctx)
-	defer stopAsking()
+	asking, stopAsking := context.WithCancelCause(ctx)
+	defer stopAsking(nil)
 	silence, endSilence := context.WithCancel(ctx)
-	var replacement *standby
+	isAssumed := o.Subscriptions.Clusters.Assumed
+	var b *standby
 	var waiting sync.WaitGroup
-	if o.Subscriptions.Clusters.Assumed {
-		waiting.Go(func() {
-			if replacement = c.replaceIfSilent(ctx, silence, o); replacement != nil {
-				<-replacement.done // some servers fail when a stream ends, so the silent one stays open until now
-				stopAsking()
-			}
-		})
+	if isAssumed {
+		waiting.Go(func() { b = c.replaceIfSilent(ctx, silence, o, stopAsking) })
 	}
 
 	tracker, err := c.ask(asking, o, func(ev *xds.Event) error { return c.handle(ev, endSilence) })
 	endSilence()
 	waiting.Wait()
-	if replacement != nil {
-		return replacement.tracker, replacement.err
-	}
-	if c.hasClusters || !isTypeRefused(err) {
-		return tracker, err
-	}
 
-	replacement = c.findStandby(ctx, ctx, o)
+	isOutOfTime := errors.Is(context.Cause(asking), context.DeadlineExceeded)
+	isFetched := tracker != nil && err == nil
 	switch {
-	case replacement == nil && c.hasCutPoll:
-		return c.ask(ctx, o, c.onEvent)
-	case replacement == nil, isClosed(replacement.done):
-		return tracker, err
-	case !replacement.isAnswered() && !s.Reconnect:
-		replacement.stop()
-		return tracker, s.silentEDSError()
+	case c.isGivenUp:
+		return b.tracker, b.err
+	case c.state == cdsSilent && isOutOfTime && b != nil && b.isEmpty():
+		return tracker, UnansweredError{s.nothingServed(b)}
+	case c.state == cdsSilent && isTypeRefused(err):
+		c.state = cdsRefused
+		return c.replaceRefused(ctx, o, tracker, err)
+	case c.state == cdsEmpty && isAssumed && isFetched:
+		return c.replaceEmpty(ctx, o, tracker)
 	}
-
-	c.onGiveUp(replacement.options, "the server has EDS, but refuses CDS")
-	replacement.adopt()
-	<-replacement.done
-	return replacement.tracker, replacement.err
+	return tracker, err
 }
 
 // handle takes the events of the request for clusters.
-func (c *clusterSearch) handle(ev *xds.Event, heard func()) error {
+func (c *clusterSearch) handle(ev *xds.Event, onClusters func()) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	isAttempt := ev.Kind == xds.Note && !ev.Ignored
 	switch {
 	case c.isGivenUp:
 		return xds.Stop(nil)
-	case c.hasClusters:
-	case isAttempt && c.attempt == nil && c.server.Proxy.Subscriptions.Clusters.Assumed:
-		c.attempt = ev
-		return nil
-	case ev.Kind == xds.Closed && ev.Retry >= 0 && lacksPath(ev.Err):
-		c.hasCutPoll = true
-		return ev.Err
-	case ev.Kind == xds.Received && ev.IsCDS():
-		c.hasClusters = true
-		heard()
-		if c.attempt != nil && !c.server.IsFirstAttempt {
-			_ = c.onEvent(c.attempt) // a failure to write recurs with the next event
-		}
+	case c.state == cdsSilent && ev.Kind == xds.Closed && c.isLastingRefusal(ev):
+		return dismiss(ev, c.onEvent)
+	case c.state == cdsServed, ev.Kind != xds.Received, !ev.IsCDS():
+	case len(ev.Resources) == 0:
+		c.state = cdsEmpty
+	default:
+		c.state = cdsServed
+		onClusters()
 	}
 	return c.onEvent(ev)
 }
 
-// replaceIfSilent returns the request that has taken over, or nil if silence ends first or the server lists no assignments.
-func (c *clusterSearch) replaceIfSilent(ctx, silence context.Context, o xds.Options) *standby {
+// isLastingRefusal reports whether not to reconnect for clusters. If the bootstrap has CDS, an error on a stream may pass.
+func (c *clusterSearch) isLastingRefusal(ev *xds.Event) bool {
+	switch {
+	case len(ev.Names) > 0: // the stream of a static cluster
+		return false
+	case c.server.Proxy.Subscriptions.Clusters.Assumed:
+		return isTypeRefused(ev.Err)
+	}
+	return lacksPath(ev.Err)
+}
+
+// replaceRefused takes the result of a refused request for clusters, and returns that of one for assignments.
+func (c *clusterSearch) replaceRefused(ctx context.Context, o xds.Options, tracker *xds.Tracker, refusal error) (*xds.Tracker, error) {
+	s := c.server
+	b := c.askForAssignments(ctx, ctx, o, lastChance)
+	defer b.stop()
+
+	switch failed := b.failure(); {
+	case b.isAnswered():
+	case failed != nil && !o.Subscriptions.Clusters.Assumed:
+		return tracker, refusal
+	case failed != nil:
+		return tracker, failed
+	case b.isEmpty():
+		return tracker, s.nothingServed(b)
+	case s.Focus != "": // like any name, it has until the timeout
+	case s.Reconnect:
+		c.onWait(s.silentNode() + "; " + delivery.NameAssignments)
+	default:
+		return tracker, s.nothingServed(b)
+	}
+	return c.continueWith(b)
+}
+
+// replaceEmpty takes the result of a fetch that has brought no cluster, and returns it unless there are assignments.
+func (c *clusterSearch) replaceEmpty(ctx context.Context, o xds.Options, tracker *xds.Tracker) (*xds.Tracker, error) {
+	if len(tracker.Names()) > 0 { // those of the bootstrap's own clusters
+		return tracker, nil
+	}
+
+	b := c.askForAssignments(ctx, ctx, o, max(listAssignmentsAfter, o.ClusterWait))
+	defer b.stop()
+	if !b.isAnswered() {
+		return tracker, nil
+	}
+	return c.continueWith(b)
+}
+
+// replaceIfSilent asks for assignments if no cluster comes, and continues with them unless silence ends soon afterwards. It
+// returns that request, if any, when it has ended.
+func (c *clusterSearch) replaceIfSilent(ctx, silence context.Context, o xds.Options, stopAsking context.CancelCauseFunc) *standby {
+	s := c.server
 	if !sleep(silence, listAssignmentsAfter) {
 		return nil
 	}
-	b := c.findStandby(ctx, silence, o)
-	if b == nil {
-		return nil
-	}
+	b := c.askForAssignments(ctx, silence, o, lastChance)
+	defer b.stop()
+
 	grace := lastChance
-	if c.server.IsFirstAttempt {
+	if s.IsFirstAttempt || s.Focus != "" {
 		grace = minPatience
 	}
-	if !b.isAnswered() || !sleep(silence, max(grace, o.ClusterWait)) || !c.giveUp() {
-		b.stop()
-		return nil
+	switch {
+	case b.isAnswered():
+		if sleep(silence, max(grace, o.ClusterWait)) && c.giveUp() {
+			_, _ = c.continueWith(b) // b keeps the result
+			stopAsking(nil)          // only now, because some servers fail when a stream ends
+		}
+	case b.isEmpty() && s.GivesUpOnNames:
+		if sleep(silence, max(lastChance, o.ClusterWait)) {
+			stopAsking(context.DeadlineExceeded)
+		}
+	case b.isEmpty() && s.Focus == "" && sleep(silence, minPatience):
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.onWait("the server lists no assignments, and has sent no clusters yet; " + delivery.NameAssignments)
 	}
-	c.onGiveUp(b.options, "the server answers only requests for assignments (if it is slow, raise --cluster-wait)")
-	b.adopt()
 	return b
 }
 
@@ -164,73 +216,60 @@ func (c *clusterSearch) replaceIfSilent(ctx, silence context.Context, o xds.Opti
 func (c *clusterSearch) giveUp() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.isGivenUp = !c.hasClusters
+	c.isGivenUp = c.state != cdsServed
 	return c.isGivenUp
 }
 
-// findStandby asks each service for assignments without clusters. It returns the request that has brought some, or else one
-// whose stream was accepted and is silent, or else nil. It waits no longer than waiting lasts.
-func (c *clusterSearch) findStandby(ctx, waiting context.Context, o xds.Options) (silent *standby) {
-	if !canList(o) {
-		return nil
-	}
+// continueWith lets a request for assignments replace that for clusters, and returns its result.
+func (c *clusterSearch) continueWith(b *standby) (*xds.Tracker, error) {
+	l := c.server.Proxy.Subscriptions
+	l.Clusters = b.list.Clusters
+	l.Assignments = b.list.Assignments
 
-	l := o.Subscriptions.Clone()
-	services := []xds.Service{o.Service}
-	if l.Clusters.Assumed || len(l.Names(l.Assignments)) == 0 {
-		l.Assignments = []subscription.Entry{subscription.Assume("")}
-		services = servicesToTry(o, xds.ServiceEDS, xds.ServiceADS)
-	}
-	l.Clusters = subscription.Entry{}
-	o.Subscriptions = l
+	c.onGiveUp(c.state)
+	b.adopt()
+	<-b.done
+	return b.tracker, b.err
+}
 
-	for _, o.Service = range services {
-		b := startStandby(ctx, o, c.ask, c.onEvent)
-		isOpen := b.await(waiting, lastChance)
-		if b.isAnswered() {
+// askForAssignments requests the bootstrap's assignments, or else Focus, or else all. It waits for a response no longer than
+// waiting lasts. The caller must stop the request.
+func (c *clusterSearch) askForAssignments(ctx, waiting context.Context, o xds.Options, patience time.Duration) *standby {
+	waiting, onAnswer := context.WithCancel(waiting)
+	defer onAnswer()
+	l := o.Subscriptions
+	request := func(wait time.Duration, entries ...subscription.Entry) *standby {
+		o.Subscriptions = l.Clone()
+		o.Subscriptions.Clusters = subscription.Entry{}
+		o.Subscriptions.Assignments = entries
+		b := startStandby(ctx, o, c.ask, c.onEvent, onAnswer)
+		b.await(waiting, wait)
+		if b.isAnswered() || b.isEmpty() {
 			c.server.hasAnswered.Store(true)
-			silent.stop()
-			return b
 		}
-
-		if isOpen && silent == nil && o.Transport != xds.REST {
-			silent = b
-		} else {
-			b.stop()
-		}
-		if waiting.Err() != nil {
-			break
-		}
+		return b
 	}
-	return silent
-}
 
-// canList reports whether xds.Subscriber, and with it a request for all assignments, works with the options.
-func canList(o xds.Options) bool {
-	return o.Transport != xds.Unary && cmp.Or(o.TransportVersion, xds.V3) == xds.V3 && cmp.Or(o.ResourceVersion, xds.V3) == xds.V3
-}
-
-// servicesToTry returns the service that the options choose, or else the given ones. Polls have no choice.
-func servicesToTry(o xds.Options, services ...xds.Service) []xds.Service {
-	if o.Service == xds.ServiceADS || o.Service == xds.ServiceEDS || o.Transport == xds.REST {
-		return []xds.Service{o.Service}
+	switch {
+	case !l.Clusters.Assumed && len(l.Names(l.Assignments)) > 0:
+		return request(patience, l.Assignments...)
+	case c.server.Focus == "":
+		return request(patience, subscription.Assume(""))
 	}
-	return services
-}
 
-// isTypeRefused reports whether a server ended a stream or a poll because it does not serve the requested type.
-func isTypeRefused(err error) bool {
-	failed, ok := errors.AsType[*xds.StreamError](err)
-	if !ok || failed.HTTP != 0 {
-		return lacksPath(err)
+	named := request(listAssignmentsAfter, subscription.Assume(c.server.Focus))
+	if waiting.Err() != nil || isUnimplemented(named.failure()) {
+		return named
 	}
-	return slices.Contains([]codes.Code{codes.Unknown, codes.Unimplemented, codes.NotFound, codes.InvalidArgument}, failed.Code)
-}
 
-// lacksPath reports whether a REST server has nothing at the path of a poll.
-func lacksPath(err error) bool {
-	failed, ok := errors.AsType[*xds.StreamError](err)
-	return ok && slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, failed.HTTP)
+	// A snapshot cache in ADS mode withholds a single name, and the list shows what a mistyped one should have been.
+	all := request(patience, subscription.Assume(""))
+	if all.isAnswered() {
+		named.stop()
+		return all
+	}
+	all.stop()
+	return named
 }
 
 // sleep waits for the given time, but leaves half of what ctx has left for the next step. It returns false if ctx ends first.

@@ -26,8 +26,12 @@ var errOnlyInlineLeft = errors.New("the remaining names are those of clusters wi
 func (f *fetch) named(ctx context.Context) error {
 	err := f.endpoints(ctx, f.server.Names)
 	absent := f.absentNames()
-	if len(absent) > 0 && (err == nil || isTypeRefused(err)) {
-		f.seekClusters(ctx)
+	switch {
+	case len(absent) == 0:
+	case err == nil:
+		f.seekClusters(ctx, f.server.services(f.server.Transport)...)
+	case isTypeRefused(err): // the other service has its own turn
+		f.seekClusters(ctx, f.server.Service)
 	}
 
 	clusters, _ := served.Pick(served.Clusters, f.knownClusters(), absent)
@@ -56,7 +60,7 @@ func (f *fetch) absentNames() []string {
 // server lacks, and calls stop if nothing is left to wait for.
 func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, listed <-chan struct{}) {
 	limit := time.After(listPatience)
-	f.seekClusters(ctx)
+	f.seekClusters(ctx, f.server.services(f.server.Transport)...)
 	pending, _ := f.requests.pending()
 	used, inline := clusterNames(f.knownClusters())
 	if pending = without(pending, inline); len(pending) == 0 {
@@ -97,7 +101,7 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 }
 
 // seekClusters asks for all clusters, unless they have come or have been sought.
-func (f *fetch) seekClusters(ctx context.Context) {
+func (f *fetch) seekClusters(ctx context.Context, services ...xds.Service) {
 	f.mu.Lock()
 	isNeeded := !f.clusters.answered && !f.hasSought && !f.server.SkipClusters
 	f.hasSought = true
@@ -106,7 +110,7 @@ func (f *fetch) seekClusters(ctx context.Context) {
 		return
 	}
 	o := f.server.Options
-	for _, o.Service = range servicesToTry(o, xds.ServiceADS, xds.ServiceEDS) {
+	for _, o.Service = range services {
 		r := newRequester(o, max(minPatience, o.ClusterWait)).list(ctx, served.Clusters)
 		if r.answered {
 			f.server.hasAnswered.Store(true)

@@ -25,7 +25,7 @@ const (
 type Ref struct {
 	Arg     string // as given
 	Scheme  Scheme
-	Address string   // HOST:PORT, unix:PATH or, for Admin, a URL; empty if a bootstrap names the server
+	Address string   // HOST:PORT, unix:PATH or a URL; empty if a bootstrap names the server
 	Names   []string // empty for all assignments
 	Bare    bool     // Arg has no scheme
 }
@@ -42,9 +42,12 @@ var (
 	bareAddress      = regexp.MustCompile(`^(unix:.+|[^/\\]+:\d+)$`)
 )
 
-// Parse parses SCHEME://ADDRESS[/NAME[,NAME...]], or an http or https URL of an admin interface. It returns false
-// for any other argument.
+// Parse parses SCHEME://ADDRESS[/NAME[,NAME...]], or an http or https URL of an admin interface or a REST server. It
+// returns false for any other argument.
 func Parse(arg string) (Ref, bool) {
+	if _, _, isREST := ParseRESTURL(arg); isREST {
+		return Ref{Arg: arg, Scheme: XDS, Address: WithoutQuery(arg)}, true
+	}
 	if isHTTP(arg) {
 		return Ref{Arg: arg, Scheme: Admin, Address: arg}, true
 	}
@@ -127,7 +130,7 @@ func SchemeHints(address string) []string {
 
 // WithoutNames returns the argument that names all assignments of a management server.
 func (r Ref) WithoutNames() string {
-	if IsKubernetes(r.Address) {
+	if IsKubernetes(r.Address) || r.IsHTTP() {
 		return r.Address
 	}
 	return string(r.Scheme) + r.Address

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -32,18 +33,21 @@ type Server struct {
 	HasDefaultNode bool
 	// ProxyCommand, if set, is the command line that asks this server as a proxy.
 	ProxyCommand string
-	// FindsTransport is set if nothing has chosen the transport, so that others are tried if the server refuses the first.
-	FindsTransport bool
-	// OnFound, if set, is called once, with the transport that the server speaks, or with "" if it has refused all.
-	OnFound func(xds.Transport)
-	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters,
-	// and no note tells which services were tried.
+	// Open says which protocols are tried if the server refuses the one in Options.
+	Open OpenChoices
+	// OnFound, if set, is called once, with the protocol that the server has accepted.
+	OnFound func(Protocol)
+	// LacksAdminPages is set if the address was first read as that of an Envoy.
+	LacksAdminPages bool
+	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters.
 	IsFirstAttempt bool
 	// OnSlowPoll, if set, is told if the server answers over REST later than the proxy's bootstrap allows.
 	OnSlowPoll func(text string)
 
 	// The remaining fields apply to Fetch only.
 
+	// Focus is the name of an assignment or a cluster. It is requested as an assignment if the server sends no clusters.
+	Focus       string
 	Targets     []string // the listeners that a gRPC client asks for
 	IsGRPCNode  bool     // the node is known to be a gRPC client, so Names are first tried as Targets
 	SkipRouting bool     // listeners and routes are not requested
@@ -107,11 +111,13 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 		notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf(format, args...)})
 	}
 
-	if len(s.Names) == 0 && t.CDSResponses > 0 && len(t.Clusters()) == 0 {
-		text := "the server has no clusters for this node"
-		if s.Preset == "istio-grpc" {
-			text += ": istiod serves gRPC clients by name only, so give names"
-		}
+	switch text := cdsEmpty.reason(); {
+	case !f.hasNoClusters:
+	case s.Preset == "istio-grpc":
+		add("no-clusters", "%s: istiod serves gRPC clients by name only, so give names", text)
+	case l.Clusters.Assumed && s.Focus == "" && len(f.Assignments) == 0:
+		add("no-clusters", "%s; %s", text, delivery.NameAssignments)
+	default:
 		add("no-clusters", "%s", text)
 	}
 	if s.Client == diag.Envoy && f.HasNoListeners() {
@@ -179,9 +185,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return nil, s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
-		wasClosed := errors.As(t.LastClose, &failed)
-		hadOtherService := wasClosed && failed.Code == codes.Unimplemented && s.Service == xds.ServiceAuto
-		if wasClosed && t.Responses == 0 && !hadOtherService {
+		if errors.As(t.LastClose, &failed) && t.Responses == 0 {
 			return nil, s.Explain(failed) // it was retried until the deadline
 		}
 	case err != nil:

@@ -2,18 +2,21 @@ package source
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // standby is a request for assignments that may take the place of the request for clusters. It holds back its events until it
 // is adopted, so that its first response is not lost and need not be requested again.
 type standby struct {
-	options xds.Options
-	onEvent handler
-	cancel  context.CancelFunc
+	list     *subscription.List
+	onEvent  handler
+	onAnswer func() // called when the first assignments have come
+	cancel   context.CancelFunc
 
 	answered, adopted, done chan struct{}
 	tracker                 *xds.Tracker // set when done is closed, like err
@@ -23,8 +26,11 @@ type standby struct {
 	held []*xds.Event
 }
 
-func startStandby(ctx context.Context, o xds.Options, ask asker, onEvent handler) *standby {
-	b := &standby{options: o, onEvent: onEvent, answered: make(chan struct{}), adopted: make(chan struct{}), done: make(chan struct{})}
+func startStandby(ctx context.Context, o xds.Options, ask asker, onEvent handler, onAnswer func()) *standby {
+	b := &standby{
+		list: o.Subscriptions, onEvent: onEvent, onAnswer: onAnswer,
+		answered: make(chan struct{}), adopted: make(chan struct{}), done: make(chan struct{}),
+	}
 	ctx, b.cancel = context.WithCancel(ctx)
 	go func() {
 		defer close(b.done)
@@ -40,10 +46,13 @@ func (b *standby) handle(ctx context.Context, ev *xds.Event) error {
 		return nil
 	case isAdopted:
 		return b.onEvent(ev)
-	case ev.Kind == xds.Closed || len(ev.Resources) == 0 || b.isAnswered():
+	case ev.Kind == xds.Closed:
+		return xds.Stop(closeError(ev))
+	case len(ev.Resources) == 0 || b.isAnswered():
 		return xds.Stop(nil)
 	}
 	close(b.answered)
+	b.onAnswer()
 	select {
 	case <-b.adopted:
 		return b.onEvent(ev)
@@ -64,18 +73,27 @@ func (b *standby) hold(ev *xds.Event) (isHeld, isAdopted bool) {
 	return isHeld, isAdopted
 }
 
-// await waits for the first assignments, and reports whether the request is still open.
-func (b *standby) await(ctx context.Context, patience time.Duration) (isOpen bool) {
+// await waits until the request has ended, or ctx has.
+func (b *standby) await(ctx context.Context, patience time.Duration) {
 	select {
-	case <-b.answered:
 	case <-b.done:
 	case <-ctx.Done():
 	case <-time.After(patience):
 	}
-	return !isClosed(b.done) || ctx.Err() != nil
 }
 
 func (b *standby) isAnswered() bool { return isClosed(b.answered) }
+
+// isEmpty reports whether the server has answered without any assignment.
+func (b *standby) isEmpty() bool { return isClosed(b.done) && b.err == nil && !b.isAnswered() }
+
+// failure returns the error with which the request has ended, unless it only ran out of time.
+func (b *standby) failure() error {
+	if !isClosed(b.done) || errors.Is(b.err, context.DeadlineExceeded) {
+		return nil
+	}
+	return b.err
+}
 
 // adopt passes on the events so far, and all that follow.
 func (b *standby) adopt() {
@@ -87,12 +105,9 @@ func (b *standby) adopt() {
 	close(b.adopted)
 }
 
-// stop ends a standby, which may be nil.
 func (b *standby) stop() {
-	if b != nil {
-		b.cancel()
-		<-b.done
-	}
+	b.cancel()
+	<-b.done
 }
 
 func isClosed(c <-chan struct{}) bool {

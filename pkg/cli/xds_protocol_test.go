@@ -1,0 +1,229 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// narrowServer has the assignment "web" in one version, and sends it by name through one method.
+type narrowServer struct {
+	version xds.Version
+	method  string     // without its service, or "REST"
+	others  codes.Code // the answer to a request for another type; OK is an empty response
+	lists   bool       // it also sends the assignment to a request without names
+	seen    traffic
+}
+
+func (s *narrowServer) sends(names []string) bool {
+	return slices.Contains(names, "web") || s.lists && len(names) == 0
+}
+
+func (s *narrowServer) start(t *testing.T) (address string) {
+	t.Helper()
+	if s.method == "REST" {
+		return serveHandler(t, s.overREST(t))
+	}
+
+	web := &anypb.Any{TypeUrl: xds.AssignmentURL(s.version), Value: assignmentOf("web", "192.0.2.1").decoded(t)[0].Any.GetValue()}
+	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
+		method, _ := grpc.MethodFromServerStream(stream)
+		s.seen.add(method, nil)
+		if !strings.Contains(method, "."+string(s.version)+".") || !strings.HasSuffix(method, s.method) {
+			return status.Error(codes.Unimplemented, "no "+method)
+		}
+		for {
+			if err := s.answer(stream, web); err != nil || s.method == "FetchEndpoints" {
+				return err
+			}
+		}
+	})
+	t.Cleanup(stop)
+	return address
+}
+
+// answer handles the next request of a stream.
+func (s *narrowServer) answer(stream grpc.ServerStream, web *anypb.Any) (err error) {
+	request, delta := &discoveryv3.DiscoveryRequest{}, &discoveryv3.DeltaDiscoveryRequest{}
+	isDelta := strings.HasPrefix(s.method, "Delta")
+	if isDelta {
+		err = stream.RecvMsg(delta)
+		request.TypeUrl, request.ResourceNames, request.ResponseNonce = delta.TypeUrl, delta.ResourceNamesSubscribe, delta.ResponseNonce
+	} else {
+		err = stream.RecvMsg(request)
+	}
+
+	var bodies []*anypb.Any
+	var resources []*discoveryv3.Resource
+	switch isEDS := request.TypeUrl == web.TypeUrl; {
+	case err != nil, request.ResponseNonce != "":
+		return err
+	case !isEDS && s.others != codes.OK:
+		return status.Error(s.others, "unsupported type")
+	case isEDS && s.sends(request.ResourceNames):
+		bodies = append(bodies, web)
+		resources = append(resources, &discoveryv3.Resource{Name: "web", Version: "1", Resource: web})
+	}
+
+	if isDelta {
+		return stream.SendMsg(&discoveryv3.DeltaDiscoveryResponse{TypeUrl: request.TypeUrl, Nonce: "n", Resources: resources})
+	}
+	return stream.SendMsg(&discoveryv3.DiscoveryResponse{TypeUrl: request.TypeUrl, VersionInfo: "1", Nonce: "n", Resources: bodies})
+}
+
+func (s *narrowServer) overREST(t *testing.T) http.HandlerFunc {
+	t.Helper()
+	web := assignmentOf("web", "192.0.2.1").asJSON(t)["eds"]
+	web[0].(map[string]any)["@type"] = xds.AssignmentURL(s.version)
+	return func(w http.ResponseWriter, r *http.Request) {
+		var request struct {
+			Names []string `json:"resource_names"`
+		}
+		_ = json.NewDecoder(r.Body).Decode(&request) // a request without a body has no names
+
+		response := map[string]any{"version_info": "1"}
+		switch kind, hasVersion := strings.CutPrefix(r.URL.Path, fmt.Sprintf("/%s/discovery:", s.version)); {
+		case !hasVersion:
+			w.WriteHeader(http.StatusNotFound)
+		case kind != "endpoints" && s.others != codes.OK:
+			w.WriteHeader(http.StatusBadRequest)
+		case kind == "endpoints" && s.sends(request.Names):
+			response["resources"] = web
+		}
+		_ = json.NewEncoder(w).Encode(response) // the client reports a short reply
+	}
+}
+
+var sameArguments = regexp.MustCompile(`this is the same as (.*)`)
+
+func TestEveryProtocolIsFound(t *testing.T) {
+	t.Parallel()
+	methods := []string{"StreamAggregatedResources", "StreamEndpoints", "DeltaAggregatedResources", "DeltaEndpoints", "FetchEndpoints", "REST"}
+	for _, version := range []xds.Version{xds.V3, xds.V2, xds.V3Alpha} {
+		for _, method := range methods {
+			t.Run(string(version)+"/"+method, func(t *testing.T) {
+				t.Parallel()
+				address := (&narrowServer{version: version, method: method, others: codes.InvalidArgument}).start(t)
+				isUsual := version == xds.V3 && strings.HasPrefix(method, "Stream")
+				for command, want := range map[string]string{"fetch": "192.0.2.1", "simulate": "192.0.2.1", "watch --max-updates=1": "1 endpoint"} {
+					words := strings.Fields(command + " --timeout=50s")
+					stdout, stderr, code := runMain(t, append(words, address, "--name=web")...)
+					same := sameArguments.FindStringSubmatch(stderr)
+					if code != 0 || !strings.Contains(stdout, want) || strings.Contains(stdout, "disconnected") || isUsual != (same == nil) {
+						t.Fatalf("%s: exit code %d:\n%s%s", command, code, stdout, stderr)
+					}
+					if isUsual {
+						continue
+					}
+
+					stdout, stderr, code = runMain(t, append(words, strings.Fields(same[1])...)...)
+					if code != 0 || !strings.Contains(stdout, want) || sameArguments.MatchString(stderr) {
+						t.Errorf("%s %s: exit code %d:\n%s%s", command, same[1], code, stdout, stderr)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestChoicesRuleProtocolsOut(t *testing.T) {
+	t.Parallel()
+	address := (&narrowServer{version: xds.V2, method: "DeltaAggregatedResources", others: codes.InvalidArgument}).start(t)
+	for _, flag := range []string{"--transport=delta", "--service=ads", "--resource-version=v2"} {
+		expectRun(t, 0, "192.0.2.1", "fetch", address+"/web", flag)
+	}
+	for _, flag := range []string{
+		"--transport=sotw", "--service=eds", "--transport-version=v3", "--resource-version=v3", "--as=envoy", bootstrapFor(t, address, ""),
+	} {
+		expectRun(t, exitFailure, `Unimplemented: no /\S+\.v3\.\w+/Stream`, "fetch", address+"/web", flag)
+	}
+	expectRun(t, exitFailure, "unsupported type", "fetch", address+"/web", "--transport-version=v2")
+}
+
+func TestMissingCredentialsEndTheSearch(t *testing.T) {
+	t.Parallel()
+	server := &narrowServer{version: xds.V3, method: "StreamAggregatedResources", others: codes.Unauthenticated}
+	expectRun(t, exitFailure, "--bearer-token-file", "fetch", server.start(t))
+	if server.seen.count("") != server.seen.count("v3.AggregatedDiscoveryService/Stream") {
+		t.Errorf("the server received %q", server.seen.lines)
+	}
+}
+
+func TestServerThatRefusesEverything(t *testing.T) {
+	t.Parallel()
+	address := (&narrowServer{version: xds.V3, method: "Other"}).start(t)
+	for _, command := range []string{"fetch", "watch", "validate"} {
+		_, stderr, code := runMain(t, command, address+"/web")
+		if code != exitFailure || !strings.Contains(stderr, "v3.EndpointDiscoveryService/StreamEndpoints") || strings.Contains(stderr, "--transport") {
+			t.Errorf("%s: exit code %d, want the first refusal and no advice about what was tried:\n%s", command, code, stderr)
+		}
+	}
+}
+
+func TestServerWithoutClusters(t *testing.T) {
+	t.Parallel()
+	moved := assignmentOf("web", "192.0.2.9").asFiles(t)
+	for _, method := range []string{"StreamAggregatedResources", "REST"} {
+		for others, code := range map[codes.Code]int{codes.InvalidArgument: exitFailure, codes.OK: 0} {
+			byName := (&narrowServer{version: xds.V3, method: method, others: others}).start(t)
+			expectRun(t, 0, "1 assignment", "validate", byName, "--name=web", patientWait)
+			expectRun(t, 1, "192.0.2.9", "diff", byName, moved, "--name=web", patientWait)
+			_, stderr, got := runMain(t, "fetch", byName)
+			if got != code || !strings.Contains(stderr, "--name") || strings.Contains(stderr, "sent nothing") {
+				t.Errorf("%s, %s: exit code %d, want %d and a request for a name:\n%s", method, others, got, code, stderr)
+			}
+
+			listing := (&narrowServer{version: xds.V3, method: method, others: others, lists: true}).start(t)
+			recording := filepath.Join(t.TempDir(), "web.rec")
+			expectRun(t, 0, "192.0.2.1", "fetch", listing, "--record", recording, patientWait)
+			expectRun(t, 0, "web 1 1 endpoint", "replay", recording)
+			expectRun(t, 0, "web 1 1 endpoint", "watch", listing, "--until=size(endpoints) == 1", "--timeout=50s")
+			expectRun(t, exitUsage, "web", "simulate", listing, "--name=wbe", patientWait)
+		}
+	}
+}
+
+func TestNameMayBeThatOfACluster(t *testing.T) {
+	t.Parallel()
+	renamed := shopResources(socketListener).with("eds_cluster_config: {", "eds_cluster_config: {service_name: pods, ").with("cluster_name: web", "cluster_name: pods")
+	address := renamed.atAddress(t, ordinaryADS)
+	for _, name := range []string{"web", "pods"} {
+		expectRun(t, 0, "192.0.2.1", "simulate", address, "--name", name, patientWait)
+	}
+}
+
+func TestAssignmentsDoNotHideTheLossOfAllClusters(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	for _, resources := range []resourceSet{base, base.without("lds", "rds")} {
+		before, after := resources.asServer(t, ordinaryADS), resources.without("cds").asServer(t, ordinaryADS)
+		expectRun(t, 1, "FAIL", "diff", before, after, "--gate=harm", "--transport=delta", patientWait)
+	}
+}
+
+func TestURLOfARESTServer(t *testing.T) {
+	t.Parallel()
+	answer := (&narrowServer{version: xds.V2, others: codes.InvalidArgument}).overREST(t)
+	url := "http://" + serveHandler(t, http.StripPrefix("/mesh", answer).ServeHTTP) + "/mesh/v2/discovery:endpoints"
+	for _, arg := range []string{url, "--server=" + url} {
+		expectRun(t, 0, "192.0.2.1", "fetch", arg, "--name=web")
+		expectRun(t, 0, "192.0.2.1", "simulate", arg, "--name=web")
+		expectRun(t, 0, "1 endpoint", "watch", arg, "--name=web", "--max-updates=1")
+	}
+	expectRun(t, exitFailure, "404.*--node-id", "fetch", strings.Replace(url, "/v2/", "/v3/", 1), "web")
+	expectRun(t, exitUsage, "--transport delta", "fetch", url, "--transport=delta")
+	expectRun(t, exitUsage, "--transport-version v3", "fetch", url, "--transport-version=v3")
+}
