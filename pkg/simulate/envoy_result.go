@@ -19,6 +19,11 @@ func (r *Result) fillEnvoy(cla *endpointv3.ClusterLoadAssignment, in *envoy.Inpu
 		r.Priorities = append(r.Priorities, envoyPriority(&e.Priorities[i]))
 	}
 	r.ZoneAware = envoyZoneAware(in, e)
+	if routedByZone(in, e) > 0 {
+		for i := range e.ZoneAware.Upstream {
+			r.Priorities[0].Localities[i].ZoneReason = zoneReason(in, e, i)
+		}
+	}
 	if e.Subset.Used {
 		r.Subset = &Subset{Kind: e.Subset.Kind, Match: e.Subset.Match, Hosts: e.Subset.Hosts, Reason: e.Subset.Reason}
 	}

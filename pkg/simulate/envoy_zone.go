@@ -46,6 +46,28 @@ func envoyZoneAware(in *envoy.Input, e *envoy.Result) ZoneAware {
 	return out
 }
 
+// zoneReason explains the share of the locality with an index in priority 0, if requests are routed by zone.
+func zoneReason(in *envoy.Input, e *envoy.Result, index int) string {
+	z, locality := &e.ZoneAware, e.Priorities[0].Localities[index].Locality
+	hosts, callers := float64(z.Upstream[index])/10000, float64(z.LocalShare[index])/10000
+	has := func(comparison string) string {
+		return fmt.Sprintf("%s has %s part of the hosts (%s) than of the callers (%s)",
+			phrase.Place(locality), comparison, phrase.Share(hosts), phrase.Share(callers))
+	}
+
+	switch {
+	case z.Mode == envoy.ZoneDirect && z.EnabledPercent < 100:
+		return fmt.Sprintf("zone-aware routing keeps %d%% of the requests in the proxy's own zone, and the rest go to all zones", z.EnabledPercent)
+	case z.Mode == envoy.ZoneDirect:
+		return "zone-aware routing keeps requests in the proxy's own zone"
+	case in.NodeLocality != nil && locality == *in.NodeLocality:
+		return "zone-aware routing prefers the proxy's own zone, but " + has("a smaller")
+	case hosts > callers:
+		return has("a larger") + ", so zone-aware routing sends it requests that the proxy's own zone cannot take"
+	}
+	return has("no larger a") + ", so zone-aware routing sees no spare capacity there"
+}
+
 // notZoned says why no request is routed by zone though the conditions are met; empty if some are.
 func notZoned(in *envoy.Input, e *envoy.Result) string {
 	p := &e.Priorities[0]

@@ -192,6 +192,8 @@ type Locality struct {
 	Rate            float64 `json:"rate,omitempty"`
 	Hosts           int     `json:"hosts"`
 	Healthy         int     `json:"healthy"`
+	// ZoneReason says why zone-aware routing gives the locality its share. It is empty if no request is routed by zone.
+	ZoneReason string `json:"-"`
 }
 
 // Endpoint is one endpoint; every endpoint of the assignment is listed, in document order.

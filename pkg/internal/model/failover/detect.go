@@ -8,8 +8,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
-
-	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // Checked reports whether an active health check fails when the endpoint's host refuses connections.
@@ -58,39 +56,37 @@ func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int,
 		return t, false
 	}
 
-	get := func(name string, value *wrapperspb.UInt32Value, otherwise uint32) uint64 {
-		return setting(cmp.Or(value, wrapperspb.UInt32(otherwise)), runtime["outlier_detection."+name])
+	rules := OutlierOf(c, runtime)
+	get := func(name string, value *wrapperspb.UInt32Value, otherwise uint64) uint64 {
+		return outlierRuntime(runtime).number(name, value, otherwise).Value
 	}
 	// An ejection that is enforced only sometimes takes that many times as long.
 	tries := func(enforcing uint64) float64 { return 100 / float64(min(enforcing, 100)) }
-	consecutive := func(name string, count, enforcing *wrapperspb.UInt32Value, enforcingDefault uint32) {
-		n, percent := get(name, count, 5), get("enforcing_"+name, enforcing, enforcingDefault)
+	consecutive := func(rule Rule) {
+		n, percent := rule.Threshold.Value, rule.Enforcing.Value
 		isEnabled := n > 0 && percent > 0
 		failures := float64(n) * tries(percent)
 		comesFirst := !ok || failures < t.Failures
 		if isEnabled && comesFirst {
-			t, ok = Trigger{Name: name, Failures: failures}, true
+			t, ok = Trigger{Name: rule.Name, Failures: failures}, true
 		}
 	}
 
 	var bySuccess, byFailure uint64
 	if failure == LocalOrigin && config.GetSplitExternalLocalOriginErrors() {
-		consecutive("consecutive_local_origin_failure", config.GetConsecutiveLocalOriginFailure(), config.GetEnforcingConsecutiveLocalOriginFailure(), 100)
-		bySuccess = get("enforcing_local_origin_success_rate", config.GetEnforcingLocalOriginSuccessRate(), 100)
-		byFailure = get("enforcing_failure_percentage_local_origin", config.GetEnforcingFailurePercentageLocalOrigin(), 0)
+		consecutive(rules.localFailures)
+		bySuccess = rules.localSuccessRate.Enforcing.Value
+		byFailure = rules.localFailureRate.Enforcing.Value
 	} else {
-		consecutive("consecutive_5xx", config.GetConsecutive_5Xx(), config.GetEnforcingConsecutive_5Xx(), 100)
+		consecutive(rules.serverErrors)
 		if failure != ServerError {
-			consecutive("consecutive_gateway_failure", config.GetConsecutiveGatewayFailure(), config.GetEnforcingConsecutiveGatewayFailure(), 0)
+			consecutive(rules.gatewayFailures)
 		}
-		bySuccess = get("enforcing_success_rate", config.GetEnforcingSuccessRate(), 100)
-		byFailure = get("enforcing_failure_percentage", config.GetEnforcingFailurePercentage(), 0)
+		bySuccess = rules.successRate.Enforcing.Value
+		byFailure = rules.failureRate.Enforcing.Value
 	}
 
-	interval := cmp.Or(config.GetInterval().AsDuration(), 10*time.Second)
-	if ms, set := eds.RuntimeInteger(runtime["outlier_detection.interval_ms"]); set {
-		interval = time.Duration(ms) * time.Millisecond
-	}
+	interval := rules.Interval.Value
 	statistical := func(name string, enforcing uint64, minimumHosts *wrapperspb.UInt32Value, volume uint64) {
 		if !ok && enforcing > 0 && uint64(serving) >= get(name+"_minimum_hosts", minimumHosts, 5) {
 			t, ok = Trigger{Name: name, Volume: max(volume, 1), Delay: time.Duration(float64(interval) * tries(enforcing))}, true

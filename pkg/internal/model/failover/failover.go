@@ -3,7 +3,6 @@
 package failover
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -45,7 +44,7 @@ func EjectionLimit(c *clusterv3.Cluster, hosts int, runtime map[string]*structpb
 // MaxEjections is EjectionLimit for a cluster that may have health checks too.
 func MaxEjections(c *clusterv3.Cluster, hosts int, runtime map[string]*structpb.Value) (e Ejection) {
 	config := c.GetOutlierDetection()
-	percent := setting(cmp.Or(config.GetMaxEjectionPercent(), wrapperspb.UInt32(10)), runtime["outlier_detection.max_ejection_percent"])
+	percent := OutlierOf(c, runtime).MaxEjectionPercent.Value
 	e = Ejection{Limit: hosts * int(min(percent, 100)) / 100, Hosts: hosts, Percent: percent}
 	if config.GetAlwaysEjectOneHost().GetValue() {
 		e.Limit = max(e.Limit, 1)

@@ -28,12 +28,21 @@ const (
 	meshRequests     = "istio_requests_total"
 	meshConnections  = "istio_tcp_connections_closed_total"
 	expirationTime   = "expiration_unix_time_seconds"
+	statusCounter    = `upstream_rq_[1-5]\d\d`
 	prefixedCounters = `(rbac|ext_authz|ratelimit)\.[^.]+\.(denied|error|failure_mode_allowed|over_limit)`
 )
 
+// StatusCounters returns the names of a cluster's counters for each HTTP status.
+func StatusCounters() (names []string) {
+	for status := 100; status < 600; status++ {
+		names = append(names, fmt.Sprint("upstream_rq_", status))
+	}
+	return names
+}
+
 // TrafficPage requests what ParseTraffic needs for the same names.
 func TrafficPage(names []string) string {
-	return statsPage(slices.Concat(names, []string{prefixedCounters, expirationTime, meshRequests + ".*", meshConnections + ".*"}))
+	return statsPage(slices.Concat(names, []string{statusCounter, prefixedCounters, expirationTime, meshRequests + ".*", meshConnections + ".*"}))
 }
 
 var (
@@ -42,9 +51,9 @@ var (
 	listenerPart = regexp.MustCompile(`(^|\.)(worker(_\d+)?|main_thread|admin([._].*)?)$`)
 )
 
-// ParseTraffic is ParseStats for the named counters of requests and connections, and for those of Istio.
+// ParseTraffic is ParseStats for the named counters of requests and connections, and for those of statuses and of Istio.
 func ParseTraffic(data []byte, names []string) Stats {
-	p := newStatsParser(append(slices.Clone(names), membershipTotal))
+	p := newStatsParser(slices.Concat(names, StatusCounters(), []string{membershipTotal}))
 	for name, value := range statLines(data) {
 		switch {
 		case strings.Contains(name, meshRequests):

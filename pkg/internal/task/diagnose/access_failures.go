@@ -184,6 +184,7 @@ func (j *logJudge) faultCause(to destination, failed []loggedRequests, w weight)
 		q.hosts = append(q.hosts, h)
 	}
 	c := describeFailures(to.name, failed, to.end, w)
+	c.Evidence = append(c.Evidence, j.warningsAbout("", failed[0].cluster, slices.Sorted(maps.Keys(blamed))...)...)
 	if w == outage && (r.blame != nil || r == unknownSender) {
 		q.complete(&c)
 	}

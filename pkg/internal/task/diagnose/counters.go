@@ -226,10 +226,23 @@ func (h hostCounts) unconnected() int64 {
 
 // unaccepted returns the attempts to connect that have failed or, if the host has had no request, may still be under way.
 func (h hostCounts) unaccepted() int64 {
-	if h.shows(hostRequests) && h.of(hostRequests) == 0 {
-		return h.of(hostConnections)
+	switch {
+	case !h.shows(hostRequests), h.of(hostRequests) > 0:
+		return h.of(hostRefusals)
+	case h.now(hostRequests) == 0, h.now(hostPending) > 0: // so its open connections are attempts, however old
+		return max(h.of(hostConnections), h.unusedConnections())
 	}
-	return h.of(hostRefusals)
+	return max(h.of(hostConnections), h.of(hostRefusals))
+}
+
+// unusedConnections returns the open connections of a host in service that has had no request in the period. Envoy counts a
+// connection from the start of the attempt, so they are either idle or not accepted yet.
+func (h hostCounts) unusedConnections() int64 {
+	isUsed := h.of(hostRequests) > 0 || h.now(hostActive) > 0
+	if !h.inService || !h.shows(hostRequests) || isUsed {
+		return 0
+	}
+	return h.now(hostConnected)
 }
 
 // turnedAway returns the errors for which the host is not to blame, because a circuit breaker refused the request.

@@ -91,6 +91,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	d.sortAndMerge()
 	d.completeTexts()
 	d.addGeneralGaps()
+	d.Cluster = d.describeCluster()
 	return d.Report, errors.Join(inputErr, ctx.Err())
 }
 

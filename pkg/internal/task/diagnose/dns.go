@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	dnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/dns/v3"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
@@ -15,13 +16,18 @@ import (
 type lookup struct {
 	names  []string
 	family string
+
+	refreshRate *durationpb.Duration
+	respectsTTL bool
 }
 
 func lookupOf(cluster *eds.Cluster) lookup {
 	c := cluster.Message
 	l := lookup{family: c.GetDnsLookupFamily().String()}
-	config, _ := envoyapi.Unpack(c.GetClusterType().GetTypedConfig()) // validation reports one that is invalid
+	l.refreshRate, l.respectsTTL = c.GetDnsRefreshRate(), c.GetRespectDnsTtl() //nolint:staticcheck // deprecated, but still in use
+	config, _ := envoyapi.Unpack(c.GetClusterType().GetTypedConfig())          // validation reports one that is invalid
 	if dns, ok := config.(*dnsv3.DnsCluster); ok {
+		l.refreshRate, l.respectsTTL = dns.GetDnsRefreshRate(), dns.GetRespectDnsTtl()
 		l.family = "AUTO"
 		if dns.GetDnsLookupFamily() != 0 {
 			l.family = dns.GetDnsLookupFamily().String()

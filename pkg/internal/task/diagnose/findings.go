@@ -25,6 +25,7 @@ type findingIndex struct {
 	unknownCluster map[string]bool // files that are rejected for a route to a missing cluster
 	unreadable     map[string]bool // files that are errors of the input
 	assignments    map[resourceKey]*eds.Resource
+	hostWarnings   map[hostKey][]Evidence
 }
 
 type resourceKey struct{ file, name string }
@@ -35,6 +36,7 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	x := findingIndex{
 		Validation: v, rejected: map[resourceKey]bool{}, losesTraffic: map[resourceKey]bool{}, ignoresWeights: map[resourceKey]bool{},
 		unknownCluster: map[string]bool{}, unreadable: map[string]bool{}, assignments: map[resourceKey]*eds.Resource{},
+		hostWarnings: map[hostKey][]Evidence{},
 	}
 	for _, a := range d.inv.Assignments {
 		x.assignments[resourceKey{a.Resource.File, a.Name}] = a.Resource
@@ -68,6 +70,7 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 		if plays(f.Rule, ignoresWeights) && f.Severity == diag.Warning {
 			x.ignoresWeights[resourceKey{f.File, f.Resource}] = true
 		}
+		x.indexHostWarning(&f)
 	}
 	d.findings = x
 	return errors.Join(errs...)

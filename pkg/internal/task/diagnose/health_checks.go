@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -103,7 +102,7 @@ func (p *part) withIdleInterval(x explanation) explanation {
 		return x
 	}
 	check := p.resource.Cluster.Message.GetHealthChecks()[0]
-	idle := cmp.Or(check.GetNoTrafficInterval().AsDuration(), time.Minute)
+	idle := cmp.Or(check.GetNoTrafficInterval().AsDuration(), defaultNoTrafficInterval)
 	usual := cmp.Or(check.GetUnhealthyInterval(), check.GetInterval()).AsDuration()
 	if idle <= usual || !p.neverConnected() {
 		return x

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -72,7 +73,7 @@ func (p *part) health(h host) (x explanation, flag string) {
 	case s.GetFailedActiveHealthCheck():
 		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome() + p.defaultHostRemark(h), fixCheck}), "failed_active_hc"
 	case s.GetFailedOutlierCheck():
-		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, which its own log shows; an ejection ends by itself"}, "failed_outlier_check"
+		return explanation{ejected, "outlier detection has ejected the host after errors" + p.ejectionRules(), "stop the host's errors, which its own log shows; an ejection ends by itself"}, "failed_outlier_check"
 	case s.GetFailedActiveDegradedCheck():
 		return explanation{healthCheckFailed, "the health check reports the host as degraded", fixDegraded}, "degraded_active_hc"
 	case s.GetFailedDegradedOutlierDetection():
@@ -89,11 +90,25 @@ func markedAs(health string) explanation {
 	return explanation{healthStatus, "the assignment's health_status is " + health, "restore the host, and have the source of the assignment mark it HEALTHY"}
 }
 
-func (w *walk) healthEvidence(p *part, h host, flag string) Evidence {
-	if flag == "" {
-		return p.place(h.path().Field("health_status"), h.Address+" health_status", h.Health)
+// ejectionRules names the rules by which the cluster has ejected hosts, as the end of a sentence.
+func (p *part) ejectionRules() string {
+	var rules []string
+	for _, stat := range ejectionsByRule {
+		if p.stats.now(stat) > 0 {
+			rules = append(rules, strings.TrimPrefix(stat, ejectionsBy))
+		}
 	}
-	return w.hostEvidence(p, h.Address, "health_flags", flag)
+	if len(rules) == 0 {
+		return ""
+	}
+	return ", by the rule " + strings.Join(rules, " or ")
+}
+
+func (w *walk) healthEvidence(p *part, h host, flag string) []Evidence {
+	if flag == "" {
+		return []Evidence{p.place(h.path().Field("health_status"), h.Address+" health_status", h.Health)}
+	}
+	return append([]Evidence{w.hostEvidence(p, h.Address, "health_flags", flag)}, w.warningsAbout(p.proxy, p.Name, h.Address)...)
 }
 
 // hostEvidence returns a line of /clusters.
@@ -161,7 +176,7 @@ func (w *walk) impairedHosts(p *part) hostGroups {
 		var groups hostGroups
 		for _, h := range hosts {
 			x, flag := p.health(h)
-			groups.add(x, h.Address, h.Share, func() []Evidence { return []Evidence{w.healthEvidence(p, h, flag)} })
+			groups.add(x, h.Address, h.Share, func() []Evidence { return w.healthEvidence(p, h, flag) })
 		}
 		for _, g := range groups {
 			g.outage = outageOf(hosts[0])

@@ -89,7 +89,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 		return false
 	}
 
-	p := q.simulated()
+	p := q.simulateAlone(q.assignment)
 	own := slices.IndexFunc(p.hosts, func(h host) bool { return h.Address == busy.address })
 	if own < 0 {
 		return false
@@ -111,6 +111,8 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 	switch {
 	case x.code == hashShare, predicted.Share > (even+observed)/2:
 		c.Evidence = append(c.Evidence, evidence()...)
+	case p.hashes():
+		x = p.byHash()
 	case q.uneven, p.Policy == "least_request": // that policy favours a host because it fails fast
 		return false
 	default:
@@ -131,18 +133,17 @@ func (q *inquiry) isFarAbove(busy hostLoad, all []hostLoad) bool {
 	return others > 0 && 2*busy.total*others >= 5*(total-busy.total) && q.rule.exceeds(sample{busy.total, total}, 1/float64(len(all)))
 }
 
-// simulated returns the expected shares of the cluster's hosts. It has no hosts if the cluster cannot be simulated.
-func (q *inquiry) simulated() *part {
-	a := q.assignment
+// simulateAlone returns the expected shares of a cluster's hosts. It has no hosts if the cluster cannot be simulated.
+func (d *diagnosis) simulateAlone(a *workspace.Assignment) *part {
 	name := clusterName(a.Resource)
-	o := q.options(a.SimulationOptions(nil))
+	o := d.options(a.SimulationOptions(nil))
 	o.Clusters = withCluster{a.Deployment, a.Resource}
 	split := &simulate.Split{Name: name, Targets: []simulate.Target{{Cluster: name, Share: 1}}}
-	result, err := simulate.FromSplit(split, q.Client, o)
-	if err != nil || len(result.Clusters) != 1 { // the walk has reported the error
+	result, err := simulate.FromSplit(split, d.Client, o)
+	if err != nil || len(result.Clusters) != 1 || a.IsAggregate() { // the walk has reported any error
 		return &part{}
 	}
-	p := &part{ClusterShare: result.Clusters[0], origin: origin{proxy: q.runningProxy(a.File)}, result: result, resource: a.Resource}
+	p := &part{ClusterShare: result.Clusters[0], origin: origin{proxy: d.runningProxy(a.File)}, result: result, resource: a.Resource}
 	p.collect(split)
 	return p
 }
@@ -150,7 +151,7 @@ func (q *inquiry) simulated() *part {
 // failureOf returns how outlier detection classes a reason. gateway is set if most statuses were 502, 503 or 504.
 func failureOf(r *reason, gateway bool) failover.Failure {
 	switch {
-	case r.flags != "" && r != retriesExhausted, r == neverConnected:
+	case r.flags != "" && r != retriesExhausted, r == neverConnected, r == stillConnecting:
 		return failover.LocalOrigin
 	case gateway:
 		return failover.GatewayError

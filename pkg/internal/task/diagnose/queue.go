@@ -41,12 +41,30 @@ func (p *proxy) connectionLimit(cluster string) (limit int64, known bool) {
 
 // recordUnsent gives their own reason to the requests whose time was up before they had a connection.
 func (a *accounts) recordUnsent(l *ledger) {
-	switch {
-	case a.queuesRequests(l):
+	if a.queuesRequests(l) {
 		l.record(queuedTooLong, l.takeUnsent(), a.queueEvidence(l)...)
-	case l.stats != nil && sumOf(l.hosts, hostCounts.unaccepted) > 0:
-		l.record(neverConnected, l.takeUnsent(), a.evidence(l.stats, cancelled)...)
+	} else if r := l.reasonForUnsent(); r != nil {
+		l.record(r, l.takeUnsent(), a.evidence(l.stats, cancelled)...)
 	}
+}
+
+// reasonForUnsent returns why requests got no connection in time, or nil if nothing shows that a host was to blame.
+func (l *ledger) reasonForUnsent() *reason {
+	if l.stats.of(cancelled) == 0 {
+		return nil
+	}
+
+	suspects := len(l.blamed(hostCounts.unusedConnections))
+	noneSent := l.stats.shows(attempts) && l.stats.of(attempts) == 0
+	switch {
+	case sumOf(l.hosts, hostCounts.unaccepted) > 0:
+		return neverConnected
+	case suspects == 1:
+		return stillConnecting
+	case suspects > 1, noneSent: // it names no host, because some may only be idle
+		return neverConnected
+	}
+	return nil
 }
 
 // takeUnsent removes the requests that never reached a host from the entries that blame a slow one, and returns their number.

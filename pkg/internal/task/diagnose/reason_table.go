@@ -10,13 +10,7 @@ var reasons = []*reason{
 		fix:   fixHandshake,
 		blame: hostCounts.unconnected, hostStat: hostRefusals,
 	},
-	{
-		scope: ofCluster, stats: []string{"upstream_cx_connect_timeout"}, flags: "UF", details: "connection_timeout", status: 503,
-		code: hostFailing, text: "the connection to HOST timed out",
-		fix:   "check the address, that the network allows the connection, and that both sides expect TLS; or raise connect_timeout",
-		blame: hostCounts.unconnected, hostStat: hostRefusals,
-	},
-	connectFailed, timedOut, hostReset, protocolViolated,
+	connectTimedOut, connectFailed, timedOut, hostReset, protocolViolated,
 	{
 		scope: ofCluster, stats: []string{overLimit}, status: 429,
 		code: rateLimited, text: "the rate limit service refused them", fix: fixRateLimit,

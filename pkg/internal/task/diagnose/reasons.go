@@ -76,6 +76,12 @@ var (
 		scope: ofCluster, stats: []string{admindump.MaintenanceRefused}, details: "maintenance_mode", status: 503,
 		explained: []Code{maintenance}, code: maintenance, text: "the cluster was in maintenance mode", fix: "remove the cluster's runtime key upstream.maintenance_mode",
 	}
+	connectTimedOut = &reason{
+		scope: ofCluster, stats: []string{"upstream_cx_connect_timeout"}, flags: "UF", details: "connection_timeout", status: 503,
+		code: hostFailing, text: "the connection to HOST timed out",
+		fix:   "check the address, that the host is running, that the network allows the connection, and that both sides expect TLS",
+		blame: hostCounts.unconnected, hostStat: hostRefusals,
+	}
 	connectFailed = &reason{
 		scope: ofCluster, stats: []string{unconnectable}, flags: "UF", status: 503, explained: []Code{socketOption},
 		code: hostFailing, text: "no connection to HOST could be made", fix: fixHostConnection,
@@ -155,6 +161,10 @@ var (
 		code: hostFailing, text: "HOST did not accept a connection before their time was up",
 		fix:   "check that the host is running, and that the network allows the connection",
 		blame: hostCounts.unaccepted, hostStat: hostConnections,
+	}
+	stillConnecting = &reason{ // likewise, for an attempt that began before the period
+		code: hostFailing, text: neverConnected.text, fix: neverConnected.fix,
+		blame: hostCounts.unusedConnections, hostStat: hostConnected,
 	}
 	responseCut = &reason{
 		code: hostFailing, text: "the response of HOST began, but did not end within the timeout",

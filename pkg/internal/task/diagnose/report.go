@@ -17,6 +17,8 @@ type Report struct {
 	Traffic []*Traffic `json:"traffic,omitempty"`
 	Notes   []string   `json:"notes"`
 
+	Cluster *Description `json:"-"` // may be nil
+
 	notes           diag.Notes // behind Notes
 	hasAPIListeners bool
 	hasClientStatus bool // an input is the saved status of a gRPC process

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -101,12 +102,11 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 	}
 
 	priority, locality := p.placeOf(h)
-	zones := p.result.ZoneAware
 	switch {
 	case h.Class == simulate.ClassDuplicate || h.Class == simulate.ClassIgnored || priority == nil:
 	case h.isImpaired() && h.Share == 0:
 		x, flag := p.health(h)
-		return x, func() []Evidence { return []Evidence{w.healthEvidence(p, h, flag)} }
+		return x, func() []Evidence { return w.healthEvidence(p, h, flag) }
 	case p.Share == 0 && p.Aggregate != "":
 		return explanation{standbyPriority, fmt.Sprintf("earlier members of aggregate cluster %q are healthy enough to take all the load", p.Aggregate),
 			"use weighted_clusters in the route to share the load between clusters"}, at(nil, "cluster", p.Why)
@@ -127,18 +127,17 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 			because += ", if the cluster has the default panic threshold"
 		}
 		return explanation{panicMode, because, "restore the hosts" + w.panicRelief(p)}, p.priorityEvidence
-	case h.Priority == 0 && (zones.Mode == "direct" || zones.Mode == "residual"):
-		return explanation{zoneAware, "zone-aware routing prefers the proxy's own zone", "change common_lb_config.zone_aware_lb_config; a routing_enabled of 0 turns it off"},
-			at(h.groupPath().Field("locality"), "zone-aware routing", zones.Reason)
-	case locality != nil && len(priority.Localities) > 1 && slices.ContainsFunc(priority.Localities, func(l simulate.Locality) bool { return l.EffectiveWeight > 0 }):
-		return explanation{localityWeight, fmt.Sprintf("locality %s has weight %d and %d of %d hosts healthy, and the locality is chosen before the host", phrase.Place(h.Locality), locality.Weight, locality.Healthy, locality.Hosts),
+	case locality != nil && locality.ZoneReason != "":
+		return explanation{zoneAware, locality.ZoneReason, fixZoneShare}, at(h.groupPath().Field("locality"), "zone-aware routing", p.result.ZoneAware.Reason)
+	case locality != nil && p.followsLocalityWeights(priority):
+		return explanation{localityWeight, fmt.Sprintf("locality %s has weight %d and %d of %d hosts healthy, and its weight decides what its hosts get together", phrase.Place(h.Locality), locality.Weight, locality.Healthy, locality.Hosts),
 			"change the locality's load_balancing_weight"}, at(h.groupPath().Field("load_balancing_weight"), "weight of "+phrase.Place(h.Locality).String(), locality.Weight)
 	case h.Share == 0:
 	case priority.Share < p.Share-p.Dropped-p.Unavailable-1e-9:
 		return explanation{spillover, fmt.Sprintf("the load is divided between priorities by their health, and priority %d has %s", h.Priority, phrase.Percent(priority.Share/p.Share)),
 			"restore the hosts of the highest priority, or change policy.overprovisioning_factor"}, p.priorityEvidence
-	case p.Policy == "ring_hash" || p.Policy == "maglev":
-		return explanation{hashShare, p.Policy + " divides requests by their hash, and a frequent key goes to one host", "hash on a value that varies more, or enlarge the ring or table"}, at(h.path(), "policy", p.Policy)
+	case p.hashes() && !weighted:
+		return p.byHash(), at(h.path(), "policy", p.Policy)
 	case weighted:
 		return explanation{hostWeight, fmt.Sprintf("%s follows the weights of the hosts, and this weight is %d", p.Policy, h.Weight), "change the endpoint's load_balancing_weight"},
 			at(h.path().Field("load_balancing_weight"), "weight", h.Weight)
@@ -149,6 +148,43 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike", ""}, at(nil, "policy", p.Policy)
 	}
 	return explanation{neverChosen, "the load balancer passes over the host: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
+}
+
+const fixZoneShare = "spread the hosts over the zones as the callers are, or change zone_aware_lb_config; a routing_enabled of 0 turns it off, " +
+	"and force_local_zone in a load_balancing_policy keeps requests in the proxy's zone"
+
+func (p *part) hashes() bool { return p.Policy == "ring_hash" || p.Policy == "maglev" }
+
+func (p *part) byHash() explanation {
+	return explanation{
+		hashShare, p.Policy + " divides requests by their hash, and a frequent key goes to one host",
+		"hash on a value that varies more, or enlarge the ring or table",
+	}
+}
+
+// followsLocalityWeights reports whether the weights of a priority's localities decide the shares of their hosts.
+func (p *part) followsLocalityWeights(priority *simulate.Priority) bool {
+	if slices.ContainsFunc(priority.Localities, func(l simulate.Locality) bool { return l.EffectiveWeight > 0 }) {
+		return len(priority.Localities) > 1
+	}
+	if !p.hashes() || p.resource.Cluster == nil {
+		return false
+	}
+
+	policy := eds.EnvoyPolicy(p.resource.Cluster.Message, eds.NewestEnvoy)
+	subsetsIgnoreThem := policy.Subset != nil && !policy.Subset.LocalityWeightAware
+	if !policy.LocalityWeights() || subsetsIgnoreThem {
+		return false
+	}
+
+	// A hash policy divides the whole weight of a locality among its healthy hosts.
+	weightsPerHost := map[float64]bool{}
+	for _, l := range priority.Localities {
+		if l.Healthy > 0 {
+			weightsPerHost[float64(l.Weight)/float64(l.Healthy)] = true
+		}
+	}
+	return len(weightsPerHost) > 1
 }
 
 // followsWeights reports whether hosts with different weights get different shares.

@@ -55,6 +55,7 @@ const (
 	ejectionsActive      = "outlier_detection.ejections_active"
 	ejectionsDetected    = "outlier_detection.ejections_detected_consecutive_5xx"
 	ejectionsEnforced    = "outlier_detection.ejections_enforced_total"
+	ejectionsBy          = "outlier_detection.ejections_enforced_" // followed by a rule
 	ejectionsRefused     = "outlier_detection.ejections_overflow"
 	gatewayDetections    = "outlier_detection.ejections_detected_consecutive_gateway_failure"
 	percentageDetections = "outlier_detection.ejections_detected_failure_percentage"
@@ -69,6 +70,7 @@ const (
 	cachedAssignments    = "assignment_use_cached"
 	expiredAssignments   = "assignment_stale"
 	failedUpdates        = "update_failure"
+	rejectedUpdates      = "update_rejected"
 	fetchTimeouts        = "init_fetch_timeout"
 	daysUntilExpiry      = "server.days_until_first_cert_expiring"
 )
@@ -80,6 +82,12 @@ var (
 		attempts, unconnectable, cancelled, overLimit, authzDenied, noneHealthy, admindump.MaintenanceRefused,
 	}, overflows...)
 	statusCounters = map[int]string{500: "upstream_rq_500", 502: "upstream_rq_502", 503: "upstream_rq_503", 504: "upstream_rq_504"}
+
+	ejectionsByRule = []string{
+		ejectionsBy + "consecutive_5xx", ejectionsBy + "consecutive_gateway_failure", ejectionsBy + "consecutive_local_origin_failure",
+		ejectionsBy + "success_rate", ejectionsBy + "local_origin_success_rate",
+		ejectionsBy + "failure_percentage", ejectionsBy + "local_origin_failure_percentage",
+	}
 )
 
 const (
@@ -99,9 +107,7 @@ var trafficStats = sync.OnceValue(func() []string {
 		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry, gatewayDetections, percentageDetections, unchangedUpdates,
 		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
 	}
-	for _, name := range statusCounters {
-		names = append(names, name)
-	}
+	names = append(names, ejectionsByRule...)
 	for _, r := range reasons {
 		names = append(names, r.stats...)
 		if r.less != "" {

@@ -86,7 +86,7 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 
 // addFailures is addEntry for the failures of some hosts.
 func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostCounts) {
-	evidence := slices.Concat(a.hostEvidence(blamed, e.hostStat), e.evidence)
+	evidence := slices.Concat(a.warningsAboutBlamed(blamed), a.hostEvidence(blamed, e.hostStat), e.evidence)
 	c := a.explanation(l, e)
 	joined := c != nil
 	if a.kind == history && a.isReportedNow(l, e) {
@@ -194,6 +194,10 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		c.Evidence = a.evidence(l.stats, chosenInPanic)
 	}
 
+	if e.reason == connectTimedOut && a.acceptSomeConnections(l.blamed(e.blame)) {
+		c.Fix += "; or raise connect_timeout"
+	}
+
 	switch {
 	case effect != Possible:
 	case e.weight != outage:
@@ -206,6 +210,11 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 
 	a.Causes = append(a.Causes, c)
 	return c
+}
+
+// acceptSomeConnections reports whether each host serves some requests. Totals do not show that, since it may have gone since.
+func (p *period) acceptSomeConnections(hosts []hostCounts) bool {
+	return p.kind == window && len(hosts) > 0 && every(hosts, func(h hostCounts) bool { return h.of(hostSuccesses) > 0 })
 }
 
 // addHidden warns of the failed attempts that retries have made up for.
@@ -230,7 +239,7 @@ func (a *auditor) addHidden(l *ledger) {
 		counted: a.kind == lifetime,
 		Message: fmt.Sprintf("%s to %s failed on %s %s, and succeeded on a retry",
 			escape.Count(int(l.hidden), l.unit), l.target, nameHosts(blamed), a.period),
-		Evidence: slices.Concat(a.hostEvidence(blamed, hostRefusals, hostErrorCount), a.evidence(l.stats, retrySuccesses)),
+		Evidence: slices.Concat(a.warningsAboutBlamed(blamed), a.hostEvidence(blamed, hostRefusals, hostErrorCount), a.evidence(l.stats, retrySuccesses)),
 		Fix:      "repair or remove the host",
 	}
 	c.outage = a.commonOutage(blamed)
@@ -287,6 +296,10 @@ func (a *auditor) addHeld(l *ledger) {
 	}
 	if a.queuesRequests(l) {
 		a.mentionQueue(&c, l)
+	} else if every(blamed, func(h hostCounts) bool { return h.now(hostActive) == 0 }) {
+		c.Message = fmt.Sprintf("%s accepted no connection %s, and %s to %s must still wait for one",
+			nameHosts(blamed), a.period, escape.Count(int(n), l.unit), l.target)
+		c.Fix = neverConnected.fix
 	}
 	a.add(c)
 }

@@ -279,6 +279,9 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 		"aggregate-unusable",
 	}
 	for _, n := range result.TypedNotes() {
+		if n.Code == "no-cluster" && result.UsesPanic() { // the cluster may have another threshold
+			n.Routine = false
+		}
 		switch {
 		case n.Code == "untraced":
 			w.gap("the way of the request: "+n.Text, "")
