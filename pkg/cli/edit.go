@@ -47,7 +47,7 @@ func newEditCmd(env *Env) *cobra.Command {
 cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
 replaced atomically, and only if the result is valid. A PATH is a file, a
 directory that contains it, or "-" for standard input and output. A bootstrap
-also stands for the EDS files that it loads.
+that you name also stands for the EDS files that it loads, unless excluded.
 
 An edit that moves traffic prints the shares before and after, and warns of
 failing requests, overload and panic. Its clusters are taken from the directory,
@@ -303,7 +303,7 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 // applyTo opens the files in which the selectors match, and edits them. linked is as for open.
 func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, selectors rewrite.Selectors, linked bool, plan planner) (err error) {
 	chosen, warnings, err := o.chooseFiles(ctx, scope, selectors)
-	defer func() { err = explainNoMatch(err, warnings) }()
+	defer func() { err = explainLeftOut(err, warnings) }()
 	if err != nil {
 		return err
 	}

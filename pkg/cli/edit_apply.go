@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -211,6 +212,6 @@ func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 		r.Unapplied = o.unapplied(judged, after)
 	}
 	judged.Judge(r, after, o.settings, o.sync.limit())
-	r.Remarks = append(r.Remarks, e.remarks...)
+	r.Remarks = slices.Concat(r.Remarks, grouping.Map(o.otherProxyWarnings(e), rewrite.Warning), e.remarks)
 	return r
 }

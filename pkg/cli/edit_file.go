@@ -26,6 +26,8 @@ type editedFile struct {
 	unlock       func()
 	contextNotes diag.Notes
 	isImplied    bool // the command line does not show that the edit goes to this file
+	// otherBootstraps also load the file, which was reached through another.
+	otherBootstraps []string
 	// linked is the file with the clusters of its neighbours, if it has some but is validated without them.
 	linked *rewrite.File
 	// shortLabels has the same result for all files of an edit, so that its arguments mean the same in each.

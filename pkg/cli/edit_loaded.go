@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
-	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // chooseFiles returns the files of an edit, among those that its paths name and those that these load. The warnings are about
@@ -24,19 +23,23 @@ func (o *editOptions) chooseFiles(ctx context.Context, s *editScope, selectors r
 	}
 
 	own := s.withAssignment(o.name)
-	loaded, unread := o.loadedCandidates(s, own)
+	loaded, unread, leftAlone := o.loadedCandidates(s, own)
+	warnings := slices.Concat(s.missing, s.leftAloneWarnings(leftAlone, selectors))
 	hasCandidates := len(own)+len(loaded) > 0
 	if !hasCandidates && len(unread) > 0 {
-		return nil, nil, unreadError(unread[0])
+		return nil, append(warnings, unreadWarnings(unread[1:])...), unreadError(unread[0])
 	}
-	warnings, err := o.checkUnread(unread)
-	if err != nil {
-		return nil, nil, err
+	if err := o.checkUnread(unread); err != nil {
+		return nil, warnings, err
 	}
+	warnings = append(warnings, unreadWarnings(unread)...)
 
+	var err error
 	switch {
+	case !hasCandidates && len(leftAlone) > 0:
+		return nil, warnings, fmt.Errorf("%s: nothing was written because the edit matches no file that it may change", s.name())
 	case !hasCandidates:
-		return nil, nil, s.noAssignmentError(o.name)
+		return nil, warnings, s.noAssignmentError(o.name)
 	case len(loaded) == 0:
 		own, err = o.narrowFiles(s, own, selectors)
 		return own, warnings, err
@@ -50,6 +53,9 @@ func (o *editOptions) chooseFiles(ctx context.Context, s *editScope, selectors r
 		return own, warnings, err
 	}
 
+	if err := refuseVariants(s.ws.Variants(loaded), selectors); err != nil {
+		return nil, warnings, err
+	}
 	matched, err := o.matchAmong(s, slices.Concat(inline, distinctAssignments(loaded)), selectors)
 	if err != nil {
 		return nil, warnings, err
@@ -58,20 +64,40 @@ func (o *editOptions) chooseFiles(ctx context.Context, s *editScope, selectors r
 	return append(filesHolding(own, matched), reached...), warnings, err
 }
 
-// loadedCandidates returns the assignments that --name allows and that are loaded from files other than own.
-func (o *editOptions) loadedCandidates(s *editScope, own []*input.File) (loaded, unread []workspace.Loaded) {
+// loadedCandidates sorts the assignments that --name allows and that are loaded from files other than own. leftAlone are those
+// whose files the paths do not stand for.
+func (o *editOptions) loadedCandidates(s *editScope, own []*input.File) (loaded, unread, leftAlone []workspace.Loaded) {
 	isOwn, isInput := pathSet(own), pathSet(s.inputs)
-	for _, l := range s.ws.LoadedBy(s.loaded) {
+	for _, l := range workspace.LoadedBy(s.loaded) {
 		switch file := workspace.AbsPath(l.File); {
 		case !allowsName(o.name, l.Resource):
 		case l.Kind() == eds.KindUnreadable && isInput[file]: // checkUnparsed names it
+		case l.IsMissing():
+			unread = append(unread, l)
+		case isOwn[file]:
+		case s.ws.CheckIncluded(l, s.paths) != nil:
+			leftAlone = append(leftAlone, l)
 		case l.Absent:
 			unread = append(unread, l)
-		case !isOwn[file]:
+		default:
 			loaded = append(loaded, l)
 		}
 	}
-	return loaded, unread
+
+	fileOf := func(l workspace.Loaded) string { return workspace.AbsPath(l.File) }
+	isReached := grouping.Set(loaded, fileOf) // through another of the paths
+	return loaded, unread, slices.DeleteFunc(leftAlone, func(l workspace.Loaded) bool { return isReached[fileOf(l)] })
+}
+
+// refuseVariants fails if the edit applies to an assignment that a bootstrap may load from either of two files.
+func refuseVariants(variants []workspace.Variant, selectors rewrite.Selectors) error {
+	for _, v := range variants {
+		if selectors.AnyMatches(v.Resource) || selectors.AnyMatches(v.Of.Resource) {
+			err := fmt.Errorf("%s: nothing was written because %s", v.Of.By.Name, v.Describe())
+			return hint.With(err, "name the file to edit instead of the bootstrap, or choose it with --path-map FROM=TO")
+		}
+	}
+	return nil
 }
 
 func pathSet(files []*input.File) map[string]bool {
@@ -82,25 +108,15 @@ func pathSet(files []*input.File) map[string]bool {
 	return set
 }
 
-// checkUnread warns of referenced files that may hold endpoints that the edit is meant for. As in a directory, one that cannot be
-// parsed is an error with --all. A missing one is not, because it may exist only where Envoy runs.
-func (o *editOptions) checkUnread(unread []workspace.Loaded) (warnings diag.Notes, err error) {
+// checkUnread fails with --all if a referenced file cannot be parsed, as in a directory. A missing one is no error, because it
+// may exist only where Envoy runs.
+func (o *editOptions) checkUnread(unread []workspace.Loaded) error {
 	for _, l := range unread {
-		cause := unreadError(l)
 		if l.Unreadable && o.all {
-			return nil, fmt.Errorf("%w; nothing was written", cause)
+			return fmt.Errorf("%w; nothing was written", unreadError(l))
 		}
-		warnings.Add(diag.Notef("file-not-edited", "skipped a referenced file: %v", cause))
 	}
-	return warnings, nil
-}
-
-// explainNoMatch adds the warnings of chooseFiles to the error of a selector, which may be meant for a file that was left out.
-func explainNoMatch(err error, warnings diag.Notes) error {
-	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok {
-		return err
-	}
-	return hint.With(err, append(warnings.Format(nil), hint.Of(err)...)...)
+	return nil
 }
 
 func unreadError(l workspace.Loaded) error {

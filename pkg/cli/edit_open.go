@@ -56,6 +56,8 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 		o.tolerateOldAPI(t)
 		files = append(files, t)
 	}
+
+	s.findOtherBootstraps(ctx, files)
 	return files, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -18,6 +19,7 @@ type editScope struct {
 	isSingle bool // there is one path, which is a file
 	inputs   []*input.File
 	loaded   []*workspace.File // in the order of inputs; for a single file, see loadReferences
+	missing  diag.Notes        // name the CDS, LDS and RDS files that were not found
 }
 
 func findEditScope(ctx context.Context, ws *workspace.Workspace, paths []string) (s *editScope, err error) {
@@ -44,6 +46,7 @@ func findEditScope(ctx context.Context, ws *workspace.Workspace, paths []string)
 		return nil, err
 	}
 	s.loaded = ws.Load(ctx, s.inputs)
+	s.missing = workspace.MissingConfigNotes(s.loaded)
 	for _, f := range s.loaded {
 		if f.Err != nil {
 			return nil, f.Err
@@ -69,7 +72,9 @@ func (s *editScope) loadReferences(ctx context.Context) error {
 		s.inputs[0] = input.InMemory(in.Name, data)
 	}
 
-	if loaded := s.ws.LoadIfReferrer(ctx, s.inputs[0]); len(s.ws.LoadedBy(loaded)) > 0 {
+	loaded := s.ws.LoadIfReferrer(ctx, s.inputs[0])
+	s.missing = workspace.MissingConfigNotes(loaded)
+	if len(workspace.LoadedBy(loaded)) > 0 {
 		s.loaded = loaded
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -96,7 +97,7 @@ func weightedCluster(verb []string) (string, bool) {
 }
 
 // runRouteShift sets the weights of the routes that split their requests between a cluster and others.
-func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editScope, cluster, percent string) error {
+func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editScope, cluster, percent string) (err error) {
 	if err := refuseFlags(cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
 		return err
 	}
@@ -108,6 +109,11 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 	chosen := scope.where(func(f *workspace.File) bool {
 		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Editable(f).File, cluster), o.allowsRoute)
 	})
+	if scope.isSingle && scope.inputs[0].Name != input.Stdin { // which can be read only once
+		scope.missing = workspace.MissingConfigNotes(scope.ws.LoadIfReferrer(cmd.Context(), scope.inputs[0]))
+	}
+	defer func() { err = explainLeftOut(err, scope.missing) }()
+
 	if len(chosen) == 0 {
 		return o.noRouteError(scope.name(), cluster)
 	}
@@ -117,7 +123,7 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 	}
 	defer files.unlock()
 
-	return o.apply(cmd.Context(), files, func(t *editedFile) (*plannedEdit, error) {
+	plan := planner(func(t *editedFile) (*plannedEdit, error) {
 		if err := o.checkRouteChoice(t, cluster); err != nil {
 			return nil, err
 		}
@@ -129,6 +135,7 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		unchecked := diag.Notef("hosts-unchecked", "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests")
 		return &plannedEdit{Edited: edited, file: t, remarks: []rewrite.Remark{{Note: unchecked}}}, nil
 	})
+	return o.apply(cmd.Context(), files, plan.withWarnings(scope.missing))
 }
 
 // routeNames returns the values of --name that choose a route.

@@ -13,6 +13,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
@@ -38,9 +40,8 @@ func (w *Workspace) LoadIfReferrer(ctx context.Context, in *input.File) []*File 
 	return w.Load(ctx, []*input.File{in})
 }
 
-// LoadedBy returns the assignments that some files load, once for each cluster. A file that was found in a directory does not
-// lead to excluded or missing files.
-func (w *Workspace) LoadedBy(files []*File) (all []Loaded) {
+// LoadedBy returns the assignments that some files load, once for each cluster.
+func LoadedBy(files []*File) (all []Loaded) {
 	for _, f := range files {
 		if f.Referenced {
 			continue
@@ -48,13 +49,13 @@ func (w *Workspace) LoadedBy(files []*File) (all []Loaded) {
 
 		isFollowed := map[string]bool{}
 		for _, name := range f.Followed {
-			isFollowed[name] = f.Named || !w.isExcluded(name)
+			isFollowed[name] = true
 		}
 
 		for _, r := range f.Used() {
 			hasContent := r.Kind() == eds.KindAssignment || r.Kind() == eds.KindUnreadable
-			switch i := slices.IndexFunc(r.Problems, isMissingAssignmentFile); {
-			case i >= 0 && f.Named:
+			switch i := slices.IndexFunc(r.Problems, isMissingEDSFile); {
+			case i >= 0:
 				missing := &eds.Resource{File: r.File, Name: r.Name, Cluster: r.Cluster, Absent: true, Problems: r.Problems[i : i+1]}
 				all = append(all, Loaded{missing, f})
 			case hasContent && isFollowed[r.File]:
@@ -65,11 +66,49 @@ func (w *Workspace) LoadedBy(files []*File) (all []Loaded) {
 	return all
 }
 
-func isMissingAssignmentFile(p diag.Problem) bool {
-	if p.Rule == "config-path-not-found" {
-		return strings.Contains(p.Path.String(), "cds_config")
+func isMissingEDSFile(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
+
+// IsMissing reports whether the file was not found. File is then the one with the reference.
+func (l Loaded) IsMissing() bool { return l.Absent && !l.Unreadable }
+
+// MissingConfigNotes names the CDS, LDS and RDS files that some files reference, and that were not found.
+func MissingConfigNotes(files []*File) diag.Notes {
+	var inv Inventory
+	for _, f := range files {
+		for _, c := range f.Configs {
+			inv.noteProblems(c.Entry, "config-path-not-found")
+		}
 	}
-	return p.Rule == "eds-path-not-found"
+	return grouping.Distinct(inv.Notes)
+}
+
+// CheckIncluded returns the reason, if any, why the paths of an edit do not stand for the file of a loaded assignment.
+func (w *Workspace) CheckIncluded(l Loaded, paths []string) error {
+	holdsFile := func(dir string) bool { return w.isBelow(dir, l.File) }
+	switch {
+	case w.isExcluded(l.File):
+		return errors.New("it is excluded")
+	case !l.By.Named && !slices.ContainsFunc(paths, holdsFile):
+		return errors.New("it is outside " + phrase.List(paths, phrase.Few))
+	}
+	return nil
+}
+
+// OtherBootstraps returns, for each of some files, the bootstraps that load it and are not among the inputs.
+func (w *Workspace) OtherBootstraps(ctx context.Context, names, inputs []string) map[string][]string {
+	s := w.newSearch(names...)
+	s.config.ClusterFile = "" // it supplies a cluster, but does not say who else loads the files
+
+	users := map[string][]string{}
+	for _, f := range s.run(ctx, inputs...).Files {
+		if len(f.Bootstraps()) == 0 {
+			continue
+		}
+		for _, name := range grouping.Distinct(f.Followed) { // the search spells them like the names
+			users[name] = append(users[name], f.Name)
+		}
+	}
+	return users
 }
 
 // Writable returns the file of a loaded assignment, or the reason why it may be written only if the user names it.
