@@ -22,6 +22,8 @@ type Checkout struct {
 	Catalogs [2]*rendering.Catalog // of the old and the new side
 	// Origins has the old names of the files that were moved into the compared paths, by their new names.
 	Origins map[string]string
+	// Omitted are the changed files outside a sparse checkout, which neither side has.
+	Omitted []string
 	// InScope reports whether a file or directory overlaps with the paths that are compared.
 	InScope func(name string) bool
 }
@@ -42,6 +44,7 @@ func (o *Options) describeCheckout(ctx context.Context, changes gittree.Changes)
 			c.Changed = append(c.Changed, o.Base.Rel(path))
 		}
 	}
+	c.Omitted = grouping.Map(slices.DeleteFunc(slices.Clone(changes.Omitted), o.isExcluded), o.Base.Rel)
 	c.Origins = o.origins(ctx, c.Changed, changes.RenamedFrom)
 
 	names := func() []string { return append(o.Base.Names(), changed...) }

@@ -24,6 +24,20 @@ func (o *Options) spelledPaths() []string {
 
 func (o *Options) isWholeCheckout() bool { return slices.Contains(o.Paths, o.Base.Root()) }
 
+// omitSparse limits the revision and the paths to a sparse checkout. It fails if no path is left.
+func (o *Options) omitSparse(ctx context.Context) error {
+	if err := o.Base.OmitSparse(ctx); err != nil {
+		return err
+	}
+
+	first := o.Paths[0]
+	o.Paths = slices.DeleteFunc(o.Paths, o.Base.Omits)
+	if len(o.Paths) == 0 {
+		return hint.With(fmt.Errorf("%s: not compared, because it is outside the sparse checkout", first), "add it with 'git sparse-checkout add'")
+	}
+	return nil
+}
+
 // addPath adds a path to the sides that have it. The old side gets the old name of a moved file.
 func (o *Options) addPath(ctx context.Context, s *Sides, name string) error {
 	if _, isLive := source.Parse(name); isLive || name == "-" {

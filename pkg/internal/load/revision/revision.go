@@ -55,6 +55,10 @@ func (e NotFileError) Error() string {
 // Resolve returns both sides of a comparison.
 func Resolve(ctx context.Context, o Options) (*Sides, error) {
 	o.Paths = o.spelledPaths()
+	if err := o.omitSparse(ctx); err != nil {
+		return nil, err
+	}
+
 	hasNewPath := slices.ContainsFunc(slices.Concat(o.Paths, o.envFileNames()), o.isNew)
 	changes, err := o.Base.Changes(ctx, hasNewPath)
 	if err != nil {

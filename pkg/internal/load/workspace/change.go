@@ -55,7 +55,7 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	c.loaders = slices.DeleteFunc(namesOf(s.parseRelated(related)), c.isInput)
 	if len(c.loaders) > 0 {
 		c.focus = s.focus
-		c.focus.omitsNothing = slices.ContainsFunc(changed, c.mayReachAnyCluster)
+		c.focus.omitsNothing = slices.ContainsFunc(changed, c.mayReachAnyCluster) || slices.ContainsFunc(c.loaders, c.isNew)
 	}
 }
 
@@ -76,14 +76,15 @@ func (c *Change) mayReachAnyCluster(name string) bool {
 	})
 }
 
-// isOutsideSparseCheckout reports whether git has left a file out of the working tree. To read its old version, a partial clone would
-// have to download it.
-func (c *Change) isOutsideSparseCheckout(name string) bool {
-	if !c.IsUnchanged(name) {
-		return false
-	}
-	_, err := c.New.Stat(name)
+// isNew reports whether the revision lacks a file.
+func (c *Change) isNew(name string) bool {
+	_, err := c.Old.Stat(name)
 	return err != nil
+}
+
+// isNewDeployment reports whether the revision has neither a loader nor any of its files.
+func (c *Change) isNewDeployment(loader *File) bool {
+	return !slices.ContainsFunc(withFollowed([]*File{loader}), func(name string) bool { return !c.isNew(name) })
 }
 
 // withLoaders returns some inputs, followed by the files that Change.FindLoaders has found.
@@ -123,8 +124,12 @@ func (w *Workspace) readLoader(name string, inputs []string, isCompared func(str
 	}
 
 	mixed := w.readFocused(mixedTree{c.New, c.Old, isCompared}, name, inputs)
+	if mixed == nil || c.isNewDeployment(mixed) {
+		return nil
+	}
+
 	differs := func(name string) bool { return !c.IsUnchanged(name) && !isCompared(name) }
-	if mixed == nil || !slices.ContainsFunc(withFollowed([]*File{mixed}), differs) {
+	if !slices.ContainsFunc(withFollowed([]*File{mixed}), differs) {
 		return mixed
 	}
 

@@ -59,10 +59,6 @@ func (s *search) listCandidates(ctx context.Context, inputs []string) *candidate
 	for _, top := range slices.Sorted(maps.Keys(workTrees)) {
 		l.addWorkTree(ctx, top)
 	}
-
-	if c := s.config.Change; c != nil && s.config.Input.Tree == c.Old {
-		l.paths = slices.DeleteFunc(l.paths, c.isOutsideSparseCheckout)
-	}
 	return l
 }
 

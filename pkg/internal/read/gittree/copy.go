@@ -45,20 +45,24 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
 	}
-	git := func(args ...string) error {
+	git := func(stdin string, args ...string) error {
 		settings := []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false"}
 		cmd := t.command(ctx, append(settings, args...)...)
 		// With an index of its own, git leaves the repository as it is.
 		cmd.Env = append(cmd.Env, "GIT_INDEX_FILE="+dir+".index", "GIT_LFS_SKIP_SMUDGE=1")
+		cmd.Stdin = strings.NewReader(stdin)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
 		}
 		return nil
 	}
-	if err := git("read-tree", t.Commit); err != nil {
+	if err := git("", "read-tree", t.Commit); err != nil {
 		return nil, err
 	}
-	err = git("checkout-index", "--all", "--prefix="+dir+"/")
+	if err := git(t.omittedNames(), "update-index", "--force-remove", "-z", "--stdin"); err != nil {
+		return nil, err
+	}
+	err = git("", "checkout-index", "--all", "--prefix="+dir+"/")
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 { // it has written all other files
 		missing = t.missingIn(dir)
 	}

@@ -120,6 +120,7 @@ type Changes struct {
 	Untracked   []string          // the files that are neither in git's index nor ignored
 	RenamedFrom map[string]string // the old name of each renamed file, by its new name
 	Submodules  []string          // those that now point to another commit
+	Omitted     []string          // the files outside a sparse checkout, which are not among Files
 }
 
 // Changes compares the revision with the checkout. Finding renames reads every deleted file, so it is optional.
@@ -150,6 +151,7 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 			c.Submodules = append(c.Submodules, t.inCheckout(fields[1]))
 		}
 	}
+	t.setOmittedAside(&c)
 	return c, nil
 }
 

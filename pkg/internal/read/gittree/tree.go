@@ -38,6 +38,7 @@ type Tree struct {
 	entries    map[string]*entry // by absolute path
 	untracked  map[string]bool   // ignored files and directories, and submodules, by absolute path
 	submodules []string          // as git names them
+	omitted    map[string]bool   // what a sparse checkout leaves out, by absolute path
 	onDisk     checkout.Scope
 }
 

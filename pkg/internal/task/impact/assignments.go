@@ -43,7 +43,14 @@ func (c *comparison) pairAssignments() (updates []*update) {
 	}
 	matched := matchSides(resources(before), resources(after), c.was.assignmentKey, c.now.assignmentKey)
 	pairs := grouping.Map(matched, func(p pairing.Pair[eds.Resource]) diff.Pair { return diff.Pair(p) })
+	if c.whole() {
+		pairs = c.followClusters(pairs, c.usesIn(c.was, before), c.usesIn(c.now, after))
+	}
 	for _, pair := range slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate) {
+		if pair.New == nil && c.clusterOutlivesProxy(pair.Old) {
+			c.compared.recordAssignment(c.was, pair.Old, nil)
+			continue
+		}
 		updates = append(updates, &update{Pair: pair, was: known[pair.Old], now: known[pair.New]})
 	}
 

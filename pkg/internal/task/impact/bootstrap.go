@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -77,6 +78,20 @@ func (c *comparison) bootstrapRemoved(p proxyPair) bool {
 	isGone := p.New == nil && c.was.bootstrapOf(p.Old) != nil
 	comparesBootstraps := c.comparesAll() && slices.Contains(c.clients(), diag.Envoy)
 	return isGone && c.whole() && comparesBootstraps
+}
+
+// outlivesProxy reports whether a file that a removed bootstrap loaded is still there, so that what it holds is not removed.
+func (c *comparison) outlivesProxy(p proxyPair, file string) bool {
+	if !c.bootstrapRemoved(p) || file == p.Old.Bootstrap.File {
+		return false
+	}
+	_, err := c.now.Tree.Stat(c.samePath(file))
+	return err == nil
+}
+
+// clusterOutlivesProxy is outlivesProxy for the cluster of an old resource.
+func (c *comparison) clusterOutlivesProxy(old *eds.Resource) bool {
+	return old.Cluster != nil && c.outlivesProxy(c.proxiesOf(old), old.Cluster.File)
 }
 
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.

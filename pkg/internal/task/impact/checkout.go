@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -26,6 +27,15 @@ type Checkout struct {
 	// KeepTemplates keeps the reasons for single templates and values beside the one for their chart, for the pipelines
 	// that approve them.
 	KeepTemplates bool
+}
+
+// omittedNotes names the changed files outside a sparse checkout. c may be nil.
+func (c *Checkout) omittedNotes() diag.Notes {
+	if c == nil || len(c.Omitted) == 0 {
+		return nil
+	}
+	const text = "changed, but not compared, because they are outside the sparse checkout: %s"
+	return diag.Notes{diag.Notef(codeNotCompared, text, phrase.List(c.Omitted, phrase.Many))}
 }
 
 var meshKind = regexp.MustCompile(`(?m)^kind:\s*["']?(VirtualService|DestinationRule|EnvoyFilter|ServiceEntry|(HTTP|GRPC|TCP|TLS)Route)\b`)

@@ -74,6 +74,8 @@ func (c *comparison) compareClusters() error {
 			continue
 		case p.Old == nil:
 			r.Changes = []diff.Change{c.located(diff.Change{Kind: kindClusterAdded, New: r.Name, Effect: diff.Computed}, was, now)}
+		case c.clusterOutlivesProxy(p.Old):
+			continue
 		default:
 			r.Changes = []diff.Change{c.located(diff.Change{Kind: kindClusterRemoved, Old: r.Name, Effect: diff.Computed}, was, now)}
 			c.checkUnused(r, p.Old)

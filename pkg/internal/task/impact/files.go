@@ -114,8 +114,8 @@ func (c *comparison) compareLocations(p filePair) {
 	}
 }
 
-// dropUnrelatedNotes removes the notes that both sides have, unless they are about a file that changed. A repository can have
-// hundreds that say nothing about the change. For the same reason, only changed files get workspace.ConfigNotes.
+// dropUnrelatedNotes removes the notes that both sides have, unless they are about a changed or a missing file. A repository
+// can have hundreds that say nothing about the change. For the same reason, only changed files get workspace.ConfigNotes.
 func (c *comparison) dropUnrelatedNotes() {
 	var names []string
 	for _, p := range c.files.changed {
@@ -131,10 +131,30 @@ func (c *comparison) dropUnrelatedNotes() {
 	itself := func(note diag.Note) diag.Note { return note }
 	before := grouping.Set(c.was.Notes, itself)
 	after := grouping.Set(c.now.Notes, itself)
-	c.report.Notes = slices.DeleteFunc(c.report.Notes, func(note diag.Note) bool {
+	var kept, unresolved diag.Notes
+	for _, note := range c.report.Notes {
 		onBothSides := before[note] && after[note]
-		return onBothSides && !slices.Contains(names, note.File) && note.Code != workspace.CodeEmptyRendering
-	})
+		switch {
+		case !onBothSides, slices.Contains(names, note.File), note.Code == workspace.CodeEmptyRendering:
+			kept = append(kept, note)
+		case namesMissingFile(note) && !c.now.Unnamed[note.File]:
+			unresolved = append(unresolved, note)
+		}
+	}
+	c.report.Notes = append(kept, abbreviateReferences(grouping.Distinct(unresolved))...)
+}
+
+// namesMissingFile reports whether a note says that a referenced file was not found, in which case it may have changed.
+func namesMissingFile(note diag.Note) bool {
+	return note.Code == "config-path-not-found" || note.Code == "eds-path-not-found"
+}
+
+func abbreviateReferences(notes diag.Notes) diag.Notes {
+	more := len(notes) - phrase.Many
+	if more < 2 {
+		return notes
+	}
+	return append(notes[:phrase.Many], diag.Notef(codeNotCompared, "%d more referenced files are missing or uncertain", more))
 }
 
 // isUnreadFile reports whether the loader took nothing from a file.

@@ -134,6 +134,7 @@ func (c *comparison) compareProxies() error {
 				skipped = append(skipped, unknown...)
 			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, c.now.dumped(p.New)):
 				c.addListener(either, before)
+			case pair.New == nil && c.outlivesProxy(p, either.at.file):
 			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, c.was.dumped(p.Old)):
 				c.removeListener(either, !c.bootstrapRemoved(p))
 			case !c.AssignmentsOnly || bothHaveListeners:

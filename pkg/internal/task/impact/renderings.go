@@ -22,6 +22,10 @@ func CompareAll(before, after Side, o Options) (*Report, error) {
 		return nil, err
 	}
 	report.addWarnings(after, report.withoutShownErrors(warnings))
+
+	variants := abbreviateReferences(after.Workspace.VariantNotes(after.Files))
+	report.Notes = slices.Concat(report.Notes, variants, o.Checkout.omittedNotes())
+
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
 	for _, r := range report.all() {
 		r.namePlaces(was, now)
