@@ -40,12 +40,19 @@ func (o *watchOutput) write(ev monitor.Event) {
 
 	line := &render.WatchLine{
 		Event: string(ev.Kind), Code: string(ev.Code), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
+		InDoubt: ev.InDoubt,
 	}
 	if ev.Rejected {
 		line.Refused = o.watcher.Checker.Client.String()
 	}
 	if ev.Kind == monitor.ClustersChanged {
 		line.Text = escape.Count(ev.Clusters, "cluster") + ", " + escape.Count(ev.Subscriptions, "EDS name")
+		if ev.Text != "" {
+			line.Text += "; " + ev.Text
+		}
+	}
+	if ev.Report != nil {
+		o.say.notesAbout(ev.Name, ev.Report.Notes(o.watcher.Checker.Options.Clients))
 	}
 
 	if c := ev.Change; c != nil {

@@ -60,5 +60,6 @@ func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Sever
 	if len(v.Findings) > 0 {
 		say.findings(v, c.failOn)
 	}
+	say.notesAbout("", v.Report.Notes(v.Clients))
 	return failed
 }

@@ -208,6 +208,25 @@ type Response struct {
 	NoBody   bool     // a wrapper without resource, or an empty item
 	Version  string   // of the wrapper
 	uses     *nameUses
+
+	// Sent has all resources of an EDS response that came from a server, apart from heartbeats. It is nil for a file.
+	Sent []*Resource
+	// Unrequested is set if the server sent this resource although the client had not asked for it.
+	Unrequested bool
+}
+
+// ResponseID is equal for the resources of one response, and for copies of them.
+type ResponseID struct{ uses *nameUses }
+
+// IsValid reports whether the ID is that of a response from NewResponse.
+func (id ResponseID) IsValid() bool { return id.uses != nil }
+
+// ID identifies the response, which may be nil.
+func (r *Response) ID() ResponseID {
+	if r == nil {
+		return ResponseID{}
+	}
+	return ResponseID{r.uses}
 }
 
 // nameUses tells of names that occur more than once in a response; all its resources share it.

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // Served holds the resources that a management server has for one client.
@@ -58,7 +59,10 @@ func (r *reader) servedClusters(clusters []*anypb.Any) {
 		p := placement{shape: ShapeCDS, version: cmp.Or(version, V3), index: i, response: &response}
 		if c, inline := r.wireCluster(a.GetValue(), p); c != nil {
 			if p.version == V3 { // who asks for an older API is not speaking for today's Envoy
-				c.Problems = append(c.Problems, r.packedProblems(c.Message)...)
+				for _, packed := range r.packedProblems(c.Message) {
+					packed.Envoy.Stage = string(stage.ClusterType) // an extension is unpacked only when its cluster is built
+					c.Problems = append(c.Problems, packed)
+				}
 			}
 			r.wireClusterResources(c, inline, p)
 		}

@@ -34,6 +34,7 @@ type WatchLine struct {
 	Report  *validate.Report // update: what validation says; nil when it is off
 	NotEDS  []string         // clusters: "name: why"
 	Text    string
+	InDoubt bool // update: Envoy may or may not apply it
 }
 
 // Change is what a new version of an assignment changes.
@@ -133,6 +134,8 @@ func (l *WatchLine) text(p palette) string {
 		text := oneLine(l.Text)
 		if l.Event != "clusters" {
 			text = p.paint(l.Event, bold) + ": " + text
+		} else {
+			text = strings.Join(append([]string{text}, l.errors(p)...), "; ")
 		}
 		for _, n := range l.NotEDS {
 			text += "; not EDS: " + oneLine(n)
@@ -153,8 +156,13 @@ func (l *WatchLine) text(p palette) string {
 	switch {
 	case l.Refused != "":
 		parts = append(parts, p.paint(l.Refused+" rejects it and keeps the previous version", bold|red))
+	case l.InDoubt:
+		parts = append(parts, p.paint("envoy may or may not apply it", bold|red))
 	case !whole:
 		parts = append(parts, fmt.Sprintf("%s of the traffic moves", phrase.Percent(c.Moved)))
+	}
+	if l.Text != "" {
+		parts = append(parts, oneLine(l.Text))
 	}
 	if c.Dropped > 0 {
 		parts = append(parts, phrase.Percent(c.Dropped)+" dropped")
@@ -162,15 +170,33 @@ func (l *WatchLine) text(p palette) string {
 	if c.Unavailable > 0 {
 		parts = append(parts, p.paint(phrase.Percent(c.Unavailable)+" no healthy upstream", bold|red))
 	}
-	for _, f := range l.findings() {
-		if f.Severity == diag.Error {
-			parts = append(parts, p.severity(f.Severity)+": "+oneLine(f.Message)+" ["+f.Rule+"]")
-		}
-	}
+	parts = append(parts, l.errors(p)...)
 	for _, f := range c.Rules {
 		parts = append(parts, p.severity(f.Severity)+": "+oneLine(f.Message)+" ["+f.Rule+"]")
 	}
 	return strings.Join(parts, "; ")
+}
+
+func (l *WatchLine) errors(p palette) (texts []string) {
+	for _, f := range l.findings() {
+		if f.Severity != diag.Error {
+			continue
+		}
+		text := p.severity(f.Severity)
+		if other := l.otherResource(&f); other != "" {
+			text += fmt.Sprintf(" in %q", other)
+		}
+		texts = append(texts, text+": "+oneLine(f.Message)+" ["+f.Rule+"]")
+	}
+	return texts
+}
+
+// otherResource returns the name of the resource that a finding is about, unless it is that of the line.
+func (l *WatchLine) otherResource(f *diag.Finding) string {
+	if f.Resource == l.Name {
+		return ""
+	}
+	return f.Resource
 }
 
 func (l *WatchLine) findings() []diag.Finding {
@@ -189,7 +215,7 @@ type watchJSON struct {
 	Time    time.Time `json:"time"`
 	Name    string    `json:"name,omitempty"`
 	Version string    `json:"version_info,omitempty"` // in delta, the resource's own
-	// First marks the first version of a name, or the first since it or its cluster was removed.
+	// First marks the first version of a name, or the first since the client dropped it or its cluster.
 	First    bool              `json:"first,omitempty"`
 	Refused  string            `json:"refused_by,omitempty"` // the client that rejects this version
 	Message  string            `json:"message,omitempty"`
@@ -213,19 +239,20 @@ type watchFinding struct {
 	Severity string `json:"severity"`
 	Path     string `json:"path,omitempty"`
 	Message  string `json:"message"`
+	Resource string `json:"resource,omitempty"` // set if the finding is about another resource than the event
 }
 
 func (l *WatchLine) asJSON() watchJSON {
 	out := watchJSON{
 		FormatVersion: "1", Event: l.Event, Code: l.Code, Time: l.Time.UTC(), Name: l.Name, Version: l.Version, First: l.First, Refused: l.Refused, Message: l.Text, NotEDS: l.NotEDS,
 	}
+	for _, f := range l.findings() {
+		out.Findings = append(out.Findings, watchFinding{f.Rule, f.Severity.String(), f.Path.String(), f.Message, l.otherResource(&f)})
+	}
 	if c := l.Change; c != nil {
 		out.Change = &changeJSON{c.Endpoints, append([]diff.Change{}, c.Changes...), c.Moved, c.Dropped, c.Unavailable, c.NoCluster}
-		for _, f := range l.findings() {
-			out.Findings = append(out.Findings, watchFinding{f.Rule, f.Severity.String(), f.Path.String(), f.Message})
-		}
 		for _, f := range c.Rules {
-			out.Findings = append(out.Findings, watchFinding{f.Rule, f.Severity.String(), f.Path, f.Message})
+			out.Findings = append(out.Findings, watchFinding{f.Rule, f.Severity.String(), f.Path, f.Message, ""})
 		}
 	}
 	if l.Report != nil && len(l.Report.Resources) > 0 {

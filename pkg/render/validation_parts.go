@@ -128,12 +128,8 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 		}
 	}
 
-	breaksFile := func(r validate.Resource) bool {
-		return r.Subjects[client].BreaksFile && r.Verdicts[client].Kind == diag.Rejected
-	}
-	if acceptsRest && slices.ContainsFunc(v.Resources, breaksFile) {
-		text = append(text, span{text: ", and loads nothing from a CDS file that it cannot parse"})
-	} else if acceptsRest {
+	// After a rejected response, the rest is of little use: clusters without hosts, or routes without clusters.
+	if acceptsRest && len(v.affectedBySiblings(client)) == 0 {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 		if v.needsXDS(client, hasErrors) {
 			text = append(text, span{text: " (bare assignments over xDS)"})

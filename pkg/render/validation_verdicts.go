@@ -51,6 +51,8 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 		for _, client := range v.Clients {
 			verdict, cause := r.Verdicts[client], r.Subjects[client].Cause
 			switch {
+			case r.Subjects[client].Sibling.Decides() && r.Subjects[client].Obstacle == nil: // see siblings
+				continue
 			case verdict.Kind == diag.Unknown: // no finding explains it
 			case quiet, verdict.Kind == diag.Accept, verdict.Kind == diag.NotApplicable:
 				continue
@@ -89,6 +91,7 @@ func (t *findingWriter) verdicts(advice string) {
 	if len(folded) > 0 {
 		t.message("", span{text: fmt.Sprintf("... and %d more for the same reasons%s", len(folded), advice)})
 	}
+	t.siblings()
 }
 
 // object names what is refused. A cluster is not blamed for an error around it.

@@ -28,6 +28,7 @@ func (s *run) judge() {
 	}
 	if d, judged := s.o.decide(s.resource, s.client); judged {
 		s.result.setVerdict(d)
+		s.result.AddNotes(d.Sibling.Notes()...)
 		s.ignoredWeights = d.IgnoredWeights
 	} else {
 		s.checkConstraints()

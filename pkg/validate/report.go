@@ -38,6 +38,18 @@ func (r *Report) Count(severity diag.Severity) (n int) {
 	return n
 }
 
+// Notes says what the verdicts of some clients leave out.
+func (r *Report) Notes(clients []diag.Client) (notes diag.Notes) {
+	for i := range r.Resources {
+		for _, client := range clients {
+			for _, note := range r.Resources[i].Subjects[client].Sibling.Notes() {
+				notes.Add(note)
+			}
+		}
+	}
+	return notes
+}
+
 // Resource is one judged assignment, or the entry of a file or a cluster that holds none.
 type Resource struct {
 	File       string

@@ -47,6 +47,9 @@ type Options struct {
 	// Deployments links resources across files. The edsctl command sets it; other programs leave it nil.
 	Deployments *deployment.Set
 
+	// Responses has the other resources of the responses that are judged. If it is nil, only those of the run count.
+	Responses *Responses
+
 	// FileLevels take the place of RuleLevels for the findings in some files, by their names.
 	FileLevels map[string]map[string]diag.Severity
 
@@ -86,6 +89,7 @@ func judgeAll(resources []*eds.Resource, o Options, all *collector) []Resource {
 			all.merge(c)
 		}
 	}
+	judgeResponses(resources, judged, o, all)
 	return judged
 }
 

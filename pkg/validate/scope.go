@@ -27,6 +27,8 @@ func (s *scopedProblems) consider(c *lint.Context, r *ruled) {
 
 // describe completes the subject of Envoy's verdict. Like the verdict, it does not depend on the levels of rules.
 func (s *scopedProblems) describe(subject *coverage.Subject, c *lint.Context, finder *eds.Finder) {
+	subject.OwnIsAboutCluster = c.InLoadAssignment() || s.own.first[diag.Envoy] != nil && s.own.order[diag.Envoy].phase == 0
+
 	first := s.outside.first[diag.Envoy]
 	if first == nil {
 		return

@@ -267,6 +267,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 		r.items[i].Asked = asksForAll || asked[r.items[i].Name]
 	}
 	markPassed(r.items, p.o.Client)
+	linkSiblings(r.items)
 	ev.Resources = r.items
 	if isCDS && !p.follow {
 		ev.Clusters, state.version = p.lookup.update(r), r.version

@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -209,6 +210,20 @@ func (r *response) surround(w *warming) {
 		if c := w.cluster(item.Name); c != nil {
 			item.Assignment.Cluster = &eds.Cluster{Message: c}
 		}
+	}
+}
+
+// linkSiblings tells each decoded resource what else the response has, so that it can still be judged when the others are filtered out.
+func linkSiblings(items []Resource) {
+	var sent []*eds.Resource
+	for _, item := range items {
+		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat {
+			r.Response.Unrequested = !item.Asked
+			sent = append(sent, r)
+		}
+	}
+	for _, r := range sent {
+		r.Response.Sent = sent
 	}
 }
 

@@ -284,7 +284,7 @@ func (s *session) receiveCDS(r *response, refused error, now time.Time, ev *Even
 		}
 		whole, refused = true, earlier(refused, nack)
 	}
-	if whole {
+	if whole && s.ack == AckValid {
 		s.warm.clustersOver()
 	} else {
 		s.eds.pause(true)
@@ -327,6 +327,7 @@ func (s *session) fill(r *response, ev *Event, asked func(string) bool, sub subs
 		}
 	}
 	markPassed(r.items, s.client)
+	linkSiblings(r.items)
 	ev.Resources = r.items
 }
 

@@ -43,7 +43,8 @@ func (v Validator) Whole(r *eds.Resource) coverage.Decisions { return Verdicts(n
 // Verdicts returns the verdicts on a validated resource, with their findings.
 func Verdicts(r *validate.Resource) (decisions coverage.Decisions) {
 	for client, verdict := range r.Verdicts {
-		decisions[client] = coverage.Decision{Verdict: verdict, Cause: r.Subjects[client].Cause, IgnoredWeights: r.Subjects[client].IgnoredWeights}
+		subject := &r.Subjects[client]
+		decisions[client] = coverage.Decision{Verdict: verdict, Cause: subject.Cause, Sibling: subject.Sibling, IgnoredWeights: subject.IgnoredWeights}
 	}
 	return decisions
 }
@@ -53,6 +54,7 @@ func OwnVerdicts(r *validate.Resource) coverage.Decisions {
 	decisions := Verdicts(r)
 	if subject := r.Subjects[diag.Envoy]; subject.Obstacle != nil {
 		decisions[diag.Envoy] = subject.Own
+		decisions[diag.Envoy].Sibling = subject.Sibling
 		decisions[diag.Envoy].IgnoredWeights = subject.IgnoredWeights
 	}
 	return decisions
@@ -63,6 +65,7 @@ func (v Validator) Find(r *eds.Resource) *diag.Finding {
 	if r.Bootstrap == nil && r.NamedBy == nil && len(r.Around) == 0 {
 		return nil
 	}
+	v.Options.Responses = nil
 	bare := *r
 	bare.Assignment = &endpointv3.ClusterLoadAssignment{ClusterName: r.Assignment.GetClusterName(), Policy: r.Assignment.GetPolicy()}
 	bare.Original = bare.Assignment

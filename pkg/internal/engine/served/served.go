@@ -3,6 +3,7 @@
 package served
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -56,6 +57,8 @@ type Resource struct {
 	Any           *anypb.Any
 	Message       proto.Message // nil if Any cannot be decoded
 	FromJSON      *eds.Resource // see xds.Resource
+	// Problems are those of a cluster that only its response shows, such as another type.
+	Problems []diag.Problem
 }
 
 // Decode returns the resource that was sent under a name.
@@ -105,6 +108,7 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 	})
 	f.AllClusters = s.AllClusters
 	s.addJSONProblems(f)
+	s.addResponseProblems(f)
 	report := func(t Type, resource string, p diag.Problem) {
 		c := eds.ReportedConfig(name, resource, p)
 		c.Entry.Shape = eds.ShapeResponse // the source is not a running Envoy
@@ -124,6 +128,19 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 		})
 	}
 	return f
+}
+
+func (s *Set) addResponseProblems(f *eds.File) {
+	if len(s.Clusters) == 0 {
+		return
+	}
+
+	cds := cmp.Or(f.Resources[0].NamedBy, f.Resources[0]).Response.ID() // the clusters come first
+	for _, r := range f.Resources {
+		if entry := cmp.Or(r.NamedBy, r); entry.Response.ID() == cds {
+			entry.Around = s.Clusters[entry.Response.Index].Problems
+		}
+	}
 }
 
 // addJSONProblems gives the resources that came as JSON the problems of their text, in place of those of the decoded message.

@@ -22,7 +22,7 @@ func InlineAssignments(ev *xds.Event, envoyVersion int, isWanted func(cluster st
 	var clusters []served.Resource
 	for _, item := range ev.Resources {
 		if item.Any != nil && isInline[item.Name] && !item.Passed {
-			clusters = append(clusters, decode(served.Clusters, item))
+			clusters = append(clusters, decode(served.Clusters, item, ev))
 		}
 	}
 	return inlineAssignments(clusters, envoyVersion)

@@ -43,7 +43,7 @@ func (r *reply) add(t served.Type, ev *xds.Event) {
 	hasBody := map[string]bool{} // false for a heartbeat
 	for _, item := range ev.Resources {
 		if hasBody[item.Name] = item.Any != nil; item.Any != nil {
-			sent = append(sent, decode(t, item))
+			sent = append(sent, decode(t, item, ev))
 		}
 	}
 	isPartial := ev.IsDelta() || t == served.Routes
@@ -57,9 +57,12 @@ func (r *reply) add(t served.Type, ev *xds.Event) {
 	slices.SortStableFunc(r.resources, func(a, b served.Resource) int { return strings.Compare(a.Name, b.Name) })
 }
 
-func decode(t served.Type, item xds.Resource) served.Resource {
+func decode(t served.Type, item xds.Resource, ev *xds.Event) served.Resource {
 	r := served.Decode(t, item.Name, item.Version, item.Any)
 	r.FromJSON = item.FromJSON
+	if t == served.Clusters {
+		r.Problems = responseProblems(item, ev)
+	}
 	return r
 }
 

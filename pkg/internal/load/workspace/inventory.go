@@ -52,6 +52,7 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
 	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
 	inv.isCompared = w.config.Compared
+	groupResponses(p.files, (*File).simulationOptions)
 	for _, f := range p.files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
 		switch {
@@ -104,7 +105,7 @@ func (inv *Inventory) add(f *File) error {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
 			a := Assignment{
-				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r),
+				Resource: r, Validation: f.simulationOptions(), Deployment: f.Deployments.Of(r), hasContext: f.hasContext(r),
 				otherClusters: f.otherUses[r],
 			}
 			inv.Assignments = append(inv.Assignments, *a.Resolved())

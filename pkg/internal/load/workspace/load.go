@@ -44,6 +44,8 @@ type File struct {
 	report   func() validate.Report // see Report
 	template *template              // nil for most files
 	notes    diag.Notes             // about text that was ignored
+	// responses is set by groupResponses, to the same value for all linked files.
+	responses *validate.Responses
 	// standIns name the referenced files that may not be the expected ones, such as templates that were read for missing files.
 	standIns diag.Notes
 	// selection is set if the inputs were linked with neighbours. alone is then what the file had without them.

@@ -52,7 +52,7 @@ func (inv *Inventory) Proxies() []*Proxy {
 		if first != nil {
 			chains := sync.OnceValue(func() map[string]*deployment.Chain { return chainsByName(d) })
 			find := sync.OnceValue(func() *diag.Finding { return inv.obstacleOf(d) })
-			proxies = append(proxies, &Proxy{d, first.Profile.Validation, find, inv.configs, chains})
+			proxies = append(proxies, &Proxy{d, first.simulationOptions(), find, inv.configs, chains})
 		}
 	}
 	return proxies

@@ -69,6 +69,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	for _, p := range parts {
 		files = append(files, p.files...)
 	}
+	groupResponses(files, func(f *File) validate.Options { return w.optionsFor(f.File, f.Deployments) })
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
@@ -87,7 +88,9 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		case f.template != nil && !f.isLoadedByNeighbour():
 			reports[i] = w.checkTemplate(f, names)
 		default:
-			reports[i] = w.check(f.File, f.Deployments)
+			options := w.optionsFor(f.File, f.Deployments)
+			options.Responses = f.responses
+			reports[i] = validate.RunFile(f.File, options)
 			w.escalate(&reports[i], nil) // for the files that it references
 		}
 	})
@@ -185,6 +188,10 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		}
 
 		out.addFile(file)
+		for _, note := range reports[i].Notes(file.Profile.Validation.Clients) {
+			note.File = file.Name
+			out.Notes.Add(note)
+		}
 		if !file.Referenced {
 			checked = append(checked, file.File)
 		}

@@ -76,15 +76,17 @@ type Subject struct {
 	// the verdict without such errors.
 	Obstacle *diag.Finding
 	Own      Decision
-	// BreaksFile is set for a cluster whose text keeps Envoy from parsing its CDS file.
-	BreaksFile     bool
-	IgnoredWeights IgnoredWeights
+	// OwnIsAboutCluster is set if the verdict without obstacles is decided by the cluster, and not by an assignment from EDS.
+	OwnIsAboutCluster bool
+	Sibling           Sibling
+	IgnoredWeights    IgnoredWeights
 }
 
 // Decision is a verdict with the finding that decided it, if there is one.
 type Decision struct {
 	diag.Verdict
 	Cause          *diag.Finding
+	Sibling        Sibling
 	IgnoredWeights IgnoredWeights
 }
 
@@ -119,9 +121,6 @@ func OfResource(r *eds.Resource, byCluster bool) Subject {
 	case r.Cluster != nil:
 		s.Kind = Cluster
 		s.Superseded = r.Superseded
-		entry := cmp.Or(r.NamedBy, r)
-		isUnreadable := entry.Unreadable || r.Cluster.Unreadable
-		s.BreaksFile = isUnreadable && entry.Shape == eds.ShapeCDS && r.Cluster.Node.IsValid()
 		s.Parts++
 	}
 	return s

@@ -2,10 +2,13 @@ package monitor
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -16,12 +19,13 @@ type Checker struct {
 	Options validate.Options
 	Source  string   // shown as the file of findings
 	Off     bool     // validate nothing
-	NACKs   bool     // rejections are sent to the server, so clusters are checked too
+	NACKs   bool     // rejections are sent to the server
 	Only    []string // the names to report on; empty for all
 
 	reports   map[string]validate.Report
 	order     []string
 	rejection error // of the latest EDS response as a whole
+	clusters  checkedClusters
 }
 
 func (c *Checker) shows(name string) bool { return len(c.Only) == 0 || slices.Contains(c.Only, name) }
@@ -38,7 +42,7 @@ func (c *Checker) Event(ev *xds.Event) error {
 	switch {
 	case ev.Kind != xds.Received || c.Off:
 		return nil
-	case ev.IsCDS() && c.NACKs && c.Client == diag.Envoy:
+	case ev.IsCDS() && c.Client == diag.Envoy:
 		return c.checkClusters(ev)
 	case ev.IsCDS():
 		return nil
@@ -50,15 +54,23 @@ func (c *Checker) Event(ev *xds.Event) error {
 	for i := range ev.Resources {
 		item := &ev.Resources[i]
 		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat && !item.Inline {
-			all = append(all, checked{resource: r, index: i})
+			all = append(all, checked{resource: c.clusters.pair(r), index: i})
 		}
 	}
-	c.validate(all)
+	if len(all) == 0 {
+		return nil
+	}
+
+	responses, first := c.group(all), all[0].resource
+	if c.Client == diag.Envoy { // the errors of the others are reported with the resources that they affect
+		all = slices.DeleteFunc(all, func(one checked) bool { return !ev.Resources[one.index].Asked || !c.shows(one.resource.Name) })
+	}
+	c.validate(all, responses)
 	c.store(all, ev)
 	if c.Client == diag.GRPC {
 		return grpcNACK(all)
 	}
-	return envoyNACK(all, ev)
+	return envoyNACK(responses.Faults(first))
 }
 
 // CheckInline validates assignments that came inside their clusters. They have no part in the answer to an EDS response.
@@ -68,20 +80,30 @@ func (c *Checker) CheckInline(assignments []xds.Resource) {
 	}
 	all := make([]checked, len(assignments))
 	for i, a := range assignments {
-		all[i] = checked{resource: a.Assignment, index: i}
+		all[i] = checked{resource: c.clusters.pair(a.Assignment), index: i}
 	}
-	c.validate(all)
+	c.validate(all, c.group(all))
 	c.store(all, &xds.Event{Resources: assignments})
 }
 
-// validate checks the resources together and gives each its own report.
-func (c *Checker) validate(all []checked) {
-	resources := make([]*eds.Resource, len(all))
-	for i := range all {
-		resources[i] = all[i].resource
-		resources[i].File = c.Source
+// group names the source of some resources, and returns their responses and those of their clusters.
+func (c *Checker) group(all []checked) *validate.Responses {
+	resources := c.clusters.invalid()
+	for _, one := range all {
+		one.resource.File = c.Source
+		resources = append(resources, one.resource)
 	}
-	report := validate.Run(resources, c.Options)
+
+	responses := &validate.Responses{}
+	responses.Add(resources, c.Options)
+	return responses
+}
+
+// validate checks the resources together and gives each its own report.
+func (c *Checker) validate(all []checked, responses *validate.Responses) {
+	options := c.Options
+	options.Responses = responses
+	report := validate.Run(grouping.Map(all, func(one checked) *eds.Resource { return one.resource }), options)
 	// Positions would refer to the text of a reply, which the user does not see.
 	for i := range all {
 		report.Resources[i].Start = diag.Position{}
@@ -135,6 +157,20 @@ func (c *Checker) rejects(name string) bool {
 	return ok && isRejection(r.Resources[0].Verdicts[c.Client])
 }
 
+// sibling returns the resource that affects the latest version of an assignment by sharing its response, or that of its cluster.
+func (c *Checker) sibling(name string) coverage.Sibling {
+	if r, ok := c.reports[name]; ok {
+		return r.Resources[0].Subjects[c.Client].Sibling
+	}
+	return coverage.Sibling{}
+}
+
+// hasErrors reports whether the latest report on an assignment has an error, which may be that of a sibling that is not shown.
+func (c *Checker) hasErrors(name string) bool {
+	r := c.reports[name]
+	return r.Count(diag.Error) > 0
+}
+
 func isRejection(v diag.Verdict) bool { return v.Kind == diag.Rejected || v.Kind == diag.Crashes }
 
 // Report joins the latest reports of all names.
@@ -155,6 +191,10 @@ func (c *Checker) Report() validate.Report {
 func (c *Checker) Rejection() error {
 	if slices.ContainsFunc(c.order, c.rejects) {
 		return nil
+	}
+	if c.clusters.isRejected() && len(c.order) == 0 {
+		f := c.clusters.report().Findings[0]
+		return fmt.Errorf("cluster %q: %s [%s]", f.Resource, f.Message, f.Rule)
 	}
 	return c.rejection
 }

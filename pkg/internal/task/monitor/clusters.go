@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -22,6 +23,7 @@ type clusterSet struct {
 	version       string            // last reported
 	stream        int               // of the last response
 	reported      bool
+	hadErrors     bool // the response that was last reported
 }
 
 // apply takes a CDS response and reports whether it changed anything. A rejected cluster stays as it was.
@@ -66,23 +68,7 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 		return wasSubscribed && !subscribed
 	})
 
-	unversioned := ev.Version == "" && ev.IsDelta() // a delta response is never a mere repeat
-	isSame := !changed && !unversioned && ev.Version == s.version
-	if s.reported && isSame {
-		return
-	}
-
-	s.version, s.reported = ev.Version, true
-	out := Event{Kind: ClustersChanged, Time: ev.Time, Version: ev.Version, Clusters: len(s.service), Subscriptions: len(s.subscriptions)}
-	for _, c := range ev.Clusters {
-		switch {
-		case c.Err != nil:
-			out.NotEDS = append(out.NotEDS, c.Name+": "+c.Err.Error())
-		case !c.IsEDS():
-			out.NotEDS = append(out.NotEDS, c.Name+": "+c.Why)
-		}
-	}
-	w.Emit(out)
+	w.reportClusters(ev, changed)
 	w.reportRemovedClusters(ev, before)
 
 	isEmptied := len(before.service) > 0 && len(s.service) == 0
@@ -93,10 +79,73 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 	}
 }
 
+// reportClusters emits the event for a CDS response, unless it repeats the previous one.
+func (w *Watcher) reportClusters(ev *xds.Event, changed bool) {
+	s, checked := &w.clusters, &w.Checker.clusters
+	hasErrors := len(checked.faults) > 0
+	unversioned := ev.Version == "" && ev.IsDelta() // a delta response is never a mere repeat
+	isSame := !changed && !unversioned && ev.Version == s.version
+	if s.reported && isSame && hasErrors == s.hadErrors {
+		return
+	}
+
+	out := Event{
+		Kind: ClustersChanged, Time: ev.Time, Version: ev.Version, Clusters: len(s.service), Subscriptions: len(s.subscriptions),
+		Rejected: hasErrors, Report: checked.report(),
+	}
+	switch {
+	case checked.isRejected():
+		out.Text = "envoy rejects the whole response and keeps the previous clusters"
+	case hasErrors:
+		out.Text = "envoy rejects " + escape.Count(len(checked.faults), "cluster") + " of the response"
+	case s.hadErrors:
+		out.Text = "accepted"
+	}
+	if !checked.isRejected() {
+		out.NotEDS = withoutEDS(ev.Clusters)
+	}
+	s.version, s.reported, s.hadErrors = ev.Version, true, hasErrors
+	w.Emit(out)
+}
+
+// withoutEDS names the clusters whose assignments are not requested, each with the reason.
+func withoutEDS(clusters []xds.Cluster) (reasons []string) {
+	for _, c := range clusters {
+		switch {
+		case c.Err != nil:
+			reasons = append(reasons, c.Name+": "+c.Err.Error())
+		case !c.IsEDS():
+			reasons = append(reasons, c.Name+": "+c.Why)
+		}
+	}
+	return reasons
+}
+
+// retryStranded judges the assignments again whose clusters Envoy has just accepted. Envoy would only request them now, but
+// the server has no reason to send them to edsctl twice.
+func (w *Watcher) retryStranded(ev *xds.Event) {
+	retry := &xds.Event{Kind: xds.Received, Time: ev.Time, Stream: ev.Stream}
+	for _, c := range ev.Clusters {
+		if s := w.states[c.Service]; s != nil && s.stranded != nil {
+			r := *s.stranded
+			r.Assignment = withCluster(r.Assignment, c)
+			retry.Resources = append(retry.Resources, r)
+			s.stranded = nil
+		}
+	}
+	if len(retry.Resources) > 0 {
+		_ = w.Checker.Event(retry) // their responses have been answered
+		w.received(retry)
+	}
+}
+
 // followNamedClusters reports the removal of clusters whose assignments were subscribed by name.
 func (w *Watcher) followNamedClusters(ev *xds.Event) {
 	before := w.clusters
 	w.clusters.apply(ev, w.StaticClusters)
+	if before.hadErrors {
+		w.reportClusters(ev, false)
+	}
 	w.reportRemovedClusters(ev, before)
 }
 
@@ -150,6 +199,10 @@ func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) {
 		}
 
 		service := before.service[name]
+		if s := w.states[service]; s != nil && s.removed && !w.keepsHosts(service) {
+			delete(w.states, service)
+		}
+
 		isNamedInline := before.inline[name] && slices.Contains(w.Names, name)
 		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service) || isNamedInline
 		if isWatched && w.Checker.shows(cmp.Or(service, name)) {
@@ -167,7 +220,7 @@ func (w *Watcher) refreshClusters(ev *xds.Event) {
 		if !isHeld || slices.Contains(w.StaticClusters, c.Name) || w.exhausted() {
 			continue
 		}
-		r := withCluster(s.accepted.resource, c)
+		r := w.Checker.clusters.pair(withCluster(s.accepted.resource, c))
 		if r == s.accepted.resource {
 			continue
 		}

@@ -77,9 +77,10 @@ type Event struct {
 	Version string
 	Text    string
 
-	// For Updated:
+	// For Updated. ClustersChanged has Rejected and Report if the response has errors.
 	First    bool             // the first version of this name
 	Rejected bool             // the client keeps the previous version
+	InDoubt  bool             // Envoy may or may not apply it, because of a later error in its response
 	Change   *Change          // nil if the resource could not be decoded
 	Report   *validate.Report // nil if validation is off
 

@@ -73,7 +73,12 @@ func (s *session) respond(ev *xds.Event) *session {
 		ev.Nonce = fmt.Sprint("n", s.sent)
 	}
 	for i := range ev.Resources {
-		ev.Resources[i].Version, ev.Resources[i].Any = ev.Version, &anypb.Any{Value: fmt.Append(nil, s.sent)} // the same content need not have the same bytes
+		r := &ev.Resources[i]
+		r.Version = ev.Version
+		r.Any = &anypb.Any{Value: fmt.Append(nil, s.sent)} // the same content need not have the same bytes
+		if ev.IsCDS() {
+			r.Any = pack(s.t, ev.Clusters[i].Message)
+		}
 	}
 	return s.handle(ev).handle(&xds.Event{Kind: xds.Sent, TypeURL: ev.TypeURL, Ack: s.ack})
 }

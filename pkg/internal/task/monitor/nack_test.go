@@ -32,6 +32,7 @@ func TestClusterRefusals(t *testing.T) {
 		ev := &xds.Event{Kind: xds.Received, TypeURL: xds.ClusterURL(xds.V3)}
 		for _, c := range list {
 			ev.Clusters = append(ev.Clusters, xds.Cluster{Name: c.GetName(), Message: c})
+			ev.Resources = append(ev.Resources, xds.Resource{Name: c.GetName(), Any: pack(t, c)})
 		}
 		return ev
 	}

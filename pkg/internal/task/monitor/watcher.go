@@ -44,8 +44,12 @@ type Watcher struct {
 // state is what is known about one name.
 type state struct {
 	accepted *version      // the latest version that the client accepted, or nil
-	rejected *eds.Resource // the latest version, if the client rejected it
+	rejected *eds.Resource // the latest version, if the client rejected it or may have
 	broken   *string       // the bytes of the latest version, if they could not be decoded
+	// stranded is the latest version, if Envoy lacks its cluster because it has rejected the CDS response.
+	stranded *xds.Resource
+	inDoubt  bool // Envoy may have applied a version after the accepted one
+	removed  bool // the server has removed the assignment, and Envoy keeps its hosts
 	reported bool
 	stream   int // on which the accepted version came
 }
@@ -127,7 +131,7 @@ func (w *Watcher) checkServer(ev *xds.Event) {
 	if !ev.IsCDS() {
 		w.checkDelivery(ev)
 		w.stopWarming(ev)
-	} else if w.Checker.Client == diag.Envoy {
+	} else if w.Checker.Client == diag.Envoy && !w.Checker.clusters.isRejected() {
 		w.checkRebuilds(ev)
 	}
 }
@@ -175,15 +179,22 @@ func (w *Watcher) reportConnected(ev *xds.Event) {
 }
 
 func (w *Watcher) received(ev *xds.Event) {
+	if ev.IsCDS() && w.Checker.clusters.isRejected() {
+		w.reportConnected(ev)
+		w.reportClusters(ev, false)
+		return
+	}
 	if ev.IsCDS() && len(w.Names) > 0 {
 		w.followNamedClusters(ev)
 		w.refreshClusters(ev)
+		w.retryStranded(ev)
 		w.followInline(ev)
 		return
 	}
 	w.reportConnected(ev)
 	if ev.IsCDS() {
 		w.followClusters(ev)
+		w.retryStranded(ev)
 		w.followInline(ev)
 		return
 	}
@@ -219,8 +230,23 @@ func (w *Watcher) remove(ev *xds.Event) {
 		if !w.clusters.reported || slices.Contains(w.subscriptions(), name) {
 			w.emitEach(ev, Removed, []string{name}, text)
 		}
-		delete(w.states, name)
+		if w.keepsHosts(name) {
+			w.states[name].removed = true
+			w.states[name].rejected, w.states[name].broken = nil, nil
+		} else {
+			delete(w.states, name)
+		}
 	}
+}
+
+// keepsHosts reports whether the client goes on using an assignment that the server removes. Envoy does while it has the cluster.
+func (w *Watcher) keepsHosts(name string) bool {
+	if w.polled || w.Checker.Client != diag.Envoy || !w.holds(name) {
+		return false
+	}
+	r := w.states[name].accepted.resource
+	isFromCDS := r.Cluster != nil && r.Origin == eds.OriginCDS
+	return !isFromCDS || slices.Contains(w.clusters.subscriptions, name)
 }
 
 // undecodable reports a resource that is not an assignment, once while its bytes stay the same.
@@ -240,37 +266,74 @@ func (w *Watcher) undecodable(ev *xds.Event, r *xds.Resource) {
 }
 
 func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
-	s, rejected := w.state(r.Name), !w.polled && w.Checker.rejects(r.Name)
-	s.broken = nil
-	if rejected && s.rejected != nil && proto.Equal(s.rejected.Original, r.Assignment.Original) {
-		return // a server sends it again whenever another assignment changes
+	s, assignment := w.state(r.Name), w.Checker.clusters.pair(r.Assignment)
+	s.stranded = nil
+	if !w.polled && assignment.NamedBy != nil {
+		s.stranded = r
 	}
 
-	next := w.Checker.simulate(r.Assignment)
-	change := compare(s.accepted, next, w.Checker.Options)
-	if rejected {
-		s.rejected, change.Moved = r.Assignment, 0
+	next := w.Checker.simulate(assignment)
+	out := Event{
+		Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version, First: !s.reported, Rejected: !w.polled && w.Checker.rejects(r.Name),
+		Change: compare(s.accepted, next, w.Checker.Options), Report: w.Checker.latest(r.Name),
+	}
+	isSame := s.accepted != nil && len(out.Change.Changes) == 0
+
+	var isNews bool
+	if out.Rejected || w.Checker.sibling(r.Name).Decides() {
+		isNews = w.refuse(&out, assignment, isSame)
 	} else {
 		defer w.checkEmptied(ev, r.Name, s.accepted, next) // after the update itself
 		w.seen.Add(w.Until, next.traffic)
 		if !w.polled && !r.Inline && w.Checker.Client == diag.Envoy {
 			w.restartExpiry(ev, r)
 		}
-		same := s.accepted != nil && len(change.Changes) == 0
-		s.accepted, s.rejected = next, nil
-		if same {
-			return
-		}
+		isNews = s.accept(&out, next, isSame)
+	}
+	if !isNews {
+		return
 	}
 
 	if w.polled || !r.Inline || w.awaitsInline() {
 		w.updates++
 	}
-	w.Emit(Event{
-		Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version,
-		First: !s.reported, Rejected: rejected, Change: change, Report: w.Checker.latest(r.Name),
-	})
+	w.Emit(out)
 	s.reported = true
+}
+
+// accept records a version that the client applies. It completes the event, and reports whether that says anything new.
+func (s *state) accept(out *Event, next *version, isSame bool) bool {
+	wasRefused := s.rejected != nil || s.broken != nil
+	switch {
+	case isSame && s.removed:
+		out.Text = "it is back, with the endpoints that Envoy kept"
+	case isSame && wasRefused:
+		out.Text = "accepted, and the same as the last accepted version"
+	case s.accepted == nil && wasRefused:
+		out.Text = "accepted"
+	}
+
+	*s = state{accepted: next, reported: s.reported, stream: s.stream}
+	return !isSame || out.Text != ""
+}
+
+// refuse is like accept for a version that the client rejects, or may not apply.
+func (w *Watcher) refuse(out *Event, r *eds.Resource, isSame bool) bool {
+	s, sibling := w.state(out.Name), w.Checker.sibling(out.Name)
+	if sibling.Decides() {
+		if isSame && !w.Checker.hasErrors(out.Name) {
+			return false // nothing is lost, and another event has the error
+		}
+		out.Text, out.InDoubt = sibling.Reason(), !out.Rejected
+	}
+
+	// A server sends an assignment again whenever another one changes.
+	isRepeated := s.rejected != nil && proto.Equal(s.rejected.Original, r.Original)
+	raisesDoubt := out.InDoubt && !isSame && !s.inDoubt
+	s.rejected, s.broken = r, nil
+	s.inDoubt = s.inDoubt || raisesDoubt
+	out.Change.Moved = 0
+	return !isRepeated || raisesDoubt
 }
 
 func (w *Watcher) subscriptions() []string {
@@ -283,7 +346,7 @@ func (w *Watcher) subscriptions() []string {
 	switch l := w.Subscriptions; {
 	case l == nil:
 	case l.WantsAllAssignments():
-		return slices.Sorted(maps.Keys(w.states))
+		return slices.DeleteFunc(slices.Sorted(maps.Keys(w.states)), func(name string) bool { return w.states[name].removed })
 	case w.clusters.reported:
 		return slices.Concat(w.clusters.subscriptions, l.Names(l.Assignments))
 	}
@@ -310,7 +373,10 @@ func (w *Watcher) Unmet() error {
 
 func (w *Watcher) unmet(name string) error {
 	s := w.states[name]
-	if s == nil || s.accepted == nil || s.accepted.traffic == nil {
+	if s != nil && s.inDoubt {
+		return fmt.Errorf("it is unknown which version of %q Envoy has applied", name)
+	}
+	if s == nil || s.removed || s.accepted == nil || s.accepted.traffic == nil {
 		return fmt.Errorf("no usable assignment was received for %q", name)
 	}
 	outcomes, err := w.seen.Evaluate(w.Until, s.accepted.traffic)

@@ -98,19 +98,12 @@ func (c counts) increasedSince(before counts) counts {
 	return increased
 }
 
-// countErrors counts errors and unknown verdicts.
+// countErrors counts errors by resource and rule.
 func (f *File) countErrors(r *validate.Report) counts {
 	c := counts{}
 	for _, finding := range r.Findings {
 		if finding.Severity == diag.Error {
 			c[key{finding.Resource, finding.Rule}]++
-		}
-	}
-	for _, resource := range r.Resources {
-		for _, client := range f.Profile.Validation.Clients {
-			if v := resource.Verdicts[client]; v.Kind == diag.Unknown {
-				c[key{resource.Name, v.Rule}]++
-			}
 		}
 	}
 	return c

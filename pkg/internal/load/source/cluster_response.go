@@ -1,0 +1,39 @@
+package source
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// ClusterResources returns the clusters of a CDS response as validate reads them from the named source.
+func ClusterResources(ev *xds.Event, source string, envoyVersion int) []*eds.Resource {
+	set := &served.Set{}
+	for _, item := range ev.Resources {
+		if item.Any != nil {
+			set.Clusters = append(set.Clusters, decode(served.Clusters, item, ev))
+		}
+	}
+	return set.File(eds.NewLoader(eds.Options{EnvoyVersion: envoyVersion}), source, nil, nil).Resources
+}
+
+// responseProblems returns what Envoy finds wrong with an entry of a CDS response before it decodes it.
+func responseProblems(item xds.Resource, ev *xds.Event) []diag.Problem {
+	switch url := item.Any.GetTypeUrl(); {
+	case url != ev.TypeURL && item.FromJSON == nil:
+		return []diag.Problem{{
+			Rule: "any-type-mismatch", Message: fmt.Sprintf("type %q does not match the response's type_url", url), Envoy: stage.Any.Says(""),
+		}}
+	case ev.IsDelta() && (item.Passed || slices.Contains(ev.Removed, item.Name)):
+		return []diag.Problem{{
+			Rule: "resource-duplicate-name", Message: fmt.Sprintf("the name %q occurs more than once in the response", item.Name),
+			Envoy: stage.Delta.With(diag.Reject),
+		}}
+	}
+	return nil
+}
