@@ -72,7 +72,7 @@ priority or endpoint in turn and ranks the outcomes. An assertion covers only th
 state before those failures, unless it uses the list of them:
   --assert ` + assertFailuresExample + `
 
-Exits 1 if the client rejects an assignment, an assertion is false, a host
+Exits 1 if the client rejects an assignment, an assertion is false, an endpoint
 exceeds --capacity, or more requests fail than --max-failed allows.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
@@ -135,12 +135,12 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	listVar(flags, &o.hashKeys, "hash-key", "KEY", "show which endpoint a hash key goes to (repeatable)", verbatim)
 	flags.StringVar(&o.hashKeysFile, "hash-keys", "", "file with one hash key per line")
 	flags.BoolVar(&o.explain, "explain", false, "show the computation step by step")
-	flags.BoolVar(&o.compare, "compare", false, "show the shares before and after the what-ifs")
+	flags.BoolVar(&o.compare, "compare", false, "add the shares before the what-ifs to JSON and CSV too")
 	flags.StringVar(&o.sweep, "sweep", "", "fail 0 to 100% of the endpoints that match `SELECTOR`")
 	flags.StringVar(&o.plot, "plot", "", "write a chart of --sweep to this .svg or .png file")
 	noEnv(flags, "plot")
 	enumVar(cmd, &o.failures, "failures", "", scenario.Domains(), "fail each of these in turn and rank the outcomes")
-	flags.Float64Var(&o.capacity, "capacity", 0, "exit 1 if a host gets more than `RPS` requests per second (needs --rps)")
+	flags.Float64Var(&o.capacity, "capacity", 0, "exit 1 if an endpoint gets more than `RPS` requests per second (needs --rps)")
 	flags.Var(&o.maxFailed, "max-failed", "exit 1 if more than `PERCENT` of requests fail, now or after any of --failures")
 	listVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
 	hasCommas(flags, "assert")
@@ -261,6 +261,7 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 	defer progress.finish()
 	plan := scenario.Plan{Compare: o.compare, Failures: scenario.Domain(o.failures), Capacity: o.capacity, Progress: progress.set}
 	plan.HasAssertions = len(o.assertions) > 0
+	plan.ForPeople = slices.ContainsFunc(o.outputs, func(t target) bool { return !isForPrograms(t.format) })
 	plan.WhatIfs = describeWhatIfs(cmd.Flags())
 	if o.maxFailed.set {
 		plan.MaxFailed = &o.maxFailed.fraction
@@ -294,7 +295,7 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 func reportViolations(env *Env, violations, warnings []scenario.Violation) {
 	report := func(label string, list []scenario.Violation) {
 		for _, v := range list {
-			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.String()))
+			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.Text()))
 			for _, line := range v.Details {
 				fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
 			}

@@ -24,12 +24,14 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	}
 
 	o.gaps.dropRepeated(outcome.Results)
-	var checks []string
-	for _, v := range violations {
-		checks = append(checks, "failed: "+v.String())
-	}
-	for _, v := range warnings {
-		checks = append(checks, "warning: "+v.String())
+	checks := func(word func(scenario.Violation) string) (notes []string) {
+		for _, v := range violations {
+			notes = append(notes, "failed: "+word(v))
+		}
+		for _, v := range warnings {
+			notes = append(notes, "warning: "+word(v))
+		}
+		return notes
 	}
 
 	obstacles := outcome.ObstacleNotes()
@@ -38,8 +40,8 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	gaps.addNotes(obstacles...)
 	o.gaps.notes = slices.DeleteFunc(o.gaps.notes, func(n diag.Note) bool { return slices.Contains(obstacles, n) })
 
-	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.notes.Format(adviceFor(cmd)), checks...)}
-	forPeople.Context = scenario.Context{Condition: o.condition(cmd.Flags()), Results: outcome.Contexts(violations)}
+	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.notes.Format(adviceFor(cmd)), checks(scenario.Violation.Text)...)}
+	forPeople.Context = scenario.Context{Question: o.question(cmd.Flags()), Results: outcome.Contexts(violations)}
 	if i := slices.IndexFunc(o.gaps.notes, obstacle.IsRejection); i >= 0 {
 		forPeople.Context.RejectedAt = o.gaps.notes[i].File
 		if at := o.gaps.notes[i].At; at.IsKnown() {
@@ -49,7 +51,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 
 	forPrograms := &render.Simulation{
 		Results: outcome.WithObstacles(outcome.Results), Before: outcome.WithObstacles(outcome.Before),
-		Notes: append(gaps.notes.Format(adviceFor(cmd)), checks...),
+		Notes: append(gaps.notes.Format(adviceFor(cmd)), checks(scenario.Violation.String)...),
 	}
 	if !slices.ContainsFunc(o.outputs, func(t target) bool { return t.file == "" && t.format == "table" }) {
 		o.gaps = gaps // so that standard error names the obstacles
@@ -68,6 +70,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 func (o *simulateOptions) writeSweeps(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
 	o.gaps.addNotes(outcome.ObstacleNotes()...)
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.notes.Format(adviceFor(cmd))}
+	out.Context = scenario.Context{Question: o.question(cmd.Flags()), Swept: outcome.Swept}
 	out = redact.HideConfidential(out, env.confidential)
 	err := o.outcome.writeReports(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {

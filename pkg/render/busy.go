@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -39,9 +40,9 @@ func idleCaveat(subjects []impact.Subject) string {
 // rateRange returns the rate of a share, and that under load if it differs.
 func rateRange(idle, busy, rps float64) string {
 	if !busyshare.Differ(idle, busy) {
-		return perSecond(idle * rps)
+		return phrase.RateColumn(idle * rps)
 	}
-	return perSecond(idle*rps) + " to " + perSecond(busy*rps)
+	return phrase.RateColumn(idle*rps) + " to " + phrase.RateColumn(busy*rps)
 }
 
 // movesOnlyUnderLoad reports whether a change, such as one of the bias, moves traffic between busy hosts but not idle ones.

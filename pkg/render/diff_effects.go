@@ -20,7 +20,7 @@ func largestMoveOf(s *impact.Subject) float64 {
 }
 
 // harmTo ranks subjects by their new problems, and then by the traffic that moves.
-func harmTo(s *impact.Subject) float64 { return changeProblem(s.Result).severity + largestMoveOf(s) }
+func harmTo(s *impact.Subject) float64 { return changeProblem(s.Result).score() + largestMoveOf(s) }
 
 // hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
 // -v shows them anyway.

@@ -10,7 +10,39 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
+
+// harmKind is what a change can do to a subject, least severe first.
+type harmKind uint8
+
+const (
+	noHarm harmKind = iota
+	dropsRequests
+	failsRequests
+	isRefused
+)
+
+// problem is the worst harm to a subject.
+type problem struct {
+	kind    harmKind
+	share   float64 // of the requests
+	status  string  // a few words for a table
+	details string  // a clause for a sentence
+}
+
+// score sorts problems by kind and then by share. Any problem scores more than a share.
+func (p problem) score() float64 { return 3*float64(p.kind) + p.share }
+
+// lossIn describes the requests that fail in a result, or else those that are dropped.
+func lossIn(r *simulate.Result) problem {
+	a := &answer{Result: r, claim: claim{kind: areDropped, share: r.Dropped}}
+	kind := dropsRequests
+	if lost := losses(r); len(lost) > 0 {
+		a.claim, kind = lost[0], failsRequests
+	}
+	return problem{kind, a.claimRank().share, a.status(), a.claimText("")}
+}
 
 // changeProblem returns the worst thing that a change does to a subject: a client refuses it, or more requests are lost.
 func changeProblem(r *diff.Result) (worst problem) {
@@ -19,11 +51,11 @@ func changeProblem(r *diff.Result) (worst problem) {
 			var p problem
 			switch verdict := diag.VerdictKind(t.NewVerdict); {
 			case verdict != diag.Accept && verdict != diag.NotApplicable:
-				p = problem{severity: refused, status: refusalStatus(t.NewVerdict), details: oneLine(verdictShift(t))}
+				p = problem{kind: isRefused, status: refusalStatus(t.NewVerdict), details: oneLine(verdictShift(t))}
 			case t.Before != nil && t.After != nil && losesMore(t):
-				p = worstProblem(t.After)
+				p = lossIn(t.After)
 			}
-			if p.severity > worst.severity {
+			if p.score() > worst.score() {
 				worst = p
 			}
 		}
@@ -38,13 +70,13 @@ type changedSubject struct {
 	moved float64
 }
 
-func (s changedSubject) hasProblem() bool { return s.severity > 0 }
+func (s changedSubject) hasProblem() bool { return s.kind != noHarm }
 
 func rankedSubjects(group []DiffAssignment) []changedSubject {
 	rows := grouping.Map(group, func(a DiffAssignment) changedSubject {
 		return changedSubject{a, changeProblem(a.Result), a.largestMove()}
 	})
-	return worstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.severity, s.moved)) })
+	return worstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.score(), s.moved)) })
 }
 
 // needsOverview reports whether the subjects with a computed effect are too many to describe one by one.
@@ -56,7 +88,7 @@ func (p diffParts) needsOverview(group []DiffAssignment) bool {
 // diffOverview has a row for each subject, and then their findings and notes.
 func diffOverview(group []DiffAssignment) blocks {
 	all := rankedSubjects(group)
-	shown, rest := shortlist(all, overviewRows, func(s changedSubject) string { return s.kind() + changeKinds(pointersTo(s.Changes)) })
+	shown, rest := shortlist(all, overviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(pointersTo(s.Changes))) })
 	g := grid{title: "Overview, worst first", overflow: wrapLastColumn}
 	column := columnsOf(&g, shown)
 	column("name", func(s *changedSubject) gridCell { return textCell(s.Name) })
@@ -72,7 +104,7 @@ func diffOverview(group []DiffAssignment) blocks {
 	var remarks []remark
 	for _, s := range all {
 		findings = append(findings, namedFindings(s.Name, s.Findings)...)
-		if s.severity == refused {
+		if s.kind == isRefused {
 			remarks = append(remarks, remark{diag.Note{Code: s.status, Text: s.details}, s.Name})
 		}
 		for _, t := range s.Traffic {

@@ -24,6 +24,7 @@ type grid struct {
 	hideHeader bool
 	minWidths  []int // of the first columns
 	overflow   overflow
+	spare      []string // with fewerColumns: the titles of the columns to leave out, in that order
 	ends       []rowEnd // one for each row, or nil
 }
 
@@ -35,6 +36,7 @@ const (
 	namesAbove                     // give a long first cell a line of its own
 	groupsAbove                    // write the first cell once, above the rows that share it
 	wrapLastColumn                 // wrap the last cell within its column
+	fewerColumns                   // leave out spare columns and remarks, and never wrap the header
 )
 
 // rowEnd follows the cells of a row: a remark, or else a bar on a terminal that has room for one.

@@ -47,9 +47,8 @@ func (t *textWriter) records(g grid) {
 
 // gridWithNamesAbove gives a name that does not fit in a known width a line of its own, above its row.
 func (t *textWriter) gridWithNamesAbove(g grid) {
-	const leastRoom = 20
 	widths := g.naturalWidths()
-	if t.Width > 0 && g.totalWidth(widths)-widths[0]+min(widths[0], leastRoom) > t.Width {
+	if t.Width > 0 && g.totalWidth(widths)-widths[0]+min(widths[0], leastNameWidth) > t.Width {
 		widths = g.widenedForHeader(g.cellWidths(), true)
 	}
 	room := t.tableWidth() - g.totalWidth(widths) + widths[0]
@@ -59,7 +58,7 @@ func (t *textWriter) gridWithNamesAbove(g grid) {
 		if name.isZone && name.width() > room {
 			name.text = withoutRepeatedRegion(name.text)
 		}
-		return name, t.Width > 0 && name.width() > max(room, leastRoom)
+		return name, t.Width > 0 && name.width() > max(room, leastNameWidth)
 	}
 
 	widths[0] = textwrap.Width(g.header[0])
@@ -166,11 +165,6 @@ func (g grid) withShortZones(limit int) grid {
 		}
 	}
 	return g
-}
-
-func (g grid) fits(limit int) bool {
-	g = g.withShortZones(limit)
-	return g.totalWidth(g.columnWidths(limit)) <= limit
 }
 
 func withoutRepeatedRegion(s string) string {

@@ -22,6 +22,8 @@ func (t *textWriter) grid(g grid) {
 		t.gridWithNamesAbove(g)
 	case groupsAbove:
 		t.gridWithGroupsAbove(g)
+	case fewerColumns:
+		t.gridWithFewerColumns(g)
 	case wrapLastColumn:
 		t.gridWithWrappedColumn(g)
 	}

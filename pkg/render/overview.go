@@ -22,17 +22,12 @@ func isLarge(subjects, hosts int) bool {
 	return subjects > manyItems || hosts > largeInput
 }
 
-// isTooLong reports whether the details of some items exceed maxPageLines.
+// isTooLong reports whether the details of some items exceed maxPageLines. It builds only as many as it takes to know.
 func isTooLong[T any](items []T, details func(T) blocks) bool {
-	return exceeds(maxPageLines, items, details)
-}
-
-// exceeds reports whether the details of some items take more lines. It builds only as many as it takes to know.
-func exceeds[T any](lines int, items []T, details func(T) blocks) bool {
 	t := newTextWriter(io.Discard, Options{})
 	for _, item := range items {
 		t.write(details(item))
-		if t.height > lines {
+		if t.height > maxPageLines {
 			return true
 		}
 	}

@@ -27,7 +27,7 @@ type paragraph struct {
 	hang      int    // in text: how much further later lines are indented
 	wrap      wrapping
 	multiline bool   // in text: keep line breaks, as in another program's message
-	keepLast  bool   // in text: move the last span to the next line as a whole, if the others then fit
+	keepLast  bool   // in text: move the last span to the next line as a whole, if it does not fit
 	marker    string // in Markdown: what starts the line, such as "- "
 	problem   bool   // Markdown quotes it unless it has a marker, and HTML puts it first
 }

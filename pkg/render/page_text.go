@@ -106,7 +106,7 @@ func (t *textWriter) paragraph(p paragraph) {
 		width = min(t.tableWidth(), pageWidth)
 	}
 	text := string(t.scratch)
-	if p.keepLast && textwrap.Width(text) > width && textwrap.Width(text[:lastStart]) <= width {
+	if p.keepLast && width > 0 && textwrap.Width(text) > width {
 		text = text[:lastStart] + "\n" + strings.Replace(text[lastStart:], "  ", "", 1)
 	}
 	t.wrapped(printable(p.prefix), text, p.hang, width)

@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -17,7 +16,7 @@ func fleetBlocks(m medium, f *simulate.Fleet, client string, o Options) (page bl
 		return nil
 	}
 	callers, flows := callerGrid(f), matrixGrid(f)
-	if m != inHTML && (len(zonesCalled(f)) > maxMatrixColumns || !flows.fits(pageWidth)) {
+	if m != inHTML && (len(zonesCalled(f)) > maxMatrixColumns || flows.totalWidth(flows.naturalWidths()) > screenWidth) {
 		flows = zoneFlowGrid(f).ranking()
 	}
 	callers.title += client
@@ -29,7 +28,7 @@ func fleetBlocks(m medium, f *simulate.Fleet, client string, o Options) (page bl
 }
 
 func callerGrid(f *simulate.Fleet) grid {
-	g := grid{title: "Callers"}
+	g := grid{title: "Callers", overflow: fewerColumns}
 	column := columnsOf(&g, f.Callers)
 	column("locality", func(c *simulate.Caller) gridCell { return textCell(localityLabel(c.Locality)) })
 	column("sends", func(c *simulate.Caller) gridCell { return shareCell(c.Share) })
@@ -53,7 +52,7 @@ func zonesCalled(f *simulate.Fleet) []string {
 }
 
 func matrixGrid(f *simulate.Fleet) grid {
-	g := grid{title: "Traffic between zones", header: []string{"from"}}
+	g := grid{title: "Traffic between zones", header: []string{"from"}, overflow: fewerColumns}
 	zones := zonesCalled(f)
 	for _, zone := range zones {
 		g.header = append(g.header, "to "+zone)
@@ -72,45 +71,6 @@ func zoneFlowGrid(f *simulate.Fleet) grid {
 	g := grid{title: "Traffic between zones, largest first", header: []string{"from", "to", "share"}}
 	for _, flow := range slices.SortedStableFunc(slices.Values(f.Matrix), func(a, b simulate.ZoneFlow) int { return cmp.Compare(b.Share, a.Share) }) {
 		g.rows = append(g.rows, []gridCell{textCell(localityLabel(flow.From)), textCell(localityLabel(flow.To)), shareCell(flow.Share)})
-	}
-	return g
-}
-
-func failureGrid(r *simulate.Result) grid {
-	g := grid{title: "Failures, worst first", header: []string{"failure", "lost", "to dead hosts", "fail if not marked down", "hottest survivor", "share"}}
-	if r.RPS > 0 {
-		g.header[len(g.header)-1] = rateTitle(r)
-	}
-	if r.Capacity != nil {
-		g.header = append(g.header, "overloaded")
-	}
-	untraced := slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return f.Untraced > 0 })
-	if untraced {
-		g.header = append(g.header, "untraced")
-	}
-
-	for _, f := range r.Failures {
-		name := f.Name
-		if len(f.Equivalent) > 0 {
-			name += fmt.Sprintf(" (1 of %d)", len(f.Equivalent)+1)
-		}
-		hottest := cmp.Or(f.Hottest, &simulate.HostLoad{Address: "none"})
-		load := shareCell(hottest.Share)
-		if r.RPS > 0 {
-			load = numberCell(perSecond(hottest.Rate), hottest.Rate)
-		}
-
-		row := []gridCell{
-			textCell(name), shareCell(f.Lost).alertIf(f.Lost > 0), shareCell(f.ToDead).alertIf(f.ToDead > 0),
-			shareCell(f.FailUnreported).alertIf(f.FailUnreported > 0), textCell(hottest.Address), load.alertIf(f.Overloaded > 0),
-		}
-		if r.Capacity != nil {
-			row = append(row, countCell(f.Overloaded).alertIf(f.Overloaded > 0))
-		}
-		if untraced {
-			row = append(row, shareCell(f.Untraced))
-		}
-		g.rows = append(g.rows, row)
 	}
 	return g
 }

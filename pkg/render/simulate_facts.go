@@ -2,244 +2,249 @@ package render
 
 import (
 	"cmp"
-	"fmt"
-	"math"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// detailLine is one unescaped line about a result as a whole.
-type detailLine struct {
-	text  string
-	color style
+// facts returns the labelled lines from "what if" to "limit". stated, which may be nil, is a refusal that is not repeated.
+func (s subject) facts(stated *objection) (list facts) {
+	lead := s.leader()
+	_, versus := s.contrast()
+
+	list.add("what if", lead.question.WhatIfs...)
+	list.add("versus", versus...)
+	list.add("failing", s.failing()...)
+	list.add("because", strings.Join(s.reasons(stated), "; "))
+	list.add("shown", strings.Join(s.assumptions(stated), "; "))
+	list.add("busiest", s.busiest()...)
+	list.add("limit", s.limits()...)
+	return list
 }
 
-type detailLines []detailLine
+func (a *answer) withClient() string { return "with " + clientTitle(a.Client) }
 
-func (f *detailLines) add(color style, format string, args ...any) {
-	*f = append(*f, detailLine{fmt.Sprintf(format, args...), color})
+// contrast returns the figure of the claim for the other client and weighting where it differs, and the words that then end
+// the claim.
+func (s subject) contrast() (ending string, versus []string) {
+	lead := s.leader()
+	for _, other := range s {
+		if other == lead {
+			continue
+		}
+		if text := lead.contrastWith(other); text != "" {
+			ending = lead.withClient()
+			versus = append(versus, text)
+		}
+	}
+
+	if lead.LocalityWeighted == nil || lead.claim.kind > busiestLoad {
+		return ending, versus
+	}
+	share, isKnown := lead.measureIn(lead.LocalityWeighted)
+	if isKnown {
+		figure := lead.figureText(claim{kind: lead.claim.kind, share: share})
+		if figure == lead.figureText(lead.claim) {
+			return ending, versus
+		}
+		versus = append(versus, figure+" "+withLocalityWeights)
+	}
+	return cmp.Or(ending, "by default"), versus
 }
 
-// factBlocks lists what neither the headline nor the table shows. verbose adds how the shares come about. Each line starts
-// with a label, which may be empty.
-func (a *answer) factBlocks(label string, verbose bool) (page blocks) {
-	if !hasShares(a.Result) {
+const withLocalityWeights = "if the cluster uses locality weights"
+
+// contrastWith is empty if the claim holds for another client too.
+func (a *answer) contrastWith(other *answer) string {
+	switch {
+	case other.refusal != nil:
+		return other.refusal.statement
+	case a.refusal != nil:
+		return other.claimText(other.withClient())
+	}
+
+	figure := a.figureText(claim{kind: a.claim.kind, share: other.measure(a.claim)})
+	if figure == a.figureText(a.claim) {
+		return ""
+	}
+	return figure + " " + other.withClient()
+}
+
+// perClient collects the items of the clients that have shares, and names each client unless they agree.
+func (s subject) perClient(itemsOf func(*answer) []string) (items []string) {
+	clients := s.withShares()
+	lists := grouping.Map(clients, itemsOf)
+	if len(slices.CompactFunc(slices.Clone(lists), slices.Equal)) == 1 {
+		return lists[0]
+	}
+
+	for i, a := range clients {
+		for _, item := range lists[i] {
+			items = append(items, item+" "+a.withClient())
+		}
+	}
+	return items
+}
+
+// failing says what the claim leaves out about failing requests.
+func (s subject) failing() []string {
+	lead := s.leader()
+	if items := s.perClient(func(a *answer) []string { return a.unstatedLosses(lead.claim) }); len(items) > 0 {
+		return items
+	}
+	if slices.ContainsFunc(s, (*answer).mayHideLosses) {
+		return nil
+	}
+	return []string{lead.allClear()}
+}
+
+func (a *answer) unstatedLosses(stated claim) (items []string) {
+	add := func(lost []claim, when string) {
+		for _, c := range lost {
+			isSameFigure := c.kind == stated.kind || stated.kind == overMaxFailed && isSameShare(c.share, stated.share)
+			if !isSameFigure || c.failure != stated.failure {
+				items = append(items, joinNonEmpty(" ", a.atLeast(c)+phrase.Share(c.share), fates[c.kind].present, when))
+			}
+		}
+	}
+
+	if len(a.Failures) > 0 {
+		add(lossesAfter(&a.Failures[0]), "without "+a.Failures[0].Name)
+		add(losses(a.Result), "already")
+	} else if !a.retriesAll() {
+		add(losses(a.Result), "")
+	}
+	if weighted := a.LocalityWeighted; weighted != nil && !isSameShare(failedShare(weighted), failedShare(a.Result)) {
+		add(losses(weighted), withLocalityWeights)
+	}
+
+	if share := a.untilDetected(); share > 0 && stated.kind != failUntilDetected {
+		items = append(items, a.atLeast(claim{kind: failUntilDetected})+phrase.Share(share)+" "+detectionPeriod(a.Result))
+	}
+	if c := a.untilMarked(); c.share > 0 {
+		items = append(items, joinNonEmpty(" ", phrase.Share(c.share), labelled("without", c.failure), "until the endpoints are marked unhealthy"))
+	}
+	return items
+}
+
+// retriesAll reports whether requests go to unhealthy endpoints, and all of them succeed at another attempt.
+func (a *answer) retriesAll() bool {
+	if a.Outcome == nil || a.Unavailable > 0 || len(a.Failures) > 0 {
+		return false
+	}
+	return deadShare(a.Result) > 0 && !failsAtHosts(a.Result)
+}
+
+// mayHideLosses reports whether requests could fail although the shares show none. Without a route, they leave out the other
+// subsets of a cluster.
+func (a *answer) mayHideLosses() bool {
+	isQualified := a.refusal != nil || len(a.caveats) > 0
+	isUntraced := a.Untraced > 0 || slices.ContainsFunc(a.Failures, func(f simulate.Failure) bool { return f.Untraced > 0 })
+	hasOtherSubsets := a.Subset != nil && a.Route == nil
+	return isQualified || isUntraced || hasOtherSubsets
+}
+
+// allClear says from when on no requests fail. It is empty unless endpoints fail, and the claim leaves that question open.
+func (a *answer) allClear() string {
+	kind := a.claim.kind
+	atFirst := cmp.Or(a.context.BeforeDetection, a.Result)
+	switch {
+	case kind == failUntilDetected:
+		return "none after detection by " + detectionMeans(a.Result)
+	case kind < withinCapacity && !a.retriesAll():
+		return ""
+	case hasRetries(atFirst) && atFirst.Outcome.BestCase:
+		return "none after retries, in the best case"
+	case hasRetries(atFirst):
+		return "none after retries"
+	case a.context.FailsHosts, len(a.Failures) > 0:
+		return "none once the endpoints are marked unhealthy"
+	case a.before != nil && countDead(a.Result) > countDead(a.before):
+		return "none"
+	}
+	return ""
+}
+
+// reasons explain a rejection, a panic or an undetected failure.
+func (s subject) reasons(stated *objection) (reasons []string) {
+	for _, a := range s {
+		if a.refusal != nil && !a.refusal.is(stated) {
+			reasons = append(reasons, a.refusal.reasons...)
+		}
+		reasons = append(reasons, a.reasons...)
+	}
+	return distinct(reasons)
+}
+
+// assumptions say under which condition the table holds. After a refusal they have the claim about the shares too.
+func (s subject) assumptions(stated *objection) (texts []string) {
+	for _, a := range s.withShares() {
+		switch f := a.refusal; {
+		case f == nil, f.premise == "":
+		case f.is(stated):
+			texts = append(texts, f.premise)
+		default:
+			ending, _ := subject{a}.contrast()
+			texts = append(texts, f.premise+": "+a.claimText(ending))
+		}
+		texts = append(texts, a.caveats...)
+	}
+	return distinct(texts)
+}
+
+// busiest gives the load of the busiest endpoint, unless the claim has it.
+func (s subject) busiest() []string {
+	lead := s.leader()
+	if !lead.asksForLoad() || lead.claim.kind.isAboutBusiest() {
+		return nil
+	}
+	if lead.claim.kind == weightedShare && isSameShare(lead.claim.share, busiestShare(lead.Result)) {
 		return nil
 	}
 
-	var f detailLines
-	r := a.Result
-	f.addOutcome(r)
-	f.addRoute(r)
-	if assumesEqualSpeed(r) {
-		f.add(unstyled, "least_request: hosts are assumed to be equally fast")
-	}
-	isZoneAware := r.ZoneAware.Mode != "off" && r.ZoneAware.Mode != ""
-	showsZoneMode := r.Fleet == nil || verbose
-	if isZoneAware && showsZoneMode {
-		f.add(unstyled, "zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), r.ZoneAware.Reason)
-	}
-	if r.Subset != nil {
-		f.add(unstyled, "subset: %s, %s", r.Subset.Kind, joinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
-	}
-	if verbose {
-		f.addDecisions(r)
-	}
-	f.addLoad(r, a.before)
-	if s := r.Sample; s != nil {
-		f.add(unstyled, "%d simulated requests (seed %d): %d dropped, %d unavailable", s.Requests, s.Seed, s.Dropped, s.Unavailable)
-	}
-
-	for _, line := range f {
-		page.add(paragraph{marker: "- ", text: painted(label+line.text, line.color), hang: 2, wrap: wrapOnTerminal})
-	}
-	return page
-}
-
-// zoneModeWords replaces Envoy's names for the modes of zone-aware routing.
-func zoneModeWords(mode string) string {
-	switch mode {
-	case "direct":
-		return "stays local"
-	case "residual":
-		return "spills over"
-	}
-	return mode
-}
-
-func (f *detailLines) addRoute(r *simulate.Result) {
-	route := r.Route
-	if route == nil {
-		return
-	}
-	path := joinNonEmpty(", ", labelled("listener", route.Listener), labelled("route configuration", route.RouteConfig), labelled("virtual host", route.VirtualHost))
-	if path != "" {
-		f.add(unstyled, "%s", path)
-	}
-	for _, m := range route.Matches {
-		share := ""
-		if m.Share < 1 {
-			share = " (" + phrase.PercentColumn(m.Share) + ")"
+	return s.perClient(func(a *answer) []string {
+		peak := a.peak()
+		ending := ""
+		switch weighted := a.LocalityWeighted; {
+		case peak.share == 0:
+			return nil
+		case peak.failure != "":
+			ending = "without " + peak.failure
+		case weighted != nil && !isSameShare(busiestShare(weighted), peak.share):
+			ending = "by default"
+		case a.before != nil && len(s) == 1:
+			ending = a.was(peak, busiestShare(a.before))
 		}
-		f.add(unstyled, "%s -> %s%s", joinNonEmpty(": ", m.Name, m.Match), m.Action, share)
-	}
+		return []string{joinNonEmpty(" ", a.figureText(peak), "per endpoint", ending)}
+	})
 }
 
-// addDecisions adds the clusters, drops and priorities, in the order in which a request meets them.
-func (f *detailLines) addDecisions(r *simulate.Result) {
-	if r.Cluster != nil {
-		f.add(unstyled, "%s cluster %s", r.Cluster.Type, r.Cluster.Name)
+// limits lists the limits that were given. Of the assertions it has only the false ones, if there are any.
+func (s subject) limits() []string {
+	lead := s.leader()
+	limits := distinct(slices.Concat(grouping.Map(s, func(a *answer) []string { return a.context.FalseAssertions })...))
+	if len(limits) == 0 {
+		limits = slices.Clone(lead.question.Assertions)
 	}
-	for _, c := range r.Clusters {
-		f.add(unstyled, "cluster %s: %s", c.Name, joinNonEmpty(", ", phrase.PercentColumn(c.Share), c.Policy, c.Why))
-	}
-	for _, d := range r.Drops {
-		f.add(unstyled, "drop %s: %s of all requests (configured %s)%s",
-			joinNonEmpty(" ", d.Category, labelled("in", d.Cluster)), phrase.PercentColumn(d.Share), phrase.PercentColumn(d.Configured), rate(d.Rate, r.RPS))
-	}
-	for _, line := range priorityLines(r.Priorities) {
-		f.add(unstyled, "%s", line)
-	}
-}
-
-// addOutcome says what becomes of requests when endpoints refuse connections.
-func (f *detailLines) addOutcome(r *simulate.Result) {
-	o := r.Outcome
-	if o == nil {
-		return
-	}
-	if len(o.Detection) == 0 && !hasRetries(r) {
-		return
-	}
-
-	f.add(unstyled, "outcome: %s of requests succeed, %s fail%s; %.2f attempts per request",
-		phrase.PercentColumn(o.Success), phrase.PercentColumn(o.Failed), rate(o.Failed*r.RPS, r.RPS), o.AttemptsPerRequest)
-	if o.BestCase {
-		f.add(yellow, "this is the best case: concurrent retries are limited, so more requests fail unless hosts answer at once")
-	}
-
-	for _, d := range o.Detection {
-		color := unstyled
-		text := fmt.Sprintf("%d of %s detected", d.Detected, escape.Count(d.Unreachable, "unreachable host"))
-		if d.Detected > 0 {
-			text += " by " + d.By + " after about " + detectionTime(d, r)
+	add := func(text string, kind claimKind, isBroken func(*answer) bool) {
+		if lead.claim.kind != kind && slices.ContainsFunc(s, isBroken) {
+			text += " (exceeded)"
 		}
-		if d.Detected < d.Unreachable {
-			color = yellow
+		limits = append(limits, text)
+	}
+
+	if limit := lead.question.MaxFailed; limit != nil {
+		text := phrase.ExactPercent(*limit) + " of " + unitOf(lead.Result) + " may fail"
+		if slices.ContainsFunc(s, func(a *answer) bool { return a.context.BeforeDetection != nil }) {
+			text += ", counted after detection"
 		}
-		f.add(color, "%s", joinNonEmpty(": ", labelled("cluster", d.Cluster), text, d.Why))
+		add(text, overMaxFailed, func(a *answer) bool { return a.context.ExceedsMaxFailed })
 	}
-}
-
-// detectionTime is a duration if the request rate of one proxy is known or does not matter.
-func detectionTime(d simulate.Detection, r *simulate.Result) string {
-	if r.RPS > 0 && r.Fleet == nil {
-		d.Seconds, d.Requests = d.Seconds+d.Requests/r.RPS, 0
+	if clients := s.withShares(); len(clients) > 0 && clients[0].Capacity != nil {
+		add(phrase.ExactRate(clients[0].Capacity.RPS)+" per endpoint", overCapacity, (*answer).exceedsCapacity)
 	}
-	var duration, requests string
-	if d.Seconds > 0 {
-		duration = max(time.Duration(min(d.Seconds, 1e9)*float64(time.Second)).Round(time.Millisecond), time.Millisecond).String()
-	}
-	if d.Requests > 0 {
-		requests = fmt.Sprintf("%.0f requests to each proxy", math.Max(d.Requests, 1))
-	}
-	return joinNonEmpty(" and ", duration, requests)
-}
-
-// addLoad adds the traffic between zones and the hottest host. before may be nil.
-func (f *detailLines) addLoad(r, before *simulate.Result) {
-	hottest := cmp.Or(r.Capacity, &simulate.Capacity{}).Hottest
-	if r.Fleet != nil {
-		hottest = r.Fleet.Hottest
-		was := ""
-		if before != nil && before.Fleet != nil {
-			was = " (before: " + phrase.PercentColumn(before.Fleet.CrossZone) + ")"
-		}
-		if addsToHeadline := was != "" || r.RPS > 0 || len(r.Failures) > 0; addsToHeadline {
-			f.add(unstyled, "cross-zone: %s of all requests%s%s", phrase.PercentColumn(r.Fleet.CrossZone), rate(r.Fleet.CrossZone*r.RPS, r.RPS), was)
-		}
-	}
-	if hottest != nil {
-		f.add(unstyled, "hottest host: %s", describeHottest(r, hottest))
-	}
-}
-
-// assumesEqualSpeed reports whether least_request has a choice between hosts, which their speed would then affect.
-func assumesEqualSpeed(r *simulate.Result) bool {
-	policies := append(grouping.Map(r.Clusters, func(c simulate.ClusterShare) string { return c.Policy }), r.Policy)
-	isLeastRequest := func(policy string) bool { return strings.HasSuffix(policy, "least_request") }
-	return len(r.Endpoints) > 1 && slices.ContainsFunc(policies, isLeastRequest)
-}
-
-// perSecond formats a rate with at least four significant digits, and without an exponent if it is large.
-func perSecond(rate float64) string {
-	if rate >= 1000 && rate < 1e15 {
-		return fmt.Sprintf("%.0f", rate)
-	}
-	return fmt.Sprintf("%.4g", rate)
-}
-
-// rate formats a rate for the end of a line. It is empty without --rps.
-func rate(value, rps float64) string {
-	if rps == 0 {
-		return ""
-	}
-	return ", " + perSecond(value) + " requests/s"
-}
-
-// priorityLines has one line for the priorities of a gap, which may be very many.
-func priorityLines(priorities []simulate.Priority) []string {
-	var lines []string
-	for i := 0; i < len(priorities); i++ {
-		p := &priorities[i]
-		line, end := priorityLine(p), i
-		for end+1 < len(priorities) && inSameGap(p, &priorities[end+1]) {
-			end++
-		}
-
-		name := fmt.Sprintf("priority %d: ", p.Priority)
-		if end > i {
-			name = fmt.Sprintf("priorities %d to %d: ", p.Priority, priorities[end].Priority)
-		}
-		lines = append(lines, joinNonEmpty(" ", p.Cluster, name+line))
-		i = end
-	}
-	return lines
-}
-
-// inSameGap reports whether two priorities have no hosts, and one line can describe both.
-func inSameGap(a, b *simulate.Priority) bool {
-	if a.Hosts != 0 || b.Hosts != 0 {
-		return false
-	}
-	return a.Cluster == b.Cluster && a.Load == b.Load && a.Panic == b.Panic
-}
-
-// priorityLine is the reason for a priority's share.
-func priorityLine(p *simulate.Priority) string {
-	line := ""
-	if a := p.Availability; a != nil {
-		line += fmt.Sprintf("availability %s, ", percents(*a))
-	}
-	line += fmt.Sprintf("load %s", percents(p.Load))
-	if p.Panic {
-		line += ", panic"
-	}
-	if p.Why != "" {
-		line += " (" + p.Why + ")"
-	}
-	return line
-}
-
-func percents(p simulate.Percents) string {
-	if p.Degraded == 0 {
-		return fmt.Sprintf("%d%%", p.Healthy)
-	}
-	return fmt.Sprintf("%d%% + %d%% degraded", p.Healthy, p.Degraded)
+	return limits
 }

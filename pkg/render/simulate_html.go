@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
-	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -19,8 +18,9 @@ import (
 const maxPageRows, diagramRows = 15_000, 30
 
 func simulationHTML(w io.Writer, s *Simulation, o Options) error {
-	answers := s.answers(o)
-	head := s.headline(answers)
+	v := s.screen(o)
+	changed, unchanged := partition(v.all, subject.isAffected)
+	answers := slices.Concat(append(changed, unchanged...)...)
 	own, shared := notesOnce(notedAnswers(answers, o), o.ShowAll)
 	for i, a := range answers {
 		a.notes = own[i]
@@ -29,7 +29,7 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 	groups := groupResults(answers)
 	page := htmlreport.Page{
 		Title: "Traffic simulation", Subtitle: escape.Count(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
-		Lead: head.lead(), Notes: slices.Clone(s.Notes), Assumptions: shared.Format(nil),
+		Lead: v.lead().html(), Notes: slices.Clone(s.Notes), Assumptions: shared.Format(nil),
 	}
 
 	many := len(s.Results) > htmlreport.OpenSections
@@ -41,7 +41,7 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 		}
 
 		section := g.section()
-		if len(answers) == 1 { // it is the lead of the page
+		if len(v.all) == 1 && v.preface == nil { // it is the lead of the page
 			section.Lead = htmlreport.Lead{}
 		}
 		g.id = "section-" + strconv.Itoa(i)
@@ -71,25 +71,25 @@ func heightInRows(section *htmlreport.Section) int {
 
 // section describes an answer in HTML.
 func (a *answer) section() htmlreport.Section {
-	r, p := a.Result, a.problem()
+	r := a.Result
 	s := htmlreport.Section{
 		Title: a.name(), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, filePlace(r)),
-		Status: htmlreport.Cell{Text: p.status, Alert: p.severity > 0}, Assumptions: a.notes.Format(nil),
+		Status: a.statusCell(), Lead: subject{a}.headline(nil).html(), Assumptions: a.notes.Format(nil),
 	}
-	if a.notable || a.refusal != nil || len(a.reasons) > 0 {
-		s.Lead = groupHeadline([]*answer{a}, scenario.Condition{}, nil).lead()
-	}
-	table := newShareTable([]*answer{a})
+	table := newShareTable(subject{a})
 	if table == nil {
 		return s
 	}
 	for i, c := range table {
+		if c.isBefore && i > 0 { // a button is not read beside its neighbours
+			c.title += ", " + table[i+1].title
+		}
 		if i != table.mainIndex() {
 			s.Frames = append(s.Frames, a.frame(c))
 		}
 	}
 	s.Frames = append(s.Frames, a.frame(table.main())) // the last one is shown first
-	addToHTML(&s, a.factBlocks("", true), failureGrid(r), fleetBlocks(inHTML, r.Fleet, "", Options{}))
+	addToHTML(&s, a.detailBlocks("", true), failureGrid(inHTML, r), fleetBlocks(inHTML, r.Fleet, "", Options{}))
 	addToHTML(&s, table.endpointGrid(), traceBlocks(inHTML, r, a.before, ""))
 	return s
 }
@@ -102,7 +102,9 @@ func (a *answer) frame(c column) htmlreport.Frame {
 	case len(a.Failures) > 0:
 		f.State = "Traffic before any of the failures that are ranked below"
 	case a.context.FailsHosts:
-		f.State = "Traffic once the failed hosts are marked down"
+		f.State = "Traffic once the endpoints are marked unhealthy"
+	case a.context.BeforeDetection != nil:
+		f.State = "Traffic after detection"
 	}
 	return f
 }
@@ -133,11 +135,11 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 	if r.Fleet != nil {
 		f.Figures = append(f.Figures, shareFigure("Cross-zone", r.Fleet.CrossZone, "over all callers"))
 		if h := r.Fleet.Hottest; h != nil {
-			f.Figures = append(f.Figures, shareFigure("Hottest host", h.Share, h.Address))
+			f.Figures = append(f.Figures, shareFigure("Busiest endpoint", h.Share, h.Address))
 		}
 	} else if len(r.Endpoints) > 0 {
 		if e := slices.MaxFunc(r.Endpoints, func(a, b simulate.Endpoint) int { return cmp.Compare(a.Share, b.Share) }); e.Share > 0 {
-			f.Figures = append(f.Figures, shareFigure("Hottest endpoint", e.Share, e.Address+rate(e.Rate, r.RPS)))
+			f.Figures = append(f.Figures, shareFigure("Busiest endpoint", e.Share, e.Address+rate(e.Rate, r.RPS)))
 		}
 	}
 	return f
@@ -200,8 +202,9 @@ func (c column) shareOf(e *simulate.Endpoint) float64 {
 	return 0
 }
 
-// resultStatus names the most serious problem of a result, or its size if it has none.
-func resultStatus(r *simulate.Result) htmlreport.Cell {
-	p := newAnswer(r, nil, scenario.ResultContext{}, Options{}).problem()
-	return htmlreport.Cell{Text: p.status, Alert: p.severity > 0}
+// statusCell has the claim in a few words, or else the number of endpoints.
+func (a *answer) statusCell() htmlreport.Cell {
+	return htmlreport.Cell{Text: cmp.Or(a.status(), escape.Count(len(a.Endpoints), "endpoint")), Alert: a.hasProblem()}
 }
+
+func resultStatus(r *simulate.Result) htmlreport.Cell { return answerFor(r).statusCell() }

@@ -17,14 +17,14 @@ type resultGroup struct {
 	id      string // of the section; empty if the page has no room for it
 }
 
-// groupResults returns the groups with the worst first. Routes are merged only if there are many.
+// groupResults keeps the order of the answers. Routes are merged only if there are many.
 func groupResults(answers []*answer) []*resultGroup {
 	var groups []*resultGroup
 	byKey := map[string]*resultGroup{}
 	for _, a := range answers {
 		g := &resultGroup{members: []*answer{a}}
 		if a.Route != nil && len(answers) > htmlreport.OpenSections {
-			key := trafficKey(a.Result) + trafficKey(a.before) + a.problem().details
+			key := trafficKey(a.Result) + trafficKey(a.before) + fmt.Sprint(a.claim, subject{a}.facts(nil))
 			if same := byKey[key]; same != nil && sameEndpoints(same.members[0].Result, a.Result) && sameEndpoints(same.members[0].before, a.before) {
 				same.members = append(same.members, a)
 				continue
@@ -33,7 +33,7 @@ func groupResults(answers []*answer) []*resultGroup {
 		}
 		groups = append(groups, g)
 	}
-	return worstFirst(groups, func(g *resultGroup) float64 { return g.members[0].problem().severity })
+	return groups
 }
 
 // withoutRoute returns a copy of a result without the parts that name its route.
@@ -72,7 +72,7 @@ func destination(r *simulate.Result) string {
 	var parts []string
 	for _, c := range r.Clusters {
 		if c.Share < 1 {
-			parts = append(parts, c.Name+" "+phrase.PercentColumn(c.Share))
+			parts = append(parts, c.Name+" "+phrase.Share(c.Share))
 		} else {
 			parts = append(parts, c.Name)
 		}
@@ -121,7 +121,7 @@ func overview(groups []*resultGroup) *htmlreport.Table {
 			links = append(links, g.id)
 		}
 	}
-	g := overviewGrid(inHTML, rows, func(a *answer) string { return a.problem().status })
+	g := overviewGrid(inHTML, rows)
 	g.title = "Overview, worst first"
 	table := g.html()
 	for i, link := range links {

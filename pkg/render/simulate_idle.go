@@ -7,12 +7,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// hostReason says why a host gets no requests, or that its requests fail. It names the columns if they differ.
-func (t shareTable) hostReason(key endpointKey) string {
+const overCapacityRemark = "over capacity"
+
+// hostReason says why a host gets no requests, that they fail, or that it gets too many. It names the columns if they differ.
+func (t shareTable) hostReason(key endpointKey) (text string, differs bool) {
 	var reasons, named []string
 	for _, c := range t {
 		reason := ""
 		if e := c.endpoints[key]; e != nil {
+			if c.overloaded[e.Address] {
+				return overCapacityRemark, false
+			}
 			reason = hostReason(c.result, e)
 		}
 		reasons = append(reasons, reason)
@@ -21,9 +26,9 @@ func (t shareTable) hostReason(key endpointKey) string {
 		}
 	}
 	if len(slices.Compact(reasons)) == 1 {
-		return reasons[0]
+		return reasons[0], false
 	}
-	return strings.Join(named, ", ")
+	return strings.Join(named, ", "), true
 }
 
 func hostReason(r *simulate.Result, e *simulate.Endpoint) string {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -76,7 +75,7 @@ func describeHottest(r *simulate.Result, h *simulate.HostLoad) string {
 			busiest = e
 		}
 	}
-	return joinNonEmpty(", ", h.Address, phrase.PercentColumn(h.Share)+rate(h.Rate, r.RPS), meansOf(r).compared(busiest))
+	return joinNonEmpty(", ", h.Address, phrase.Share(h.Share), meansOf(r).compared(busiest))
 }
 
 // extremes names the hosts with the largest and the smallest share, among those that get requests. It is empty if their
@@ -99,27 +98,14 @@ func extremes(r *simulate.Result) string {
 	if most == nil || most.Share-least.Share < roundingError {
 		return ""
 	}
-	largest := joinNonEmpty(", ", most.Address, phrase.PercentColumn(most.Share), meansOf(r).compared(most))
-	return fmt.Sprintf("largest share: %s; smallest: %s, %s", largest, least.Address, phrase.PercentColumn(least.Share))
+	largest := joinNonEmpty(", ", most.Address, phrase.Share(most.Share), meansOf(r).compared(most))
+	return fmt.Sprintf("largest share: %s; smallest: %s, %s", largest, least.Address, phrase.Share(least.Share))
 }
 
 // servingEndpoints returns the endpoints that get requests.
 func servingEndpoints(r *simulate.Result) []*simulate.Endpoint {
 	serving, _ := partition(pointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Share > 0 })
 	return serving
-}
-
-// shareRange describes the shares of the endpoints that get requests in a few words.
-func shareRange(r *simulate.Result) string {
-	shares := grouping.Map(servingEndpoints(r), func(e *simulate.Endpoint) float64 { return e.Share })
-	switch len(shares) {
-	case 0:
-		return "no host gets requests"
-	case 1:
-		return phrase.Percent(shares[0]) + " to one host"
-	}
-	bounds := slices.Compact([]string{phrase.Percent(slices.Min(shares)), phrase.Percent(slices.Max(shares))})
-	return strings.Join(bounds, " to ") + " per host"
 }
 
 // lacksHealth reports whether a result has hosts, and neither the input nor a what-if says how any of them is.

@@ -2,170 +2,139 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
-
-// ranked puts the worst problems first, and then the results with few healthy hosts or a hot one.
-func ranked(answers []*answer) []*answer {
-	return worstFirst(answers, func(a *answer) float64 {
-		if a.mayNeedNoHosts() && !a.hasProblem() {
-			return 0
-		}
-
-		harmsTraffic := a.hasProblem() && a.consequence.severity > 0
-		if harmsTraffic || len(a.Endpoints) == 0 {
-			return a.problem().severity - 1
-		}
-		return max(a.problem().severity-1, 0) - *healthyCell(a.Result).value/hotness(a.Result)
-	})
-}
-
-// status is what a row of the overview says in text and Markdown, where no section has the details. Among many rows, one
-// without anything notable only gives the range of its shares.
-func (a *answer) status(amongMany bool) string {
-	shares := a.consequence.details
-	isLoss := a.consequence.severity >= drops && a.consequence.severity < violates
-	isPresentLoss := isLoss && len(a.Failures) == 0
-	hasShortForm := isPresentLoss || a.mayNeedNoHosts()
-	switch times := hotness(a.Result); {
-	case amongMany && hasShortForm:
-		shares = a.consequence.status
-	case a.notable || a.consequence.severity > 0 || !hasShares(a.Result):
-	case times > 1:
-		shares = fmt.Sprintf("one host gets %.0f times the mean", times)
-	case amongMany:
-		shares = shareRange(a.Result)
-	case len(a.Endpoints) == 1:
-		shares = "100% to " + a.Endpoints[0].Address
-	}
-
-	if a.refusal == nil {
-		return withoutRepeatedRegion(shares)
-	}
-	return joinNonEmpty("; ", a.refusal.status, affixes{before: a.refusal.premise + ", "}.around(shares))
-}
 
 // rowKind is equal for the rows of an overview of which one can stand for the others.
 type rowKind struct {
-	problem, loss          string
-	notable, hot, untraced bool
+	own, shares claimKind
+	isUneven    bool
 }
 
-func (a *answer) kind() rowKind {
-	return rowKind{a.problem().kind(), worstProblem(a.Result).kind(), a.notable, hotness(a.Result) > 1, a.isUntraced()}
+func (a *answer) rowKind() rowKind {
+	return rowKind{a.clusterRank().kind, a.claim.kind, hotness(a.Result) > 1}
 }
 
-// standsOut reports whether the status of a row adds to a headline that finds no lost requests.
-func (a *answer) standsOut() bool {
-	return a.hasProblem() || a.notable || a.isUntraced() || hotness(a.Result) > 1
+// overviewTable has one row for each answer.
+type overviewTable struct {
+	grid
+	answers []*answer
 }
 
-// overviewGrid has one row for each answer. Text and Markdown have no section for it, so their rows have more figures.
-func overviewGrid(m medium, rows []*answer, status func(*answer) string) grid {
-	g := grid{overflow: wrapLastColumn}
-	add := columnsOf(&g, rows)
-	column := func(title string, cell func(*answer) gridCell) {
-		add(title, func(a **answer) gridCell { return cell(*a) })
+func (t *overviewTable) add(title string, cell func(*answer) gridCell) {
+	t.header = append(t.header, title)
+	for i, a := range t.answers {
+		t.rows[i] = append(t.rows[i], cell(a))
 	}
-	columnIfVaries := func(title string, always bool, text func(*answer) string) {
-		if always || len(groupBy(rows, text)) > 1 {
-			column(title, func(a *answer) gridCell { return textCell(text(a)) })
+}
+
+// addText adds a column if its texts differ, or in any case.
+func (t *overviewTable) addText(title string, always bool, text func(*answer) string) {
+	if always || len(groupBy(t.answers, text)) > 1 {
+		t.add(title, func(a *answer) gridCell { return textCell(text(a)) })
+	}
+}
+
+func (t *overviewTable) has(test func(*answer) bool) bool {
+	return slices.ContainsFunc(t.answers, test)
+}
+
+func overviewGrid(m medium, answers []*answer) grid {
+	t := overviewTable{answers: answers}
+	t.rows = make([][]gridCell, len(answers))
+	t.overflow = fewerColumns
+	t.spare = []string{"healthy", "endpoints", "policy", "destination"}
+
+	t.addText(subject(answers).noun(), true, (*answer).name)
+	for _, namesakes := range groupBy(answers, (*answer).name) {
+		if len(groupBy(namesakes, func(a *answer) string { return a.File })) > 1 {
+			t.addText("file", true, func(a *answer) string { return a.File })
+			break
 		}
 	}
+	t.addText("client", false, func(a *answer) string { return clientTitle(a.Client) })
 
-	name := func(a *answer) gridCell { return textCell(a.name()) }
-	if slices.ContainsFunc(rows, func(a *answer) bool { return a.Route != nil }) {
-		column("route", name)
-		columnIfVaries("match", m == inHTML, func(a *answer) string { return routeMatch(a.Result) })
-		column("destination", func(a *answer) gridCell { return textCell(destination(a.Result)) })
+	if answers[0].Route != nil {
+		t.addText("match", m == inHTML, func(a *answer) string { return routeMatch(a.Result) })
+		t.addText("destination", true, func(a *answer) string { return destination(a.Result) })
 	} else {
-		column("cluster", name)
-		if m == inHTML || slices.ContainsFunc(rows, func(a *answer) bool { return len(a.Endpoints) > 1 }) {
-			columnIfVaries("policy", m == inHTML, func(a *answer) string { return a.Policy })
-		}
-		switch withShares, _ := partition(rows, func(a *answer) bool { return hasShares(a.Result) }); {
-		case slices.ContainsFunc(withShares, func(a *answer) bool { return len(a.Endpoints) > 0 && !lacksHealth(a.Result) }):
-			column("healthy", func(a *answer) gridCell { return healthyCell(a.Result) })
-		case len(withShares) > 0:
-			column("hosts", func(a *answer) gridCell { return hostsCell(a.Result) })
-		}
+		t.addClusterColumns(m)
 	}
+	t.addLoadColumns()
 
-	columnIfVaries("client", false, func(a *answer) string { return clientTitle(a.Client) })
-	if m != inHTML {
-		addRequestedFigures(column, rows)
+	if t.has(func(a *answer) bool { return a.status() != "" }) {
+		t.add("status", func(a *answer) gridCell { return textCell(a.status()).alertIf(a.hasProblem()) })
 	}
-	if m == inHTML || len(rows) <= manyItems || slices.ContainsFunc(rows, (*answer).standsOut) {
-		column("status", func(a *answer) gridCell { return textCell(status(a)).alertIf(a.hasProblem()) })
-	} else {
-		g.overflow = namesAbove
-	}
-	return g
+	return t.grid
 }
 
-// addRequestedFigures adds a column for each of --compare, --fleet and --rps.
-func addRequestedFigures(column func(string, func(*answer) gridCell), rows []*answer) {
-	if rows[0].before != nil {
-		column("moved", func(a *answer) gridCell { return shareCell(diff.MovedTraffic(a.before, a.Result)) })
+func (t *overviewTable) addClusterColumns(m medium) {
+	if m == inHTML || subject(t.answers).isSplit() {
+		t.addText("policy", m == inHTML, func(a *answer) string { return a.Policy })
 	}
-	if slices.ContainsFunc(rows, func(a *answer) bool { return a.Fleet != nil }) {
-		column("cross-zone", func(a *answer) gridCell { return shareCell(cmp.Or(a.Fleet, &simulate.Fleet{}).CrossZone) })
+
+	switch {
+	case t.has(func(a *answer) bool { return len(a.Endpoints) > 0 && !lacksHealth(a.Result) }):
+		t.add("healthy", func(a *answer) gridCell { return healthyCell(a.Result) })
+	case t.has(func(a *answer) bool { return hasShares(a.Result) }):
+		t.add("endpoints", func(a *answer) gridCell { return hostsCell(a.Result) })
 	}
-	if slices.ContainsFunc(rows, func(a *answer) bool { return a.RPS > 0 }) {
-		column("hottest host", func(a *answer) gridCell {
-			most := 0.0
-			for i := range a.Endpoints {
-				most = max(most, a.Endpoints[i].Share, a.Endpoints[i].ShareUnderLoad())
+}
+
+// addLoadColumns adds the traffic between zones, and the load of the busiest endpoint.
+func (t *overviewTable) addLoadColumns() {
+	if t.has(func(a *answer) bool { return a.Fleet != nil && a.claim.kind != crossZones }) {
+		t.add("cross-zone", func(a *answer) gridCell { return shareCell(a.measure(claim{kind: crossZones})) })
+	}
+
+	addLoad := func(title string, share func(*answer) float64) {
+		t.add(title, func(a *answer) gridCell {
+			if len(a.Endpoints) == 0 {
+				return numberCell("-", 0)
 			}
-			return figureCell(perSecond(most*a.RPS) + "/s")
+			return loadCell(share(a), a.RPS)
 		})
 	}
+	peak := func(a *answer) float64 { return a.peak().share }
+
+	switch {
+	case t.has((*answer).isWhatIf):
+		addLoad("busiest before", func(a *answer) float64 { return busiestShare(cmp.Or(a.before, a.Result)) })
+		addLoad("after", peak)
+	case t.has((*answer).asksForLoad), t.answers[0].Route == nil && subject(t.answers).isSplit():
+		addLoad("busiest", peak)
+	}
 }
 
-// overviewBlocks gives some of all answers one row each, and lists their refusals. stated, which may be nil, is not repeated.
-func overviewBlocks(m medium, answers, all []*answer, stated *objection) (page blocks) {
-	if len(answers) == 0 {
-		return nil
-	}
-
-	rows := ranked(answers)
-	withoutShares, _ := partition(rows, func(a *answer) bool { return !hasShares(a.Result) })
+// overviewBlocks gives the first of the ranked subjects one row for each client, and lists their refusals. stated, which may be
+// nil, is not repeated.
+func overviewBlocks(m medium, subjects []subject, stated *objection) blocks {
+	rows := slices.Concat(subjects...)
 	limit := overviewRows
-	switch {
-	case len(withoutShares) > limit: // their rows say nothing but that
-		limit = min(limit, fewItems+len(rows)-len(withoutShares))
-	case len(rows) <= maxTreeRows:
-		limit = 0
+	if withShares := len(rows.withShares()); len(rows)-withShares > limit { // the other rows say nothing but that
+		limit = min(limit, fewItems+withShares)
 	}
-	shown, rest := shortlist(rows, limit, (*answer).kind)
+	shown, rest := shortlist(rows, limit, (*answer).rowKind)
+	if len(shown) > overviewRows {
+		shown, rest = shown[:overviewRows], append(rest, shown[overviewRows:]...)
+	}
 
-	table := overviewGrid(m, shown, func(a *answer) string {
-		isAmbiguous := slices.ContainsFunc(all, func(other *answer) bool { return other.name() == a.name() && other.File != a.File })
-		if isAmbiguous {
-			return a.status(len(rows) > manyItems) + " (" + a.File + ")"
-		}
-		return a.status(len(rows) > manyItems)
-	})
-	if len(rows) > manyItems || !isSmall(rows) {
-		noun, flag := unitOfAnswers(answers)
+	table := overviewGrid(m, shown)
+	if len(rest) > 0 || rows.isSplit() {
+		noun, flag := unitOfAnswers(rows)
 		troubled, _ := partition(rest, (*answer).hasProblem)
 		table.footer = overviewFooter(len(rest), len(troubled), noun, flag)
 	}
-	page.add(gap{}, table, gap{})
-
-	return append(page, refusalBlocks(rows, stated)...)
+	return append(blocks{gap{}, table, gap{}}, refusalBlocks(rows, stated)...)
 }
 
 // refusalBlocks lists the refusals of some answers, except stated, which may be nil.
 func refusalBlocks(rows []*answer, stated *objection) (page blocks) {
 	var refusals []remark
 	for _, a := range rows {
-		if f := a.refusal; f != nil && !f.is(stated) {
+		if f := a.refusal; f != nil && f != stated && !f.is(stated) {
 			refusals = append(refusals, remark{diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, a.name()})
 		}
 	}

@@ -13,26 +13,30 @@ import (
 
 // objection says why a client does not use a configuration, or why it cannot be simulated.
 type objection struct {
-	problem
-	client  string
-	cause   *diag.Finding // may be nil
-	premise string        // under which the shares hold, if there are any
-	reasons []string
-	notes   diag.Notes
+	kind      claimKind
+	statement string // the claim
+	status    string // the claim in a row of an overview
+	client    string
+	cause     *diag.Finding // may be nil
+	premise   string        // under which the shares hold, if there are any
+	reasons   []string
+	notes     diag.Notes
 }
 
 // refusalOf returns nil if the client accepts the configuration of a result.
 func refusalOf(r *simulate.Result, context scenario.ResultContext, o Options) *objection {
 	switch {
 	case r.Verdict == string(diag.NotApplicable):
-		return &objection{problem: problem{status: "not simulated", details: verdictSentence(r.Client, r.Verdict, "this configuration", r.Message)}}
+		statement := verdictSentence(r.Client, r.Verdict, "this configuration", "")
+		return &objection{kind: notSimulated, statement: statement, status: "not simulated", reasons: []string{r.Message}}
 	case !r.Accepted():
 		return rejection(r, context, o)
 	case context.Obstacle != nil:
 		cause := context.Obstacle
-		f := &objection{client: r.Client, cause: cause, premise: "without that error", notes: hintNotes(cause)}
-		f.problem = problem{refused, "rejected", obstacle.Effect(cause) + ": " + cause.Message}
-		return f
+		return &objection{
+			kind: clientRejects, statement: obstacle.Effect(cause), status: "rejected", client: r.Client, cause: cause,
+			premise: "without that error", reasons: []string{cause.Message}, notes: hintNotes(cause),
+		}
 	}
 	return nil
 }
@@ -42,12 +46,14 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	if r.Route != nil || len(r.Clusters) > 0 || context.InBootstrap {
 		object = "this configuration"
 	}
-	f := &objection{client: r.Client, cause: r.Cause, premise: "if " + clientTitle(r.Client) + " accepted it", notes: hintNotes(r.Cause)}
-	f.problem = problem{refused, refusalStatus(r.Verdict), verdictSentence(r.Client, r.Verdict, object, causeText(r))}
+	f := &objection{
+		kind: clientRejects, statement: verdictSentence(r.Client, r.Verdict, object, ""), status: refusalStatus(r.Verdict), client: r.Client, cause: r.Cause,
+		premise: "if " + clientTitle(r.Client) + " accepted it", reasons: []string{phrase.ClientMessage(causeText(r))}, notes: hintNotes(r.Cause),
+	}
 
 	grpcDiffers := ""
 	if r.Cause != nil && r.Cause.Rule == "drop-overloads-multiple" { // its hint recommends the shares that follow
-		f.details = verdictSentence(r.Client, r.Verdict, object, "") + ", because it supports only one drop category"
+		f.reasons = []string{"it supports only one drop category"}
 		f.notes, grpcDiffers = nil, "gRPC supports several categories"
 	}
 	if o.Verbose && r.Message != causeText(r) {
@@ -60,7 +66,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 		way = wayToShares(r, "--force")
 	case !hasShares(substitute.Result):
 		next := joinNonEmpty(" ", causeText(substitute.Result), affixes{"(", ")"}.around(obstacle.Place(substitute.Result.Cause)))
-		f.reasons = append(f.reasons, sentence("There is another error: "+next))
+		f.reasons = append(f.reasons, "there is another error: "+next)
 		way = wayToShares(substitute.Result, "--as-documented --force")
 	case substitute.AsDocumented:
 		f.premise = "as the API documents it"
@@ -72,6 +78,13 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 		f.notes.Add(diag.Note{Code: "after-rejection", Text: text})
 	}
 	return f
+}
+
+func refusalStatus(verdict string) string {
+	if verdict == string(diag.Rejected) {
+		return "rejected"
+	}
+	return "verdict: " + verdict
 }
 
 // hintNotes returns the hint of a finding, which may be nil, with its place.
@@ -141,5 +154,5 @@ func (f *objection) is(other *objection) bool {
 
 // String returns the refusal with its place.
 func (f *objection) String() string {
-	return oneLine(f.details) + affixes{" (", ")"}.around(obstacle.Place(f.cause))
+	return oneLine(joinNonEmpty(": ", f.statement, f.reasons[0])) + affixes{" (", ")"}.around(obstacle.Place(f.cause))
 }

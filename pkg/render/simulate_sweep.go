@@ -11,7 +11,6 @@ import (
 	"github.com/guptarohit/asciigraph"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -24,7 +23,8 @@ type Sweeps struct {
 	Sweeps []*simulate.Sweep
 	// Rejected are the results of what the client does not take, so that there is no curve.
 	Rejected []*simulate.Result
-	Notes    []string // as in Simulation
+	Notes    []string         // as in Simulation
+	Context  scenario.Context // as in Simulation
 }
 
 type jsonSweeps struct {
@@ -89,7 +89,7 @@ func seriesOf(s *simulate.Sweep) []series {
 		}
 	}
 	for i := range s.Priorities {
-		add(printable(levelName(s, i, "priority ")), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
+		add(printable(levelName(s, i)), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
 	}
 	add("unavailable", false, func(at *simulate.SweepPoint) float64 { return at.Unavailable })
 	add("dropped", false, func(at *simulate.SweepPoint) float64 { return at.Dropped })
@@ -130,78 +130,29 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 // page describes each sweep in turn, with a chart in characters.
 func (s *Sweeps) page(m medium, o Options) (page blocks) {
 	s, shared := s.withNotesOnce(o)
-	rejected := s.rejected(o)
-	head := s.headline(rejected)
-	page = head.blocks()
-	for _, sweep := range s.Sweeps {
-		selected := escape.Count(sweep.Selected, "endpoint")
-		detail := fmt.Sprintf("%s, failing %s (%s)", sweep.Client, sweep.Selector, selected)
-		page.add(heading{title: sweep.Name, detail: detail}, gap{}, textChart(sweep, o.Color), gap{})
-		page.add(sweepBlocks(sweep, ""))
-	}
-	if len(s.Sweeps) > 0 || len(rejected) > 1 {
-		page.add(overviewBlocks(m, rejected, rejected, head.refusal))
-	}
-	shared = append(shared, foldRemarks(remarksOf(notedAnswers(rejected, o)))...)
-	return append(page, closingNotes(m, shared, s.Notes))
-}
-
-func (s *Sweeps) rejected(o Options) []*answer { return (&Simulation{Results: s.Rejected}).answers(o) }
-
-// headline names a rejected assignment, or else the sweep that panics or loses requests with the fewest failures.
-func (s *Sweeps) headline(rejected []*answer) (h headline) {
-	if len(rejected) > 0 {
-		if worst := ranked(rejected)[0]; worst.hasProblem() || len(s.Sweeps) == 0 {
-			return groupHeadline([]*answer{worst}, scenario.Condition{}, nil)
-		}
-	}
-	if len(s.Sweeps) == 0 {
-		return headline{text: "Nothing was simulated"}
-	}
-	condition := labelled("with", strings.Join(s.Sweeps[0].WhatIfs, " "))
-	names := slices.Compact(grouping.Map(s.Sweeps, func(sweep *simulate.Sweep) string { return sweep.Name }))
-	h.text = phrase.List(names, phrase.Few) + ": " + joinNonEmpty(", ", condition, "no step causes panic mode or leaves requests without an endpoint")
-	if len(s.Sweeps) == 1 {
-		h.text = joinNonEmpty("; ", h.text, describeFirstFailover(s.Sweeps[0]))
+	for _, sweep := range s.headlined(o) {
+		page.add(sweep.blocks(), gap{}, textChart(sweep.Sweep, o.Color), gap{}, sweepBlocks(sweep.Sweep, ""))
 	}
 
-	var first *simulate.SweepPoint
-	for _, sweep := range s.Sweeps {
-		at := slices.IndexFunc(sweep.Points, func(p simulate.SweepPoint) bool { return len(p.Panic) > 0 || p.Unavailable > 0 })
-		if at < 0 || first != nil && first.Percent <= sweep.Points[at].Percent {
-			continue
-		}
-		first = &sweep.Points[at]
-		effect := "panic mode ignores health"
-		if first.Unavailable > 0 {
-			effect = phrase.Percent(first.Unavailable) + " of requests find no endpoint"
-		}
-		failed := fmt.Sprintf("once %d of %s fail", first.Failed, escape.Count(sweep.Selected, "selected endpoint"))
-		h = headline{text: sweep.Name + ": " + joinNonEmpty(", ", condition, failed, effect), alert: true}
+	unswept, leads := s.unswept(o)
+	body, texts := unswept.page(m)
+	switch {
+	case leads:
+		page = append(body, page...)
+	case len(s.Rejected) > 0:
+		page.add(body...)
 	}
-	return h
-}
-
-// describeFirstFailover names the first step at which a priority gains requests. It is empty if there is none.
-func describeFirstFailover(s *simulate.Sweep) string {
-	for _, point := range s.Points {
-		for i, share := range point.Shares {
-			if share > s.Points[0].Shares[i]+roundingError {
-				return fmt.Sprintf("requests move to %s with %d of %s down", levelName(s, i, "priority "), point.Failed, escape.Count(s.Selected, "selected endpoint"))
-			}
-		}
-	}
-	return ""
+	return append(page, closingNotes(m, append(shared, texts...), s.Notes))
 }
 
 // sweepBlocks says where panic mode applies, and lists the points under a title, which may be empty.
 func sweepBlocks(s *simulate.Sweep, title string) (page blocks) {
 	for _, r := range panicRanges(s) {
-		failed := phrase.Percent(r[0] / 100)
+		failed := phrase.Share(r[0] / 100)
 		if r[1] > r[0] {
-			failed += " to " + phrase.Percent(r[1]/100)
+			failed += " to " + phrase.Share(r[1]/100)
 		}
-		page.add(paragraph{text: painted("panic mode with "+failed+" failed: health is ignored", yellow)}, gap{})
+		page.add(paragraph{text: painted("panic mode with "+failed+" unhealthy: health is ignored", yellow)}, gap{})
 	}
 	points := sweepGrid(s)
 	points.title = title
@@ -258,9 +209,9 @@ func textChart(s *simulate.Sweep, color bool) verbatim {
 
 const axisTitle = "      share of all requests as the selected endpoints fail"
 
-// levelName names the i-th priority of a sweep, with a prefix such as "P" before its number.
-func levelName(s *simulate.Sweep, i int, prefix string) string {
-	name := fmt.Sprintf("%s%d", prefix, s.Priorities[i])
+// levelName names the i-th priority of a sweep.
+func levelName(s *simulate.Sweep, i int) string {
+	name := priorityName(s.Priorities[i])
 	if len(s.Clusters) > 0 {
 		return s.Clusters[i] + " " + name
 	}
@@ -269,17 +220,17 @@ func levelName(s *simulate.Sweep, i int, prefix string) string {
 
 // sweepGrid has one row per point.
 func sweepGrid(s *simulate.Sweep) grid {
-	var g grid
+	g := grid{overflow: fewerColumns}
 	column := columnsOf(&g, s.Points)
-	column("failed", func(p *simulate.SweepPoint) gridCell { return countCell(p.Failed) })
+	column("unhealthy", func(p *simulate.SweepPoint) gridCell { return countCell(p.Failed) })
 	column("percent", func(p *simulate.SweepPoint) gridCell {
 		return numberCell(phrase.PercentColumn(p.Percent/100), p.Percent)
 	})
 	for i := range s.Priorities {
-		column(levelName(s, i, "P"), func(p *simulate.SweepPoint) gridCell { return shareCell(p.Shares[i]) })
+		column(levelName(s, i), func(p *simulate.SweepPoint) gridCell { return shareCell(p.Shares[i]) })
 	}
 	column("dropped", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Dropped) })
-	column("unavailable", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Unavailable).alertIf(p.Unavailable > 0) })
+	column("no endpoint", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Unavailable).alertIf(p.Unavailable > 0) })
 	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.LocalReply > 0 }) {
 		column("local reply", func(p *simulate.SweepPoint) gridCell { return shareCell(p.LocalReply) })
 	}
@@ -289,14 +240,13 @@ func sweepGrid(s *simulate.Sweep) grid {
 	if !slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.CrossZone == nil }) {
 		column("cross-zone", func(p *simulate.SweepPoint) gridCell { return shareCell(*p.CrossZone) })
 	}
-	column("hottest", func(p *simulate.SweepPoint) gridCell { return shareCell(p.MaxEndpoint) })
-	column("panic", func(p *simulate.SweepPoint) gridCell { return textCell(panics(p)) })
+	column("busiest", func(p *simulate.SweepPoint) gridCell { return shareCell(p.MaxEndpoint) })
+	column("panic", func(p *simulate.SweepPoint) gridCell { return textCell(strings.Join(panics(p, "priority "), ", ")) })
 	return g
 }
 
-// panics names the priorities of a point that are in panic.
-func panics(p *simulate.SweepPoint) string {
-	var names []string
+// panics names the priorities of a point that are in panic, with a prefix before their numbers.
+func panics(p *simulate.SweepPoint, prefix string) (names []string) {
 	for _, level := range p.Panic {
 		var clusters []string
 		for _, l := range p.Localities {
@@ -304,9 +254,9 @@ func panics(p *simulate.SweepPoint) string {
 				clusters = append(clusters, l.Cluster)
 			}
 		}
-		names = append(names, joinNonEmpty(" ", strings.Join(slices.Compact(clusters), ","), fmt.Sprintf("P%d", level)))
+		names = append(names, joinNonEmpty(" ", strings.Join(slices.Compact(clusters), ","), fmt.Sprintf("%s%d", prefix, level)))
 	}
-	return strings.Join(names, " ")
+	return names
 }
 
 func (s *Sweeps) csv(w io.Writer) error {
@@ -327,7 +277,7 @@ func (s *Sweeps) csv(w io.Writer) error {
 			p := &sweep.Points[i]
 			for j, level := range sweep.Priorities {
 				row := []string{sweep.Name, sweep.File, sweep.Client, sweep.Selector, strconv.Itoa(p.Failed), number(p.Percent), strconv.FormatUint(uint64(level), 10),
-					number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), panics(p), clusters[j]}
+					number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), strings.Join(panics(p, "P"), " "), clusters[j]}
 				_ = out.Write(escape.CSVRow(withWhatIfs(row[:width], sweep.WhatIfs)))
 			}
 		}

@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -22,14 +23,25 @@ func (s *Sweeps) html(w io.Writer, o Options) error {
 	s, shared := s.withNotesOnce(o)
 	page.Notes = s.Notes
 	page.Assumptions = shared
-	for _, sweep := range s.Sweeps {
-		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
+
+	sweeps := s.headlined(o)
+	for _, sweep := range sweeps {
+		section := sweepSection(sweep.Sweep, max(maxFrames/len(sweeps), minFrames))
+		if len(sweeps)+len(s.Rejected) > 1 {
+			section.Lead = sweep.html()
+		}
+		page.Sections = append(page.Sections, section)
 	}
-	rejected := s.rejected(o)
-	for _, a := range rejected {
+
+	unswept, leads := s.unswept(o)
+	for _, a := range slices.Concat(unswept.all...) {
 		page.Sections = append(page.Sections, a.section())
 	}
-	page.Lead = s.headline(rejected).lead()
+	if leads {
+		page.Lead = unswept.lead().html()
+	} else {
+		page.Lead = sweeps[0].html()
+	}
 	return withGaps(page, o).Write(w)
 }
 
@@ -40,18 +52,18 @@ func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 	}
 	addToHTML(&section, sweepBlocks(s, "Steps"))
 	if ranges := panicRanges(s); len(ranges) > 0 {
-		section.Status = htmlreport.Cell{Text: "panic at " + phrase.Percent(ranges[0][0]/100) + " failed", Alert: true}
+		section.Status = htmlreport.Cell{Text: "panic at " + phrase.Share(ranges[0][0]/100) + " failed", Alert: true}
 	}
 	frames = min(frames, len(s.Points))
 	for i := range frames {
 		p := &s.Points[i*(len(s.Points)-1)/max(frames-1, 1)]
 		frame := htmlreport.Frame{
-			Label:   fmt.Sprintf("%d of %s failed (%s)", p.Failed, escape.Count(s.Selected, "endpoint"), phrase.Percent(p.Percent/100)),
+			Label:   fmt.Sprintf("%d of %s failed (%s)", p.Failed, escape.Count(s.Selected, "endpoint"), phrase.Share(p.Percent/100)),
 			Percent: p.Percent,
 			Flow:    sweepFlow(s.Name, p),
 			Figures: []htmlreport.Figure{
 				shareFigure("To the selected endpoints", p.Selection, ""), lossFigure("Dropped", p.Dropped, ""),
-				lossFigure("Unavailable", p.Unavailable, ""), shareFigure("Hottest endpoint", p.MaxEndpoint, ""),
+				lossFigure("Unavailable", p.Unavailable, ""), shareFigure("Busiest endpoint", p.MaxEndpoint, ""),
 			},
 		}
 		if p.CrossZone != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -17,15 +18,16 @@ import (
 type shareTable []column
 
 type column struct {
-	title     string
-	result    *simulate.Result
-	isBefore  bool
-	endpoints map[endpointKey]*simulate.Endpoint
-	levels    map[level]*simulate.Priority
+	title      string
+	result     *simulate.Result
+	isBefore   bool
+	endpoints  map[endpointKey]*simulate.Endpoint
+	levels     map[level]*simulate.Priority
+	overloaded map[string]bool // by address
 }
 
 func newColumn(title string, r *simulate.Result, isBefore bool) column {
-	c := column{title, r, isBefore, make(map[endpointKey]*simulate.Endpoint, len(r.Endpoints)), map[level]*simulate.Priority{}}
+	c := column{title, r, isBefore, make(map[endpointKey]*simulate.Endpoint, len(r.Endpoints)), map[level]*simulate.Priority{}, scenario.Overloaded(r)}
 	for i := range r.Endpoints {
 		c.endpoints[keyOf(&r.Endpoints[i])] = &r.Endpoints[i]
 	}
@@ -36,32 +38,56 @@ func newColumn(title string, r *simulate.Result, isBefore bool) column {
 	return c
 }
 
-// newShareTable returns nil if none of the answers has shares.
-func newShareTable(group []*answer) (t shareTable) {
-	for _, a := range group {
-		weighted := a.LocalityWeighted
-		switch {
-		case !hasShares(a.Result):
-		case a.before != nil:
-			t = append(t, newColumn("before", a.before, true), newColumn("after", a.Result, false))
-			isModeUnknown := slices.ContainsFunc(a.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsLocalityMode })
-			if weighted != nil || isModeUnknown && a.before.LocalityWeighted != nil {
-				t = append(t, newColumn("weighted before", cmp.Or(a.before.LocalityWeighted, a.before), true))
-				t = append(t, newColumn("weighted after", cmp.Or(weighted, a.Result), false))
-			}
-		case len(group) > 1:
-			t = append(t, newColumn(a.Client, a.Result, false))
-			if weighted != nil {
-				t = append(t, newColumn(a.Client+", locality-weighted", weighted, false))
-			}
-		case weighted != nil:
-			t = append(t, newColumn("by default", a.Result, false), newColumn("locality-weighted", weighted, false))
-		default:
-			t = append(t, newColumn("share", a.Result, false))
+// alternative is the traffic for one client and weighting. before may be nil.
+type alternative struct {
+	title         string
+	before, after *simulate.Result
+}
+
+// alternatives returns those of the subject's clients that have shares. Without the cluster, Envoy may have two.
+func (s subject) alternatives() (all []alternative) {
+	for _, a := range s.withShares() {
+		own := alternative{clientTitle(a.Client), a.before, a.Result}
+		weighted := alternative{own.title + " weighted", a.before, cmp.Or(a.LocalityWeighted, a.Result)}
+		if len(s) == 1 {
+			own.title, weighted.title = "by default", "locality-weighted"
 		}
+		isModeUnknown := slices.ContainsFunc(a.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsLocalityMode })
+		if a.before != nil && isModeUnknown {
+			weighted.before = cmp.Or(a.before.LocalityWeighted, a.before)
+		}
+
+		all = append(all, own)
+		if weighted.before != own.before || weighted.after != own.after {
+			all = append(all, weighted)
+		}
+	}
+	return all
+}
+
+// newShareTable returns nil if none of the answers has shares. A column "before" holds for the alternatives up to the next one.
+func newShareTable(s subject) (t shareTable) {
+	all := s.alternatives()
+	if len(s) == 1 && len(all) == 1 {
+		all[0].title = "after"
+		if all[0].before == nil {
+			all[0].title = "share"
+		}
+	}
+
+	var shown *simulate.Result
+	for _, each := range all {
+		if each.before != nil && (shown == nil || !shown.SameShares(each.before)) {
+			shown = each.before
+			t = append(t, newColumn("before", shown, true))
+		}
+		t = append(t, newColumn(each.title, each.after, false))
 	}
 	return t
 }
+
+// showsRates reports whether rates take the place of the shares, because there is no room for both.
+func (t shareTable) showsRates() bool { return len(t.described()) > 1 && t.main().result.RPS > 0 }
 
 // described returns the columns whose state the rows show.
 func (t shareTable) described() shareTable {
@@ -85,15 +111,15 @@ func (t shareTable) blocks(showAll bool) blocks {
 		return nil
 	}
 	rows, summarized := t.foldedRows(showAll)
-	g := grid{overflow: namesAbove, ends: make([]rowEnd, len(rows))}
+	g := grid{overflow: fewerColumns, spare: []string{"change", "weight"}, ends: make([]rowEnd, len(rows))}
 	if t.main().result.Unit == simulate.UnitConnections {
 		g.title = connectionsTitle
 	}
 	add := columnsOf(&g, rows)
 	nameTitle, healthTitle := "endpoint", "health"
 	if summarized {
-		nameTitle, healthTitle = "hosts", "healthy"
-		g.footer = joinNonEmpty("; ", unhealthyCounts(t.main().result), extremes(t.main().result), "--show-all lists every host")
+		nameTitle, healthTitle = "endpoints", "healthy"
+		g.footer = joinNonEmpty("; ", unhealthyCounts(t.main().result), extremes(t.main().result), "--show-all lists every endpoint")
 	}
 	add(nameTitle, (*shareRow).nameCell)
 	if slices.ContainsFunc(rows, func(row shareRow) bool { return row.health != "" }) {
@@ -104,12 +130,13 @@ func (t shareTable) blocks(showAll bool) blocks {
 	}
 	t.addShareColumns(add)
 	t.addRateColumns(add)
+	t.addSampleColumns(add)
 	if summarized {
-		add("each host", t.rangeCell)
+		add("per endpoint", t.rangeCell)
 	}
 	hasReasons := slices.ContainsFunc(rows, func(row shareRow) bool { return row.reason != "" })
 	for i, row := range rows {
-		g.ends[i] = rowEnd{remark: row.reason, optional: row.isLevel}
+		g.ends[i] = rowEnd{remark: row.reason, optional: row.isMinor}
 		if len(t) == 1 && onlyShares(t[0].result) && !hasReasons && !summarized {
 			g.ends[i].bar = row.figures[0].share
 		}
@@ -122,13 +149,18 @@ const connectionsTitle = "Shares of new connections"
 type addColumn = func(title string, cell func(*shareRow) gridCell)
 
 func (t shareTable) addShareColumns(add addColumn) {
+	format := phrase.PercentColumn
+	if t.showsRates() {
+		format = func(share float64) string { return phrase.Rate(share * t.main().result.RPS) }
+	}
+
 	for i, c := range t {
-		add(c.title, func(row *shareRow) gridCell { return c.cell(row.figures[i].share) })
+		add(c.title, func(row *shareRow) gridCell { return c.cell(row.figures[i].share, format) })
 		if busyshare.Visible(c.result) {
-			add(busyTitle, func(row *shareRow) gridCell { return c.cell(row.figures[i].busy) })
+			add(busyTitle, func(row *shareRow) gridCell { return c.cell(row.figures[i].busy, format) })
 		}
 		if hasRetries(c.result) {
-			add(attemptsTitle, func(row *shareRow) gridCell { return c.cell(row.figures[i].attempts) })
+			add(attemptsTitle, func(row *shareRow) gridCell { return c.cell(row.figures[i].attempts, format) })
 		}
 	}
 	if t.showsChange() && onlyShares(t.main().result) {
@@ -136,20 +168,34 @@ func (t shareTable) addShareColumns(add addColumn) {
 	}
 }
 
-// addRateColumns adds the columns of --rps and --requests.
+// addRateColumns adds the columns of --rps.
 func (t shareTable) addRateColumns(add addColumn) {
 	i := t.mainIndex()
 	r := t[i].result
-	if r.RPS > 0 {
-		add(rateTitle(r), func(row *shareRow) gridCell {
-			return figureCell(rateRange(row.figures[i].share, row.figures[i].busy, r.RPS))
-		})
+	if r.RPS == 0 || t.showsRates() {
+		return
 	}
-	if r.RPS > 0 && hasRetries(r) {
-		add("attempts/s", func(row *shareRow) gridCell { return figureCell(perSecond(row.figures[i].attempts * r.RPS)) })
+
+	add(rateTitle(r), func(row *shareRow) gridCell {
+		return figureCell(rateRange(row.figures[i].share, row.figures[i].busy, r.RPS))
+	})
+	if hasRetries(r) {
+		add("attempts/s", func(row *shareRow) gridCell { return figureCell(phrase.RateColumn(row.figures[i].attempts * r.RPS)) })
 	}
-	if r.Sample != nil {
-		add("sampled", func(row *shareRow) gridCell { return figureCell(row.sampled(i)) })
+}
+
+// addSampleColumns adds the columns of --requests.
+func (t shareTable) addSampleColumns(add addColumn) {
+	for i, c := range t {
+		if c.isBefore || c.result.Sample == nil {
+			continue
+		}
+
+		title := "sampled"
+		if len(t.described()) > 1 {
+			title += " " + c.title
+		}
+		add(title, func(row *shareRow) gridCell { return figureCell(row.sampled(i)) })
 	}
 }
 
@@ -168,11 +214,11 @@ func rateTitle(r *simulate.Result) string {
 }
 
 // cell is a share in a column; "-" where the client does not take the assignment.
-func (c column) cell(share float64) gridCell {
+func (c column) cell(share float64, format func(float64) string) gridCell {
 	if !hasShares(c.result) {
 		return figureCell("-")
 	}
-	cell := figureCell(phrase.PercentColumn(share))
+	cell := figureCell(format(share))
 	if share == 0 {
 		cell.style = dim
 	}
@@ -191,7 +237,7 @@ func (t shareTable) rangeCell(row *shareRow) gridCell {
 	}
 	format := phrase.PercentColumn
 	if rps := t[i].result.RPS; rps > 0 {
-		format = func(share float64) string { return perSecond(share*rps) + "/s" }
+		format = func(share float64) string { return phrase.Rate(share * rps) }
 	}
 	return figureCell(strings.Join(slices.Compact([]string{format(slices.Min(shares)), format(slices.Max(shares))}), " to "))
 }

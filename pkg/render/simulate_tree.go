@@ -13,6 +13,7 @@ import (
 type shareRow struct {
 	name, health, weight string
 	reason               string
+	isMinor              bool               // the reason holds for only some columns
 	figures              []figures          // by column
 	endpoint             *simulate.Endpoint // of the first described column that has it; nil unless the row is for a host
 	isLevel              bool               // a cluster, a priority or a locality
@@ -82,7 +83,7 @@ func (t shareTable) hostRows() (rows []shareRow) {
 
 func (t shareTable) hostRow(e *simulate.Endpoint, described shareTable) shareRow {
 	row := shareRow{name: e.Address, health: e.Health, weight: fmt.Sprint(e.Weight), endpoint: e, figures: make([]figures, len(t))}
-	row.reason = described.hostReason(keyOf(e))
+	row.reason, row.isMinor = described.hostReason(keyOf(e))
 	for i, c := range t {
 		own := c.endpoints[keyOf(e)]
 		if own == nil {

@@ -30,7 +30,7 @@ func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) 
 		return rows, false
 	}
 	if own, others := partition(tree, shareRow.isHost); len(own) > 0 {
-		tree = append(others, levelRow("all hosts", own))
+		tree = append(others, levelRow("all endpoints", own))
 	}
 	tree = summarize(tree)
 	if rows = flatten(tree, 0); len(rows) > maxTreeRows {

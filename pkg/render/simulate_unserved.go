@@ -38,7 +38,7 @@ func (t shareTable) dropRows(cluster string) (rows []shareRow) {
 // unserved holds the shares of the other requests that reach no endpoint, in the order of unservedNames.
 type unserved [3]float64
 
-var unservedNames = [len(unserved{})]string{"unavailable", "answered by the proxy", "not traced"}
+var unservedNames = [len(unserved{})]string{"no endpoint", "answered by the proxy", "not traced"}
 
 // unservedOutside returns what a result loses outside its clusters, which have rows of their own.
 func unservedOutside(r *simulate.Result) unserved {

@@ -13,7 +13,7 @@ import (
 
 // detect sets the flags that Envoy's own checks give to the unreachable hosts in the steady state.
 func (s *run) detect(in *envoy.Input, names resolved) {
-	if len(s.unreachable) == 0 {
+	if len(s.unreachable) == 0 || s.o.BeforeDetection {
 		return
 	}
 

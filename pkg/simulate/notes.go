@@ -61,7 +61,7 @@ func (r *Result) noteSource(code, what, file string) {
 
 func (r *Result) noteMissed() {
 	for _, m := range r.Missed {
-		r.note(codeSelectsNothing, "%s", m.Err)
+		r.AddNotes(diag.Note{Code: codeSelectsNothing, Text: m.Err.Error(), Routine: true}) // it may select endpoints of other clusters
 	}
 }
 

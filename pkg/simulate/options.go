@@ -73,6 +73,8 @@ type Options struct {
 	Busy bool
 	// Outcome asks for Result.Outcome. An Unreachable change implies it.
 	Outcome bool
+	// BeforeDetection computes the state in which Envoy has not yet detected any endpoint of an Unreachable change.
+	BeforeDetection bool
 	// Progress, if set, is called from time to time with the number of Requests simulated since the previous call.
 	Progress func(requests int64)
 

@@ -15,3 +15,20 @@ func RateColumn(perSecond float64) string {
 	}
 	return strconv.FormatFloat(perSecond, 'g', 2, 64)
 }
+
+// ExactRate formats a rate that the user wrote, such as a limit.
+func ExactRate(perSecond float64) string { return strconv.FormatFloat(perSecond, 'g', 10, 64) + "/s" }
+
+// RateBeside is like Rate, but has as many decimals as it takes to tell the rate from a limit.
+func RateBeside(perSecond, limit float64) string {
+	if Rate(perSecond) != Rate(limit) {
+		return Rate(perSecond)
+	}
+
+	for decimals := 1; decimals <= 6; decimals++ {
+		if text := strconv.FormatFloat(perSecond, 'f', decimals, 64); text != strconv.FormatFloat(limit, 'f', decimals, 64) {
+			return trimDecimals(text) + "/s"
+		}
+	}
+	return ExactRate(limit)
+}

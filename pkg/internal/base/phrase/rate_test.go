@@ -17,3 +17,11 @@ func TestShare(t *testing.T) {
 		}
 	}
 }
+
+func TestRateBeside(t *testing.T) {
+	for rate, want := range map[float64]string{1594.29: "1594/s", 1500.1: "1500.1/s", 1499.996: "1499.996/s", 1500 + 1e-10: "1500/s"} {
+		if got := RateBeside(rate, 1500); got != want {
+			t.Errorf("RateBeside(%v, 1500) = %q, want %q", rate, got, want)
+		}
+	}
+}

@@ -10,21 +10,36 @@ import (
 
 // Context is what a report for people needs beside the results.
 type Context struct {
-	Condition *Condition // nil if only the flags in the results are known
-	Unread    int        // inputs that could not be read
+	Question *Question // nil if only the flags in the results are known
 	// RejectedAt is the place of an error in a listener or route, which no result has as its obstacle. It may be empty.
 	RejectedAt string
 	Results    []ResultContext
+	Swept      []*simulate.Result // see Outcome.Swept
 }
 
-// Condition words the what-ifs. Either part may be empty.
-type Condition struct {
-	Settings string // "with --set-drop lb=25%"; they may change the verdict
-	Failure  string // "if zone=a fails"
+// Question is what the user asked for.
+type Question struct {
+	WhatIfs  []string // in words: "zone=a fails"
+	Compares bool     // the shares before and after were asked for, even beside a ranking of failures
+
+	// These hold both before and after the what-ifs.
+	AsDocumented bool
+	Weighting    string // "locality-weighted"; may be empty
+
+	Assertions []string
+	MaxFailed  *float64 // may be nil
 }
+
+// IsTooMany reports whether a share of failing requests exceeds MaxFailed.
+func (q Question) IsTooMany(failed float64) bool { return exceeds(failed, q.MaxFailed) }
 
 // ResultContext belongs to one result.
 type ResultContext struct {
+	// Before is the result without the what-ifs. It is nil if there are none.
+	Before *simulate.Result
+	// BeforeDetection is the result while Envoy has detected none of the unreachable endpoints. It is nil if it never detects any.
+	BeforeDetection *simulate.Result
+
 	InBootstrap bool
 	FailsHosts  bool // a what-if does
 	// IsUnselected is set if all what-ifs select hosts, and none of this result.
@@ -37,9 +52,11 @@ type ResultContext struct {
 	Obstacle       *diag.Finding // see Subject.Obstacle
 	Substitute     *Substitute   // may be nil
 	// FailUndetected is the share of requests that fail until the client learns of a what-if's failure. It is computed only
-	// for Plan.MaxFailed, or if a note DeniesFailover.
+	// for Plan.MaxFailed, or if a note IsAboutUnnoticedFailure.
 	FailUndetected float64
-	Violations     []string // see Violation.Brief
+
+	FalseAssertions  []string
+	ExceedsMaxFailed bool
 }
 
 // Of returns the context of a result by its position.
@@ -52,21 +69,26 @@ func (c *Context) Of(result int) ResultContext {
 
 // Contexts returns the context of each result, with its violations.
 func (o *Outcome) Contexts(violations []Violation) []ResultContext {
-	briefs := map[*simulate.Result][]string{}
-	for _, v := range violations {
-		briefs[v.Result] = append(briefs[v.Result], v.Brief)
-	}
-	contexts := make([]ResultContext, len(o.Results))
+	contexts := slices.Clone(o.contexts)
+	byResult := map[*simulate.Result]*ResultContext{}
 	for i, r := range o.Results {
-		contexts[i] = o.contexts[i]
-		contexts[i].Violations = briefs[r]
+		byResult[r] = &contexts[i]
+	}
+
+	for _, v := range violations {
+		switch c := byResult[v.Result]; v.kind {
+		case falseAssertion:
+			c.FalseAssertions = append(c.FalseAssertions, v.assertion)
+		case tooManyFail:
+			c.ExceedsMaxFailed = true
+		}
 	}
 	return contexts
 }
 
-// DeniesFailover reports whether a note says that the client would not notice the failure of a what-if.
-func (c ResultContext) DeniesFailover(n diag.Note) bool {
-	return c.FailsHosts && (n.Code == "unmonitored" || n.Code == "ejection-limit")
+// IsAboutUnnoticedFailure reports whether a note says that the client would not notice failed endpoints by itself.
+func IsAboutUnnoticedFailure(n diag.Note) bool {
+	return n.Code == "unmonitored" || n.Code == "ejection-limit"
 }
 
 // contextOf returns what is known about a subject before it is simulated.

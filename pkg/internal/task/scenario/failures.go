@@ -127,11 +127,12 @@ func (a *analysis) simulateFault(ctx context.Context, f *fault) (err error) {
 	part := a.partition.partOf[f.member.Cluster]
 	d, notes, err := a.meter.simulateFault(f, func(c simulate.Change) (*simulate.Result, error) { return a.base.Rerun(part.clusters, c) })
 	f.damage = part.before.plus(d).plus(part.after)
-	f.notes = slices.DeleteFunc(notes, func(n diag.Note) bool { return !aboutOutcome(n) && slices.Contains(part.notes, n) })
+	f.notes = slices.DeleteFunc(notes, func(n diag.Note) bool { return !IsAboutOutcome(n) && slices.Contains(part.notes, n) })
 	return err
 }
 
-func aboutOutcome(n diag.Note) bool { return strings.HasPrefix(n.Code, "outcome") }
+// IsAboutOutcome reports whether a note states an assumption about retries or detection.
+func IsAboutOutcome(n diag.Note) bool { return strings.HasPrefix(n.Code, "outcome") }
 
 // addNotes adds each new note once, for the first fault and cluster that it applies to.
 func (a *analysis) addNotes() {
@@ -143,7 +144,7 @@ func (a *analysis) addNotes() {
 		for _, note := range a.faults[i].notes {
 			switch {
 			case seen[note.Text]:
-			case aboutOutcome(note): // it holds for any failure
+			case IsAboutOutcome(note): // it holds for any failure
 				note.Subject = ""
 				a.base.AddNotes(note)
 			default:
@@ -171,7 +172,7 @@ func worstFirst(a, b simulate.Failure) int {
 }
 
 func (p *Plan) failureNotes(r *simulate.Result) diag.Notes {
-	notes := diag.Notes{{Code: "failures", Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail if not marked down"`}}
+	notes := diag.Notes{{Code: "failures", Routine: true, Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail if not marked down"`}}
 	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
 		notes.Add(diag.Note{Code: "failures", Text: fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures)})
 	}

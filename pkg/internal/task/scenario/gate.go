@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -18,12 +20,32 @@ type Violation struct {
 	Result  *simulate.Result
 	Message string
 	Details []string
-	Brief   string // what the first line of a report adds to the figures; may be empty
+
+	kind      violationKind
+	assertion string // that is false
 }
+
+type violationKind uint8
+
+const (
+	falseAssertion violationKind = iota
+	overload
+	tooManyFail
+)
 
 // String names the result and the violation, without the details.
 func (v Violation) String() string {
 	return fmt.Sprintf("%s (%s): %s", v.Result.Name, v.Result.Client, v.Message)
+}
+
+// Text is String in the words of the reports for people. JSON keeps the released ones.
+func (v Violation) Text() string {
+	message := v.Message
+	if v.kind == overload {
+		message = strings.Replace(message, "a host", "an endpoint", 1)
+	}
+	client := map[string]string{diag.Envoy.String(): "Envoy", diag.GRPC.String(): "gRPC"}[v.Result.Client]
+	return fmt.Sprintf("%s (%s): %s", v.Result.Name, client, message)
 }
 
 // Violations checks every result that has shares against the assertions and the limits of the plan.
@@ -42,7 +64,7 @@ func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, er
 		out = append(out, overloadViolations(r)...)
 		if details := excessFailures(r, o.contexts[i].FailUndetected, o.plan.MaxFailed); len(details) > 0 {
 			message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*o.plan.MaxFailed))
-			out = append(out, Violation{r, message, details, "--max-failed is exceeded"})
+			out = append(out, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})
 		}
 	}
 	return out, nil
@@ -63,8 +85,8 @@ func falseAssertions(scope *assertion.Scope, assertions []*assertion.Assertion, 
 	}
 	for _, outcome := range outcomes {
 		if !outcome.Holds {
-			message := "assertion is false: " + outcome.Assertion.String()
-			out = append(out, Violation{r, message, outcome.Values, message})
+			text := outcome.Assertion.String()
+			out = append(out, Violation{Result: r, Message: "assertion is false: " + text, Details: outcome.Values, kind: falseAssertion, assertion: text})
 		}
 	}
 	return out, nil
@@ -75,14 +97,15 @@ func overloadViolations(r *simulate.Result) []Violation {
 	if len(details) == 0 {
 		return nil
 	}
-	return []Violation{{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details, ""}}
+	message := fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS)
+	return []Violation{{Result: r, Message: message, Details: details, kind: overload}}
 }
 
 // overloads describes the first few situations in which a host is above its capacity.
 func overloads(r *simulate.Result) []string {
 	var lines []string
 	add := func(when string, h *simulate.HostLoad) {
-		lines = append(lines, fmt.Sprintf("%s, %s receives %.6g requests/s", when, h.Address, h.Rate))
+		lines = append(lines, fmt.Sprintf("%s, %s gets %s", when, h.Address, phrase.RateBeside(h.Rate, r.Capacity.RPS)))
 	}
 	if r.Capacity != nil && r.Capacity.Overloaded > 0 {
 		add("as simulated", r.Capacity.Hottest)
@@ -128,8 +151,8 @@ func excessFailures(r *simulate.Result, unreported float64, limit *float64) []st
 	}
 	var lines []string
 	add := func(when string, failed float64) {
-		if failed > *limit+tolerance {
-			lines = append(lines, fmt.Sprintf("%s, %s of requests fail", when, phrase.Percent(failed)))
+		if exceeds(failed, limit) {
+			lines = append(lines, fmt.Sprintf("%s, %s of requests fail", when, phrase.Share(failed)))
 		}
 	}
 	if unreported > r.Outcome.Failed+tolerance {
@@ -146,6 +169,9 @@ func excessFailures(r *simulate.Result, unreported float64, limit *float64) []st
 	}
 	return firstFew(lines)
 }
+
+// exceeds reports whether a share is above a limit, which may be nil.
+func exceeds(share float64, limit *float64) bool { return limit != nil && share > *limit+tolerance }
 
 func firstFew(lines []string) []string {
 	const limit = 5

@@ -21,6 +21,27 @@ func Hottest(r *simulate.Result) *simulate.HostLoad {
 	return meterFor(r, 0).loads(r, isDown).hottest(r.RPS)
 }
 
+// Loads returns the share of each live host, by address.
+func Loads(r *simulate.Result) map[string]float64 {
+	shares, _ := meterFor(r, 0).measure(r, isDown)
+	return shares
+}
+
+// Overloaded returns the addresses of the hosts that are above the capacity, if the result has one.
+func Overloaded(r *simulate.Result) map[string]bool {
+	if r.Capacity == nil {
+		return nil
+	}
+
+	m, overloaded := meterFor(r, r.Capacity.RPS), map[string]bool{}
+	for address, share := range Loads(r) {
+		if m.isOverloaded(share * r.RPS) {
+			overloaded[address] = true
+		}
+	}
+	return overloaded
+}
+
 // meter measures the loads of hosts.
 type meter struct {
 	capacity float64 // requests per second; 0 for no limit
@@ -40,6 +61,16 @@ type loads struct {
 }
 
 func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loads {
+	_, summary := m.measure(r, dead)
+	return summary
+}
+
+func (m meter) isOverloaded(rate float64) bool {
+	return m.capacity > 0 && rate > m.capacity*(1+tolerance)
+}
+
+// measure returns the share of each live host, and their summary.
+func (m meter) measure(r *simulate.Result, dead func(*simulate.Endpoint) bool) (map[string]float64, loads) {
 	active := map[level]bool{}
 	for _, p := range r.Priorities {
 		active[level{p.Cluster, p.Priority}] = p.Share > 0
@@ -68,12 +99,12 @@ func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loa
 	}
 
 	for _, share := range shares {
-		if m.capacity > 0 && share*r.RPS > m.capacity*(1+tolerance) {
+		if m.isOverloaded(share * r.RPS) {
 			out.overloaded++
 		}
 	}
 	out.hosts = len(shares)
-	return out
+	return shares, out
 }
 
 // hotter returns the host with the larger share, or the first if they tie.

@@ -64,5 +64,5 @@ func reachesFailedHosts(r *simulate.Result, c *ResultContext) bool {
 }
 
 func mentionsRetries(r *simulate.Result) bool {
-	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return aboutOutcome(n) && n.Needs == diag.NeedsRoute })
+	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return IsAboutOutcome(n) && n.Needs == diag.NeedsRoute })
 }

@@ -22,6 +22,8 @@ type Plan struct {
 	MaxFailed *float64
 	// HasAssertions is set if assertions will be applied to the results.
 	HasAssertions bool
+	// ForPeople also computes the parts of each ResultContext that only text, Markdown and HTML show.
+	ForPeople bool
 	// WhatIfs describes the what-ifs in the options of the subjects. Each result and sweep repeats it.
 	WhatIfs []string
 	// Progress, if set, receives an estimate of the fraction of the work that is done.
@@ -33,6 +35,7 @@ type Outcome struct {
 	Results []*simulate.Result // one per subject
 	Before  []*simulate.Result // with Plan.Compare, one per subject
 	Sweeps  []*simulate.Sweep  // with Plan.Sweep, one per subject that has selected endpoints
+	Swept   []*simulate.Result // for each sweep, the state before its first step
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
 
@@ -166,6 +169,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	}
 
 	s.Options.Outcome = s.Options.Outcome || p.MaxFailed != nil
+	resultContext := &out.contexts[len(out.Results)]
 	if p.Compare {
 		requests *= 2
 		before, err := s.simulateModes(withoutWhatIfs(s.Options))
@@ -173,6 +177,9 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 			return err
 		}
 		out.Before = append(out.Before, before)
+		resultContext.Before = before
+	} else if p.ForPeople {
+		resultContext.Before = beforeWhatIfs(s)
 	}
 
 	s.Options = ValidateOnce(s.Options)
@@ -199,7 +206,6 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
 
-	resultContext := &out.contexts[len(out.Results)-1]
 	resultContext.IsUnselected = isUnselected(s.Options, result)
 	if resultContext.Weighted, err = examineWeights(s, result); err != nil {
 		return err
@@ -208,7 +214,11 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		return err
 	}
 	p.noteOmissions(s, result, resultContext)
-	return nil
+
+	if p.ForPeople {
+		resultContext.BeforeDetection, err = beforeDetection(s, result)
+	}
+	return err
 }
 
 // noteOneZone says if the loads of hosts are those of a single zone-aware proxy.
@@ -244,13 +254,15 @@ func isUnselected(o *simulate.Options, r *simulate.Result) bool {
 
 // measureUndetected sets ResultContext.FailUndetected if it is needed.
 func (p *Plan) measureUndetected(s *Subject, result *simulate.Result, resultContext *ResultContext) error {
-	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), resultContext.DeniesFailover) {
+	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), IsAboutUnnoticedFailure) {
 		return nil
 	}
 	failed, err := failUnreported(s, result)
 	resultContext.FailUndetected = failed
 	if p.MaxFailed != nil && result.Outcome != nil && failed > result.Outcome.Failed+tolerance {
-		result.AddNotes(diag.Notef("max-failed", "if the failure is not reported, %s of requests fail", phrase.Percent(failed)))
+		note := diag.Notef("max-failed", "if the failure is not reported, %s of requests fail", phrase.Percent(failed))
+		note.Routine = true // people get it as a fact
+		result.AddNotes(note)
 	}
 	return err
 }
@@ -274,6 +286,7 @@ func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
 		sweep.WhatIfs = p.WhatIfs
 		sweep.AddNotes(filterNotes(frontOf(s, first))...)
 		out.Sweeps = append(out.Sweeps, sweep)
+		out.Swept = append(out.Swept, first)
 	}
 	out.Results = append(out.Results, first)
 	return nil

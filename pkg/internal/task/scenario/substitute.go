@@ -17,9 +17,9 @@ import (
 // Substitute is what people get for a configuration that is rejected although its meaning is clear: it lacks a name, or uses
 // a part of the API that the client does not implement. Its result has shares, or the next error.
 type Substitute struct {
-	Result, Before *simulate.Result
-	Weighted       []Weighted
-	AsDocumented   bool // otherwise only names were added
+	Result       *simulate.Result
+	Context      ResultContext
+	AsDocumented bool // otherwise only names were added
 }
 
 // substitute runs the plan again for a rejected result. It returns nil if nothing can stand in for it.
@@ -60,11 +60,7 @@ func (p *Plan) runWithNames(ctx context.Context, s Subject, asDocumented bool) *
 	if err != nil {
 		return nil
 	}
-	found := &Substitute{Result: out.Results[0], Weighted: out.contexts[0].Weighted, AsDocumented: asDocumented}
-	if p.Compare {
-		found.Before = out.Before[0]
-	}
-	return found
+	return &Substitute{Result: out.Results[0], Context: out.contexts[0], AsDocumented: asDocumented}
 }
 
 // lacksName reports whether a finding, which may be nil, is about the name of an assignment or its cluster.

@@ -1,0 +1,136 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+const subsetPanic = "subset-panic"
+
+// objections are the notes that take the place of the claim, by code, because the shares are not those of the traffic.
+var objections = map[string]objection{
+	"circuit-breaker": {
+		kind: breakerIsClosed, statement: "a circuit breaker of 0 rejects traffic", status: "a circuit breaker is 0", premise: "without it",
+	},
+	"static-cluster-wins": {
+		kind: sharesDoNotApply, statement: "Envoy ignores this cluster", status: "ignored by Envoy", premise: "if Envoy used it",
+	},
+	"leds": {
+		kind: sharesDoNotApply, statement: "the input lacks the endpoints from LEDS", status: "endpoints are missing", premise: "without them",
+	},
+}
+
+var withoutListedHosts = objection{kind: sharesDoNotApply, statement: "no endpoints are listed", status: "no endpoints listed"}
+
+// caveatCodes are those of the notes that must be read before the table.
+var caveatCodes = []string{"locality-weights-unknown", "fails-none", "dns-order"}
+
+// placeNotes makes each note of the result a fact, keeps it as a note, or leaves it out.
+func (a *answer) placeNotes(o Options) {
+	for _, n := range a.AdvisedNotes() {
+		isCovered := a.refusal != nil && a.refusal.covers(n)
+		if isCovered || a.takeAsFact(n) {
+			continue
+		}
+		repeatsPlace := n.Code == "no-cluster" && lacksCluster(a.Result)
+		if o.Verbose || !repeatsPlace {
+			a.notes = append(a.notes, n)
+		}
+	}
+
+	if at := a.context.BeforeDetection; at != nil {
+		for _, n := range at.AdvisedNotes() {
+			if scenario.IsAboutOutcome(n) {
+				a.notes.Add(n)
+			}
+		}
+	}
+	if summary := busyshare.Summary(a.Result); summary != "" {
+		a.notes.Add(diag.Note{Code: "under-load", Text: summary})
+	}
+	if a.refusal != nil {
+		a.notes = append(a.notes, a.refusal.notes...)
+	}
+}
+
+// takeAsFact reports whether a note belongs above the table, and puts it there.
+func (a *answer) takeAsFact(n diag.Note) bool {
+	if !hasShares(a.Result) {
+		return false
+	}
+
+	switch f, isObjection := objections[n.Code]; {
+	case isObjection:
+		a.object(f, n.Format(nil))
+	case slices.Contains(caveatCodes, n.Code):
+		a.caveats = append(a.caveats, n.Format(nil))
+	case n.Code == subsetPanic:
+		a.reasons = append(a.reasons, n.Format(nil))
+	case scenario.IsAboutUnnoticedFailure(n) && a.untilMarked().share > 0:
+		reason, _, _ := strings.Cut(n.Text, ", so ") // "failing" has the consequence
+		if a.IsAboutCluster(n) {
+			reason = n.Subject + ": " + reason
+		}
+		a.reasons = append(a.reasons, reason)
+	default:
+		return false
+	}
+	return true
+}
+
+// object puts an objection in the place of the claim. If something more serious has that place, its reason becomes a caveat.
+func (a *answer) object(f objection, reason string) {
+	if a.refusal != nil || a.claim.kind.isBrokenLimit() {
+		a.caveats = append(a.caveats, reason)
+		return
+	}
+	f.reasons = []string{reason}
+	a.refusal = &f
+}
+
+// panicReason explains why requests go to unhealthy endpoints or find none, if the health of a priority is the reason.
+func panicReason(r *simulate.Result) string {
+	i := slices.IndexFunc(r.Priorities, func(p simulate.Priority) bool {
+		return p.Panic && p.Share+p.Unavailable > 0 && p.Healthy+p.Degraded < p.Hosts
+	})
+	if i < 0 || hasSubsetPanic(r) {
+		return ""
+	}
+
+	p := &r.Priorities[i]
+	where := labelled("cluster", p.Cluster)
+	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Cluster == p.Cluster && other.Priority != p.Priority }) {
+		where = joinNonEmpty(" of ", priorityName(p.Priority), where)
+	}
+	effect, state := "ignores health", "healthy"
+	if p.Share == 0 {
+		effect = "fails the requests"
+	}
+	if p.Degraded > 0 {
+		state = "healthy or degraded"
+	}
+	return fmt.Sprintf("Envoy panics and %s with %d of %s %s%s", effect, p.Healthy+p.Degraded, escape.Count(p.Hosts, "endpoint"), state, labelled(" in", where))
+}
+
+// hasSubsetPanic reports whether a note explains a panic by the hosts of a subset. The counts of the priorities would mislead then.
+func hasSubsetPanic(r *simulate.Result) bool {
+	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == subsetPanic })
+}
+
+// undetectedReasons say why Envoy goes on using unreachable endpoints.
+func undetectedReasons(r *simulate.Result) (reasons []string) {
+	for _, d := range detections(r) {
+		isUsed := func(e simulate.Endpoint) bool { return e.Cluster == d.Cluster && e.Unreachable && e.Attempts > 0 }
+		if d.Why != "" && slices.ContainsFunc(r.Endpoints, isUsed) {
+			reasons = append(reasons, joinNonEmpty(": ", labelled("cluster", d.Cluster), d.Why))
+		}
+	}
+	return reasons
+}

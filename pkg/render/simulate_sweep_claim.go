@@ -1,0 +1,117 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// turningPoint is the first step of a sweep that fails requests, or else the first that spills over.
+type turningPoint struct {
+	claim // its kind is endpointsShare if there is no such step
+	*simulate.SweepPoint
+}
+
+func turningPointOf(s *simulate.Sweep) turningPoint {
+	for _, p := range pointersTo(s.Points) {
+		switch {
+		case p.Unavailable > 0:
+			return turningPoint{claim{kind: findNoEndpoint, share: p.Unavailable}, p}
+		case len(p.Panic) > 0:
+			return turningPoint{claim{kind: reachUnhealthy}, p}
+		}
+	}
+
+	for _, p := range pointersTo(s.Points) {
+		for i, share := range p.Shares {
+			if share > s.Points[0].Shares[i]+roundingError {
+				return turningPoint{claim{kind: spillOver, share: share, name: levelName(s, i)}, p}
+			}
+		}
+	}
+	return turningPoint{claim{kind: endpointsShare}, &simulate.SweepPoint{}}
+}
+
+// rank puts the sweep first that turns with the smallest part of its endpoints.
+func (p turningPoint) rank() rank {
+	if p.kind.isLoss() {
+		return rank{requestsFail, -p.Percent}
+	}
+	return rank{p.kind, -p.Percent}
+}
+
+func (p turningPoint) text(selected int) string {
+	if p.kind == endpointsShare {
+		return "no step would fail requests or spill over"
+	}
+
+	requests := "requests"
+	if p.share > 0 {
+		requests = phrase.Share(p.share) + " of requests"
+	}
+	step := fmt.Sprintf("without %d of %s", p.Failed, escape.Count(selected, "endpoint"))
+	if p.Failed == 0 {
+		step = "before the first step"
+	}
+	return joinNonEmpty(" ", requests, fates[p.kind].conditional, labelled("to", p.name), step)
+}
+
+// headlinedSweep is a sweep with what a report says about it first.
+type headlinedSweep struct {
+	*simulate.Sweep
+	headline
+}
+
+// headlined returns the sweeps, worst first.
+func (s *Sweeps) headlined(o Options) []headlinedSweep {
+	all := make([]headlinedSweep, len(s.Sweeps))
+	for i, sweep := range s.Sweeps {
+		start := subject{s.startOf(i)}
+		turn := turningPointOf(sweep)
+		h := headline{name: sweep.Name, claim: turn.text(sweep.Selected), place: start.place(), alert: turn.kind.isLoss()}
+
+		steps := "the endpoints of " + sweep.Selector + " fail one after another"
+		if sweep.Selector == "all" {
+			steps = "all endpoints fail one after another"
+		}
+		h.facts.add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
+		if turn.kind == reachUnhealthy {
+			h.facts.add("because", "Envoy panics and ignores health")
+		}
+		if f := start[0].refusal; f != nil {
+			h.facts.add("shown", f.premise)
+		}
+
+		if len(s.Sweeps)+len(s.Rejected) == 1 {
+			h = h.withNameAsFact(start.noun(), o)
+		}
+		all[i] = headlinedSweep{sweep, h}
+	}
+
+	slices.SortStableFunc(all, func(a, b headlinedSweep) int {
+		return turningPointOf(a.Sweep).rank().compare(turningPointOf(b.Sweep).rank())
+	})
+	return all
+}
+
+// startOf returns what is known about the state before the first step of a sweep.
+func (s *Sweeps) startOf(i int) *answer {
+	if s.Context.Question == nil {
+		sweep := s.Sweeps[i]
+		r := &simulate.Result{File: sweep.File, Client: sweep.Client, Cluster: &simulate.Cluster{}}
+		return &answer{Result: r, question: scenario.Question{WhatIfs: sweep.WhatIfs}}
+	}
+
+	r := s.Context.Swept[i]
+	return &answer{Result: r, question: *s.Context.Question, refusal: refusalOf(r, scenario.ResultContext{}, Options{})}
+}
+
+// unswept returns the report on the results that have no sweep, and whether it comes before the sweeps.
+func (s *Sweeps) unswept(o Options) (v *screen, leads bool) {
+	v = (&Simulation{Results: s.Rejected, Context: s.Context}).screen(o)
+	return v, len(s.Sweeps) == 0 || v.lead().alert
+}
