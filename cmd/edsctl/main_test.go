@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -26,6 +27,10 @@ func TestMain(m *testing.M) {
 // TestScripts runs testdata/script/<command>_<behaviour>.txtar. UPDATE=1 rewrites what they compare with.
 func TestScripts(t *testing.T) {
 	path := pathWithWorkers(t)
+	examples, err := filepath.Abs("../../testdata/example")
+	if err != nil {
+		t.Fatal(err)
+	}
 	testscript.Run(t, testscript.Params{
 		Dir:                 "../../testdata/script",
 		UpdateScripts:       os.Getenv("UPDATE") != "",
@@ -36,6 +41,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("PATH", path)
 			env.Setenv("XDG_CONFIG_HOME", env.WorkDir+"/.config")
 			env.Setenv("NO_COLOR", "")
+			env.Setenv("EXAMPLES", examples)
 			failOnForeignFlags(env, t.TempDir())
 			return nil
 		},

@@ -112,7 +112,7 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 			return nil, nil, err
 		}
 		listeners = append(listeners, p.Routes().Listeners()...)
-		options := p.SimulationOptions(shared)
+		options := withDocumentedOverride(p.SimulationOptions(shared))
 		options.MetadataMatch = match
 		for _, flow := range flows {
 			for _, client := range p.Validation.Clients {

@@ -150,6 +150,12 @@ func parseResolve(s string) (keyValue, error) {
 	return keyValue{host, addresses}, nil
 }
 
+// withDocumentedOverride gives as-documented in a file's override the full meaning that the flag has in simulate.
+func withDocumentedOverride(o *simulate.Options) *simulate.Options {
+	o.AsDocumented = o.AsDocumented || o.OriginalAPI
+	return o
+}
+
 // simulation turns the flags into options, but for the verdicts, which depend on the file.
 func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
 	out := &simulate.Options{

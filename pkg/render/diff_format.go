@@ -166,6 +166,11 @@ func orUnset(s string) string {
 func verdictShift(t *diff.Traffic) string {
 	was := verdictSentence(t.Client, t.OldVerdict, "the old version", t.OldMessage)
 	now := verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
+	isOldAPI := slices.ContainsFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Code == "as-documented" || n.Code == "api-upgraded" })
+	if isOldAPI && t.NewVerdict == string(diag.Accept) { // today's client may still reject it
+		now = "The new version is valid for its API"
+	}
+
 	switch accept := string(diag.Accept); {
 	case t.OldVerdict == accept && t.NewVerdict == accept:
 		return ""

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
@@ -134,7 +135,7 @@ type assignmentRow struct {
 func (a *Assignment) rows() []assignmentRow {
 	var rows []assignmentRow
 	copies := hoststatus.CopiesOf(a.Resource.Hosts)
-	for _, group := range a.Resource.Assignment.GetEndpoints() {
+	for _, group := range envoyapi.InlineNamedEndpoints(a.Resource.Assignment).GetEndpoints() {
 		for _, ep := range group.GetLbEndpoints() {
 			address := canonical.Address(ep.GetEndpoint().GetAddress())
 			state := a.Hosts[address]

@@ -23,15 +23,21 @@ type jsonValidation struct {
 }
 
 type jsonResource struct {
-	File       string                `json:"file"`
-	Line       int                   `json:"line,omitempty"`
-	Column     int                   `json:"column,omitempty"`
-	Name       string                `json:"name"`           // empty for a file that yields no resource
-	Kind       string                `json:"kind,omitempty"` // such as Listener, if it is neither an assignment nor a cluster
-	APIVersion string                `json:"api_version,omitempty"`
-	Source     string                `json:"source,omitempty"` // how it reaches the client, as in --source
-	Cluster    *jsonCluster          `json:"cluster,omitempty"`
-	Verdicts   byClient[jsonVerdict] `json:"verdicts"`
+	File       string       `json:"file"`
+	Line       int          `json:"line,omitempty"`
+	Column     int          `json:"column,omitempty"`
+	Name       string       `json:"name"`           // empty for a file that yields no resource
+	Kind       string       `json:"kind,omitempty"` // such as Listener, if it is neither an assignment nor a cluster
+	APIVersion string       `json:"api_version,omitempty"`
+	Source     string       `json:"source,omitempty"` // how it reaches the client, as in --source
+	Cluster    *jsonCluster `json:"cluster,omitempty"`
+	Verdicts   jsonVerdicts `json:"verdicts"`
+}
+
+type jsonVerdicts struct {
+	Envoy      jsonVerdict  `json:"envoy"`
+	GRPC       jsonVerdict  `json:"grpc"`
+	Documented *jsonVerdict `json:"documented,omitempty"` // with --as-documented, for a client that has all of the original API
 }
 
 type jsonCluster struct {
@@ -117,7 +123,7 @@ func validationJSON(w io.Writer, v *Validation, o Options) error {
 		Findings:      make([]jsonFinding, len(v.Findings)),
 	}
 	for i := range v.Resources {
-		doc.Resources[i] = resourceJSON(&v.Resources[i])
+		doc.Resources[i] = v.resourceJSON(&v.Resources[i])
 	}
 	for i := range v.Findings {
 		doc.Findings[i] = findingJSON(&v.Findings[i])
@@ -134,11 +140,15 @@ func validationJSON(w io.Writer, v *Validation, o Options) error {
 	return writeJSON(w, doc)
 }
 
-func resourceJSON(r *validate.Resource) jsonResource {
+func (v *Validation) resourceJSON(r *validate.Resource) jsonResource {
+	today := r.ForToday().Verdicts
 	out := jsonResource{
 		File: r.File, Line: r.Start.Line, Column: r.Start.Column, Name: r.Name, Kind: r.Kind,
 		APIVersion: string(r.APIVersion), Source: string(r.Source),
-		Verdicts: byClient[jsonVerdict]{verdictJSON(r.Verdicts[diag.Envoy]), verdictJSON(r.Verdicts[diag.GRPC])},
+		Verdicts: jsonVerdicts{Envoy: verdictJSON(today[diag.Envoy]), GRPC: verdictJSON(today[diag.GRPC])},
+	}
+	if r.AsDocumented {
+		out.Verdicts.Documented = new(verdictJSON(v.verdictByAPI(r)))
 	}
 	if c := r.Cluster; c != nil {
 		out.Cluster = &jsonCluster{c.Name, c.Type, c.LBPolicy}

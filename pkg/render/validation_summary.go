@@ -16,8 +16,9 @@ func (v *Validation) summary(omitted omissions) spans {
 	counts[diag.Warning] -= omitted.followers[diag.Warning]
 
 	text := plain(v.checked() + ": " + v.found(counts, omitted.inputs) + ".")
+	text = append(text, span{text: v.validityByAPI(counts[diag.Error] > 0)})
 	for _, client := range v.Clients {
-		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
+		text = append(text, v.forToday().tally(client, counts[diag.Error] > 0)...)
 	}
 
 	if n := v.countFixable(); n > 0 {

@@ -31,7 +31,7 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 	suggest := func(code, rule, text string) {
 		notes.Add(diag.Note{Code: code, Rule: rule, Text: text, Needs: diag.NeedsDocumented})
 	}
-	note := func(rule, text string) { notes.Add(diag.Note{Code: "as-documented", Rule: rule, Text: text}) }
+	note := func(rule, text string) { notes.Add(o.documentedNote(rule, text)) }
 
 	switch {
 	case r.WithPlainPercentages() == r:
@@ -42,6 +42,9 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 	}
 
 	r = o.read(r)
+	if !o.AsDocumented && oldapi.IsResolved(r) && oldapi.IsUsedBy(r) {
+		notes.Add(diag.Notef("as-documented", "the shares are those that the API documents; Envoy lacks some of the parts that the assignment uses"))
+	}
 	switch {
 	case !oldapi.UsesEndpointNames(r):
 	case oldapi.IsResolved(r):
@@ -60,9 +63,14 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 	hasWeights := HasLocalityWeights(r.Assignment) || o.SetsLocalityWeights()
 	if o.LocalityWeighted == nil && hasWeights && !clusterDecides {
 		o = o.WithLocalityWeights()
-		note("", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
+		notes.Add(diag.Notef("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster"))
 	}
 	return r, o, notes
+}
+
+// documentedNote explains one difference from the client. With OriginalAPI alone, a single note stands for all of them.
+func (o *Options) documentedNote(rule, text string) diag.Note {
+	return diag.Note{Code: "as-documented", Rule: rule, Text: text, Routine: !o.AsDocumented}
 }
 
 // offersDocumented reports whether notes should suggest AsDocumented. Other commands report those errors as findings.
@@ -94,7 +102,7 @@ func (s *run) noteLimits() {
 	case !s.exceedsDropLimit():
 	case oldapi.IsResolved(s.resource):
 		const text = "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain"
-		s.result.AddNotes(diag.Note{Code: "as-documented", Rule: rule, Text: text})
+		s.result.AddNotes(s.o.documentedNote(rule, text))
 	case !s.o.Force:
 		const text = "Envoy supports one drop category, and gRPC applies all of them"
 		s.result.AddNotes(diag.Note{Code: "drop-categories", Rule: rule, Text: text, Needs: diag.NeedsDocumented})

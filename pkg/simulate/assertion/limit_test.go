@@ -7,6 +7,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -58,7 +59,7 @@ func TestComparisonsAtTheLimit(t *testing.T) {
 		}
 
 		for hosts := uint32(1); hosts <= 50; hosts++ {
-			r := simulateZones(t, zoneOf("a", "192.0.2.1", l.part, hosts), zoneOf("b", "192.0.2.2", l.whole-l.part, 1+rnd.Uint32N(50)))
+			r := simulateZones(t, nil, zoneOf("a", "192.0.2.1", l.part, hosts), zoneOf("b", "192.0.2.2", l.whole-l.part, 1+rnd.Uint32N(50)))
 			outcomes, err := Evaluate(assertions, r)
 			if err != nil {
 				t.Fatal(err)
@@ -72,9 +73,46 @@ func TestComparisonsAtTheLimit(t *testing.T) {
 	}
 }
 
-func simulateZones(t *testing.T, zones ...*endpointv3.LocalityLbEndpoints) *simulate.Result {
+func TestComparisonsAtTheLimitOfADrop(t *testing.T) {
+	t.Parallel()
+	rnd := rand.New(rand.NewPCG(1, 0))
+	wholes := []uint32{typev3.FractionalPercent_HUNDRED: 100, typev3.FractionalPercent_TEN_THOUSAND: 10_000, typev3.FractionalPercent_MILLION: 1_000_000}
+	forms := []string{
+		`dropped <= %f`, `dropped >= %f`, `dropped == %f`, `!(dropped < %f)`, `!(dropped > %f)`,
+		`dropped > %f - 1e-11`, `dropped < %f + 1e-11`, `share("zone=a") + %f == 1.0`,
+	}
+
+	for denominator, whole := range wholes {
+		for range 10 {
+			drop := &typev3.FractionalPercent{Numerator: 1 + rnd.Uint32N(whole-1), Denominator: typev3.FractionalPercent_DenominatorType(denominator)}
+			var texts []string
+			for _, form := range forms {
+				texts = append(texts, fmt.Sprintf(form, float64(drop.Numerator)/float64(whole)))
+			}
+			assertions, err := Compile(texts)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			policy := &endpointv3.ClusterLoadAssignment_Policy{
+				DropOverloads: []*endpointv3.ClusterLoadAssignment_Policy_DropOverload{{Category: "lb", DropPercentage: drop}},
+			}
+			outcomes, err := Evaluate(assertions, simulateZones(t, policy, zoneOf("a", "192.0.2.1", 1, 1+rnd.Uint32N(50))))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for i, text := range texts {
+				if !outcomes[i].Holds {
+					t.Errorf("a drop of %d in %d: %s is false", drop.Numerator, whole, text)
+				}
+			}
+		}
+	}
+}
+
+func simulateZones(t *testing.T, policy *endpointv3.ClusterLoadAssignment_Policy, zones ...*endpointv3.LocalityLbEndpoints) *simulate.Result {
 	t.Helper()
-	resource := &eds.Resource{Name: "c", Source: eds.FromSotW, Assignment: &endpointv3.ClusterLoadAssignment{ClusterName: "c", Endpoints: zones}}
+	resource := &eds.Resource{Name: "c", Source: eds.FromSotW, Assignment: &endpointv3.ClusterLoadAssignment{ClusterName: "c", Endpoints: zones, Policy: policy}}
 	r, err := simulate.FromResource(resource, diag.Envoy, &simulate.Options{LocalityWeighted: new(true), RPS: 900_000})
 	if err != nil {
 		t.Fatal(err)

@@ -43,10 +43,10 @@ policy:
   - category: throttle
     drop_percentage: {numerator: 60}
   - category: lb
-    drop_percentage: {numerator: 5000, denominator: TEN_THOUSAND}
+    drop_percentage: {numerator: 50, denominator: HUNDRED}
   # A priority or locality starts to lose traffic when less than 100/120 of its endpoints are healthy.
   overprovisioning_factor: 120
-  # The endpoints are stale if no new assignment arrives in this time.
+  # The endpoints are stale if no new assignment arrives in this time. validate warns that Envoy then removes them.
   endpoint_stale_after: 300s
   # This overrides the factor: a priority or locality keeps its whole share while it has a healthy endpoint.
   disable_overprovisioning: true

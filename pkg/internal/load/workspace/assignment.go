@@ -42,7 +42,8 @@ func (a *Assignment) SimulationOptions(base *simulate.Options) *simulate.Options
 
 // Resolved returns the assignment as it is judged: with its named endpoints in place if it is validated as documented.
 func (a *Assignment) Resolved() *Assignment {
-	if !a.Validation.AsDocumented || !oldapi.IsUsedBy(a.Resource) {
+	hasOldParts := len(a.Assignment.GetNamedEndpoints()) > 0 || oldapi.IsUsedBy(a.Resource)
+	if !a.Validation.AsDocumented || !hasOldParts {
 		return a
 	}
 	out := *a

@@ -9,14 +9,17 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -62,10 +65,24 @@ func (c *comparison) remainingDifferences(p diff.Pair) func() []protodiff.Differ
 		return func() []protodiff.Difference { return nil }
 	}
 
-	was, now := withContainers(p.Old.Assignment, "policy"), withContainers(p.New.Assignment, "policy")
+	was, now := remainingFields(p.Old), remainingFields(p.New)
 	return sync.OnceValue(func() []protodiff.Difference {
 		return protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}.Compare(was, now)
 	})
+}
+
+// remainingFields returns an assignment with a policy. It leaves out disable_overprovisioning, which diff.Compare reports by
+// name, and the named endpoints that a resolved assignment does not use.
+func remainingFields(r *eds.Resource) proto.Message {
+	cla := r.Assignment
+	if oldapi.IsResolved(r) || envoyapi.DisablesOverprovisioning(cla.GetPolicy()) {
+		cla = proto.CloneOf(cla)
+		envoyapi.SetDisableOverprovisioning(cla.Policy, false)
+	}
+	if oldapi.IsResolved(r) {
+		cla.NamedEndpoints = nil
+	}
+	return withContainers(cla, "policy")
 }
 
 // withUndecoded keeps the mark that diff.Compare puts in the place of a value that could not be decoded.
