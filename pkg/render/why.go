@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -26,6 +27,7 @@ const (
 type whyPage struct {
 	blocks
 	showAll bool
+	verbose bool
 }
 
 // Why writes the report of the why command as "json" or as text.
@@ -43,7 +45,7 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 		}{formatVersion, o.gaps(), r})
 	}
 
-	p := &whyPage{showAll: o.ShowAll}
+	p := &whyPage{showAll: o.ShowAll, verbose: o.Verbose}
 	own, parts := partition(r.Causes, func(c *diagnose.Cause) bool { return c.PartOf == "" })
 	if o.ShowAll {
 		p.causes(r.Causes)
@@ -51,7 +53,13 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 		p.causes(own)
 	}
 	p.traffic(r.Traffic)
-	p.summary(r, len(own))
+	if cluster := clusterDescription(r, o.showsEverything()); len(own) > 0 {
+		p.add(cluster)
+		p.summary(r, len(own))
+	} else { // the summary is then the answer
+		p.summary(r, 0)
+		p.add(cluster)
+	}
 	if len(parts) > 0 && !o.ShowAll {
 		p.prose("", plain("--show-all lists a locality's failures cluster by cluster"))
 	}
@@ -74,7 +82,8 @@ func (p *whyPage) caveats(r *diagnose.Report) {
 		}
 	}
 
-	remarks := foldNotes(r.TypedNotes(), p.showAll)
+	shown, _ := partition(r.TypedNotes(), func(n diag.Note) bool { return p.verbose || !n.Routine })
+	remarks := foldNotes(shown, p.showAll)
 	for _, note := range firstOf(p, remarks, whyNotes) {
 		p.add(notes{texts: []string{oneLine(note)}, wrap: wrapOnTerminal})
 	}
@@ -176,7 +185,7 @@ func (p *whyPage) summary(r *diagnose.Report, causes int) {
 	for _, count := range []struct {
 		n    int
 		noun string
-	}{{r.Checked.Routes, "route"}, {r.Checked.Clusters, "cluster"}, {r.Checked.Hosts, "host"}, {r.Checked.Logs, "log"}} {
+	}{{r.Checked.Routes, "route"}, {r.Checked.Clusters, "cluster"}, {r.Checked.Hosts, "endpoint"}, {r.Checked.Logs, "log"}} {
 		if count.n > 0 {
 			checked = append(checked, escape.Count(count.n, count.noun))
 		}

@@ -44,7 +44,7 @@ type Setting struct {
 // settingsOf describes a resource that has its cluster. members are those of an aggregate cluster.
 func settingsOf(r *eds.Resource, members []string) *Settings {
 	c := r.Cluster.Message
-	s := &Settings{General: []Setting{{Name: eds.ClusterType(c)}}}
+	s := &Settings{General: []Setting{{Name: cmp.Or(c.GetClusterType().GetName(), c.GetType().String())}}}
 	if r.IsAggregate() { // the settings of its members apply
 		s.Source = []Setting{{Name: "its member clusters", Value: phrase.List(members, phrase.Many)}}
 		return s
