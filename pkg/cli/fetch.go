@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/proto"
 
@@ -123,7 +124,11 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) erro
 	ctx, cancel := context.WithTimeout(finding, o.timeout)
 	defer cancel()
 	if client != nil {
-		return o.fetchFromClient(ctx, env, say, client)
+		err := o.fetchFromClient(ctx, env, say, client)
+		if !o.fallBackToREST(o.url, client) {
+			return err
+		}
+		say.address = o.url.Address
 	}
 	return o.fetchFromServer(ctx, env, say, names)
 }
@@ -178,29 +183,54 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	}
 	check.CheckInline(fetched.Inline)
 	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
-	if isEmptyTable := o.output == "table" && len(fetched.Assignments) == 0; !isEmptyTable || err == nil {
+	hasTable := o.output == "table" && (len(fetched.Assignments) > 0 || err == nil)
+	if hasTable || o.output != "table" {
 		if err := o.print(env, say, fetched.Snapshot); err != nil {
 			return err
 		}
 	}
-	failed := o.report(say, check, diag.Info)
+	if hasTable && !check.Off {
+		noteUnseenClusters(say, fetched.Snapshot, len(sub.Names) > 0 && sub.ClusterWait == 0)
+	}
 	say.notesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
 	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
 		s.Cause = fetched.LikelyCause(s)
 		say.silence(s, sub.Names)
 	}
+	var missing error
 	if followsTargets := len(sub.Targets) > 0; (o.printsDump() || followsTargets) && fetched.Served != nil {
 		for _, m := range fetched.Served.Missing {
 			if m.Type == served.Assignments && err != nil { // it is explained above
 				continue
 			}
 			say.note(m.Problem().Message)
-			if failed == nil && o.failOn != failNever && !check.Off {
-				failed = errFindings()
+			if o.failOn != failNever && !check.Off {
+				missing = errFindings()
 			}
 		}
 	}
-	return errors.Join(err, failed)
+	failed := o.report(say, check, diag.Info, hasTable)
+	return errors.Join(err, cmp.Or(failed, missing))
+}
+
+// noteUnseenClusters names the assignments whose locality weights were judged without their cluster.
+func noteUnseenClusters(say *remarks, s *source.Snapshot, canRequest bool) {
+	isWeighted := func(l *endpointv3.LocalityLbEndpoints) bool { return l.GetLoadBalancingWeight() != nil }
+	var names []string
+	for _, held := range s.Assignments {
+		if r := held.Assignment; r != nil && r.Cluster == nil && slices.ContainsFunc(r.Assignment.GetEndpoints(), isWeighted) {
+			names = append(names, held.Name)
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+
+	text := "no cluster was checked for " + phrase.QuotedList(names, phrase.Few) + ", and it decides whether locality weights count"
+	if canRequest {
+		text += "; --cluster-wait 1s requests it"
+	}
+	say.note(text)
 }
 
 func (o *fetchOptions) printsDump() bool { return o.withClusters || o.withListeners }

@@ -76,7 +76,8 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remar
 		return c.Explain(ctx, err)
 	}
 	missing := c.MissingError("fetch", snapshot.Missing(c.Names))
-	if isEmptyTable := o.output == "table" && len(snapshot.Assignments) == 0; !isEmptyTable || missing == nil {
+	hasTable := o.output == "table" && (len(snapshot.Assignments) > 0 || missing == nil)
+	if hasTable || o.output != "table" {
 		if err := o.print(env, say, snapshot); err != nil {
 			return err
 		}
@@ -88,7 +89,7 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remar
 	}
 	check := o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	_ = check.Event(snapshot.Response()) // there is nobody to send a NACK to
-	return errors.Join(missing, o.report(say, check, least), o.rejectionError(snapshot))
+	return errors.Join(missing, o.report(say, check, least, hasTable), o.rejectionError(snapshot))
 }
 
 // printClientStatus prints a table of all resource types of a gRPC process.

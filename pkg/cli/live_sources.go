@@ -202,6 +202,10 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 		if err == nil && o.live.wantsState && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
+		if !o.live.holdsServers && flags.fallBackToREST(&in.Ref, in.Client) {
+			in.Kind, in.Client = source.ControlPlane, nil
+			err = o.readServer(ctx, env, say, flags, in)
+		}
 	case source.Path:
 		in.snapshot, err = readRecording(in.Name)
 	}

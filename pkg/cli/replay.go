@@ -94,7 +94,7 @@ func runReplay(cmd *cobra.Command, env *Env, o *replayOptions, path string) erro
 	if err != nil {
 		return err
 	}
-	return errors.Join(notRecorded(o.names, history.Names(), begin, until), o.report(out.say, w.Checker, diag.Info))
+	return errors.Join(notRecorded(o.names, history.Names(), begin, until), o.report(out.say, w.Checker, diag.Info, false))
 }
 
 // replayEvents feeds a recording to the watcher, up to a time unless that is zero. begin is when the recording starts.

@@ -96,6 +96,9 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) erro
 	case err != nil:
 	case client != nil:
 		err = o.watchClient(ctx, env, out.say, w, client)
+		if o.fallBackToREST(o.url, client) {
+			err = o.watchServer(ctx, env, out.say, w)
+		}
 	default:
 		err = o.watchServer(ctx, env, out.say, w)
 	}

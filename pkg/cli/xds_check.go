@@ -46,8 +46,9 @@ func (c *xdsCheck) newChecker(env *Env, o *xds.Options) *monitor.Checker {
 	return &monitor.Checker{Client: o.Client, Options: options, Source: o.Dial.Target, Off: c.validate == "off", NACKs: o.Ack == xds.AckValid}
 }
 
-// report prints the findings of severity least or higher. The error is for those that reach --fail-on.
-func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Severity) error {
+// report prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
+// for those that reach --fail-on.
+func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
 	v := &render.Validation{Report: check.Report(), Clients: check.Options.Clients}
 	failed := failOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != failNever {
@@ -57,9 +58,11 @@ func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Sever
 		least = min(least, threshold)
 	}
 	v.Findings = slices.DeleteFunc(v.Findings, func(f diag.Finding) bool { return f.Severity < least })
-	if len(v.Findings) > 0 {
+	say.notesAbout("", v.Report.Notes(v.Clients))
+
+	hasVerdict := !check.Off && check.Rejection() == nil
+	if len(v.Findings) > 0 || needsVerdict && hasVerdict {
 		say.findings(v, c.failOn)
 	}
-	say.notesAbout("", v.Report.Notes(v.Clients))
 	return failed
 }

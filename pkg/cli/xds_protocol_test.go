@@ -191,7 +191,7 @@ func TestServerWithoutClusters(t *testing.T) {
 			expectRun(t, 0, "192.0.2.1", "fetch", listing, "--record", recording, patientWait)
 			expectRun(t, 0, "web 1 1 endpoint", "replay", recording)
 			expectRun(t, 0, "web 1 1 endpoint", "watch", listing, "--until=size(endpoints) == 1", "--timeout=50s")
-			expectRun(t, exitUsage, "web", "simulate", listing, "--name=wbe", patientWait)
+			expectRun(t, exitFailure, "'web'", "simulate", listing, "--name=wbe", patientWait)
 		}
 	}
 }
@@ -226,4 +226,35 @@ func TestURLOfARESTServer(t *testing.T) {
 	expectRun(t, exitFailure, "404.*--node-id", "fetch", strings.Replace(url, "/v2/", "/v3/", 1), "web")
 	expectRun(t, exitUsage, "--transport delta", "fetch", url, "--transport=delta")
 	expectRun(t, exitUsage, "--transport-version v3", "fetch", url, "--transport-version=v3")
+}
+
+func TestURLWithoutAdminPages(t *testing.T) {
+	t.Parallel()
+	url := "http://" + (&narrowServer{version: xds.V3Alpha, method: "REST", others: codes.InvalidArgument}).start(t)
+	for command, want := range map[string]string{"fetch": "192.0.2.1", "validate": "1 assignment", "watch --max-updates=1": "1 endpoint"} {
+		expectRun(t, 0, want+".* --transport rest --transport-version v3alpha", append(strings.Fields(command), url, "--name=web")...)
+	}
+	expectRun(t, exitFailure, "config_dump", "fetch", url+"/config_dump", "web")
+	expectRun(t, exitFailure, "/v3/discovery:endpoints.*admin interface", "fetch", "http://"+serveHandler(t, http.NotFound))
+
+	other := shopResources(socketListener).asServer(t, ordinaryADS)
+	expectRun(t, exitFailure, "config_dump", "diff", url, other, "--name=web", "--plaintext", "--header=x-api-key:s3cret")
+}
+
+func TestTableEndsWithAVerdict(t *testing.T) {
+	t.Parallel()
+	const verdict = "Checked 1 assignment: no problems found. Envoy accepts it.\n"
+	weighted := shopResources(socketListener).with("type: EDS", "type: EDS, common_lb_config: {locality_weighted_lb_config: {}}")
+	address := weighted.atAddress(t, ordinaryADS)
+	for flags, want := range map[string]string{
+		"":                          verdict,
+		"--name=web " + patientWait: verdict,
+		"--validate=off":            "",
+		"--name=web":                `note: no cluster was checked for "web", and it decides whether locality weights count; --cluster-wait 1s requests it` + "\n" + verdict,
+	} {
+		_, stderr, code := runMain(t, append([]string{"fetch", address, "-o", "table"}, strings.Fields(flags)...)...)
+		if code != 0 || !strings.HasSuffix(stderr, want) || strings.Contains(strings.TrimSuffix(stderr, want), "hecked") {
+			t.Errorf("%q: exit code %d, want 0 and %q:\n%s", flags, code, want, stderr)
+		}
+	}
 }

@@ -229,7 +229,7 @@ func TestFetchNames(t *testing.T) {
 		{"a gRPC client", []string{shop, "--as", "istio-grpc"}, 0, "address: 10.0.0.1, port_value: 80", ""},
 		{"a name that does not exist", []string{"outbound|80||nothing.example", "--as", "istio-sidecar"}, 0, "cluster_name: outbound|80||nothing.example", "[eds-no-endpoints]"},
 		{"EDS instead of ADS", []string{shop, "--as", "istio-sidecar", "--service", "eds"}, 3, "", "hint: try --service ads"},
-		{"EDS, then ADS", []string{shop, "--as", "istio-sidecar", "--service", "auto"}, 0, "address: 10.0.0.2, port_value: 80", "the server has no EDS (unknown service envoy.service.endpoint.v3.EndpointDiscoveryService): trying ADS"},
+		{"EDS, then ADS", []string{shop, "--as", "istio-sidecar", "--service", "auto", "-v"}, 0, "address: 10.0.0.2, port_value: 80", "unknown service envoy.service.endpoint.v3.EndpointDiscoveryService"},
 		{"a node id of another form", []string{shop, "--node-id", "me", "--service", "ads"}, 3, "", `istiod cannot parse node id "me": it must have the form <type>~<ip>~<pod>.<namespace>~<namespace>.svc.<domain>`},
 		{"v2", []string{shop, "--as", "istio-sidecar", "--transport-version", "v2", "--resource-version", "v2"}, 3, "", "hint: try --transport-version v3 --resource-version v3"},
 		{"REST", []string{shop, "--as", "istio-sidecar", "--transport", "rest"}, 3, "", "the server does not speak HTTP/1: it may be a gRPC port"},

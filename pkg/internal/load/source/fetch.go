@@ -56,7 +56,6 @@ type Fetched struct {
 	// serviceNames has the assignment of each EDS cluster whose name the user has given in its place.
 	serviceNames map[string]string
 
-	hasNoClusters  bool // the server has answered the request for all clusters with none
 	isNamed        bool // the user chose the assignments
 	lacksListeners bool // the client waits for them, and the time ran out
 	endedEarly     bool // the server evidently lacks the names that were still awaited

@@ -36,6 +36,8 @@ type Snapshot struct {
 	// Unread says why a control plane did not supply some types.
 	Unread map[served.Type]string
 
+	hasNoClusters bool // a server has answered the request for all clusters with none
+
 	proxy  *Proxy    // set with Served
 	linked *eds.File // Served and the assignments, from the first call of File
 	named  sync.Once // both sides of a diff may be the same snapshot
@@ -277,7 +279,7 @@ func (s *Snapshot) WithoutCluster() []string {
 			names = append(names, held.Name)
 		}
 	}
-	if s.Unread[served.Clusters] != "" { // that note covers all of them
+	if s.Unread[served.Clusters] != "" || s.hasNoClusters { // one note covers all of them
 		return nil
 	}
 	return without(names, cmp.Or(s.Served, &served.Set{}).AssignmentNames())

@@ -16,9 +16,27 @@ func comparedAssignments(before, after Side, name string) (was, now []workspace.
 		other := func(a workspace.Assignment) bool { return !a.HasName(name) }
 		was, now = slices.DeleteFunc(slices.Clone(was), other), slices.DeleteFunc(slices.Clone(now), other)
 	}
+	now = dropOrphans(after, now, was)
 	was, notes = dropStatic(was, now, before.isServed(), after.isServed())
 	now, more := dropStatic(now, was, after.isServed(), before.isServed())
 	return was, now, append(notes, more...)
+}
+
+// dropOrphans leaves out the assignments that a server still has although it has stopped sending their clusters, because no
+// proxy uses them.
+func dropOrphans(after Side, now, was []workspace.Assignment) []workspace.Assignment {
+	hasAllClusters := after.Live.Scheme == source.XDS && len(after.Files) == 1 && after.Files[0].AllClusters
+	if !hasAllClusters {
+		return now
+	}
+
+	cameWithCDS := map[string]bool{}
+	for _, a := range was {
+		if a.Cluster != nil && !isStaticIn(a.Surroundings(), a) {
+			cameWithCDS[a.Name] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(now), func(a workspace.Assignment) bool { return a.Cluster == nil && cameWithCDS[a.Name] })
 }
 
 // narrowToNames handles a live side that was given names. It returns the other side's assignments with those names, or all

@@ -48,6 +48,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 				events = append(events, &xds.Event{Kind: xds.Stalled, Names: missing})
 			}
 		case n == 1:
+			w.polled = false // the address may still be watched as a server
 			return err
 		case !w.down:
 			events = append(events, &xds.Event{Kind: xds.Closed, Err: err, Retry: interval})
