@@ -245,7 +245,7 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
-			s := scenario.FromResource(in[i].Resource, client, o.optionsFor(&in[i], shared))
+			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(o.optionsFor(&in[i], shared)))
 			s.Obstacle = in[i].Obstacle()
 			subjects = append(subjects, s)
 		}

@@ -258,7 +258,7 @@ func (l *WatchLine) asJSON() watchJSON {
 	if l.Report != nil && len(l.Report.Resources) > 0 {
 		out.Verdicts = map[string]string{}
 		for _, client := range diag.Clients {
-			out.Verdicts[client.String()] = string(l.Report.Resources[0].Verdicts[client].Kind)
+			out.Verdicts[client.String()] = string(l.Report.Resources[0].ForToday().Verdicts[client].Kind)
 		}
 	}
 	return out
