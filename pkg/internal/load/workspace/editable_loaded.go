@@ -100,15 +100,25 @@ func (w *Workspace) OtherBootstraps(ctx context.Context, names, inputs []string)
 	s.config.ClusterFile = "" // it supplies a cluster, but does not say who else loads the files
 
 	users := map[string][]string{}
-	for _, f := range s.run(ctx, inputs...).Files {
-		if len(f.Bootstraps()) == 0 {
-			continue
-		}
-		for _, name := range grouping.Distinct(f.Followed) { // the search spells them like the names
-			users[name] = append(users[name], f.Name)
+	for _, l := range LoadedBy(s.run(ctx, inputs...).Files) {
+		if len(l.By.Bootstraps()) > 0 && !l.Absent && !w.isRedirected(l) {
+			users[l.File] = append(users[l.File], l.By.Name) // the search spells the files like the names
 		}
 	}
 	return users
+}
+
+// isRedirected reports whether a reference would lead to another file without Config.PathMap, which was then probably given for
+// another bootstrap.
+func (w *Workspace) isRedirected(l Loaded) bool {
+	if _, isMapped := w.mapPath(l.reference()); !isMapped {
+		return false
+	}
+
+	unmapped := w.derive()
+	unmapped.config.PathMap = nil
+	own, _, err := unmapped.ReadReferenced(l.By.Name, l.reference())
+	return err == nil && w.scope.RealPath(own) != w.scope.RealPath(l.File)
 }
 
 // Writable returns the file of a loaded assignment, or the reason why it may be written only if the user names it.

@@ -94,12 +94,12 @@ func (j *judgement) run(f *File) error {
 	return j.findUnselected(views)
 }
 
-// doubtCodes are the codes of the warnings about changed hosts. A new address or port gets none, because the user has just given it.
+// doubtCodes are the codes of the warnings about changed hosts. Addresses and ports get none, because the user has just given them
+// or sees them in the line of the change.
 var doubtCodes = map[hostload.DoubtKind]string{
-	hostload.OddCheckPort: "odd-check-port",
-	hostload.OddSocket:    "odd-socket",
-	hostload.MovedSocket:  "moved-socket",
-	hostload.NoStandby:    "no-standby",
+	hostload.OddSocket:   "odd-socket",
+	hostload.MovedSocket: "moved-socket",
+	hostload.NoStandby:   "no-standby",
 }
 
 // hostWarnings names the side effects for which the gate would ask for a review.

@@ -78,7 +78,7 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 		{"no overload", "1 2 3 4", forgetful + noPanic, "@5 @6 @7", "3~ 4~ 5 6 7 | 5 6 7", "later run will remove 10.0.0.3:80"},
 		{"no failover", "1 2 3 9,priority=1", forgetful, "ip,priority @1,0 @2,0 @4,0 @9,1", "1 2 3~ 4 9 | 1 2 4 9", ""},
 		{"adding causes failover", "1 9,priority=1", forgetful, "ip,priority @1,0 @2,0 @9,1", "1 2 9", "some requests fail over"},
-		{"to the standby", "1 9,priority=1", forgetful, "@9", "9", ""},
+		{"to the standby", "1 9,priority=1", forgetful, "@9", "9", "standby: only priority 1"},
 		{"no empty subset", "1,V=y 2,V=x 3,V=x", forgetful + noPanic + withSubsets, "ip,V @3,x @4,x @5,y", "1~ 3 4 5 | 3 4 5", ""},
 		{"a new label waits", "1,V=y 2,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,y", "1 2 3 | 1 2 3",
 			`(?s)will add or change 10.0.0.1:80;.*1:80: metadata\.envoy\.lb\.\w+ ".*" -> ".+"`},
@@ -121,7 +121,7 @@ func TestSyncWithHostsThatAreDown(t *testing.T) {
 		{"too many of them", "1 4", "", "ip,state @1,up @2,down @3,down", "1", "left out until they are up"},
 		{"a weight of its own", "1,weight=9 2", checkedCluster, "ip,state @1,running @2,stopped", "1*9 2-", "some of its settings$"},
 		{"a label of its own", "1,V=x 2,V=y", "", "ip,state @1,running @2,stopped", "1 2-", ""},
-		{"a standby", "1 2,priority=1", "", "ip,state @1,running @2,stopped", "1 2-", ""},
+		{"a standby", "1 2,priority=1", "", "ip,state @1,running @2,stopped", "1 2-", "standby: only priority 0"},
 		{"a complete row", "1,weight=9 2,V=y", "", "ip,weight,V,state @1,9,,running @2,1,y,stopped", "1*9", ""},
 		{"a subset falls back", "1,V=x 2,V=y", plainCluster + orAnyHost, "ip,state @1,running @2,stopped", "1", "cannot restore"},
 	})
