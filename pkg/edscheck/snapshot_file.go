@@ -38,10 +38,20 @@ func (o Options) load(s Snapshot) *eds.File {
 	}
 	loader := o.loader()
 	assignments := make([]*eds.Resource, len(all))
+	sent := eds.NewResponse(string(served.Assignments), served.Names(all), nil)
+	isRequested := map[string]bool{}
+	for _, r := range reached {
+		isRequested[r.Name] = true
+	}
+
 	for i, r := range all {
 		cla, _ := r.Message.(*endpointv3.ClusterLoadAssignment) // another type is rejected as an empty assignment
 		assignments[i] = loader.FromProto(cla, nil)
 		assignments[i].Name = r.Name
+		if isRequested[r.Name] { // a snapshot cache sends these in one response
+			assignments[i].Response = new(*sent)
+			assignments[i].Response.Index = i
+		}
 	}
 	return set.File(loader, "", nil, assignments)
 }

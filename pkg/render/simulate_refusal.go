@@ -52,7 +52,8 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	}
 
 	grpcDiffers := ""
-	if r.Cause != nil && r.Cause.Rule == "drop-overloads-multiple" { // its hint recommends the shares that follow
+	isOwnError := r.Cause != nil && r.Verdict != string(diag.Unknown)
+	if isOwnError && r.Cause.Rule == "drop-overloads-multiple" { // its hint recommends the shares that follow
 		f.reasons = []string{"it supports only one drop category"}
 		f.notes, grpcDiffers = nil, "gRPC supports several categories"
 	}
@@ -149,7 +150,8 @@ func (f *objection) is(other *objection) bool {
 		return false
 	}
 	isSamePlace := f.cause.File == other.cause.File && f.cause.Span == other.cause.Span
-	return f.client == other.client && isSamePlace && obstacle.SameRuleAndField(f.cause, other.cause)
+	isSameVerdict := f.client == other.client && f.status == other.status
+	return isSameVerdict && isSamePlace && obstacle.SameRuleAndField(f.cause, other.cause)
 }
 
 // String returns the refusal with its place.

@@ -19,6 +19,7 @@ func (f *File) Report() validate.Report {
 func (f *File) validate() validate.Report {
 	options := f.Profile.Validation
 	options.RuleLevels, options.MaxFindings, options.Deployments = nil, 0, f.Deployments
+	options.Responses = f.responses
 	report := validate.RunFile(f.withOtherUses(), options)
 	f.selection.dropOutside(&report)
 	return report

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // findingIndex holds the findings of validate, and what they mean for simulations.
@@ -196,6 +197,8 @@ func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
 	case isFatal && inBootstrap && d.Client == diag.Envoy:
 		c.Effect, c.stage = Failing, atStartUp // it stops the whole proxy, whatever the question is about
 	case isFatal && r.Source == eds.FromCDS: // it may fail the whole update
+	case isFatal && d.affectsNamedSibling(f):
+		c.Message = withName(c.Subject, c.Message) + fmt.Sprintf("; that affects %q, which is in the same response", d.Name)
 	case plays(f.Rule, looksLikeHosts) && r.Cluster != nil: // the unused assignment may have any name
 		c.kind = admindump.OfCluster
 		c.Subject = r.Cluster.Name
@@ -209,6 +212,15 @@ func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
 		c.Message = withName(c.Subject, c.Message)
 	}
 	d.add(c)
+}
+
+// affectsNamedSibling reports whether a finding about another resource decides the verdict on the one that the user asks about.
+func (d *diagnosis) affectsNamedSibling(f *diag.Finding) bool {
+	return d.Name != "" && slices.ContainsFunc(d.findings.Resources, func(r validate.Resource) bool {
+		subject := r.Subjects[d.Client]
+		isNamed := r.Name == d.Name || r.Cluster != nil && r.Cluster.Name == d.Name
+		return isNamed && subject.Sibling.Decides() && subject.Cause.Resource == f.Resource && subject.Cause.Rule == f.Rule
+	})
 }
 
 func (d *diagnosis) describeFinding(f *diag.Finding, effect Effect) Cause {

@@ -165,6 +165,7 @@ func (c *comparison) compareAssignment(u *update) (*Result, error) {
 		c.checkUnused(r, u.Old)
 	case u.Old != nil && mayAffectRequests:
 		u.proxies = proxyPair{Old: c.was.proxyOf[u.was.Deployment], New: c.now.proxyOf[u.now.Deployment]}
+		c.setOldSiblingsAside(u)
 		c.checkChanges(r, u)
 		err = c.simulateUpdate(r, u)
 	}

@@ -156,13 +156,13 @@ func TestWatchJudgesWholeResponses(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			until, err := assertion.Compile("size(endpoints) == 2")
+			until, err := assertion.Compile([]string{"size(endpoints) == 2"})
 			if err != nil {
 				t.Fatal(err)
 			}
 
 			var got []string
-			w := &Watcher{Checker: &Checker{}, Until: []*assertion.Assertion{until}, Emit: func(ev Event) { got = append(got, brief(ev)) }}
+			w := &Watcher{Checker: &Checker{}, Until: until, Emit: func(ev Event) { got = append(got, brief(ev)) }}
 			err = xds.ReadRecording(recording(t, test.transport, test.responses), func(xds.RecordHeader) error { return nil }, func(ev *xds.Event) error {
 				done, nack := w.Handle(ev)
 				if nack != nil {
