@@ -112,7 +112,7 @@ func (d *diagnosis) describeCluster() *Description {
 		r = d.inv.Assignments[i].Resource
 		out.Hosts = held.hostStates(d.simulateAlone(&d.inv.Assignments[i]))
 		out.HasWeights = r.Shows().Has(eds.ShowsPlacement)
-		out.HasShares = r.Cluster != nil && !r.HasSubsets() // those of subsets depend on the route
+		out.HasShares = showsShares(r)
 		out.HasCounts = len(p.period.to.hosts[held.name]) > 0
 	}
 	if r != nil && r.Cluster != nil {
@@ -123,6 +123,19 @@ func (d *diagnosis) describeCluster() *Description {
 		return nil
 	}
 	return out
+}
+
+// showsShares reports whether the input has all that decides the shares of a cluster's hosts. With subsets, the route does too.
+func showsShares(r *eds.Resource) bool {
+	if r.Cluster == nil || r.HasSubsets() {
+		return false
+	}
+
+	needed := eds.ShowsPlacement
+	if policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy); policy.LocalityWeights() {
+		needed |= eds.ShowsPolicy
+	}
+	return r.Shows().Has(needed)
 }
 
 // counters returns those for statuses, timeouts, panic, health checks, ejections and updates.
