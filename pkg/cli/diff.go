@@ -245,10 +245,8 @@ func diffFailure(d *render.Diff) (failure string, isQuiet bool) {
 	}
 
 	for _, a := range d.Assignments {
-		for _, t := range a.Traffic {
-			if impact.IsNewlyRefused(&t) {
-				return fmt.Sprintf("%s rejects the new version of %q", t.Client, a.Name), false
-			}
+		if rejections := impact.Rejections(a.Result); len(rejections) > 0 {
+			return a.Name + ": " + rejections[0].Text, false
 		}
 	}
 	return "the two sides differ", true

@@ -14,7 +14,11 @@ import (
 )
 
 // outcomeInputs are files and servers with which a run can fail in each way.
-type outcomeInputs struct{ sound, moved, rejected, missing, proxy, server, partial string }
+type outcomeInputs struct {
+	sound, moved, rejected, missing string
+	listener, rejectedListener      string
+	proxy, server, partial          string
+}
 
 func bareAssignment(hosts ...string) string {
 	text := "cluster_name: web\nendpoints:\n- lb_endpoints:\n"
@@ -30,12 +34,16 @@ func newOutcomeInputs(t *testing.T) outcomeInputs {
 	resources := shopResources(socketListener)
 	return outcomeInputs{
 		sound:    saveIn(t, dir, "a.yaml", bareAssignment("192.0.2.1:80")),
-		moved:    saveIn(t, dir, "b.yaml", bareAssignment("192.0.2.2:80")),
+		moved:    saveIn(t, dir, "b.yaml", bareAssignment("192.0.2.1:80", "192.0.2.2:80")),
 		rejected: saveIn(t, dir, "c.yaml", bareAssignment("192.0.2.1:70000")),
 		missing:  filepath.Join(dir, "absent.yaml"),
-		proxy:    saveIn(t, t.TempDir(), "config_dump.json", dumpOfNewEnvoy),
-		server:   resources.asServer(t, ordinaryADS),
-		partial:  resources.plus("cds name: spare, "+edsOverADS).asServer(t, withholdsSpare),
+
+		listener:         resources.asFiles(t),
+		rejectedListener: resources.with("port_value: 80}", "port_value: 70000}").asFiles(t),
+
+		proxy:   saveIn(t, t.TempDir(), "config_dump.json", dumpOfNewEnvoy),
+		server:  resources.asServer(t, ordinaryADS),
+		partial: resources.plus("cds name: spare, "+edsOverADS).asServer(t, withholdsSpare),
 	}
 }
 
@@ -75,7 +83,8 @@ func TestEveryFormatShowsAFailure(t *testing.T) {
 		{"unanswered", []string{"diff", in.partial, in.partial}, exitUnanswered, "incomplete.*spare"},
 		{"unanswered gate", []string{"diff", "--gate=harm", in.partial, in.partial}, exitUnanswered, "incomplete.*spare"},
 		{"refusal", []string{"diff", in.sound, in.rejected}, exitFindings, "reject"},
-		{"limit", []string{"diff", "--max-shift=7%", in.sound, in.moved}, exitFindings, "--accept shift|\"shift\""},
+		{"listener", []string{"diff", in.listener, in.rejectedListener}, exitFindings, "Envoy rejects"},
+		{"limit", []string{"diff", "--max-shift=7%", in.moved, in.sound}, exitFindings, "--accept shift|\"shift\""},
 		{"unread", []string{"status", in.proxy, in.missing}, exitFailure, "absent"},
 		{"drift", []string{"status", in.proxy, "--against", in.server}, exitFindings, ` stale|"state": "stale"`},
 		{"unread", []string{"why", in.sound, in.missing}, exitFailure, "absent"},
@@ -115,7 +124,7 @@ func TestFailureBesideReportFiles(t *testing.T) {
 		{[]string{"simulate", in.missing}, 1, true},
 		{[]string{"diff", in.sound, in.moved}, 0, false},
 		{[]string{"diff", in.sound, in.rejected}, 1, false},
-		{[]string{"diff", in.sound, in.moved, "--max-shift=1%"}, 1, false},
+		{[]string{"diff", in.moved, in.sound, "--max-shift=1%"}, 1, false},
 		{[]string{"diff", in.sound, in.missing}, 1, true},
 		{[]string{"status", in.proxy, "--against", in.server}, 1, false},
 		{[]string{"why", in.rejected}, 1, false},

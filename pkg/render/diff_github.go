@@ -76,7 +76,7 @@ func (a annotator) changes(groups diffGroups) {
 	a.log(groups.verdict().text.String())
 }
 
-// computed annotates a subject with its changes, the verdicts other than acceptance, and what an update will not do.
+// computed annotates a subject with its changes, its rejections, and what an update will not do.
 func (a annotator) computed(subject DiffAssignment) {
 	var at site
 	if len(subject.Changes) > 0 {
@@ -84,12 +84,8 @@ func (a annotator) computed(subject DiffAssignment) {
 		a.annotate(impact.Pass, at, subject.Name, subject.summary())
 	}
 
-	for _, t := range subject.Traffic {
-		if impact.IsNewlyRefused(&t) {
-			a.annotate(impact.Fail, at, subject.Name, verdictShift(&t))
-		} else if verdicts := verdictShift(&t); verdicts != "" {
-			a.log("note: " + subject.Name + ": " + verdicts)
-		}
+	for _, r := range impact.Rejections(subject.Result) {
+		a.annotate(impact.Fail, siteOf("", &r.At), subject.Name, r.Text)
 	}
 	for _, f := range subject.Findings {
 		a.annotate(findingLevels[f.Severity], at, subject.Name, f.Message+" ["+f.Rule+"]")

@@ -71,6 +71,9 @@ func writeGaps(w io.Writer, format string, o Options) error {
 	var text strings.Builder
 	switch format {
 	case "text", "table":
+		if gaps := o.gaps(); len(gaps) == 1 && gaps[0].Kind == outcome.Empty {
+			return nil // the summary and standard error both say so
+		}
 		return writeText(w, o, gapBlocks(o), verbatim(""))
 	case "markdown":
 		text.WriteString(markdownWriter{}.render(gapBlocks(o)...) + "\n")

@@ -1,13 +1,13 @@
 package render
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 )
 
 type gitlabIssue struct {
@@ -29,12 +29,11 @@ var gitlabSeverities = map[diag.Severity]string{diag.Info: "info", diag.Warning:
 func validationGitLab(w io.Writer, v *Validation, o Options) error {
 	issues := []gitlabIssue{}
 	seen := map[string]int{}
-	add := func(issue gitlabIssue, path string, line int, identity string) {
+	add := func(issue gitlabIssue, path string, line int, fingerprint string) {
 		issue.Location.Path = path
 		issue.Location.Lines.Begin = max(line, 1)
 
-		sum := sha256.Sum256([]byte(path + "\x00" + identity))
-		issue.Fingerprint = hex.EncodeToString(sum[:16])
+		issue.Fingerprint = fingerprint
 		seen[issue.Fingerprint]++
 		if seen[issue.Fingerprint] > 1 { // GitLab keeps one issue per fingerprint
 			issue.Fingerprint += "-" + strconv.Itoa(seen[issue.Fingerprint])
@@ -43,29 +42,31 @@ func validationGitLab(w io.Writer, v *Validation, o Options) error {
 	}
 
 	for _, g := range o.gaps() {
-		add(gitlabIssue{Description: g.Message, CheckName: incompleteID, Severity: "blocker"}, ".", 1, g.Message)
+		add(gitlabIssue{Description: g.Message, CheckName: incompleteID, Severity: "blocker"}, ".", 1, gitlabFingerprint(".", g.Message))
 	}
-	identities := v.identities()
+	fingerprints := v.gitlabFingerprints()
 	findings, _ := v.forReview(o)
 	for _, f := range findings {
 		issue := gitlabIssue{Description: messageWithHint(f), CheckName: f.Rule, Severity: gitlabSeverities[f.Severity]}
-		add(issue, v.repositoryPath(f.File), f.Span.Start.Line, identities[f])
+		add(issue, v.repositoryPath(f.File), f.Span.Start.Line, cmp.Or(fingerprints[f], f.Fingerprint))
 	}
 	return writeJSON(w, issues)
 }
 
-// identities returns Identities by finding. If they are not set, it makes them without the text of the files.
-func (v *Validation) identities() map[*diag.Finding]string {
-	list := v.Identities
-	if len(list) != len(v.Findings) {
-		list = baseline.Identities(v.Findings, func(string) []byte { return nil })
+// gitlabFingerprints has those of the findings with Identities. They use the path in the repository, because GitLab compares
+// pipelines whose checkouts are in different directories.
+func (v *Validation) gitlabFingerprints() map[*diag.Finding]string {
+	fingerprints := map[*diag.Finding]string{}
+	for i := range min(len(v.Identities), len(v.Findings)) {
+		f := &v.Findings[i]
+		fingerprints[f] = gitlabFingerprint(v.repositoryPath(f.File), v.Identities[i])
 	}
+	return fingerprints
+}
 
-	byFinding := make(map[*diag.Finding]string, len(list))
-	for i, identity := range list {
-		byFinding[&v.Findings[i]] = identity
-	}
-	return byFinding
+func gitlabFingerprint(path, identity string) string {
+	sum := sha256.Sum256([]byte(path + "\x00" + identity))
+	return hex.EncodeToString(sum[:16])
 }
 
 func messageWithHint(f *diag.Finding) string {

@@ -146,7 +146,7 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 
 	var notifications []sarifNotification
 	for _, g := range o.gaps() {
-		notifications = append(notifications, sarifNotification{"error", sarifText{g.Message}})
+		notifications = append(notifications, sarifNotification{"error", sarifText{incompleteID + ": " + g.Message}})
 	}
 	counts := v.count()
 	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - otherClients - len(findings); omitted > 0 {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -196,15 +195,6 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 func (r *Result) changesDestination(c *diff.Change) bool {
 	isActionField := slices.Contains([]string{"cluster", "route", "redirect", "direct_response"}, c.Field)
 	return c.Kind == diff.Route && (isActionField || r.settings[c.Field].Splits())
-}
-
-// IsNewlyRefused reports whether a client refuses the new version, and did not treat the old one in the same way.
-func IsNewlyRefused(t *diff.Traffic) bool {
-	switch diag.VerdictKind(t.NewVerdict) {
-	case diag.Rejected, diag.Crashes, diag.Ignored:
-		return t.NewVerdict != t.OldVerdict
-	}
-	return false
 }
 
 func trueFirst(a, b bool) int {

@@ -1,0 +1,35 @@
+package impact
+
+import (
+	"cmp"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+)
+
+// Rejection says that a client refuses the new version of a resource or a file.
+type Rejection struct {
+	Text string
+	At   diff.Change // gives the place; zero if only the traffic changes
+}
+
+// Rejections returns those of a result, for a comparison without a gate.
+func Rejections(r *diff.Result) (found []Rejection) {
+	for _, c := range r.Changes {
+		if c.Kind == kindFile && c.Field == reasonRejected {
+			found = append(found, Rejection{c.Text, c})
+		}
+	}
+
+	var first diff.Change
+	if len(r.Changes) > 0 {
+		first = r.Changes[0]
+	}
+	for _, t := range r.Traffic {
+		if newlyRejected(t) {
+			cause := cmp.Or(t.NewCause, &diag.Finding{Message: t.NewMessage})
+			found = append(found, Rejection{rejection(t.Client, t.NewVerdict, newVersion, cause.Message), first})
+		}
+	}
+	return found
+}
