@@ -310,7 +310,7 @@ func simulationFailure(results []*simulate.Result, obstacles diag.Notes, violati
 	const failed = "the simulation failed: "
 	switch i := slices.IndexFunc(results, scenario.Rejected); {
 	case i >= 0:
-		return failed + fmt.Sprintf("the verdict of %s on %q is %s", results[i].Client, results[i].Name, results[i].Verdict)
+		return failed + fmt.Sprintf("%s (%s): the client does not accept it", results[i].Name, results[i].Client)
 	case len(obstacles) > 0:
 		return failed + "the client rejects the configuration around an assignment"
 	case len(violations) > 0:
