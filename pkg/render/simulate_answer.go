@@ -58,7 +58,7 @@ func newAnswer(r *simulate.Result, question scenario.Question, context scenario.
 	}
 	if hasShares(a.Result) {
 		a.claim = a.chooseClaim()
-		a.reasons = append([]string{panicReason(a.Result)}, undetectedReasons(a.Result)...)
+		a.reasons = append([]string{cmp.Or(panicReason(a.Result), panicAfterFailure(a.Result))}, undetectedReasons(a.Result)...)
 	}
 	if context.MayNeedNoHosts {
 		a.object(withoutListedHosts, "requests fail unless the cluster's type is ORIGINAL_DST or aggregate")

@@ -138,25 +138,31 @@ func (a *answer) firstFailure() claim {
 
 // tryClaim returns the claim of a kind that needs neither a broken limit nor a lasting loss.
 func (a *answer) tryClaim(kind claimKind) (c claim, applies bool) {
-	c.kind = kind
-	c.name = a.recipient(kind)
-	c.share = a.measure(c)
-
-	switch kind {
-	case failUntilMarked:
+	c = claim{kind: kind, name: a.recipient(kind)}
+	if !a.isAskedFor(c) {
 		return c, false
-	case withinCapacity:
-		return c, c.share > 0 && a.Capacity != nil
-	case weightedShare, stayInZone:
-		return c, c.name != ""
-	case crossZones:
-		return c, a.Fleet != nil
-	case smallestCluster:
-		return c, c.name != "" && !a.isWhatIf()
-	case busiestLoad:
-		return c, c.share > 0 && a.asksForLoad()
 	}
-	return c, c.share > 0
+
+	c.share = a.measure(c)
+	mayBeZero := kind == weightedShare || kind == stayInZone || kind == crossZones
+	return c, c.share > 0 || mayBeZero
+}
+
+// isAskedFor reports whether a claim answers this run, whatever its figure.
+func (a *answer) isAskedFor(c claim) bool {
+	switch c.kind {
+	case withinCapacity:
+		return a.Capacity != nil
+	case weightedShare, stayInZone:
+		return c.name != ""
+	case crossZones:
+		return a.Fleet != nil
+	case smallestCluster:
+		return c.name != "" && !a.isWhatIf()
+	case busiestLoad:
+		return a.asksForLoad()
+	}
+	return true
 }
 
 // recipient returns the name for a claim of a kind, or "" if there is none.

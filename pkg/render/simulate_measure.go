@@ -92,18 +92,18 @@ func (a *answer) untilDetected() float64 {
 	return at.Outcome.Failed
 }
 
-// untilMarked returns the largest loss that ends only when the failed endpoints are marked unhealthy. Its share is 0 if there
-// is none.
+// untilMarked returns the largest loss while the failed endpoints are not marked unhealthy. Its share is 0 if marking them
+// saves no requests.
 func (a *answer) untilMarked() claim {
 	worst := claim{kind: failUntilMarked}
 	if a.context.FailUndetected > 0 && a.context.FailUndetected > failedShare(a.Result)+roundingError {
 		worst.share = a.context.FailUndetected
 	}
 
-	for _, f := range a.Failures {
-		if f.FailUnreported > max(f.FailReported, worst.share)+roundingError {
-			worst.share, worst.failure = f.FailUnreported, f.Name
-		}
+	isRelieved := func(f simulate.Failure) bool { return f.FailUnreported > f.FailReported+roundingError }
+	if slices.ContainsFunc(a.Failures, isRelieved) {
+		worst.failure = worstFailure(a.Result, failUntilMarked)
+		worst.share = a.measure(worst)
 	}
 	return worst
 }
@@ -162,15 +162,17 @@ func measureFailure(f *simulate.Failure, kind claimKind) float64 {
 		return max(f.FailReported, f.FailUnreported)
 	case findNoEndpoint:
 		return f.Lost
+	case failUntilMarked:
+		return f.FailUnreported
 	case reachUnhealthy:
 		return f.ToDead
 	}
 	return cmp.Or(f.Hottest, &simulate.HostLoad{}).Share
 }
 
-// worstFailure names the first of the ranked failures that have the largest figure of a kind. It is empty if all are 0.
+// worstFailure names the first of the ranked failures that have the largest figure of a kind. It is empty without any.
 func worstFailure(r *simulate.Result, kind claimKind) (name string) {
-	largest := 0.0
+	largest := -1.0
 	for i := range r.Failures {
 		if share := measureFailure(&r.Failures[i], kind); share > largest+roundingError {
 			largest, name = share, r.Failures[i].Name

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -34,19 +35,18 @@ var caveatCodes = []string{"locality-weights-unknown", "fails-none", "dns-order"
 
 // placeNotes makes each note of the result a fact, keeps it as a note, or leaves it out.
 func (a *answer) placeNotes(o Options) {
-	for _, n := range a.AdvisedNotes() {
+	for _, n := range inReportWords(a.AdvisedNotes()) {
 		isCovered := a.refusal != nil && a.refusal.covers(n)
 		if isCovered || a.takeAsFact(n) {
 			continue
 		}
-		repeatsPlace := n.Code == "no-cluster" && lacksCluster(a.Result)
-		if o.Verbose || !repeatsPlace {
+		if o.Verbose || !a.isRedundant(n) {
 			a.notes = append(a.notes, n)
 		}
 	}
 
 	if at := a.context.BeforeDetection; at != nil {
-		for _, n := range at.AdvisedNotes() {
+		for _, n := range inReportWords(at.AdvisedNotes()) {
 			if scenario.IsAboutOutcome(n) {
 				a.notes.Add(n)
 			}
@@ -58,6 +58,31 @@ func (a *answer) placeNotes(o Options) {
 	if a.refusal != nil {
 		a.notes = append(a.notes, a.refusal.notes...)
 	}
+}
+
+// isRedundant reports whether a note only repeats the place, or denies a failover where requests fail in any case.
+func (a *answer) isRedundant(n diag.Note) bool {
+	if scenario.IsAboutUnnoticedFailure(n) {
+		return a.claim.kind.isLoss()
+	}
+	return n.Code == "no-cluster" && lacksCluster(a.Result)
+}
+
+// JSON keeps the released text of the notes on failures and loads, which has other words than the facts and the table.
+var (
+	rewordedCodes = []string{"capacity", "ejection-limit", "failures", "locality-has-weight", "outcome", "request-hash", subsetPanic, "unmonitored"}
+	reportWords   = strings.NewReplacer(
+		" hosts", " endpoints", "its host", "its endpoint", "each host", "each endpoint", "fail if not marked down", "fail until marked",
+	)
+)
+
+func inReportWords(notes diag.Notes) diag.Notes {
+	return grouping.Map(notes, func(n diag.Note) diag.Note {
+		if slices.Contains(rewordedCodes, n.Code) {
+			n.Text = reportWords.Replace(n.Text)
+		}
+		return n
+	})
 }
 
 // takeAsFact reports whether a note belongs above the table, and puts it there.
@@ -119,6 +144,20 @@ func panicReason(r *simulate.Result) string {
 	return fmt.Sprintf("Envoy panics and %s with %d of %s %s%s", effect, p.Healthy+p.Degraded, escape.Count(p.Hosts, "endpoint"), state, labelled(" in", where))
 }
 
+const panicIgnoresHealth = "Envoy panics and ignores health"
+
+// panicAfterFailure explains why the first of the ranked failures sends requests to unhealthy endpoints. Unreachable ones may
+// get requests without a panic.
+func panicAfterFailure(r *simulate.Result) string {
+	if len(r.Failures) == 0 || r.Failures[0].ToDead == 0 {
+		return ""
+	}
+	if r.Client != diag.Envoy.String() || len(detections(r)) > 0 {
+		return ""
+	}
+	return panicIgnoresHealth
+}
+
 // hasSubsetPanic reports whether a note explains a panic by the hosts of a subset. The counts of the priorities would mislead then.
 func hasSubsetPanic(r *simulate.Result) bool {
 	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == subsetPanic })
@@ -129,7 +168,7 @@ func undetectedReasons(r *simulate.Result) (reasons []string) {
 	for _, d := range detections(r) {
 		isUsed := func(e simulate.Endpoint) bool { return e.Cluster == d.Cluster && e.Unreachable && e.Attempts > 0 }
 		if d.Why != "" && slices.ContainsFunc(r.Endpoints, isUsed) {
-			reasons = append(reasons, joinNonEmpty(": ", labelled("cluster", d.Cluster), d.Why))
+			reasons = append(reasons, joinNonEmpty(": ", labelled("cluster", d.Cluster), reportWords.Replace(d.Why)))
 		}
 	}
 	return reasons

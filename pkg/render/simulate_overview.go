@@ -134,7 +134,7 @@ func overviewBlocks(m medium, subjects []subject, stated *objection) blocks {
 func refusalBlocks(rows []*answer, stated *objection) (page blocks) {
 	var refusals []remark
 	for _, a := range rows {
-		if f := a.refusal; f != nil && f != stated && !f.is(stated) {
+		if f := a.refusal; f != nil && !f.is(stated) && !f.readsLike(stated) {
 			refusals = append(refusals, remark{diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, a.name()})
 		}
 	}

@@ -158,3 +158,8 @@ func (f *objection) is(other *objection) bool {
 func (f *objection) String() string {
 	return oneLine(joinNonEmpty(": ", f.statement, f.reasons[0])) + affixes{" (", ")"}.around(obstacle.Place(f.cause))
 }
+
+// readsLike reports whether another refusal, which may be nil, has the same words and place.
+func (f *objection) readsLike(other *objection) bool {
+	return other != nil && f.String() == other.String()
+}

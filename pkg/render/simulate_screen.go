@@ -77,7 +77,9 @@ func (v *screen) needsOverview() bool {
 	if len(v.shown) == 1 || v.showsEverything() || slices.ContainsFunc(v.shown, subject.asksForDetails) {
 		return false
 	}
-	if len(v.shown) > screenLines || !slices.ContainsFunc(v.shown, subject.isSplit) {
+
+	const shortestSection = 3 // lines
+	if len(v.shown)*shortestSection > screenLines || !slices.ContainsFunc(v.shown, subject.isSplit) {
 		return true
 	}
 

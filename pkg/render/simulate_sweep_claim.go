@@ -80,7 +80,7 @@ func (s *Sweeps) headlined(o Options) []headlinedSweep {
 		}
 		h.facts.add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
 		if turn.kind == reachUnhealthy {
-			h.facts.add("because", "Envoy panics and ignores health")
+			h.facts.add("because", panicIgnoresHealth)
 		}
 		if f := start[0].refusal; f != nil {
 			h.facts.add("shown", f.premise)

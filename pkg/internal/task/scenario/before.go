@@ -8,7 +8,7 @@ import (
 
 // beforeWhatIfs returns the state that a report compares with if no comparison was asked for. The locality mode then describes
 // the cluster, and holds on both sides. It returns nil without what-ifs, and for an input that can be simulated only with them.
-func beforeWhatIfs(s *Subject) *simulate.Result {
+func beforeWhatIfs(s *Subject, cache *simulate.Cache) *simulate.Result {
 	whatIfs := *s.Options
 	whatIfs.LocalityWeighted = nil
 	if !HasWhatIfs(&whatIfs) {
@@ -18,6 +18,7 @@ func beforeWhatIfs(s *Subject) *simulate.Result {
 	options := sharesOnly(withoutWhatIfs(s.Options))
 	options.LocalityWeighted = s.Options.LocalityWeighted
 	options.HashKeys = s.Options.HashKeys
+	options.Cache = cache
 	before, err := s.simulateModes(options)
 	if err != nil {
 		return nil

@@ -20,8 +20,8 @@ func TestViolations(t *testing.T) {
 		want    []string // the message and its details
 	}{
 		{"exactly at the capacity", Plan{Capacity: 180}, busy, nil},
-		{"above the capacity", Plan{Capacity: 179}, busy, []string{overloaded + "179 requests/s", "as simulated, 192.0.2.4:80 receives 180 requests/s"}},
-		{"above the capacity after a failure", Plan{Capacity: 250, Failures: Zone}, busy, []string{overloaded + "250 requests/s", "if zone eu/b fails, 192.0.2.1:80 receives 300 requests/s"}},
+		{"above the capacity", Plan{Capacity: 179}, busy, []string{overloaded + "179 requests/s", "as simulated, 192.0.2.4:80 gets 180/s"}},
+		{"above the capacity after a failure", Plan{Capacity: 250, Failures: Zone}, busy, []string{overloaded + "250 requests/s", "if zone eu/b fails, 192.0.2.1:80 gets 300/s"}},
 		{"exactly at the limit", Plan{MaxFailed: new(0.6), Failures: Zone}, busy, nil},
 		{"above the limit after a failure", Plan{MaxFailed: new(0.3), Failures: Zone}, busy, []string{
 			"more than 30" + tooMany, "if zone eu/a fails, 60" + tooMany, "if zone eu/b fails and is not reported, 40" + tooMany,

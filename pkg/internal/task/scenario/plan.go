@@ -41,6 +41,8 @@ type Outcome struct {
 
 	plan     *Plan
 	contexts []ResultContext // for each result
+	// beforeCache is apart from that of the results, because a cache shares only the latest list of a cluster's endpoints.
+	beforeCache simulate.Cache
 }
 
 // Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
@@ -179,7 +181,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		out.Before = append(out.Before, before)
 		resultContext.Before = before
 	} else if p.ForPeople {
-		resultContext.Before = beforeWhatIfs(s)
+		resultContext.Before = beforeWhatIfs(s, &out.beforeCache)
 	}
 
 	s.Options = ValidateOnce(s.Options)
