@@ -196,7 +196,9 @@ func checkDrop(t *testing.T, v *lbVector) {
 	if (r.Rejected == "") != want.Accepted {
 		t.Errorf("rejected %q, want accepted %v", r.Rejected, want.Accepted)
 	}
-	if want.Ratio != nil && (r.Dropped != *want.Ratio || !near(r.Endpoints[0].Share, *want.Pass)) {
+	// The vectors have the ratio as Envoy stores it, and the result has the exact fraction.
+	stored := float64(float32(r.Dropped))
+	if want.Ratio != nil && (stored != *want.Ratio || !near(r.Endpoints[0].Share+r.Dropped-stored, *want.Pass)) {
 		t.Errorf("dropped %v, served %v, want %v and %v", r.Dropped, r.Endpoints[0].Share, *want.Ratio, *want.Pass)
 	}
 }
