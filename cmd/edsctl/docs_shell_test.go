@@ -74,8 +74,14 @@ func (s *exampleShell) command(line string) *exec.Cmd {
 func (s *exampleShell) withActualAddresses(input string) string {
 	for shown, actual := range s.servers {
 		input = strings.ReplaceAll(input, shown, actual)
+		input = strings.ReplaceAll(input, socketFields(shown), socketFields(actual))
 	}
 	return input
+}
+
+// socketFields writes HOST:PORT as it appears in a socket_address of a bootstrap.
+func socketFields(address string) string {
+	return "address: " + strings.Replace(address, ":", ", port_value: ", 1)
 }
 
 func (s *exampleShell) withShownAddresses(output string) string {

@@ -70,18 +70,18 @@ func (c loopCase) run(t *testing.T, cluster string) {
 	}
 }
 
-// startGuideLoop runs the script of the guide, with the test's own values in place of some of its text.
+// startGuideLoop runs the script of the manual, with the test's own values in place of some of its text.
 func startGuideLoop(t *testing.T, values map[string]string) *process {
 	t.Helper()
-	page, err := os.ReadFile(installed(t, "docs/guide/authoring.md"))
-	block := regexp.MustCompile("(?s)### Leave sync running.*?```sh\n(.*?)```").FindSubmatch(page)
+	page, err := os.ReadFile(installed(t, "docs/reference/sync.md"))
+	block := regexp.MustCompile("(?s)## Leave sync running.*?```sh\n(.*?)```").FindSubmatch(page)
 	if block == nil {
-		t.Fatalf("the guide has no loop (%v)", err)
+		t.Fatalf("the manual has no loop (%v)", err)
 	}
 	script := string(block[1])
 	for text, value := range values {
 		if !strings.Contains(script, text) {
-			t.Fatalf("the guide's loop lacks %q", text)
+			t.Fatalf("the manual's loop lacks %q", text)
 		}
 		script = strings.ReplaceAll(script, text, value)
 	}

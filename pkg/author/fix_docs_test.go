@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// TestFixDocs compares the table of docs/guide/authoring.md with the rules that have a fix. UPDATE=1 rewrites it.
+// TestFixDocs compares the table of docs/reference/editing.md with the rules that have a fix. UPDATE=1 rewrites it.
 func TestFixDocs(t *testing.T) {
 	t.Parallel()
-	const page = "../../docs/guide/authoring.md"
+	const page = "../../docs/reference/editing.md"
 	data, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
