@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // ledger has the messages that were compared, or reported as added or removed. Nothing else may change without a review,
@@ -22,7 +23,7 @@ func (l ledger) recordAssignment(s *side, own, other *eds.Resource) {
 	if own == nil {
 		return
 	}
-	l[own.Assignment] = true
+	l[oldapi.Written(own).Assignment] = true
 	if own.Cluster != nil && (other == nil || other.Cluster != nil) {
 		l[own.Cluster.Message] = true
 		s.seenClusters[idOf(own)] = true
@@ -71,7 +72,7 @@ func entriesOf(f *workspace.File) (entries []entry) {
 			continue
 		}
 		if r.Kind() == eds.KindAssignment {
-			entries = append(entries, entry{r.Assignment, assignmentPlace(r)})
+			entries = append(entries, entry{oldapi.Written(r).Assignment, assignmentPlace(r)})
 		}
 		if r.Cluster != nil && r.Cluster.Message != nil && slices.Contains(namesOf(f), r.Cluster.File) {
 			entries = append(entries, entry{r.Cluster.Message, clusterPlace(r)})

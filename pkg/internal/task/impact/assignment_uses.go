@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // use identifies, on both sides, the cluster that gets its hosts from an assignment.
@@ -88,6 +89,6 @@ func (c *comparison) unlessSame(p diff.Pair, unused *eds.Resource) []diff.Pair {
 	if !proto.Equal(p.Old.Assignment, p.New.Assignment) {
 		return []diff.Pair{p}
 	}
-	c.compared[unused.Assignment] = true
+	c.compared[oldapi.Written(unused).Assignment] = true
 	return nil
 }
