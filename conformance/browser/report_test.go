@@ -153,8 +153,8 @@ func testFleet(t *testing.T, b browser) {
 	equal(t, "cross-zone", b.labelled()["Cross-zone"], r.Fleet.CrossZone)
 	equal(t, "shares", b.column("Endpoints", "share"), shares(r))
 	equal(t, "failures", b.texts(b.cells("Failures", "failure", "td")), each(r.Failures, func(f simulate.Failure) string { return f.Name }))
-	equal(t, "to dead", b.column("Failures", "to dead hosts"), each(r.Failures, func(f simulate.Failure) float64 { return f.ToDead }))
-	equal(t, "hottest", b.column("Failures", "requests/s"), each(r.Failures, func(f simulate.Failure) float64 { return f.Hottest.Rate }))
+	equal(t, "to dead", b.column("Failures", "to unhealthy"), each(r.Failures, func(f simulate.Failure) float64 { return f.ToDead }))
+	equal(t, "hottest", b.column("Failures", "after"), each(r.Failures, func(f simulate.Failure) float64 { return f.Hottest.Rate }))
 	sources := b.texts(b.cells("Traffic between", "from", "td"))
 	for _, flow := range r.Fleet.Matrix {
 		equal(t, "matrix", b.column("Traffic between", "to "+flow.To.String())[slices.Index(sources, flow.From.String())], flow.Share)
@@ -186,13 +186,13 @@ func testSweep(t *testing.T, b browser) {
 		got := b.labelled()
 		equal(t, "label", strings.Fields(b.texts("output")[0])[0], strconv.Itoa(p.Failed))
 		equal(t, "priorities", []float64{got["priority 0"], got["priority 1"]}, p.Shares)
-		equal(t, "hottest", got["Hottest endpoint"], p.MaxEndpoint)
+		equal(t, "hottest", got["Busiest endpoint"], p.MaxEndpoint)
 		if i == len(sweep.Points)/2 {
 			b.screenshot("sweep")
 		}
 		b.press(".slider input", arrowRight)
 	}
-	equal(t, "table", b.column("Steps", "P1"), each(sweep.Points, func(p simulate.SweepPoint) float64 { return p.Shares[1] }))
+	equal(t, "table", b.column("Steps", "priority 1"), each(sweep.Points, func(p simulate.SweepPoint) float64 { return p.Shares[1] }))
 }
 
 func testDiff(t *testing.T, b browser) {
@@ -312,10 +312,11 @@ func manyRoutes(n int) string {
 }
 
 func testManyRoutes(t *testing.T, b browser) {
-	b.report("simulate", writeInput(t, manyRoutes(500)), "--routes")
+	input := writeInput(t, manyRoutes(500))
+	b.report("simulate", input, "--routes")
 	b.screenshot("many-routes")
-	equal(t, "lead", b.texts(".lead p")[:1], []string{"main > shop > routes[499]: 100% of requests find no endpoint; 1 of 500 routes has problems"})
-	equal(t, "first row", b.texts(".overview tbody tr:first-child td"), []string{"main > shop > routes[499]", "prefix /last", "empty", "100.00% unavailable"})
+	equal(t, "lead", b.texts(".lead p")[:1], []string{"main > shop > routes[499]: 100% of requests find no endpoint (" + input + ", Envoy, round_robin)"})
+	equal(t, "first row", b.texts(".overview tbody tr:first-child td"), []string{"main > shop > routes[499]", "prefix /last", "empty", "100% fail"})
 	equal(t, "sections", b.texts("h2"), []string{"main > shop > routes[499]", "499 routes to web"})
 	b.press(".overview input", "/r321/")
 	b.click(".overview tr:not([hidden]) a")

@@ -144,17 +144,21 @@ func (a *answer) figureText(c claim) string {
 	return phrase.Rate(c.share * a.RPS)
 }
 
+// otherFigure words the figure that a claim has elsewhere, and reports whether a reader can tell it from the claim's own.
+func (a *answer) otherFigure(c claim, share float64) (text string, differs bool) {
+	text = a.figureText(claim{kind: c.kind, share: share})
+	return text, !isSameShare(share, c.share) && text != a.figureText(c)
+}
+
 // was compares the figure of a claim with that before the what-ifs. It is empty if that was 0.
 func (a *answer) was(c claim, before float64) string {
 	if before == 0 {
 		return ""
 	}
-
-	text := a.figureText(claim{kind: c.kind, share: before})
-	if text == a.figureText(c) {
-		return "(as before)"
+	if text, differs := a.otherFigure(c, before); differs {
+		return "(was " + text + ")"
 	}
-	return "(was " + text + ")"
+	return "(as before)"
 }
 
 // destinations says how many endpoints share the requests.

@@ -46,8 +46,8 @@ func (s subject) contrast() (ending string, versus []string) {
 	}
 	share, isKnown := lead.measureIn(lead.LocalityWeighted)
 	if isKnown {
-		figure := lead.figureText(claim{kind: lead.claim.kind, share: share})
-		if figure == lead.figureText(lead.claim) {
+		figure, differs := lead.otherFigure(lead.claim, share)
+		if !differs {
 			return ending, versus
 		}
 		versus = append(versus, figure+" "+withLocalityWeights)
@@ -66,8 +66,8 @@ func (a *answer) contrastWith(other *answer) string {
 		return other.claimText(other.withClient())
 	}
 
-	figure := a.figureText(claim{kind: a.claim.kind, share: other.measure(a.claim)})
-	if figure == a.figureText(a.claim) {
+	figure, differs := a.otherFigure(a.claim, other.measure(a.claim))
+	if !differs {
 		return ""
 	}
 	return figure + " " + other.withClient()
@@ -104,8 +104,7 @@ func (s subject) failing() []string {
 func (a *answer) unstatedLosses(stated claim) (items []string) {
 	add := func(lost []claim, when string) {
 		for _, c := range lost {
-			isSameFigure := c.kind == stated.kind || stated.kind == overMaxFailed && isSameShare(c.share, stated.share)
-			if !isSameFigure || c.failure != stated.failure {
+			if !stated.covers(c) {
 				items = append(items, joinNonEmpty(" ", a.atLeast(c)+phrase.Share(c.share), fates[c.kind].present, when))
 			}
 		}
@@ -128,6 +127,17 @@ func (a *answer) unstatedLosses(stated claim) (items []string) {
 		items = append(items, joinNonEmpty(" ", phrase.Share(c.share), labelled("without", c.failure), "until the endpoints are marked unhealthy"))
 	}
 	return items
+}
+
+// covers reports whether a claim, together with "versus", gives the figure of a loss.
+func (c claim) covers(loss claim) bool {
+	if c.failure != loss.failure {
+		return false
+	}
+	if c.kind == overMaxFailed {
+		return isSameShare(c.share, loss.share)
+	}
+	return c.kind == loss.kind
 }
 
 // retriesAll reports whether requests go to unhealthy endpoints, and all of them succeed at another attempt.
@@ -215,7 +225,7 @@ func (s subject) busiest() []string {
 			ending = "without " + peak.failure
 		case weighted != nil && !isSameShare(busiestShare(weighted), peak.share):
 			ending = "by default"
-		case a.before != nil && len(s) == 1:
+		case a.before != nil:
 			ending = a.was(peak, busiestShare(a.before))
 		}
 		return []string{joinNonEmpty(" ", a.figureText(peak), "per endpoint", ending)}

@@ -11,7 +11,7 @@ func RateColumn(perSecond float64) string {
 	case perSecond >= 1e15:
 		return strconv.FormatFloat(perSecond, 'g', 4, 64)
 	case perSecond >= 10:
-		return strconv.FormatFloat(perSecond, 'f', 0, 64)
+		return strconv.FormatFloat(perSecond*(1+roundingError), 'f', 0, 64) // a half goes up, however it was summed
 	}
 	return strconv.FormatFloat(perSecond, 'g', 2, 64)
 }

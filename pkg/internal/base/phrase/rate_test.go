@@ -3,7 +3,7 @@ package phrase
 import "testing"
 
 func TestRate(t *testing.T) {
-	for rate, want := range map[float64]string{0: "0/s", 0.025: "0.025/s", 2.5: "2.5/s", 9.99: "10/s", 907.2: "907/s", 1594.29: "1594/s", 1e300: "1e+300/s"} {
+	for rate, want := range map[float64]string{0: "0/s", 0.025: "0.025/s", 2.5: "2.5/s", 9.99: "10/s", 12.5: "13/s", 907.2: "907/s", 1594.29: "1594/s", 1e300: "1e+300/s"} {
 		if got := Rate(rate); got != want {
 			t.Errorf("Rate(%v) = %q, want %q", rate, got, want)
 		}
