@@ -129,7 +129,7 @@ func Validate(cla *endpointv3.ClusterLoadAssignment, o Options) *Report {
 	if err := o.check(); err != nil {
 		return &Report{err: err}
 	}
-	return o.validate(o.loader().FromProto(cla, o.Cluster))
+	return o.validate(o.loader().FromProto(cla, o.Cluster), o.validation())
 }
 
 // Simulate computes each endpoint's share of the traffic. If the client does not accept the assignment, the error wraps a
@@ -138,25 +138,25 @@ func Simulate(cla *endpointv3.ClusterLoadAssignment, o Options) (*simulate.Resul
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	return o.simulate(o.loader().FromProto(cla, o.Cluster), o.WhatIf)
+	return o.simulate(o.loader().FromProto(cla, o.Cluster), o.validation(), o.WhatIf)
 }
 
-func (o Options) validate(resources ...*eds.Resource) *Report {
-	return &Report{Report: validate.Run(resources, o.validation()), client: o.Client}
+func (o Options) validate(r *eds.Resource, validation validate.Options) *Report {
+	return &Report{Report: validate.Run([]*eds.Resource{r}, validation), client: o.Client}
 }
 
-func (o Options) simulate(r *eds.Resource, whatIf *simulate.Options) (*simulate.Result, error) {
+func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *simulate.Options) (*simulate.Result, error) {
 	if r.Kind() != eds.KindAssignment && !r.Unreadable && !simulate.WithoutEndpoints(r) {
 		return nil, fmt.Errorf("cluster %q has no assignment", r.Cluster.Message.GetName())
 	}
-	validator := obstacle.Validator{Options: o.validation(), Source: r.Source}
+	validator := obstacle.Validator{Options: validation, Source: r.Source}
 	options := validator.SimulationOptions(whatIf)
 	options.Check, options.Judge = nil, validator.Whole
 	result, err := simulate.FromResource(r, o.Client, options)
 	if err != nil || result.Accepted() || options.Force {
 		return result, err
 	}
-	if err := o.validate(r).Err(); err != nil {
+	if err := o.validate(r, validation).Err(); err != nil {
 		return nil, err
 	}
 	if result.Verdict == string(diag.NotApplicable) {

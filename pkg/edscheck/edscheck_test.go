@@ -68,6 +68,27 @@ func TestSnapshotReportsEachCluster(t *testing.T) {
 	}
 }
 
+func TestSnapshotIsOneResponse(t *testing.T) {
+	t.Parallel()
+	cart, invalid := ordersCluster("cart", false), orders(zone("a", 0, "192.0.2.2", 80))
+	cart.EdsClusterConfig.ServiceName, invalid.ClusterName = "cart", "cart"
+	snapshot, err := cache.NewSnapshot("1", map[resource.Type][]types.Resource{
+		resource.ClusterType:  {cart, ordersCluster("orders", false)},
+		resource.EndpointType: {invalid, orders(zone("a", 1, "192.0.2.1", 80))},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	valid := edscheck.ValidateSnapshot(snapshot, edscheck.Options{}).Resources[1]
+	if v := valid.Verdicts[diag.Envoy]; valid.Name != "orders" || v.Kind != diag.Rejected || v.Rule != "locality-weight-zero" {
+		t.Errorf("ValidateSnapshot: got %+v for %q", v, valid.Name)
+	}
+	if results, err := edscheck.SimulateSnapshot(snapshot, edscheck.Options{}); len(results) > 0 || err == nil {
+		t.Errorf("SimulateSnapshot: got %d results and %v", len(results), err)
+	}
+}
+
 func TestInvalidArguments(t *testing.T) {
 	t.Parallel()
 	cla := orders(zone("a", 1, "192.0.2.1", 80))

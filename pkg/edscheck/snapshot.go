@@ -41,7 +41,11 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 	whatIf.Optional = true
 	var results []*simulate.Result
 	var errs []error
-	resources, clusters := o.load(s).Used(), snapshotClusters{}
+	f, validation := o.load(s), o.validation()
+	validation.Responses = &validate.Responses{}
+	validation.Responses.Add(f.Resources, validation)
+
+	resources, clusters := f.Used(), snapshotClusters{}
 	for _, r := range resources {
 		if r.Cluster != nil {
 			clusters[r.Cluster.Message.GetName()] = r
@@ -49,7 +53,7 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 	}
 	whatIf.Clusters = clusters
 	for _, r := range resources {
-		if result, err := o.simulate(r, &whatIf); err != nil {
+		if result, err := o.simulate(r, validation, &whatIf); err != nil {
 			errs = append(errs, err)
 		} else {
 			results = append(results, result)
