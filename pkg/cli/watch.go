@@ -156,6 +156,9 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 	hints := &watchHints{server: sub, say: say}
 	emit := w.Emit
 	w.Emit = func(ev monitor.Event) {
+		if ev.Code == monitor.CodeNoResponse && sub.HasAnswered() { // with an empty list, which the watcher does not see
+			return
+		}
 		emit(ev)
 		hints.explainSilence(ev)
 	}

@@ -208,9 +208,9 @@ func TestNameMayBeThatOfACluster(t *testing.T) {
 func TestAssignmentsDoNotHideTheLossOfAllClusters(t *testing.T) {
 	t.Parallel()
 	base := shopResources(socketListener)
-	for _, resources := range []resourceSet{base, base.without("lds", "rds")} {
+	for verdict, resources := range map[string]resourceSet{"FAIL": base, "web is removed": base.without("lds", "rds")} {
 		before, after := resources.asServer(t, ordinaryADS), resources.without("cds").asServer(t, ordinaryADS)
-		expectRun(t, 1, "FAIL", "diff", before, after, "--gate=harm", "--transport=delta", patientWait)
+		expectRun(t, 1, verdict, "diff", before, after, "--gate=strict", "--transport=delta", patientWait)
 	}
 }
 

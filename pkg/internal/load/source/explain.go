@@ -119,8 +119,8 @@ func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []st
 	}
 
 	hasName := len(s.FixedNames()) > 0 || s.Focus != ""
-	mayNeedName := !hasName && cause == "" && isTypeRefused(failed)
-	if mayNeedName && !slices.Contains(hints, delivery.NameAssignments) {
+	mayNeedName := isUnimplemented(failed) || cause == "" && isTypeRefused(failed)
+	if !hasName && mayNeedName && !slices.Contains(hints, delivery.NameAssignments) {
 		hints = append(hints, delivery.NameAssignments)
 	}
 	if s.LacksAdminPages && lacksPath(failed) {

@@ -204,12 +204,19 @@ func (c *clusterSearch) replaceIfSilent(ctx, silence context.Context, o xds.Opti
 		if sleep(silence, max(lastChance, o.ClusterWait)) {
 			stopAsking(context.DeadlineExceeded)
 		}
-	case b.isEmpty() && s.Focus == "" && sleep(silence, minPatience):
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.onWait("the server lists no assignments, and has sent no clusters yet; " + delivery.NameAssignments)
+	case s.Focus == "" && sleep(silence, minPatience):
+		c.suggestName(b)
 	}
 	return b
+}
+
+// suggestName asks for a name if the server has answered a request with nothing. Complete silence has its own note.
+func (c *clusterSearch) suggestName(b *standby) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if b.isEmpty() || c.state == cdsEmpty {
+		c.onWait("the server has listed no cluster or assignment so far; " + delivery.NameAssignments)
+	}
 }
 
 // giveUp reports whether the clusters are still missing, and if so, ignores them from now on.

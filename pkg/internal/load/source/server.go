@@ -93,6 +93,9 @@ func (s *Server) Prepare() (notes []string) {
 	return notes
 }
 
+// HasAnswered reports whether the server has sent any response, even an empty one.
+func (s *Server) HasAnswered() bool { return s.hasAnswered.Load() }
+
 // FixedNames returns the names of the assignments, or nil if they come from CDS.
 func (s *Server) FixedNames() []string {
 	if l := s.Proxy.Subscriptions; len(s.Names) == 0 && !l.Asks(l.Clusters) {
