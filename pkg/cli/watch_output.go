@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -18,7 +19,8 @@ type watchOutput struct {
 	watcher *monitor.Watcher
 	format  string
 	options render.Options
-	err     error // of the first failed write
+	noted   diag.Notes // each is printed once
+	err     error      // of the first failed write
 
 	hasUpdate bool
 }
@@ -52,7 +54,11 @@ func (o *watchOutput) write(ev monitor.Event) {
 		}
 	}
 	if ev.Report != nil {
-		o.say.notesAbout(ev.Name, ev.Report.Notes(o.watcher.Checker.Options.Clients))
+		for _, note := range ev.Report.Notes(o.watcher.Checker.Options.Clients) {
+			if o.noted.Add(note) {
+				o.say.note(note.Text)
+			}
+		}
 	}
 
 	if c := ev.Change; c != nil {

@@ -309,8 +309,6 @@ func (s *state) accept(out *Event, next *version, isSame bool) bool {
 		out.Text = "it is back, with the endpoints that Envoy kept"
 	case isSame && wasRefused:
 		out.Text = "accepted, and the same as the last accepted version"
-	case s.accepted == nil && wasRefused:
-		out.Text = "accepted"
 	}
 
 	*s = state{accepted: next, reported: s.reported, stream: s.stream}
