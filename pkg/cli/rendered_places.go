@@ -63,6 +63,14 @@ func diffWithOrigins(d *render.Diff, before, after rendering.Outputs) func(io.Wr
 				c := &result.Changes[j]
 				move(&c.File, &c.Line, c.InOld)
 			}
+
+			result.Traffic = slices.Clone(a.Traffic)
+			for j := range result.Traffic {
+				if t := &result.Traffic[j]; t.NewCause != nil {
+					t.NewCause = new(*t.NewCause)
+					move(&t.NewCause.File, &t.NewCause.Span.Start.Line, false)
+				}
+			}
 			moved.Assignments[i].Result = &result
 		}
 

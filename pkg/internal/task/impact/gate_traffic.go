@@ -126,11 +126,7 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	if t.OldVerdict == t.NewVerdict {
 		version = bothVersions
 	}
-	cause := cmp.Or(t.NewCause, &diag.Finding{Message: t.NewMessage})
-	place := at
-	if cause.Span.IsKnown() {
-		place = diff.Change{File: cause.File, Line: cause.Span.Start.Line}
-	}
+	cause, place := causeOfRejection(t, at)
 	rejected := newReason(reasonRejected, cmp.Or(r.NewFile, r.Name), place, rejection(t.Client, t.NewVerdict, version, cause.Message))
 	rejected.Display.Advice = cause.Hint
 	if newlyRejected(*t) {

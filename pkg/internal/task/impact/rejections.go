@@ -10,7 +10,7 @@ import (
 // Rejection says that a client refuses the new version of a resource or a file.
 type Rejection struct {
 	Text string
-	At   diff.Change // gives the place; zero if only the traffic changes
+	At   diff.Change // gives the place; zero if none is known
 }
 
 // Rejections returns those of a result, for a comparison without a gate.
@@ -27,9 +27,18 @@ func Rejections(r *diff.Result) (found []Rejection) {
 	}
 	for _, t := range r.Traffic {
 		if newlyRejected(t) {
-			cause := cmp.Or(t.NewCause, &diag.Finding{Message: t.NewMessage})
-			found = append(found, Rejection{rejection(t.Client, t.NewVerdict, newVersion, cause.Message), first})
+			cause, place := causeOfRejection(&t, first)
+			found = append(found, Rejection{rejection(t.Client, t.NewVerdict, newVersion, cause.Message), place})
 		}
 	}
 	return found
+}
+
+// causeOfRejection returns the error in the new version, and its place. edit stands in for a place that is not known.
+func causeOfRejection(t *diff.Traffic, edit diff.Change) (*diag.Finding, diff.Change) {
+	cause := cmp.Or(t.NewCause, &diag.Finding{Message: t.NewMessage})
+	if !cause.Span.IsKnown() {
+		return cause, edit
+	}
+	return cause, diff.Change{File: cause.File, Line: cause.Span.Start.Line}
 }
