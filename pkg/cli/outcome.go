@@ -98,10 +98,12 @@ func noteKeptReports(env *Env, cmd *cobra.Command, code int) {
 }
 
 func noteIfKept(env *Env, file string) {
-	if slices.Contains(env.replaced, file) {
-		return
-	}
-	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+	if isRegularFile(file) && !slices.Contains(env.replaced, file) {
 		printLine(env.Stderr, "note: %s was not replaced, because this run is incomplete", file)
 	}
+}
+
+func isRegularFile(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.Mode().IsRegular()
 }

@@ -146,6 +146,53 @@ func TestFailureBesideReportFiles(t *testing.T) {
 	}
 }
 
+func TestIncompleteValidationWritesNewReports(t *testing.T) {
+	t.Parallel()
+	in := newOutcomeInputs(t)
+	for _, inputs := range [][]string{{in.sound, in.missing}, {in.missing}, {in.sound, "--name=absent"}} {
+		for _, format := range []string{"junit", "sarif", "github", "gitlab", "markdown"} {
+			fresh := filepath.Join(t.TempDir(), "report")
+			old := saveIn(t, t.TempDir(), "report", "earlier")
+			args := append([]string{"validate", "-o", format + "=" + fresh, "-o", format + "=" + old}, inputs...)
+			expectRun(t, exitFailure, "note: "+regexp.QuoteMeta(old), args...)
+
+			for file, want := range map[string]string{fresh: "absent", old: "earlier"} {
+				if report, err := os.ReadFile(file); err != nil || !strings.Contains(string(report), want) {
+					t.Errorf("%q: want %q in %s, got %v:\n%s", args, want, file, err, report)
+				}
+			}
+		}
+	}
+
+	if report := expectRun(t, exitFailure, "absent", "validate", in.missing, "-o=json"); report != "" {
+		t.Errorf("want no JSON without a result, got:\n%s", report)
+	}
+}
+
+func TestRejectionIsAnnotatedAtItsCause(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	before := saveIn(t, dir, "before.yaml", bareAssignment("192.0.2.1:80"))
+	after := saveIn(t, dir, "after.yaml", bareAssignment("192.0.2.2:80", "web.example.com:80"))
+	expectRun(t, exitFindings, `::error file=\S*after.yaml,line=5,`, "diff", before, after, "-o=github")
+}
+
+func TestUnknownVerdictFailsThroughItsCause(t *testing.T) {
+	t.Parallel()
+	const (
+		assignment = "- {'@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment, cluster_name: "
+		cluster    = "- {'@type': type.googleapis.com/envoy.config.cluster.v3.Cluster, " + edsOverADS + ", name: "
+		hostName   = "endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: web.example.com, port_value: 80}}}}]}]"
+	)
+	dir := t.TempDir()
+	response := saveIn(t, dir, "eds.yaml", "resources:\n"+assignment+"api}\n"+assignment+"web, "+hostName+"}\n")
+	clusters := saveIn(t, dir, "cds.yaml", "resources:\n"+cluster+"api}\n"+cluster+"web}\n")
+
+	args := []string{"validate", response, "--source=sotw", "--cluster", clusters, "--name=api", "-o=json"}
+	expectRun(t, exitFindings, `"verdict": "unknown"`, args...)
+	expectRun(t, exitOK, `"verdict": "unknown"`, append(args, "--rule=endpoint-not-ip=off")...)
+}
+
 func TestJUnitHasUniqueTestsWithOneFailure(t *testing.T) {
 	t.Parallel()
 	twoErrors := bareAssignment("192.0.2.1:70001", "192.0.2.2:70002")

@@ -203,9 +203,10 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
-		return nil // there is nothing to report but the outcome
+		return o.reportGaps(ctx, env, result, checked)
 	case o.name != "" && len(result.Resources) == 0:
-		return fmt.Errorf("--name: no assignment or cluster is named %q", o.name)
+		o.outcome.addGap(outcome.Empty, fmt.Errorf("--name: no assignment or cluster is named %q", o.name))
+		return o.reportGaps(ctx, env, result, checked)
 	}
 	inputs := slices.Concat(result.Read, o.paths, []string{o.baseline.readFrom, o.baseline.writeTo})
 	if o.stdinName != "" {
@@ -229,20 +230,30 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 
 	o.outcome.Failure = validationFailure(result, o.failOn)
 	o.outcome.isQuiet = o.quiet
-	return o.report(ctx, env, result, checked)
+
+	// A server's partial answer replaces earlier reports. After any other gap, they are kept.
+	keepsFiles := slices.ContainsFunc(o.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
+	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return keepsFiles && isRegularFile(t.file) })
+	return o.report(ctx, env, targets, result, checked)
 }
 
-// report writes the outputs.
-func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation) error {
-	if slices.ContainsFunc(o.outputs, func(t target) bool { return t.format == "gitlab" }) {
+// reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
+// without findings for a pass.
+func (o *validateOptions) reportGaps(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation) error {
+	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool {
+		return t.format == "text" || t.format == "json" || isRegularFile(t.file)
+	})
+	return o.report(ctx, env, targets, result, checked)
+}
+
+// report writes the result to the targets.
+func (o *validateOptions) report(ctx context.Context, env *Env, targets []target, result *render.Validation, checked *workspace.Validation) error {
+	if slices.ContainsFunc(targets, func(t target) bool { return t.format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	result = redact.HideConfidential(result, env.confidential)
 
-	// A server's partial answer is still written to files. After any other gap, they keep the earlier reports.
-	keepsFiles := slices.ContainsFunc(o.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
-	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && keepsFiles })
 	err := o.outcome.writeReports(ctx, env, targets, o.reportWriter(result), func(t target) render.Options {
 		return render.Options{
 			Color: t.file == "" && o.color, Width: env.widthOf(t), Version: env.Version.Number,
@@ -292,7 +303,8 @@ func failOn(v *render.Validation, threshold string) error {
 	return nil
 }
 
-// validationFailure counts the findings at or above the threshold. It is empty if there are none.
+// validationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
+// because each follows from a finding, which the user may have turned off or put in a baseline.
 func validationFailure(v *render.Validation, threshold string) string {
 	if threshold == failNever {
 		return ""

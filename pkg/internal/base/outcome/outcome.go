@@ -5,7 +5,7 @@ package outcome
 // Run is the outcome of a command. The zero value is a success.
 type Run struct {
 	Gaps    []Gap
-	Failure string // why a check failed, such as "2 errors"; empty if none did
+	Failure string // why a check failed, such as "validation failed with 2 errors"; empty if none did
 }
 
 // Gap is a part of the input that a run could not judge.
