@@ -58,8 +58,8 @@ func commonFlags(command string) []string {
 		"validate": {"exclude", "path-map", "var"},
 		"diff":     {"path-map", "all-workloads"},
 		"edit":     {"path-map"},
-		"fetch":    {"transport", "retry", "cacert", "cert", "key"},
-		"watch":    {"transport", "ack", "cacert", "cert", "key"},
+		"fetch":    {"transport", "retry", "cluster-wait", "cacert", "cert", "key"},
+		"watch":    {"transport", "ack", "cluster-wait", "cacert", "cert", "key"},
 	}[command]
 
 	for _, brief := range everydayFlags(command) {

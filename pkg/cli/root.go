@@ -312,6 +312,9 @@ func flagValueError(name, value string, why error) error {
 }
 
 func seeHelp(cmd *cobra.Command) string {
+	if _, hasShared := ownFlags(cmd); hasShared {
+		return fmt.Sprintf("run '%s --help' and 'edsctl help options' for the flags", cmd.CommandPath())
+	}
 	return fmt.Sprintf("run '%s --help' for the flags", cmd.CommandPath())
 }
 
