@@ -12,7 +12,7 @@ import (
 const optionsTopic = "options"
 
 const optionsHelp = `These flags are shared by the commands that read files, judge them for a proxy or connect to a server.
-A command's own help has those that it commonly needs or that mean something else there. Its man page and shell completion have all that it takes.`
+Not every command takes all of them. A command's man page and shell completion have its full list.`
 
 // sharedFlags returns the flags of the options topic, each as the first main command that has it declares it.
 func sharedFlags(root *cobra.Command) *pflag.FlagSet {
