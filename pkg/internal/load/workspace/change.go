@@ -84,7 +84,12 @@ func (c *Change) isNew(name string) bool {
 
 // isNewDeployment reports whether the revision has neither a loader nor any of its files.
 func (c *Change) isNewDeployment(loader *File) bool {
-	return !slices.ContainsFunc(withFollowed([]*File{loader}), func(name string) bool { return !c.isNew(name) })
+	for _, name := range withFollowed([]*File{loader}) {
+		if !c.isNew(name) {
+			return false
+		}
+	}
+	return true
 }
 
 // withLoaders returns some inputs, followed by the files that Change.FindLoaders has found.

@@ -101,7 +101,10 @@ func (w *Workspace) OtherBootstraps(ctx context.Context, names, inputs []string)
 
 	users := map[string][]string{}
 	for _, l := range LoadedBy(s.run(ctx, inputs...).Files) {
-		if len(l.By.Bootstraps()) > 0 && !l.Absent && !w.isRedirected(l) {
+		if l.Absent || slices.Contains(users[l.File], l.By.Name) {
+			continue
+		}
+		if len(l.By.Bootstraps()) > 0 && !w.isRedirected(l) {
 			users[l.File] = append(users[l.File], l.By.Name) // the search spells the files like the names
 		}
 	}

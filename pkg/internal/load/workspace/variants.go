@@ -9,17 +9,27 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
-// Variant is an assignment that a bootstrap may load in place of the one that was found, as when eds.staging.yaml is mounted as
-// /etc/envoy/eds.yaml for envoy.staging.yaml.
+// Variant is an assignment or cluster that a bootstrap may load in place of the one that was found, as when eds.staging.yaml is
+// mounted as /etc/envoy/eds.yaml for envoy.staging.yaml.
 type Variant struct {
 	*eds.Resource
 	Of Loaded
+
+	doubted hop
+	file    string // that the doubted reference may mean
 }
 
-// Variants returns, for the assignments that were not found at their exact paths, those of the same name in a file with the suffix
+// hop is a reference on the way from a bootstrap to an assignment, with the file that was found for it.
+type hop struct {
+	reference, found string
+	isLast           bool
+}
+
+// Variants returns, for the assignments that were not reached by exact paths, those of the same name in a file with the suffix
 // of their bootstrap. It looks beside the found file and beside the bootstrap.
 func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
 	type place struct{ dir, lastWord string }
@@ -27,34 +37,51 @@ func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
 
 	for _, l := range loaded {
 		suffix := suffixWords(l.By.Name)
-		if len(suffix) == 0 || l.Absent || w.isExact(l) {
+		if len(suffix) == 0 || l.Absent {
 			continue
 		}
 
-		var namesakes []*eds.Resource
-		for _, dir := range []string{path.Dir(l.File), path.Dir(l.By.Name)} {
-			p := place{dir, suffix[0]}
-			if known[p] == nil {
-				known[p] = w.assignmentsIn(p.dir, p.lastWord)
+		for _, h := range w.inexactHops(l) {
+			var namesakes []*eds.Resource
+			for _, dir := range []string{path.Dir(h.found), path.Dir(l.By.Name)} {
+				p := place{dir, suffix[0]}
+				if known[p] == nil {
+					known[p] = w.resourcesBySuffix(p.dir, p.lastWord)
+				}
+				namesakes = append(namesakes, known[p][l.Name]...)
 			}
-			namesakes = append(namesakes, known[p][l.Name]...)
-		}
-		if best := w.bestFit(l, namesakes); best != l.Resource {
-			variants = append(variants, Variant{best, l})
+			if best, ok := w.bestFit(l, h, namesakes); ok {
+				variants = append(variants, best)
+				break
+			}
 		}
 	}
 	return variants
 }
 
-// isExact reports whether a file was found by Config.PathMap, or by its whole path without a search in other directories.
-func (w *Workspace) isExact(l Loaded) bool {
-	reference, found := l.reference(), w.scope.Abs(l.File)
-	_, isMapped := w.mapPath(reference)
-	return isMapped || found == filepath.Clean(reference) || found == w.scope.Abs(path.Join(path.Dir(l.By.Name), reference))
+// inexactHops returns the references to an assignment's file, and to its cluster's CDS file, that needed a search.
+func (w *Workspace) inexactHops(l Loaded) []hop {
+	if _, isChosen := w.mapPath(l.reference()); isChosen {
+		return nil
+	}
+
+	hops := []hop{{reference: l.reference(), found: l.File, isLast: true}}
+	if l.NamedBy != nil && l.Bootstrap != nil && l.NamedBy.File != l.By.Name {
+		cds := l.Bootstrap.Message.GetDynamicResources().GetCdsConfig()
+		hops = append(hops, hop{reference: envoyapi.SourceFile(cds), found: l.NamedBy.File})
+	}
+	return slices.DeleteFunc(hops, func(h hop) bool { return w.isExact(l.By.Name, h) })
 }
 
-// assignmentsIn returns, by name, the assignments of those files in a directory whose suffix ends in a word. Bootstraps do not count.
-func (w *Workspace) assignmentsIn(dir, lastWord string) map[string][]*eds.Resource {
+// isExact reports whether a file was found by Config.PathMap, or by its whole path without a search in other directories.
+func (w *Workspace) isExact(from string, h hop) bool {
+	found := w.scope.Abs(h.found)
+	_, isMapped := w.mapPath(h.reference)
+	return isMapped || found == filepath.Clean(h.reference) || found == w.scope.Abs(path.Join(path.Dir(from), h.reference))
+}
+
+// resourcesBySuffix returns, by name, the resources of the files in a directory whose suffix ends in a word. Bootstraps do not count.
+func (w *Workspace) resourcesBySuffix(dir, lastWord string) map[string][]*eds.Resource {
 	found := map[string][]*eds.Resource{}
 	entries, _ := w.config.Input.Tree.ReadDir(dir) // a directory that cannot be listed offers nothing
 	for _, entry := range entries {
@@ -68,8 +95,7 @@ func (w *Workspace) assignmentsIn(dir, lastWord string) map[string][]*eds.Resour
 		}
 
 		for _, r := range w.Parse(name, data, false).Resources {
-			isServable := r.Bootstrap == nil && !r.Reported()
-			if isServable && r.Kind() == eds.KindAssignment {
+			if r.Bootstrap == nil && !r.Reported() {
 				found[r.Name] = append(found[r.Name], r)
 			}
 		}
@@ -77,20 +103,38 @@ func (w *Workspace) assignmentsIn(dir, lastWord string) map[string][]*eds.Resour
 	return found
 }
 
-// bestFit returns the assignment whose file shares the longest suffix with the bootstrap. The loaded one wins a tie, and a file
+// bestFit returns the variant whose file shares the longest suffix with the bootstrap. The found file wins a tie, and one
 // that the bootstrap loads anyway, perhaps through a link, does not compete.
-func (w *Workspace) bestFit(l Loaded, namesakes []*eds.Resource) *eds.Resource {
-	best := l.Resource
+func (w *Workspace) bestFit(l Loaded, h hop, namesakes []*eds.Resource) (best Variant, ok bool) {
+	longest := sharedSuffix(l.By.Name, h.found)
 	for _, r := range namesakes {
-		if sharedSuffix(l.By.Name, r.File) <= sharedSuffix(l.By.Name, best.File) {
+		file := rivalFile(l, h, r)
+		length := sharedSuffix(l.By.Name, file)
+		if length <= longest {
 			continue
 		}
-		isLoaded := slices.Contains(l.By.Followed, r.File) || w.scope.RealPath(r.File) == w.scope.RealPath(l.File)
+		isLoaded := slices.Contains(l.By.Followed, file) || w.scope.RealPath(file) == w.scope.RealPath(h.found)
 		if !isLoaded {
-			best = r
+			best, longest = Variant{Resource: r, Of: l, doubted: h, file: file}, length
 		}
 	}
-	return best
+	return best, best.Resource != nil
+}
+
+// rivalFile returns the file by which a hop would lead to a namesake instead of the loaded assignment, or "" if there is none.
+func rivalFile(l Loaded, h hop, namesake *eds.Resource) string {
+	if h.isLast && namesake.Kind() == eds.KindAssignment {
+		return namesake.File
+	}
+	if h.isLast || namesake.Cluster == nil {
+		return ""
+	}
+
+	source := namesake.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
+	if envoyapi.SourceFile(source) == l.reference() { // both CDS files lead to the same hosts
+		return ""
+	}
+	return namesake.Cluster.File
 }
 
 // suffixWords returns the words of a file name after the first, from last to first and without the extension.
@@ -119,7 +163,7 @@ func sharedSuffix(name, other string) (n int) {
 
 // Describe says which files a reference may mean.
 func (v Variant) Describe() string {
-	return fmt.Sprintf("the path %s may mean %s instead of %s", v.Of.reference(), v.File, v.Of.File)
+	return fmt.Sprintf("the path %s may mean %s instead of %s", v.doubted.reference, v.file, v.doubted.found)
 }
 
 // VariantNotes names the variants of the assignments that some files load.
