@@ -21,6 +21,7 @@ const (
 	NewDNSName
 	MovedSocket
 	NoStandby
+	LostSessions
 )
 
 // Doubt is a change of hosts that may do harm which the shares do not show.
@@ -30,7 +31,8 @@ type Doubt struct {
 
 	was      []string // the values that now is compared with; an empty one is unset
 	now      string
-	priority uint32 // the only one left, for NoStandby
+	hosts    []string // all to which a doubt about a trait or about sessions applies
+	priority uint32   // the only one left, for NoStandby
 }
 
 const socketCheck = "the transport socket that it now gets, with or without TLS, suits it"
@@ -43,22 +45,34 @@ var doubtWords = [...]struct{ trait, check string }{
 	NewDNSName:   {"DNS name", "the proxies resolve it to the intended service"},
 	MovedSocket:  {"transport label", socketCheck},
 	NoStandby:    {"standby", "the cluster can do without failover"},
+	LostSessions: {"strict session", "those sessions have ended, or that their clients start new ones"},
 }
 
-// Describe says what changes. cluster is how the sentence refers to the cluster.
-func (d Doubt) Describe(cluster string) string {
+// Describe says what changes. name refers to the cluster, and is empty if the reader knows which is meant.
+func (d Doubt) Describe(name string) string {
 	spell := func(value string) string { return cmp.Or(value, "(unset)") }
 	values := phrase.List(grouping.Map(d.was, spell), phrase.Many) + " -> " + spell(d.now)
+
+	cluster, host := "the cluster", d.Change.Address
+	if name != "" {
+		cluster, host = name, host+" of "+name
+	}
+	var others string
+	if len(d.hosts) > 1 {
+		others = " (also " + phrase.List(d.hosts[1:], phrase.Few) + ")"
+	}
 
 	switch trait := doubtWords[d.Kind].trait; d.Kind {
 	case NewDNSName:
 		return fmt.Sprintf("a %s of %s changes: %s", trait, cluster, values)
 	case MovedSocket:
-		return fmt.Sprintf("the moved host %s of %s gets another %s: %s", d.Change.Address, cluster, trait, values)
+		return fmt.Sprintf("the moved host %s gets another %s: %s%s", host, trait, values, others)
 	case NoStandby:
 		return fmt.Sprintf("%s no longer has a %s: only priority %d has hosts that can serve", cluster, trait, d.priority)
+	case LostSessions:
+		return fmt.Sprintf("requests that a %s pins to %s%s will fail, by default with 503", trait, host, others)
 	default:
-		return fmt.Sprintf("the new host %s of %s has another %s than the old ones: %s", d.Change.Address, cluster, trait, values)
+		return fmt.Sprintf("the new host %s has another %s than the old ones: %s%s", host, trait, values, others)
 	}
 }
 

@@ -5,14 +5,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// ReviewHosts returns the first doubt of each kind about the changes between two versions of an assignment.
-func ReviewHosts(p diff.Pair, changes []diff.Change) []Doubt {
-	return slices.Concat(reviewNewHosts(p, changes), reviewMovedHosts(p, changes), reviewStandby(p, changes))
+// ReviewHosts returns at most one doubt of each kind about the changes between two versions of an assignment. The options are
+// those of the new version.
+func ReviewHosts(p diff.Pair, changes []diff.Change, o *simulate.Options) []Doubt {
+	return slices.Concat(reviewNewHosts(p, changes), reviewMovedHosts(p, changes), reviewStandby(p, changes), reviewSessions(p, changes, o))
 }
 
 // traits are the settings that the hosts of a cluster usually share.
@@ -53,9 +57,18 @@ func reviewNewHosts(p diff.Pair, changes []diff.Change) (doubts []Doubt) {
 		if trait.kind == OddPort && haveOwnPorts(old) {
 			continue
 		}
-		if odd, usual := firstOddHost(old, added, removed, trait.of); odd != nil {
-			doubts = append(doubts, Doubt{Kind: trait.kind, Change: odd.change, was: usual, now: trait.of(odd.Host)})
+		odd, usual := firstOddHost(old, added, removed, trait.of)
+		if odd == nil {
+			continue
 		}
+
+		doubt := Doubt{Kind: trait.kind, Change: odd.change, was: usual, now: trait.of(odd.Host)}
+		for _, h := range added {
+			if trait.of(h.Host) == doubt.now {
+				doubt.hosts = append(doubt.hosts, h.change.Address)
+			}
+		}
+		doubts = append(doubts, doubt)
 	}
 	return append(doubts, reviewDNSNames(old, added, removed)...)
 }
@@ -108,22 +121,64 @@ func reviewDNSNames(old []Host, added, removed []hostChange) []Doubt {
 	return nil
 }
 
-// reviewMovedHosts finds a host that may get another transport socket from the labels of its new locality.
+// reviewMovedHosts finds the hosts that may get another transport socket from the labels of their new localities.
 func reviewMovedHosts(p diff.Pair, changes []diff.Change) []Doubt {
 	if p.Old.Reported() || p.New.Reported() { // a proxy does not report the metadata of localities
 		return nil
 	}
 
+	labels := func(c diff.Change) (was, now string) {
+		return HostAt(p.Old, c.OldPath).transportLabel(), HostAt(p.New, c.NewPath).transportLabel()
+	}
+	var relabelled []diff.Change
 	for _, change := range changes {
 		if change.Kind != diff.Moved {
 			continue
 		}
-		was, now := HostAt(p.Old, change.OldPath).transportLabel(), HostAt(p.New, change.NewPath).transportLabel()
-		if was != now {
-			return []Doubt{{Kind: MovedSocket, Change: change, was: []string{was}, now: now}}
+		if was, now := labels(change); was != now {
+			relabelled = append(relabelled, change)
 		}
 	}
-	return nil
+	if len(relabelled) == 0 {
+		return nil
+	}
+
+	was, now := labels(relabelled[0])
+	return []Doubt{{Kind: MovedSocket, Change: relabelled[0], was: []string{was}, now: now, hosts: changedAddresses(relabelled)}}
+}
+
+// reviewSessions finds the hosts that leave service although a strict stateful_session may pin requests to them.
+func reviewSessions(p diff.Pair, changes []diff.Change, o *simulate.Options) []Doubt {
+	if p.New.Cluster == nil || len(changes) == 0 {
+		return nil
+	}
+	front := route.FrontOf(p.New.Cluster.Message.GetName(), diag.Envoy, o)
+	if !front.PinsStrictly {
+		return nil
+	}
+
+	endsSessions := func(c diff.Change) bool {
+		if c.Kind != diff.Health {
+			return c.Kind == diff.Removed
+		}
+		health := HostAt(p.New, c.NewPath).GetHealthStatus()
+		return IsDown(health.String()) && !front.KeepsSessionsOn(health)
+	}
+	var leaving []diff.Change
+	for _, change := range changes {
+		wasUp := !IsDown(HostAt(p.Old, change.OldPath).GetHealthStatus().String())
+		if wasUp && endsSessions(change) {
+			leaving = append(leaving, change)
+		}
+	}
+	if len(leaving) == 0 {
+		return nil
+	}
+	return []Doubt{{Kind: LostSessions, Change: leaving[0], hosts: changedAddresses(leaving)}}
+}
+
+func changedAddresses(changes []diff.Change) []string {
+	return grouping.Map(changes, func(c diff.Change) string { return c.Address })
 }
 
 // reviewStandby finds out whether the priority that serves the requests is the only one left that could.

@@ -19,10 +19,11 @@ import (
 type Front struct {
 	// Retries is set if one of Envoy's routes retries a request whose host refuses the connection.
 	Retries bool
+	// PinsStrictly is set if a request fails when the host of its session cannot be used.
+	PinsStrictly bool
 
-	filters      map[fieldclass.Purpose][]string // the names of those that are in effect
-	pinsDraining bool
-	pinsStrictly bool
+	filters  map[fieldclass.Purpose][]string // the names of those that are in effect
+	pinnable []corev3.HealthStatus           // the cluster's override_host_status
 }
 
 // FrontOf examines every route and TCP proxy that leads to a cluster. It finds them in o.Clusters, if that is a deployment.
@@ -38,8 +39,7 @@ func FrontOf(cluster string, client diag.Client, o *simulate.Options) *Front {
 	if client == diag.Envoy {
 		s.runtime = Runtime(d.Bootstrap, o)
 	}
-	statuses := s.definition(cluster).GetCommonLbConfig().GetOverrideHostStatus().GetStatuses()
-	f.pinsDraining = slices.Contains(statuses, corev3.HealthStatus_DRAINING)
+	f.pinnable = s.definition(cluster).GetCommonLbConfig().GetOverrideHostStatus().GetStatuses()
 
 	for _, sender := range senders {
 		s.chain, s.host = &chain{Chain: sender.Chain}, sender.Host
@@ -79,7 +79,7 @@ func (f *Front) addHTTPFilters(s *splitter, to destination) {
 		purpose := fieldclass.FilterPurpose(filter.GetName(), filter.GetTypedConfig())
 		if s.implements(purpose) && s.isHTTPFilterInEffect(filter, to) {
 			f.add(purpose, filter.GetName())
-			f.pinsStrictly = f.pinsStrictly || s.isStrictSession(filter, to)
+			f.PinsStrictly = f.PinsStrictly || s.isStrictSession(filter, to)
 		}
 	}
 }
@@ -96,6 +96,11 @@ func (f *Front) add(purpose fieldclass.Purpose, name string) {
 	if name = cmp.Or(name, "(unnamed)"); !slices.Contains(f.filters[purpose], name) {
 		f.filters[purpose] = append(f.filters[purpose], name)
 	}
+}
+
+// KeepsSessionsOn reports whether the cluster lets sessions stay on a host that is down with this status.
+func (f *Front) KeepsSessionsOn(down corev3.HealthStatus) bool {
+	return slices.Contains(f.pinnable, down)
 }
 
 // FilterNotes returns one note that names the filters with these purposes, or none if there are no such filters.
@@ -118,9 +123,9 @@ func (f *Front) describe(purpose fieldclass.Purpose) string {
 		return "fault injection aborts requests"
 	case purpose == fieldclass.Throttles:
 		return "traffic above a rate limit is refused"
-	case f.pinsDraining:
+	case f.KeepsSessionsOn(corev3.HealthStatus_DRAINING):
 		return "a session stays on its host, even a draining one"
-	case f.pinsStrictly:
+	case f.PinsStrictly:
 		return "a strict session stays on its host, and its requests get 503 if that host is draining"
 	}
 	return "a session stays on its host, but leaves a draining one"

@@ -210,7 +210,7 @@ func (c *comparison) checkChanges(r *Result, u *update) {
 	c.checkRename(r, u.Pair, u.proxies)
 	r.checkPorts(u.sent)
 	r.checkLabels(u.sent)
-	c.reviewHosts(r, u.sent)
+	c.reviewHosts(r, u)
 	r.reviewUnmarked(u.sent)
 	r.checkAffinity(u.Pair, u.was.Deployment, u.now.Deployment)
 }

@@ -34,7 +34,7 @@ func (c *Checkout) omittedNotes() diag.Notes {
 	if c == nil || len(c.Omitted) == 0 {
 		return nil
 	}
-	const text = "changed, but not compared, because they are outside the sparse checkout: %s"
+	const text = "changes outside the sparse checkout were not compared: %s"
 	return diag.Notes{diag.Notef(codeNotCompared, text, phrase.List(c.Omitted, phrase.Many))}
 }
 

@@ -4,19 +4,23 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 // reviewHosts adds the reviews for changes of hosts whose harm the shares would not show.
-func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
+func (c *comparison) reviewHosts(r *Result, u *update) {
 	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
-	for _, doubt := range hostload.ReviewHosts(p, r.Changes) {
+	for _, doubt := range hostload.ReviewHosts(u.sent, r.Changes, u.after) {
+		if doubt.Kind == hostload.LostSessions && !slices.Contains(c.clients(), diag.Envoy) {
+			continue
+		}
 		reason := r.reasonForDoubt(doubt)
 		reason.Display.Implied = allPortsChange && doubt.Kind == hostload.OddPort
 		r.addReason(reason)
 	}
-	c.reviewTakenHosts(r, p)
+	c.reviewTakenHosts(r, u.sent)
 }
 
 func (r *Result) reasonForDoubt(d hostload.Doubt) Reason {
@@ -27,6 +31,8 @@ func (r *Result) reasonForDoubt(d hostload.Doubt) Reason {
 	switch d.Kind {
 	case hostload.NoStandby:
 		return advice(reasonStandby)
+	case hostload.LostSessions:
+		return advice(reasonSessions).causedBy(r.hostsEdit())
 	case hostload.NewDNSName:
 		return advice(reasonDNSName).causedBy(r.hostsEdit())
 	default:

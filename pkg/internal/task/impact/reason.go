@@ -85,6 +85,8 @@ const (
 	reasonTaken = "taken-host"
 	// Advisory REVIEW: the only standby priority is gone.
 	reasonStandby = "standby"
+	// Advisory REVIEW: a host in service is removed or marked as down, so requests that a strict `stateful_session` pins to it fail.
+	reasonSessions = "strict-session"
 	// Advisory REVIEW: traffic starts to reach a cluster with other TLS or protocol settings.
 	reasonUpstream = "upstream-settings"
 	// Advisory REVIEW: requests that a route refused are forwarded.

@@ -55,6 +55,7 @@ type judgement struct {
 	update   *hostload.Update
 	effects  []Effect
 	concerns []concern
+	doubts   []hostload.Doubt
 }
 
 func (j *judgement) pair() diff.Pair { return diff.Pair{Old: j.was.Resource, New: j.now.Resource} }
@@ -64,6 +65,7 @@ func (j *judgement) run(f *File) error {
 	if j.changes.Same() {
 		return nil
 	}
+	j.doubts = hostload.ReviewHosts(j.pair(), j.changes.Changes, j.settings(j.now))
 
 	verdicts := coverage.Decisions{{Verdict: diag.Verdict{Kind: diag.Accept}}, {Verdict: diag.Verdict{Kind: diag.Accept}}}
 	if !j.isAccepted {
@@ -97,16 +99,17 @@ func (j *judgement) run(f *File) error {
 // doubtCodes are the codes of the warnings about changed hosts. Addresses and ports get none, because the user has just given them
 // or sees them in the line of the change.
 var doubtCodes = map[hostload.DoubtKind]string{
-	hostload.OddSocket:   "odd-socket",
-	hostload.MovedSocket: "moved-socket",
-	hostload.NoStandby:   "no-standby",
+	hostload.OddSocket:    "odd-socket",
+	hostload.MovedSocket:  "moved-socket",
+	hostload.NoStandby:    "no-standby",
+	hostload.LostSessions: "strict-session",
 }
 
 // hostWarnings names the side effects for which the gate would ask for a review.
 func (j *judgement) hostWarnings() (warnings diag.Notes) {
-	for _, doubt := range hostload.ReviewHosts(j.pair(), j.changes.Changes) {
+	for _, doubt := range j.doubts {
 		if code, isWarning := doubtCodes[doubt.Kind]; isWarning {
-			warnings.Add(diag.Notef(code, "%s; check that %s", doubt.Describe("the cluster"), doubt.Check()))
+			warnings.Add(diag.Notef(code, "%s; check that %s", doubt.Describe(""), doubt.Check()))
 		}
 	}
 	return warnings

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -11,7 +12,8 @@ import (
 
 // sessionNotes names the filters that pin sessions, if the edit takes a host out of service without removing it.
 func (j *judgement) sessionNotes() diag.Notes {
-	if j.now.Cluster == nil || !slices.ContainsFunc(j.effects, Effect.idlesHost) {
+	hasWarning := slices.ContainsFunc(j.doubts, func(d hostload.Doubt) bool { return d.Kind == hostload.LostSessions })
+	if hasWarning || j.now.Cluster == nil || !slices.ContainsFunc(j.effects, Effect.idlesHost) {
 		return nil
 	}
 	return route.FrontOf(j.now.Cluster.Message.GetName(), diag.Envoy, j.settings(j.was)).FilterNotes(fieldclass.Pins)
