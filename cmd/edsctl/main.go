@@ -18,7 +18,7 @@ func run(stdout, stderr io.Writer) int {
 	if os.Getenv("GOGC") == "" {
 		tuneGC()
 	}
-	log.SetOutput(io.Discard) // net/http logs the raw greeting of a gRPC port that is asked over HTTP/1
+	log.SetOutput(greetingFilter{stderr})
 	return cli.Main(context.Background(), cli.Env{
 		Stdin: os.Stdin, Stdout: stdout, Stderr: stderr, Getenv: os.Getenv, UserConfigDir: os.UserConfigDir,
 		Version: buildVersion(), Interruptible: interruptible, Exit: os.Exit,
