@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -101,7 +102,19 @@ func (o *fetchOptions) printClientStatus(ctx context.Context, env *Env, say *rem
 	if err := render.ClientConfigs(env.Stdout, configs, c.Names, render.Options{Color: useColor(say.cmd, env, env.Stdout)}); err != nil {
 		return err
 	}
-	return errors.Join(c.MissingError("fetch", source.Undelivered(configs, c.Names)), o.rejectionError(source.FromCSDS(configs, c.Names)))
+
+	snapshot := source.FromCSDS(configs, c.Names)
+	printLine(env.Stderr, "%s", clientVerdict(snapshot))
+	return errors.Join(c.MissingError("fetch", source.Undelivered(configs, c.Names)), o.rejectionError(snapshot))
+}
+
+// clientVerdict words a gRPC process's own verdict. That of the validator could differ, because not every client is grpc-go.
+func clientVerdict(s *source.Snapshot) string {
+	rejected := "no rejected update"
+	if n := len(s.Rejections); n > 0 {
+		rejected = escape.Count(n, "rejected update")
+	}
+	return "The gRPC client has accepted " + escape.Count(len(s.Assignments), "assignment") + ", and reports " + rejected + "."
 }
 
 // rejectionError makes a NACK by the client count like a finding.

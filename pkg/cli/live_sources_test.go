@@ -163,6 +163,20 @@ func TestCSDSExitCodes(t *testing.T) {
 	}
 }
 
+func TestCSDSTableEndsWithAVerdict(t *testing.T) {
+	t.Parallel()
+	addr := serveClientStatus(t, `{"name": "a", "client_status": "ACKED", "xds_config": `+liveAssignment+`},
+		{"name": "bad", "client_status": "NACKED", "error_state": {"details": "no"}}`)
+	for arg, want := range map[string]string{
+		"a":               "The gRPC client has accepted 1 assignment, and reports no rejected update.\n",
+		"--fail-on=never": "The gRPC client has accepted 1 assignment, and reports 1 rejected update.\n",
+	} {
+		if _, stderr, _ := runMain(t, "fetch", "csds://"+addr, arg, "-o", "table"); stderr != want {
+			t.Errorf("%s: got %q, want %q", arg, stderr, want)
+		}
+	}
+}
+
 func TestPresetHeaders(t *testing.T) {
 	t.Parallel()
 	seen := make(chan string, 1)
