@@ -57,8 +57,7 @@ func (f *xdsFlags) fallBackToREST(ref *source.Ref, c *source.Client) bool {
 	if ref == nil || !ref.MayBeRESTServer(c) {
 		return false
 	}
-	hasCredentials := len(f.headers) > 0 || f.tokenFile != ""
-	if hasCredentials && f.besideControlPlane { // they are meant for that one
+	if f.besideControlPlane && f.mayHaveCredentials() { // they are meant for that one
 		return false
 	}
 
@@ -67,6 +66,13 @@ func (f *xdsFlags) fallBackToREST(ref *source.Ref, c *source.Client) bool {
 	f.server = ref.Address
 	f.lacksAdminPages = true
 	return true
+}
+
+// mayHaveCredentials reports whether a flag sets up TLS, or can add a secret to a request.
+func (f *xdsFlags) mayHaveCredentials() bool {
+	hasHeaders := len(f.headers) > 0 || f.tokenFile != ""
+	hasMetadata := len(f.nodeMetadata) > 0 || f.bootstrap != ""
+	return hasHeaders || hasMetadata || f.hasTLSFlags()
 }
 
 // foundNote says how a server has answered, as arguments that the user can repeat. It returns "" if that is what o asks for

@@ -34,6 +34,7 @@ type Client struct {
 	state   *admindump.State // as of ReadWithState
 	reading *Reading         // likewise
 
+	wasRead    bool // at least once, so a later 404 is only an outage
 	lacksPages bool // the server has no /config_dump, and so is no Envoy
 }
 
@@ -83,12 +84,13 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 // readAdmin reads the config dump and the hosts of an Envoy.
 func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
 	admin, pages, err := applied.Read(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
-	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
+	if failed, ok := errors.AsType[*xds.StreamError](err); ok && !c.wasRead {
 		c.lacksPages = lacksPath(failed) && strings.Contains(failed.Method, "/config_dump")
 	}
 	if err != nil {
 		return nil, nil, err
 	}
+	c.wasRead = true
 	pages.Narrowed = c.narrow.IsNarrowed()
 	return admin, pages, nil
 }
