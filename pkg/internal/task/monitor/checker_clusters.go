@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -18,6 +21,8 @@ type checkedClusters struct {
 	faults   []validate.Fault         // of the latest response
 	held     map[string]*eds.Cluster  // by name
 	rejected map[string]*eds.Resource // the clusters of the latest response by name, if Envoy has applied none of them
+	// unapplied marks the assignments for which Envoy does not wait, because it has rejected the last change of their cluster.
+	unapplied map[string]bool
 }
 
 func (c *checkedClusters) isRejected() bool { return len(c.faults) > 0 && c.faults[0].Early }
@@ -55,6 +60,7 @@ func (c *checkedClusters) apply(ev *xds.Event, entries []*eds.Resource) {
 	sent := map[string]*eds.Resource{}
 	for _, entry := range entries {
 		sent[entry.Cluster.Message.GetName()] = entry
+		c.recordChange(entry.Cluster)
 	}
 	if c.isRejected() {
 		c.rejected = sent
@@ -72,10 +78,29 @@ func (c *checkedClusters) apply(ev *xds.Event, entries []*eds.Resource) {
 		delete(c.held, name)
 	}
 	for name, entry := range sent {
-		if !slices.ContainsFunc(c.faults, func(f validate.Fault) bool { return f.Index == entry.Cluster.Index }) {
+		if !c.rejects(entry.Cluster) {
 			c.held[name] = &eds.Cluster{Message: entry.Cluster.Message}
 		}
 	}
+}
+
+// rejects reports whether Envoy rejects a cluster of the latest response, alone or with the others.
+func (c *checkedClusters) rejects(cluster *eds.Cluster) bool {
+	return c.isRejected() || slices.ContainsFunc(c.faults, func(f validate.Fault) bool { return f.Index == cluster.Index })
+}
+
+// recordChange updates unapplied for a cluster of the latest response. To Envoy, the revert of a rejected change is no change.
+func (c *checkedClusters) recordChange(cluster *eds.Cluster) {
+	held := c.held[cluster.Message.GetName()]
+	assignment, usesEDS := subscription.OfCluster(cluster.Message)
+	if !usesEDS || held != nil && proto.Equal(held.Message, cluster.Message) {
+		return
+	}
+
+	if c.unapplied == nil {
+		c.unapplied = map[string]bool{}
+	}
+	c.unapplied[assignment.Name] = held != nil && c.rejects(cluster)
 }
 
 // pair returns an assignment with the cluster that Envoy has for it. Unless NACKs are sent, the stream has moved on to a version

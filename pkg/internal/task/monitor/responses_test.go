@@ -179,3 +179,33 @@ func TestWatchJudgesWholeResponses(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyAnAcceptedChangeOfAClusterStalls(t *testing.T) {
+	cluster := func(timeout string) sent {
+		text := "name: web\ntype: EDS\neds_cluster_config: {eds_config: {ads: {}}}\nconnect_timeout: " + timeout
+		return sent{{Name: "web", Resource: pack(t, decode(t, &clusterv3.Cluster{}, text))}}
+	}
+	assignment := sent{{Name: "web", Resource: pack(t, &endpointv3.ClusterLoadAssignment{ClusterName: "web"})}}
+
+	for timeouts, want := range map[string]bool{"2s": true, "0s": false, "0s 1s": false, "0s 2s": true} {
+		responses := []sent{cluster("1s"), assignment}
+		for timeout := range strings.FieldsSeq(timeouts) {
+			responses = append(responses, cluster(timeout))
+		}
+
+		var last Event
+		w := &Watcher{Checker: &Checker{}, Emit: func(ev Event) { last = ev }}
+		handle := func(ev *xds.Event) error {
+			_, nack := w.Handle(ev)
+			return nack
+		}
+		if err := xds.ReadRecording(recording(t, xds.SotW, responses), func(xds.RecordHeader) error { return nil }, handle); err != nil {
+			t.Fatal(err)
+		}
+
+		err := handle(&xds.Event{Kind: xds.Stalled, Names: []string{"web"}})
+		if got := last.Kind == Stalled; err != nil || got != want {
+			t.Errorf("after the timeouts %s: stalled = %t, want %t; error %v", timeouts, got, want, err)
+		}
+	}
+}

@@ -107,7 +107,8 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		w.emitEach(ev, Expired, ev.Names, "its TTL expired; Envoy keeps the endpoints")
 	case xds.Stalled:
 		for _, name := range ev.Names {
-			if !w.clusters.inline[name] {
+			isUnchanged := w.holds(name) && w.Checker.clusters.unapplied[name]
+			if !w.clusters.inline[name] && !isUnchanged {
 				w.emitEach(ev, Stalled, []string{name}, w.stallText(name))
 			}
 		}
