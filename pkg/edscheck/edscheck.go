@@ -129,7 +129,8 @@ func Validate(cla *endpointv3.ClusterLoadAssignment, o Options) *Report {
 	if err := o.check(); err != nil {
 		return &Report{err: err}
 	}
-	return o.validate(o.loader().FromProto(cla, o.Cluster), o.validation())
+	r := o.loader().FromProto(cla, o.Cluster)
+	return &Report{Report: validate.Run([]*eds.Resource{r}, o.validation()), client: o.Client}
 }
 
 // Simulate computes each endpoint's share of the traffic. If the client does not accept the assignment, the error wraps a
@@ -139,10 +140,6 @@ func Simulate(cla *endpointv3.ClusterLoadAssignment, o Options) (*simulate.Resul
 		return nil, err
 	}
 	return o.simulate(o.loader().FromProto(cla, o.Cluster), o.validation(), o.WhatIf)
-}
-
-func (o Options) validate(r *eds.Resource, validation validate.Options) *Report {
-	return &Report{Report: validate.Run([]*eds.Resource{r}, validation), client: o.Client}
 }
 
 func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *simulate.Options) (*simulate.Result, error) {
@@ -156,7 +153,10 @@ func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *
 	if err != nil || result.Accepted() || options.Force {
 		return result, err
 	}
-	if err := o.validate(r, validation).Err(); err != nil {
+
+	report := &Report{client: o.Client}
+	report.Resources = []validate.Resource{validate.Judge(r, validation)}
+	if err := report.Err(); err != nil {
 		return nil, err
 	}
 	if result.Verdict == string(diag.NotApplicable) {

@@ -14,12 +14,11 @@ import (
 // the resources, its error is reported with the first that it affects.
 func judgeResponses(resources []*eds.Resource, judged []Resource, o Options, all *collector) {
 	faults, hidden := findFaults(resources, judged, o)
-	isForEnvoy := len(o.Clients) == 0 || slices.Contains(o.Clients, diag.Envoy)
 	for i, r := range resources {
 		for _, at := range slotsOf(r) {
 			to := recipient{index: at.index, source: judged[i].Source, cluster: cmp.Or(o.Cluster, r.Cluster)}
 			to.applyFirst(faults[at.responseKey], &judged[i])
-			if isForEnvoy && len(hidden[at.responseKey]) > 0 {
+			if len(hidden[at.responseKey]) > 0 {
 				own := all.forResource(i)
 				hidden[at.responseKey] = to.report(hidden[at.responseKey], o, own.add)
 				all.merge(own)
@@ -28,7 +27,8 @@ func judgeResponses(resources []*eds.Resource, judged []Resource, o Options, all
 	}
 }
 
-// findFaults returns the faults in the responses of some resources, and those of them that are in none of these resources.
+// findFaults returns the faults in the responses of some resources, and those of them that have yet to be reported because
+// they are in none of these resources.
 func findFaults(resources []*eds.Resource, judged []Resource, o Options) (faults, hidden map[responseKey][]Fault) {
 	var own Responses
 	isPresent := own.add(resources, &o)
@@ -40,6 +40,7 @@ func findFaults(resources []*eds.Resource, judged []Resource, o Options) (faults
 		}
 	}
 
+	isForEnvoy := len(o.Clients) == 0 || slices.Contains(o.Clients, diag.Envoy)
 	faults, hidden = map[responseKey][]Fault{}, map[responseKey][]Fault{}
 	for key, part := range own.byKey {
 		whole := cmp.Or(cmp.Or(o.Responses, &own).byKey[key], part)
@@ -47,7 +48,9 @@ func findFaults(resources []*eds.Resource, judged []Resource, o Options) (faults
 			continue // a changed copy of the only member has no siblings
 		}
 		faults[key] = whole.judge(oldapi.IsResolved(part.members[0].resource), known)
-		hidden[key] = slices.DeleteFunc(slices.Clone(faults[key]), func(f Fault) bool { return isPresent[slot{key, f.Index}] })
+		if isForEnvoy && !o.verdictsOnly {
+			hidden[key] = slices.DeleteFunc(slices.Clone(faults[key]), func(f Fault) bool { return isPresent[slot{key, f.Index}] })
+		}
 	}
 	return faults, hidden
 }

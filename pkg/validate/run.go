@@ -56,6 +56,8 @@ type Options struct {
 	// MaxFindings limits the findings that are kept for each rule and severity; 0 keeps all. The rest are counted in
 	// Report.Omitted and still decide verdicts. A finding with very long texts counts as several.
 	MaxFindings int
+
+	verdictsOnly bool // the findings will be discarded
 }
 
 // level is the severity that was set for a rule in a file.
@@ -72,6 +74,13 @@ func (o *Options) level(file, rule string) (severity diag.Severity, set bool) {
 func Run(resources []*eds.Resource, o Options) Report {
 	all := newCollector(o.MaxFindings)
 	return all.report(judgeByAPI(resources, o, all))
+}
+
+// Judge returns the verdicts that [Run] gives one resource. It does not list the errors in the rest of the response, and so is
+// cheap enough to call for each resource of a large one.
+func Judge(r *eds.Resource, o Options) Resource {
+	o.verdictsOnly = true
+	return judgeByAPI([]*eds.Resource{r}, o, newCollector(1))[0]
 }
 
 // judgeAll returns the verdicts on the resources and adds their findings to all.

@@ -104,11 +104,10 @@ func (v Validator) judge(r *eds.Resource) validate.Resource {
 func (v Validator) validate(r *eds.Resource) validate.Resource {
 	options := v.Options
 	options.CustomTypes = []string{"*"} // a third-party type does not stop a simulation
-	options.MaxFindings = 1             // only the verdicts are used
 	if r.Source != v.Source {           // for gRPC, a bootstrap's assignment is simulated as if it came over xDS
 		options.Source, options.Origin = "", ""
 	}
-	return validate.Run([]*eds.Resource{r}, options).Resources[0]
+	return validate.Judge(r, options)
 }
 
 // Note describes an error that a result does not take into account.
