@@ -238,7 +238,10 @@ func TestURLWithoutAdminPages(t *testing.T) {
 	expectRun(t, exitFailure, "/v3/discovery:endpoints.*admin interface", "fetch", "http://"+serveHandler(t, http.NotFound))
 
 	other := shopResources(socketListener).asServer(t, ordinaryADS)
-	expectRun(t, exitFailure, "config_dump", "diff", url, other, "--name=web", "--plaintext", "--header=x-api-key:s3cret")
+	bootstrap := bootstrapFor(t, strings.TrimPrefix(other, "xds://"), "")
+	for _, flag := range []string{"--header=x-api-key:s3cret", "--node-metadata=token=s3cret", bootstrap} {
+		expectRun(t, exitFailure, "config_dump", "diff", url, other, "--name=web", "--plaintext", flag)
+	}
 }
 
 func TestTableEndsWithAVerdict(t *testing.T) {
@@ -257,4 +260,16 @@ func TestTableEndsWithAVerdict(t *testing.T) {
 			t.Errorf("%q: exit code %d, want 0 and %q:\n%s", flags, code, want, stderr)
 		}
 	}
+}
+
+func TestNamedAssignmentFollowsTheResponseOfItsCluster(t *testing.T) {
+	t.Parallel()
+	shop := shopResources(socketListener)
+	early := shop.plus("cds name: other, connect_timeout: 0s").atAddress(t, ordinaryADS)
+	late := shop.plus("cds name: other, lb_policy: CLUSTER_PROVIDED").atAddress(t, ordinaryADS)
+
+	expectRun(t, 1, "cluster-constraint", "validate", early+"/web", patientWait)
+	expectRun(t, 1, `"verdict": "reject"`, "simulate", early+"/web", "-o", "json", patientWait)
+	expectRun(t, 0, "1 assignment", "validate", early+"/web", "--client=grpc", patientWait)
+	expectRun(t, 0, "1 assignment", "validate", late+"/web", patientWait)
 }

@@ -209,7 +209,7 @@ type Response struct {
 	Version  string   // of the wrapper
 	uses     *nameUses
 
-	// Sent has all resources of an EDS response that came from a server, apart from heartbeats. It is nil for a file.
+	// Sent, if set, has all resources of a server's response, apart from heartbeats. It is nil for a file.
 	Sent []*Resource
 	// Unrequested is set if the server sent this resource although the client had not asked for it.
 	Unrequested bool

@@ -62,22 +62,28 @@ type Fault struct {
 func (s *Responses) Add(resources []*eds.Resource, o Options) {
 	added := s.add(resources, &o)
 	completed := map[eds.ResponseID]bool{}
-	for _, r := range resources {
-		if r.Response == nil || completed[r.Response.ID()] {
-			continue
+	complete := func(r *eds.Resource) {
+		if r != nil && r.Response != nil && !completed[r.Response.ID()] {
+			completed[r.Response.ID()] = true
+			s.add(restOfResponse(r, added), &o)
 		}
-		completed[r.Response.ID()] = true
-
-		var rest []*eds.Resource
-		for _, sent := range r.Response.Sent {
-			if !added[slotIn(sent.Response, coverage.Assignment)] {
-				other := *sent
-				other.File, other.Origin = r.File, r.Origin // Envoy decodes all of a response with the same settings
-				rest = append(rest, &other)
-			}
-		}
-		s.add(rest, &o)
 	}
+	for _, r := range resources {
+		complete(r)
+		complete(r.NamedBy)
+	}
+}
+
+// restOfResponse returns what a server has sent together with r, apart from the slots that were added.
+func restOfResponse(r *eds.Resource, added map[slot]bool) (rest []*eds.Resource) {
+	for _, sent := range r.Response.Sent {
+		if !slices.ContainsFunc(slotsOf(sent), func(at slot) bool { return added[at] }) {
+			other := *sent
+			other.File, other.Origin = r.File, r.Origin // Envoy decodes all of a response with the same settings
+			rest = append(rest, &other)
+		}
+	}
+	return rest
 }
 
 func (s *Responses) add(resources []*eds.Resource, o *Options) (added map[slot]bool) {

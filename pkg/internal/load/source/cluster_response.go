@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -20,6 +21,46 @@ func ClusterResources(ev *xds.Event, source string, envoyVersion int) []*eds.Res
 		}
 	}
 	return set.File(eds.NewLoader(eds.Options{EnvoyVersion: envoyVersion}), source, nil, nil).Resources
+}
+
+// rejectedClusters returns the clusters that came with named assignments, if Envoy rejects their response as a whole.
+func (s *Snapshot) rejectedClusters(source string) []*eds.Resource {
+	set := &served.Set{Clusters: s.allClusters}
+	entries := set.File(eds.NewLoader(s.Loading), source, nil, nil).Resources
+	if len(entries) == 0 {
+		return nil
+	}
+
+	var responses validate.Responses
+	responses.Add(entries, validate.Options{EnvoyVersion: s.Loading.EnvoyVersion})
+	if faults := responses.Faults(entries[0]); len(faults) == 0 || !faults[0].Early {
+		return nil
+	}
+	return entries
+}
+
+// linkToClusters makes the verdicts on some assignments depend on all entries of a CDS response.
+func linkToClusters(assignments, entries []*eds.Resource) {
+	byName := map[string]*eds.Resource{}
+	for _, entry := range entries {
+		entry.Response.Sent = entries
+		if !entry.Superseded {
+			byName[entry.Cluster.Message.GetName()] = entry
+		}
+	}
+
+	for _, r := range assignments {
+		if r.Cluster == nil || r.Origin == eds.OriginBootstrap {
+			continue
+		}
+		switch entry := byName[r.Cluster.Message.GetName()]; {
+		case entry == nil:
+		case r.Source.InLoadAssignment():
+			r.Response = entry.Response
+		default:
+			r.NamedBy, r.Cluster = entry, entry.Cluster
+		}
+	}
 }
 
 // responseProblems returns what Envoy finds wrong with an entry of a CDS response before it decodes it.

@@ -203,6 +203,8 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 	f.proxy = s.Proxy
 	if !f.isNamed {
 		f.Served = f.set
+	} else if !isGRPC {
+		f.allClusters = f.knownClusters()
 	}
 	if followed {
 		names := f.set.AssignmentNames()

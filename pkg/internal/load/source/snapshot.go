@@ -37,6 +37,8 @@ type Snapshot struct {
 	Unread map[served.Type]string
 
 	hasNoClusters bool // a server has answered the request for all clusters with none
+	// allClusters is the CDS response that came with named assignments, for which Served is not set.
+	allClusters []served.Resource
 
 	proxy  *Proxy    // set with Served
 	linked *eds.File // Served and the assignments, from the first call of File
@@ -336,6 +338,7 @@ func (s *Snapshot) File(name string) *eds.File {
 			add(r)
 		}
 	}
+	linkToClusters(f.Resources, s.rejectedClusters(name))
 	return f
 }
 

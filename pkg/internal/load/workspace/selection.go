@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // selection is the part of some linked deployments that the user's paths name. Only that part is reported.
@@ -17,6 +18,7 @@ type selection struct {
 	outside   map[string]bool        // the names of the files that are not reported
 	resources map[*eds.Resource]bool // those whose cluster or bootstrap is in such a file
 	broken    map[*eds.Cluster]bool  // for each cluster in such a file, whether a client rejects it on its own
+	responses validate.Responses     // with the CDS files that those clusters are in
 	misshapen Misshapen
 }
 
@@ -72,6 +74,7 @@ func (s *selection) distribute(files, neighbours []*File) {
 		f.Referenced = false
 	}
 	for _, neighbour := range neighbours {
+		s.responses.Add(neighbour.Resources, neighbour.simulationOptions())
 		s.moveFrom(neighbour)
 	}
 

@@ -49,7 +49,8 @@ func (s *selection) setAside(entry *eds.Resource, options validate.Options) (not
 		return nil
 	}
 
-	judged := &validate.Run([]*eds.Resource{entry}, options).Resources[0]
+	faults := s.responses.Faults(entry)
+	judged := new(validate.Judge(entry, options))
 	verdicts := obstacle.OwnVerdicts(judged)
 	rejects := func(client diag.Client) bool { return verdicts[client].Kind == diag.Rejected }
 	s.broken[cluster] = cluster.Unreadable || rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects)
@@ -62,6 +63,9 @@ func (s *selection) setAside(entry *eds.Resource, options validate.Options) (not
 	notes = []string{ContextNote(cluster.File)}
 	if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
 		notes = append(notes, obstacle.Note(cause).Format(nil))
+	}
+	if len(faults) > 0 && faults[0].Early {
+		notes = append(notes, "Envoy rejects all clusters in "+cluster.File+", because one is invalid; validate that file to see the error")
 	}
 	return notes
 }
