@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -35,10 +36,13 @@ func refusingREST(t *testing.T, code int) []string {
 
 func refusingGRPC(t *testing.T, code codes.Code) []string {
 	t.Helper()
-	refuse := grpc.StreamInterceptor(func(any, grpc.ServerStream, *grpc.StreamServerInfo, grpc.StreamHandler) error {
+	refuseCalls := grpc.UnaryInterceptor(func(context.Context, any, *grpc.UnaryServerInfo, grpc.UnaryHandler) (any, error) {
+		return nil, status.Error(code, "refused")
+	})
+	refuseStreams := grpc.StreamInterceptor(func(any, grpc.ServerStream, *grpc.StreamServerInfo, grpc.StreamHandler) error {
 		return status.Error(code, "refused")
 	})
-	return []string{"xds://" + shopResources(socketListener).atAddress(t, ordinaryADS, refuse), "--plaintext"}
+	return []string{"xds://" + shopResources(socketListener).atAddress(t, ordinaryADS, refuseCalls, refuseStreams), "--plaintext"}
 }
 
 func TestFetchAndWatchExplainRefusals(t *testing.T) {
