@@ -1,6 +1,7 @@
 package envoy
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -196,10 +197,18 @@ func checkDrop(t *testing.T, v *lbVector) {
 	if (r.Rejected == "") != want.Accepted {
 		t.Errorf("rejected %q, want accepted %v", r.Rejected, want.Accepted)
 	}
-	// The vectors have the ratio as Envoy stores it, and the result has the exact fraction.
-	stored := float64(float32(r.Dropped))
-	if want.Ratio != nil && (stored != *want.Ratio || !near(r.Endpoints[0].Share+r.Dropped-stored, *want.Pass)) {
-		t.Errorf("dropped %v, served %v, want %v and %v", r.Dropped, r.Endpoints[0].Share, *want.Ratio, *want.Pass)
+	if want.Ratio == nil {
+		return
+	}
+
+	// The vectors have Envoy's 32-bit ratio. The exact one is the whole number of millionths that Envoy stores as that.
+	exact := math.Round(*want.Ratio*1e6) / 1e6
+	if float64(float32(exact)) != *want.Ratio {
+		t.Fatalf("%v is not stored as %v", exact, *want.Ratio)
+	}
+	served := *want.Pass + *want.Ratio - exact
+	if r.Dropped != exact || !near(r.Endpoints[0].Share, served) {
+		t.Errorf("dropped %v, served %v, want %v and %v", r.Dropped, r.Endpoints[0].Share, exact, served)
 	}
 }
 
