@@ -36,9 +36,8 @@ type envoyContext struct {
 	localCopies  bool                              // copies of an address stay in it
 	match        map[string]any
 
-	panicThreshold         *float64 // percent, over the cluster's
-	overprovisioningFactor *uint32  // percent, over the assignment's
-	localityWeighted       *bool    // over the policy's
+	panicThreshold   *float64 // percent, over the cluster's
+	localityWeighted *bool    // over the policy's
 }
 
 // envoyInput turns protos into the input of Envoy's model. Its groups and endpoints keep their places.
@@ -77,9 +76,6 @@ func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Inp
 	}
 	if c.noGradualFailover {
 		in.OverprovisioningFactor, in.WeightedPriorityHealth = oldapi.UnlimitedFactor, false
-	}
-	if c.overprovisioningFactor != nil {
-		in.OverprovisioningFactor = *c.overprovisioningFactor
 	}
 	if c.localityWeighted != nil {
 		in.Policy.LocalityWeighted = *c.localityWeighted

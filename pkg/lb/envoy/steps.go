@@ -2,6 +2,7 @@ package envoy
 
 import (
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -68,6 +69,9 @@ func (m *Model) explainDrops(s *steps) {
 	}
 }
 
+// unlimitedFactor stands for disable_overprovisioning. The steps state its effect, because the input has no such number.
+const unlimitedFactor = math.MaxUint32
+
 // explainLoads shows availability, loads and panic.
 func (b *balancer) explainLoads(s *steps) {
 	in, l := b.m.in, &b.loads
@@ -85,9 +89,16 @@ func (b *balancer) explainLoads(s *steps) {
 		if in.WeightedPriorityHealth {
 			h, d, n = c.HealthyWeight, c.DegradedWeight, c.TotalWeight-c.ExcludedWeight
 		}
-		text := fmt.Sprintf("priority %d: availability min(100, floor(%d * %d / %d %s)) = %d", i, factor, h, n, basis, l.HealthyAvailability[i])
+		healthy := fmt.Sprintf("min(100, floor(%d * %d / %d %s))", factor, h, n, basis)
+		degraded := fmt.Sprintf("min(100, floor(%d * %d / %d))", factor, d, n)
+		if factor == unlimitedFactor {
+			healthy = fmt.Sprintf("without gradual failover (%d of %d %s)", h, n, basis)
+			degraded = fmt.Sprintf("(%d of %d)", d, n)
+		}
+
+		text := fmt.Sprintf("priority %d: availability %s = %d", i, healthy, l.HealthyAvailability[i])
 		if d > 0 {
-			text += fmt.Sprintf(", degraded min(100, floor(%d * %d / %d)) = %d", factor, d, n, l.DegradedAvailability[i])
+			text += fmt.Sprintf(", degraded %s = %d", degraded, l.DegradedAvailability[i])
 		}
 		if c.Excluded > 0 {
 			text += fmt.Sprintf("; %d of the %d endpoints are excluded", c.Excluded, c.Hosts)

@@ -70,8 +70,13 @@ func (b *balancer) explainWeights(s *steps, c cell) {
 	}
 	for i := range lv.localities {
 		loc := &lv.localities[i]
-		s.add("locality", "priority %d, %s: effective weight %d * min(1, %d/100 * %d %s / %d) = %s, share %s of the priority", c.level, phrase.Place(loc.name), loc.weight,
-			factor, len(loc.class(c.class)), c.class, len(loc.hosts)-loc.excluded, number(w.weights[i]), number(w.weights[i]/w.sum))
+		usable, total := len(loc.class(c.class)), len(loc.hosts)-loc.excluded
+		formula := fmt.Sprintf("%d * min(1, %d/100 * %d %s / %d)", loc.weight, factor, usable, c.class, total)
+		if factor == unlimitedFactor {
+			formula = fmt.Sprintf("without gradual failover (%d of %d %s)", usable, total, c.class)
+		}
+		s.add("locality", "priority %d, %s: effective weight %s = %s, share %s of the priority",
+			c.level, phrase.Place(loc.name), formula, number(w.weights[i]), number(w.weights[i]/w.sum))
 	}
 }
 
