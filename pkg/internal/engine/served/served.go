@@ -138,7 +138,12 @@ func (s *Set) addResponseProblems(f *eds.File) {
 	cds := cmp.Or(f.Resources[0].NamedBy, f.Resources[0]).Response.ID() // the clusters come first
 	for _, r := range f.Resources {
 		if entry := cmp.Or(r.NamedBy, r); entry.Response.ID() == cds {
-			entry.Around = s.Clusters[entry.Response.Index].Problems
+			sent := s.Clusters[entry.Response.Index]
+			entry.Around = sent.Problems
+			if version, ok := eds.ClusterVersionOfURL(sent.Any.GetTypeUrl()); ok && version != eds.V3 {
+				entry.APIVersion = version
+				entry.OldTypeRequested = len(sent.Problems) == 0 // a type that was not requested is among them
+			}
 		}
 	}
 }

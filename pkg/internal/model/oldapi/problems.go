@@ -2,10 +2,12 @@ package oldapi
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // The rules that report the parts of the original API.
@@ -33,6 +35,8 @@ func Allows(r *eds.Resource, p diag.Problem) bool {
 		return isDefined
 	case responseTypeRule:
 		return hasOldResponse(r)
+	case "deprecated-field": // in v2
+		return slices.Equal(p.Path, envoyapi.DisableOverprovisioningPath)
 	}
 	return isRemovedField(p) || HasOldVersion(r) && isOwnType(r, p)
 }
@@ -63,10 +67,20 @@ func ForToday(r *eds.Resource) *eds.Resource {
 		return Written(r)
 	}
 
-	message := fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", eds.AssignmentURL(r.APIVersion))
 	out := *Written(r)
-	out.Problems = append([]diag.Problem{{Rule: typeRule, Message: message}}, out.Problems...)
+	hasServedCluster := out.Cluster != nil && !out.Cluster.FromFlag && out.Origin != eds.OriginBootstrap
+	if hasServedCluster { // it was requested in the same version, and a client gets no further
+		out.Cluster = new(*out.Cluster)
+		out.Cluster.Problems = withRemovedType(eds.ClusterURL(r.APIVersion), out.Cluster.Problems)
+	} else {
+		out.Problems = withRemovedType(eds.AssignmentURL(r.APIVersion), out.Problems)
+	}
 	return &out
+}
+
+func withRemovedType(url string, problems []diag.Problem) []diag.Problem {
+	message := fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", url)
+	return append([]diag.Problem{{Rule: typeRule, Message: message}}, problems...)
 }
 
 // hostSteps is the length of the path endpoints[i].lb_endpoints[j].
