@@ -43,12 +43,19 @@ func (o *editOptions) plan(t *editedFile, verb author.Verb) (*plannedEdit, error
 
 	edited, err := t.Edit(chosen, verb)
 	if errors.Is(err, rewrite.ErrNamedEndpoint) {
-		err = hint.With(err, "to put named endpoints in place, run: "+o.fixCommand(t))
+		err = hint.With(err, o.namedEndpointHint(t))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", t.Name, err)
 	}
 	return &plannedEdit{Edited: edited, file: t}, nil
+}
+
+func (o *editOptions) namedEndpointHint(t *editedFile) string {
+	if t.Profile.Validation.AsDocumented { // --fix would either keep the names or remove all of the original API
+		return "change named_endpoints by hand, or replace each endpoint_name with its endpoint"
+	}
+	return "to put named endpoints in place, run: " + o.fixCommand(t)
 }
 
 func (o *editOptions) fixCommand(t *editedFile) string {

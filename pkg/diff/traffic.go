@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -29,6 +30,8 @@ type Traffic struct {
 	// Unit is as in the result of simulate.
 	Unit  simulate.Unit `json:"unit,omitempty"`
 	Notes []string      `json:"notes,omitempty"`
+	// AsDocumented is set if the shares follow the API's documentation where the client does not.
+	AsDocumented bool `json:"-"`
 
 	Dropped     Shift `json:"dropped"`
 	Unavailable Shift `json:"unavailable"`
@@ -48,7 +51,7 @@ type Traffic struct {
 	// and its mode matters; the other fields are then those of Envoy's default, which ignores the weights.
 	LocalityWeighted *Traffic `json:"locality_weighted,omitempty"`
 
-	// Before and After hold the complete distributions, including what does not move. Only their shares, their verdicts
+	// Before and After hold the complete distributions, including what does not move. Only their shares, verdicts, API versions
 	// and the notes that name the files they used are set.
 	Before, After *simulate.Result `json:"-"`
 
@@ -176,6 +179,7 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Before: distribution(was), After: distribution(was), OldCause: was.Cause, NewCause: now.Cause,
 	}
 	t.AddNotes(comparedNotes(was)...)
+	t.AsDocumented = oldapi.WasFollowed(t.notes)
 	if was.HasPick() {
 		t.KeysMoved = new(0.0)
 	}
@@ -186,7 +190,7 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 func distribution(r *simulate.Result) *simulate.Result {
 	shares := &simulate.Result{
 		Name: r.Name, Verdict: r.Verdict, Dropped: r.Dropped, Unavailable: r.Unavailable, LocalReply: r.LocalReply, Untraced: r.Untraced,
-		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints, ZoneAware: r.ZoneAware,
+		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints, ZoneAware: r.ZoneAware, APIVersion: r.APIVersion,
 	}
 	for _, note := range r.TypedNotes() {
 		if note.Source != "" {
@@ -230,6 +234,8 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 			t.AddNotes(note)
 		}
 	}
+	t.AsDocumented = oldapi.WasFollowed(t.notes)
+
 	// A rejected version balances nothing, and its policy may only be the default in place of a misspelt name.
 	switch rejected := string(diag.Rejected); {
 	case now.Verdict == rejected && was.Accepted():

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // DropAloneRule is the id of the rule about an update that changes nothing but drop_overloads.
@@ -20,6 +21,10 @@ func dropAlone(u *Update, report func(diag.Problem)) {
 	if len(u.changed) > 0 || was == now {
 		return
 	}
+	if oldapi.RulesOutEnvoy(u.Was.Resource) || oldapi.RulesOutEnvoy(u.Now.Resource) {
+		return
+	}
+
 	does := "keeps dropping as before"
 	if was == "" {
 		does = "drops nothing"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -166,7 +167,8 @@ func orUnset(s string) string {
 func verdictShift(t *diff.Traffic) string {
 	was := verdictSentence(t.Client, t.OldVerdict, "the old version", t.OldMessage)
 	now := verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
-	isOldAPI := slices.ContainsFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Code == "as-documented" || n.Code == "api-upgraded" })
+	isUpgraded := t.After != nil && slices.Contains([]eds.APIVersion{eds.V2, eds.V3Alpha}, eds.APIVersion(t.After.APIVersion))
+	isOldAPI := isUpgraded || t.AsDocumented
 	if isOldAPI && t.NewVerdict == string(diag.Accept) { // today's client may still reject it
 		now = "The new version is valid for its API"
 	}

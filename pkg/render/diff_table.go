@@ -48,7 +48,12 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	if t.Unit == simulate.UnitConnections {
 		detail = joinNonEmpty(", ", "new connections", detail)
 	}
-	client := joinNonEmpty(", ", clientTitle(t.Client), policies(t), detail)
+	client := clientTitle(t.Client)
+	if t.AsDocumented {
+		client = documentedTitle(client)
+	}
+	client = joinNonEmpty(", ", client, policies(t), detail)
+
 	verdict := verdictShift(t)
 	switch title := "traffic (" + client + ")"; {
 	case p.medium == inMarkdown:

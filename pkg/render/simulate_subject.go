@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -96,11 +96,8 @@ func (s subject) asksForDetails() bool {
 func (s subject) place() string {
 	first := s[0]
 	clients := joinWithAnd(grouping.Map(s, func(a *answer) string { return clientTitle(a.Client) }))
-	switch isOnlyEnvoy := len(s) == 1 && first.Client == diag.Envoy.String(); {
-	case first.question.AsDocumented && isOnlyEnvoy:
-		clients = "as documented"
-	case first.question.AsDocumented:
-		clients += " as documented"
+	if first.question.AsDocumented || oldapi.WasFollowed(first.TypedNotes()) {
+		clients = documentedTitle(clients)
 	}
 
 	policies := distinct(grouping.Map(s, func(a *answer) string { return a.Policy }))

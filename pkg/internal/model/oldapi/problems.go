@@ -41,6 +41,17 @@ func Allows(r *eds.Resource, p diag.Problem) bool {
 	return isRemovedField(p) || HasOldVersion(r) && isOwnType(r, p)
 }
 
+// RulesOutEnvoy reports whether a resolved resource has a part that Envoy rejects even if a server translates it to v3.
+func RulesOutEnvoy(r *eds.Resource) bool {
+	hasSeveralDrops := len(r.Assignment.GetPolicy().GetDropOverloads()) > 1
+	return IsResolved(r) && (hasSeveralDrops || UsesEndpointNames(r))
+}
+
+// WasFollowed reports whether a simulation with these notes followed the API's documentation where the client does not.
+func WasFollowed(notes diag.Notes) bool {
+	return slices.ContainsFunc(notes, func(n diag.Note) bool { return n.Code == "as-documented" })
+}
+
 // Restate turns a problem that a check found in a resolved resource into one of the text that was written.
 func Restate(r *eds.Resource, p diag.Problem) diag.Problem {
 	if !IsResolved(r) {
