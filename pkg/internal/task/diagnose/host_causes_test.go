@@ -7,6 +7,7 @@ func TestAHostThatAcceptsNoConnectionIsNotSlow(t *testing.T) {
 	attempt := count("2: cx_total=1 cx_active=1")
 	unsent := ends(504, "web: u_rq_timeout=1 u_rq_cancelled=1")
 	connectTimeout := refused.plus(count("web: u_cx_connect_timeout=1"))
+	alsoWaiting := ends(503, "web: u_rq_pending_failure_eject=1; 2: rq_error=1")
 	pending := count("in: d_rq_total=1 d_rq_active=1; 2: cx_total=1 cx_active=1 rq_pending_active=1")
 	runScenarios(t, []scenario{
 		rig{}.observed("the attempt began before the window", attempt, among(30, unsent), notAccepted),
@@ -14,6 +15,8 @@ func TestAHostThatAcceptsNoConnectionIsNotSlow(t *testing.T) {
 		rig{}.observed("an idle connection is not to blame", count("1: cx_total=1 cx_active=1"), timingOut.times(30),
 			"requests_fail host-failing web | 192.0.2.2:80 did not respond | !192.0.2.1"),
 		rig{}.observed("every attempt times out", counters{}, among(30, connectTimeout), "requests_fail host-failing web | !raise connect_timeout"),
+		rig{}.observed("one timeout fails several requests", counters{}, among(30, connectTimeout).plus(alsoWaiting.times(15)),
+			"requests_fail host-failing web | 45 of 115 | timed out"),
 		rig{}.observed("some attempts succeed", counters{}, among(30, connectTimeout).plus(sometimes),
 			"requests_fail host-failing web | raise connect_timeout"),
 		rig{}.observed("the requests still wait", pending.times(10), pending.times(20),

@@ -153,6 +153,9 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 		}
 
 		n := l.stats.of(r.stats...)
+		if r == connectTimedOut && l.connectionsOnlyTimeOut() { // one timeout fails all the requests that wait
+			n = unconnected
+		}
 		if r.hostStat == hostRefusals { // these count connections, some of which no request waited for
 			n = take(&unconnected, n)
 		}
@@ -177,6 +180,12 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 		}
 	}
 	return left
+}
+
+// connectionsOnlyTimeOut reports whether attempts to connect have failed, and timeouts account for all of them.
+func (l *ledger) connectionsOnlyTimeOut() bool {
+	failed := sumOf(l.hosts, func(h hostCounts) int64 { return h.of(hostRefusals) })
+	return failed > 0 && l.stats.of(connectTimedOut.stats...) >= failed
 }
 
 // recordUncharged records the failures whose status the cluster does not count, and returns their number.
