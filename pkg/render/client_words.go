@@ -23,15 +23,7 @@ func verdictSpan(v diag.VerdictKind) span {
 }
 
 // clientTitle returns the name of a client as it is written in a sentence.
-func clientTitle(client string) string {
-	switch client {
-	case diag.Envoy.String():
-		return "Envoy"
-	case diag.GRPC.String():
-		return "gRPC"
-	}
-	return client
-}
+func clientTitle(client string) string { return phrase.Client(client) }
 
 // verdictSentence says what a client does with an object such as "this assignment".
 func verdictSentence(client, verdict, object, message string) string {

@@ -114,7 +114,8 @@ func notedAnswers(answers []*answer, o Options) []noted {
 func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
 	parts := make([]noted, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
-		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: partNotes(sweep.TypedNotes())}
+		_, notes := splitSweepNotes(sweep)
+		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: partNotes(notes)}
 	}
 	if !o.Verbose {
 		omitExpectedSources(parts)

@@ -54,7 +54,7 @@ func (a *answer) claimText(ending string) string {
 
 func (a *answer) statement(withRate bool) string {
 	c := a.claim
-	requests := a.atLeast(c) + phrase.Share(c.share) + " of " + unitOf(a.Result)
+	requests := a.atLeast(c) + a.shareText(c) + " of " + unitOf(a.Result)
 	if withRate {
 		requests += " (" + phrase.Rate(c.share*a.RPS) + ")"
 	}
@@ -137,11 +137,19 @@ func (a *answer) figureText(c claim) string {
 	case c.kind == assertionIsFalse:
 		return strconv.FormatBool(c.share == 0)
 	case !c.kind.isAboutBusiest() || a.RPS == 0:
-		return phrase.Share(c.share)
+		return a.shareText(c)
 	case a.Capacity != nil:
 		return phrase.RateBeside(c.share*a.RPS, a.Capacity.RPS)
 	}
 	return phrase.Rate(c.share * a.RPS)
+}
+
+// shareText never rounds a share that breaks a limit to that limit.
+func (a *answer) shareText(c claim) string {
+	if limit := a.question.MaxFailed; limit != nil && c.kind == overMaxFailed {
+		return phrase.ShareBeside(c.share, *limit)
+	}
+	return phrase.Share(c.share)
 }
 
 // otherFigure words the figure that a claim has elsewhere, and reports whether a reader can tell it from the claim's own.
@@ -190,7 +198,7 @@ func (a *answer) status() string {
 	case assertionIsFalse:
 		return "false assertion"
 	case overMaxFailed:
-		return share + " fail, over the limit"
+		return a.shareText(a.claim) + " fail, over the limit"
 	case overCapacity:
 		return "over capacity"
 	case requestsFail:

@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -33,7 +34,7 @@ func (a *answer) detailBlocks(label string, verbose bool) (page blocks) {
 	isZoneAware := r.ZoneAware.Mode != "off" && r.ZoneAware.Mode != ""
 	showsZoneMode := r.Fleet == nil || verbose
 	if isZoneAware && showsZoneMode {
-		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), r.ZoneAware.Reason)
+		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), zoneReasonWords(r.ZoneAware.Reason))
 	}
 	if r.Subset != nil {
 		f.add("subset: %s, %s", r.Subset.Kind, joinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
@@ -61,6 +62,16 @@ func zoneModeWords(mode string) string {
 		return "spills over"
 	}
 	return mode
+}
+
+// zoneReasonWords turns the fraction with which a reason can begin in JSON into a percentage.
+func zoneReasonWords(reason string) string {
+	number, _, _ := strings.Cut(reason, " of the requests ")
+	share, err := strconv.ParseFloat(number, 64)
+	if err != nil {
+		return reason
+	}
+	return phrase.Share(share) + strings.TrimPrefix(reason, number)
 }
 
 func (f *detailLines) addRoute(r *simulate.Result) {

@@ -55,7 +55,10 @@ func (s subject) contrast() (ending string, versus []string) {
 	return cmp.Or(ending, "by default"), versus
 }
 
-const withLocalityWeights = "if the cluster uses locality weights"
+const (
+	withLocalityWeights  = "if the cluster uses locality weights"
+	untilMarkedUnhealthy = "until the endpoints are marked unhealthy"
+)
 
 // contrastWith is empty if the claim holds for another client too.
 func (a *answer) contrastWith(other *answer) string {
@@ -124,7 +127,7 @@ func (a *answer) unstatedLosses(stated claim) (items []string) {
 		items = append(items, a.atLeast(claim{kind: failUntilDetected})+phrase.Share(share)+" "+detectionPeriod(a.Result))
 	}
 	if c := a.untilMarked(); c.share > 0 {
-		items = append(items, joinNonEmpty(" ", phrase.Share(c.share), labelled("without", c.failure), "until the endpoints are marked unhealthy"))
+		items = append(items, joinNonEmpty(" ", phrase.Share(c.share), labelled("without", c.failure), untilMarkedUnhealthy))
 	}
 	return items
 }
@@ -162,6 +165,8 @@ func (a *answer) allClear() string {
 	kind := a.claim.kind
 	atFirst := cmp.Or(a.context.BeforeDetection, a.Result)
 	switch {
+	case kind == failUntilDetected && a.Dropped > 0: // the claim counts the drops too
+		return phrase.Share(a.Dropped) + " are still dropped after detection by " + detectionMeans(a.Result)
 	case kind == failUntilDetected:
 		return "none after detection by " + detectionMeans(a.Result)
 	case kind < withinCapacity && !a.retriesAll():

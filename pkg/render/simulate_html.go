@@ -174,7 +174,7 @@ func (t shareTable) endpointGrid() grid {
 		}
 	}
 	if t.showsChange() {
-		column("change", func(e endpoint) gridCell { return changeCell(e.Share - t[0].shareOf(e)) })
+		column("change", func(e endpoint) gridCell { return changeCell(visibleChange(t[0].shareOf(e), e.Share)) })
 	}
 
 	if busyshare.Visible(r) {

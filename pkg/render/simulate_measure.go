@@ -92,18 +92,18 @@ func (a *answer) untilDetected() float64 {
 	return at.Outcome.Failed
 }
 
-// untilMarked returns the largest loss while the failed endpoints are not marked unhealthy. Its share is 0 if marking them
-// saves no requests.
+// untilMarked returns the largest loss that marking the failed endpoints unhealthy reduces. Its share is 0 if there is none.
 func (a *answer) untilMarked() claim {
 	worst := claim{kind: failUntilMarked}
 	if a.context.FailUndetected > 0 && a.context.FailUndetected > failedShare(a.Result)+roundingError {
 		worst.share = a.context.FailUndetected
 	}
 
-	isRelieved := func(f simulate.Failure) bool { return f.FailUnreported > f.FailReported+roundingError }
-	if slices.ContainsFunc(a.Failures, isRelieved) {
-		worst.failure = worstFailure(a.Result, failUntilMarked)
-		worst.share = a.measure(worst)
+	for _, f := range a.Failures {
+		isRelieved := f.FailUnreported > f.FailReported+roundingError
+		if isRelieved && f.FailUnreported > worst.share+roundingError {
+			worst.failure, worst.share = f.Name, f.FailUnreported
+		}
 	}
 	return worst
 }
@@ -162,8 +162,6 @@ func measureFailure(f *simulate.Failure, kind claimKind) float64 {
 		return max(f.FailReported, f.FailUnreported)
 	case findNoEndpoint:
 		return f.Lost
-	case failUntilMarked:
-		return f.FailUnreported
 	case reachUnhealthy:
 		return f.ToDead
 	}

@@ -99,7 +99,7 @@ func (a *answer) takeAsFact(n diag.Note) bool {
 	case n.Code == subsetPanic:
 		a.reasons = append(a.reasons, n.Format(nil))
 	case scenario.IsAboutUnnoticedFailure(n) && a.untilMarked().share > 0:
-		reason, _, _ := strings.Cut(n.Text, ", so ") // "failing" has the consequence
+		reason := whyUnnoticed(n)
 		if a.IsAboutCluster(n) {
 			reason = n.Subject + ": " + reason
 		}
@@ -108,6 +108,12 @@ func (a *answer) takeAsFact(n diag.Note) bool {
 		return false
 	}
 	return true
+}
+
+// whyUnnoticed returns a note about an unnoticed failure without the consequence, which "failing" has.
+func whyUnnoticed(n diag.Note) string {
+	reason, _, _ := strings.Cut(n.Text, ", so ")
+	return reason
 }
 
 // object puts an objection in the place of the claim. If something more serious has that place, its reason becomes a caveat.

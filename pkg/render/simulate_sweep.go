@@ -129,8 +129,8 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 
 // page describes each sweep in turn, with a chart in characters.
 func (s *Sweeps) page(m medium, o Options) (page blocks) {
-	s, shared := s.withNotesOnce(o)
-	for _, sweep := range s.headlined(o) {
+	sweeps, shared := s.headlined(o)
+	for _, sweep := range sweeps {
 		page.add(sweep.blocks(), gap{}, textChart(sweep.Sweep, o.Color), gap{}, sweepBlocks(sweep.Sweep, ""))
 	}
 

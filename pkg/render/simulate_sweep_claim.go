@@ -3,7 +3,9 @@ package render
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -21,16 +23,19 @@ func turningPointOf(s *simulate.Sweep) turningPoint {
 		switch {
 		case p.Unavailable > 0:
 			return turningPoint{claim{kind: findNoEndpoint, share: p.Unavailable}, p}
-		case len(p.Panic) > 0:
-			return turningPoint{claim{kind: reachUnhealthy}, p}
+		case p.ToUnhealthy > 0, len(p.Panic) > 0:
+			return turningPoint{claim{kind: reachUnhealthy, share: p.ToUnhealthy}, p}
 		}
 	}
 
 	for _, p := range pointersTo(s.Points) {
+		earlierLevelLoses := false // without that, requests only return from a standby
 		for i, share := range p.Shares {
-			if share > s.Points[0].Shares[i]+roundingError {
+			gain := share - s.Points[0].Shares[i]
+			if earlierLevelLoses && gain > roundingError {
 				return turningPoint{claim{kind: spillOver, share: share, name: levelName(s, i)}, p}
 			}
+			earlierLevelLoses = earlierLevelLoses || gain < -roundingError
 		}
 	}
 	return turningPoint{claim{kind: endpointsShare}, &simulate.SweepPoint{}}
@@ -44,8 +49,11 @@ func (p turningPoint) rank() rank {
 	return rank{p.kind, -p.Percent}
 }
 
-func (p turningPoint) text(selected int) string {
-	if p.kind == endpointsShare {
+func (p turningPoint) text(selected int, failsUntilMarked bool) string {
+	switch {
+	case p.kind == endpointsShare && failsUntilMarked:
+		return "no step would spill over"
+	case p.kind == endpointsShare:
 		return "no step would fail requests or spill over"
 	}
 
@@ -66,36 +74,69 @@ type headlinedSweep struct {
 	headline
 }
 
-// headlined returns the sweeps, worst first.
-func (s *Sweeps) headlined(o Options) []headlinedSweep {
-	all := make([]headlinedSweep, len(s.Sweeps))
-	for i, sweep := range s.Sweeps {
-		start := subject{s.startOf(i)}
-		turn := turningPointOf(sweep)
-		h := headline{name: sweep.Name, claim: turn.text(sweep.Selected), place: start.place(), alert: turn.kind.isLoss()}
-
-		steps := "the endpoints of " + sweep.Selector + " fail one after another"
-		if sweep.Selector == "all" {
-			steps = "all endpoints fail one after another"
-		}
-		h.facts.add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
-		if turn.kind == reachUnhealthy {
-			h.facts.add("because", panicIgnoresHealth)
-		}
-		if f := start[0].refusal; f != nil {
-			h.facts.add("shown", f.premise)
-		}
-
-		if len(s.Sweeps)+len(s.Rejected) == 1 {
-			h = h.withNameAsFact(start.noun(), o)
-		}
-		all[i] = headlinedSweep{sweep, h}
+// headlined returns the sweeps, worst first, and the notes that several of them share.
+func (s *Sweeps) headlined(o Options) (all []headlinedSweep, shared []string) {
+	withOwnNotes, shared := s.withNotesOnce(o)
+	for i, sweep := range withOwnNotes.Sweeps {
+		all = append(all, headlinedSweep{sweep, s.headlineOf(i, o)})
 	}
 
 	slices.SortStableFunc(all, func(a, b headlinedSweep) int {
 		return turningPointOf(a.Sweep).rank().compare(turningPointOf(b.Sweep).rank())
 	})
-	return all
+	return all, shared
+}
+
+func (s *Sweeps) headlineOf(i int, o Options) headline {
+	sweep, start := s.Sweeps[i], subject{s.startOf(i)}
+	turn := turningPointOf(sweep)
+	unnoticed, _ := splitSweepNotes(sweep)
+	failsUntilMarked := len(unnoticed) > 0
+	h := headline{
+		name: sweep.Name, claim: turn.text(sweep.Selected, failsUntilMarked), place: start.place(),
+		alert: turn.kind.isLoss() || failsUntilMarked,
+	}
+
+	steps := "the endpoints of " + sweep.Selector + " fail one after another"
+	if sweep.Selector == "all" {
+		steps = "all endpoints fail one after another"
+	}
+	h.facts.add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
+
+	switch {
+	case failsUntilMarked:
+		h.facts.add("failing", "up to "+phrase.Share(sweep.Points[0].Selection)+" "+untilMarkedUnhealthy)
+		h.facts.add("because", strings.Join(unnoticed, "; "))
+	case turn.kind == reachUnhealthy && len(turn.Panic) > 0:
+		h.facts.add("because", panicIgnoresHealth)
+	case turn.kind == reachUnhealthy:
+		h.facts.add("because", strings.Join(undetectedReasons(start[0].Result), "; "))
+	}
+	if f := start[0].refusal; f != nil {
+		h.facts.add("shown", f.premise)
+	}
+
+	if len(s.Sweeps)+len(s.Rejected) == 1 {
+		return h.withNameAsFact(start.noun(), o)
+	}
+	return h
+}
+
+// splitSweepNotes separates the reasons why requests fail until the endpoints are marked unhealthy from the other notes. They
+// remain notes if marking would not end the loss, or the endpoints get no requests.
+func splitSweepNotes(s *simulate.Sweep) (unnoticed []string, rest diag.Notes) {
+	all := inReportWords(s.TypedNotes())
+	areUsed := len(s.Points) > 0 && s.Points[0].Selection > 0
+	if !areUsed || turningPointOf(s).kind.isLoss() {
+		return nil, all
+	}
+
+	reasons, rest := partition(all, scenario.IsAboutUnnoticedFailure)
+	for _, n := range reasons {
+		_, cluster, _ := strings.Cut(n.Subject, ": ") // it follows the step
+		unnoticed = append(unnoticed, joinNonEmpty(": ", cluster, whyUnnoticed(n)))
+	}
+	return distinct(unnoticed), rest
 }
 
 // startOf returns what is known about the state before the first step of a sweep.

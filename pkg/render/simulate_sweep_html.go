@@ -20,11 +20,10 @@ const (
 
 func (s *Sweeps) html(w io.Writer, o Options) error {
 	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
-	s, shared := s.withNotesOnce(o)
+	sweeps, shared := s.headlined(o)
 	page.Notes = s.Notes
 	page.Assumptions = shared
 
-	sweeps := s.headlined(o)
 	for _, sweep := range sweeps {
 		section := sweepSection(sweep.Sweep, max(maxFrames/len(sweeps), minFrames))
 		if len(sweeps)+len(s.Rejected) > 1 {

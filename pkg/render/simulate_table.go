@@ -164,7 +164,9 @@ func (t shareTable) addShareColumns(add addColumn) {
 		}
 	}
 	if t.showsChange() && onlyShares(t.main().result) {
-		add("change", func(row *shareRow) gridCell { return figureCell(signed(row.figures[1].share - row.figures[0].share)) })
+		add("change", func(row *shareRow) gridCell {
+			return figureCell(signed(visibleChange(row.figures[0].share, row.figures[1].share)))
+		})
 	}
 }
 
@@ -268,4 +270,12 @@ func (row *shareRow) sampled(column int) string {
 		return share
 	}
 	return fmt.Sprintf("%s ±%s", share, strings.TrimSuffix(phrase.PercentColumn(row.endpoint.StandardError), "%"))
+}
+
+// visibleChange is the difference between two shares, or 0 if their columns read the same.
+func visibleChange(before, after float64) float64 {
+	if phrase.PercentColumn(before) == phrase.PercentColumn(after) {
+		return 0
+	}
+	return after - before
 }

@@ -63,7 +63,12 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 	hasWeights := HasLocalityWeights(r.Assignment) || o.SetsLocalityWeights()
 	if o.LocalityWeighted == nil && hasWeights && !clusterDecides {
 		o = o.WithLocalityWeights()
-		notes.Add(diag.Notef("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster"))
+		n := diag.Notef("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
+		if r.Cluster != nil {
+			policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
+			n.Routine = policy.LocalityWeights()
+		}
+		notes.Add(n)
 	}
 	return r, o, notes
 }

@@ -55,6 +55,8 @@ type SweepPoint struct {
 	Panic []uint32 `json:"panic"`
 	// MaxEndpoint is the largest share of one endpoint.
 	MaxEndpoint float64 `json:"max_endpoint"`
+	// ToUnhealthy is the share of first attempts that go to unhealthy or unreachable endpoints.
+	ToUnhealthy float64 `json:"-"`
 
 	Localities []SweepLocality `json:"localities"`
 	LocalReply float64         `json:"local_reply,omitempty"`
@@ -157,6 +159,9 @@ func sweepPoint(r *Result, levels []Priority, selection map[selector.Ref]bool, f
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
 		p.MaxEndpoint = max(p.MaxEndpoint, e.Share)
+		if e.refuses() {
+			p.ToUnhealthy += e.Share
+		}
 		if selection[selector.Ref{Group: e.Group, Index: e.Index}] {
 			p.Selection += e.Share
 		}

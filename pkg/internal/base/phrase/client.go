@@ -43,3 +43,14 @@ func cutLast(s, separator string) (before, after string, found bool) {
 	}
 	return s[:i], s[i+len(separator):], true
 }
+
+// Client returns the name of a client as it is written in a sentence: "gRPC" for "grpc".
+func Client(id string) string {
+	switch id {
+	case "envoy":
+		return "Envoy"
+	case "grpc":
+		return "gRPC"
+	}
+	return id
+}

@@ -41,6 +41,20 @@ func Share(share float64) string {
 	return trimDecimals(strings.TrimSuffix(PercentColumn(share), "%")) + "%"
 }
 
+// ShareBeside is like Share, but has as many digits as it takes to tell the share from a limit.
+func ShareBeside(share, limit float64) string {
+	if Share(share) != Share(limit) {
+		return Share(share)
+	}
+
+	for digits := 4; digits <= 10; digits++ {
+		if text := significant(share, digits); text != significant(limit, digits) {
+			return text
+		}
+	}
+	return ExactPercent(limit)
+}
+
 func trimDecimals(number string) string {
 	if !strings.Contains(number, ".") {
 		return number

@@ -25,3 +25,11 @@ func TestRateBeside(t *testing.T) {
 		}
 	}
 }
+
+func TestShareBeside(t *testing.T) {
+	for share, want := range map[float64]string{1.0 / 3: "33.33%", 0.100001: "10.0001%", 0.09999: "9.999%", 0.1 + 1e-14: "10%"} {
+		if got := ShareBeside(share, 0.1); got != want {
+			t.Errorf("ShareBeside(%v, 0.1) = %q, want %q", share, got, want)
+		}
+	}
+}

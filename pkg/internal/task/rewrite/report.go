@@ -52,19 +52,19 @@ func (r *Report) AddShares(outcomes []Traffic) {
 	var shares []Changes
 	for _, t := range outcomes {
 		result, move := t.Result, t.Moves[0]
-		under := result.Client + ", " + result.Policy
+		under := phrase.Client(result.Client) + ", " + result.Policy
 		if result.Cluster != nil && result.Cluster.Name != result.Name {
 			under += ", cluster " + result.Cluster.Name
 		}
 		if t.Mode != "" {
 			under += ", " + string(t.Mode)
 		}
-		after := phrase.Percent(move.After)
+		after := phrase.Share(move.After)
 		if busyshare.Differ(move.After, move.Busy) {
 			after = busyshare.Range(move.After, move.Busy)
 			r.Notes.Add(diag.Note{Code: "exact-under-load", Text: exactUnderLoad})
 		}
-		share := diag.Notef("share", "share of %s: %s -> %s (%s)", move.Of, phrase.Percent(move.Before), after, under)
+		share := diag.Notef("share", "share of %s: %s -> %s (%s)", move.Of, phrase.Share(move.Before), after, under)
 		shares = append(shares, Changes{result.Name, diag.Notes{share}})
 		if t.Mode != WeightedMode { // which repeats them
 			r.Notes = append(r.Notes, result.AdvisedNotes()...)

@@ -11,7 +11,7 @@ func TestAddSharesNamesTheClusterAndKeepsNotes(t *testing.T) {
 	result := &simulate.Result{Name: "a", Client: "envoy", Policy: "round_robin", Cluster: &simulate.Cluster{Name: "b"}, Notes: []string{"note"}}
 	var r Report
 	r.AddShares([]Traffic{{Result: result, Moves: []Move{{Of: "zone=b", Before: 0.5, After: 0.1, Busy: 0.1}}}})
-	const want = "share of zone=b: 50% -> 10% (envoy, round_robin, cluster b)"
+	const want = "share of zone=b: 50% -> 10% (Envoy, round_robin, cluster b)"
 	if r.Changes[0].Notes[0].Text != want || !slices.Equal(r.Notes.Format(nil), result.Notes) {
 		t.Errorf("got %+v", r)
 	}

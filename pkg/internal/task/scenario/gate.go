@@ -8,7 +8,6 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -44,8 +43,7 @@ func (v Violation) Text() string {
 	if v.kind == overload {
 		message = strings.Replace(message, "a host", "an endpoint", 1)
 	}
-	client := map[string]string{diag.Envoy.String(): "Envoy", diag.GRPC.String(): "gRPC"}[v.Result.Client]
-	return fmt.Sprintf("%s (%s): %s", v.Result.Name, client, message)
+	return fmt.Sprintf("%s (%s): %s", v.Result.Name, phrase.Client(v.Result.Client), message)
 }
 
 // Violations checks every result that has shares against the assertions and the limits of the plan.
@@ -152,7 +150,7 @@ func excessFailures(r *simulate.Result, unreported float64, limit *float64) []st
 	var lines []string
 	add := func(when string, failed float64) {
 		if exceeds(failed, limit) {
-			lines = append(lines, fmt.Sprintf("%s, %s of requests fail", when, phrase.Share(failed)))
+			lines = append(lines, fmt.Sprintf("%s, %s of requests fail", when, phrase.ShareBeside(failed, *limit)))
 		}
 	}
 	if unreported > r.Outcome.Failed+tolerance {
