@@ -15,7 +15,7 @@ import (
 type forcedDifference struct {
 	reason      string
 	sources     []string
-	adds, lacks string // a line of the answer, and a text in the lines that are left out
+	adds, lacks string // lines of the answer, and a text in the lines that are left out
 }
 
 func notServed(name string, more ...string) forcedDifference {
@@ -69,19 +69,33 @@ func commonCases(base resourceSet) []agreementCase {
 
 func envoyCases() []agreementCase {
 	base := shopResources(socketListener).with("name: web, ", "name: web, common_lb_config: {locality_weighted_lb_config: {}}, ")
+	judgedSingly := forcedDifference{
+		reason:  "a dump does not show which resources came in one response",
+		sources: []string{"dump"},
+		lacks:   "unknown web: ",
+		adds: `192.0.2.1:8080 gets 0.7500 of web
+192.0.2.2:8080 gets 0.2500 of web
+request: 192.0.2.1:8080 gets 0.7500 of shop/
+request: 192.0.2.2:8080 gets 0.2500 of shop/`,
+	}
+	spareRejected := forcedDifference{
+		reason:  "the cluster of the withheld assignment is in the rejected response too",
+		sources: []string{"partial"},
+		adds:    `reject spare: cluster "web" in the same response is invalid: connect_timeout: value must be greater than 0s`,
+	}
 	return append(commonCases(base), []agreementCase{
 		{name: "static cluster", resources: base.plus(inlineCluster("db", "STATIC", "192.0.2.7"))},
 		{name: "header with a secret", resources: base.with("domains", "request_headers_to_add: [{header: {key: authorization, value: s3cret}}], domains")},
 		{name: "host name in a static cluster", resources: base.plus(inlineCluster("db", "STATIC", "db.example.com")), rule: "endpoint-not-ip"},
 		{name: "host name in EDS", resources: base.with("192.0.2.1", "web.example.com"), rule: "endpoint-not-ip"},
-		{name: "one mistake in two assignments", resources: base.plus(edsCluster("a", "localhost"), edsCluster("b", "localhost")), rule: "endpoint-not-ip"},
+		{name: "one mistake in two assignments", resources: base.plus(edsCluster("a", "localhost"), edsCluster("b", "localhost")), rule: "endpoint-not-ip", differs: judgedSingly},
 		{name: "one mistake in two listeners", resources: base.plus("lds name: a", "lds name: b"), rule: "listener-invalid"},
 		{name: "two empty assignments", resources: base.without("eds").plus("eds cluster_name: web", "cds name: a, "+edsOverADS, "eds cluster_name: a"), rule: "eds-no-endpoints"},
 		{name: "deprecated field in a cluster", resources: base.with("type: EDS", "http2_protocol_options: {}, type: EDS"), rule: "deprecated-field"},
 		{name: "two listeners on one port", resources: base.plus("lds name: twin, " + socketListener), rule: "listener-invalid"},
 		{name: "port out of range", resources: base.with("8080", "80800"), rule: "socket-address-port-range"},
 		{name: "no eds_config", resources: base.plus("cds name: db, type: EDS"), rule: "eds-cluster-without-config"},
-		{name: "zero timeout", resources: base.with("type: EDS", "connect_timeout: 0s, type: EDS"), rule: "cluster-constraint"},
+		{name: "zero timeout", resources: base.with("type: EDS", "connect_timeout: 0s, type: EDS"), rule: "cluster-constraint", differs: spareRejected},
 		{name: "Maglev table", resources: base.with("type: EDS", "lb_policy: MAGLEV, maglev_lb_config: {table_size: 100}, type: EDS"), rule: "maglev-table-size-not-prime"},
 		{name: "filter after the router", resources: base.with(routerFilter, routerFilter+", "+faultFilter), rule: "filter-order"},
 		{name: "filter without a type", resources: base.with(routerFilter, "{name: envoy.filters.http.router}"), rule: "typed-config-missing"},
@@ -201,12 +215,13 @@ func answerOfLibrary(snapshot edscheck.Snapshot, client diag.Client) (a sourceAn
 func (a sourceAnswer) expectedFrom(source string, differences ...forcedDifference) (want sourceAnswer, reasons []string) {
 	want = slices.Clone(a)
 	for _, d := range differences {
-		switch {
-		case !slices.Contains(d.sources, source):
+		if !slices.Contains(d.sources, source) {
 			continue
-		case d.adds != "":
-			want = append(want, d.adds)
-		default:
+		}
+		if d.adds != "" {
+			want = append(want, strings.Split(d.adds, "\n")...)
+		}
+		if d.lacks != "" {
 			want = slices.DeleteFunc(want, func(line string) bool { return strings.Contains(line, d.lacks) })
 		}
 		reasons = append(reasons, d.reason)

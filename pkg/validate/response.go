@@ -165,6 +165,11 @@ func (g *response) judge(asDocumented bool, known map[*eds.Resource]*Resource) [
 			late = append(late, *f)
 		}
 	}
+	if g.kind == coverage.Assignment {
+		// Envoy applies assignments in no fixed order, so the report should not depend on the server's.
+		slices.SortStableFunc(late, func(a, b Fault) int { return cmp.Compare(a.Resource.Name, b.Resource.Name) })
+	}
+
 	g.faults[asDocumented] = slices.Concat(early, late)
 	return g.faults[asDocumented]
 }
