@@ -32,7 +32,7 @@ var bans = []struct {
 	{"github.com/envoyproxy/go-control-plane/pkg/...", []string{"pkg/xds/serve", "pkg/edscheck"}, "only these work with snapshots"},
 	{"go.yaml.in/yaml/...", []string{"pkg/document"}, "Envoy's YAML is not Go's: one package knows the difference"},
 	{"gopkg.in/yaml...", nil, "superseded"},
-	{"log", nil, "stderr belongs to cli; an error says what failed"},
+	{"log", []string{"cmd/edsctl"}, "stderr belongs to cli; main only filters what net/http logs"},
 	{"log/slog", nil, "stderr belongs to cli; an error says what failed"},
 	{"k8s.io/...", []string{"pkg/internal/load/kube"}, "only the program needs to link client-go"},
 	{"k8s.io/api/...", nil, "costs ten megabytes and half of the start-up time"},

@@ -121,7 +121,7 @@ func TestLargeSiteDetails(t *testing.T) {
 	}
 	check("simulate mesh --name service-3", ", Envoy, ", 1)
 	check("simulate weights", "largest share: ", 1)
-	check(`simulate mesh --assert name!="service-15"`, "assertion is false: name!=\"service-15\"; ", 1)
+	check(`simulate mesh --assert name!="service-15"`, "limit  name!=\"service-15\"\n", 1)
 	check("diff --gate harm mesh rolled", "in all: ", 1)
 	check("validate ring-100", "no problems found", 1)
 	check("why "+testsite.ClustersPage+" "+testsite.StatsPage, "requests fail:", 1)
