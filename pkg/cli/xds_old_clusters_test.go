@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -57,6 +60,34 @@ func TestEnvoyAcceptsNoClusterOfAnOldType(t *testing.T) {
 					t.Errorf("%s says that a client accepts %s:\n%s", command, name, stdout)
 				}
 			}
+		}
+	}
+}
+
+func TestOldClustersOverRESTFailNothing(t *testing.T) {
+	t.Parallel()
+	const (
+		cluster    = `{"@type": %q, "name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}`
+		assignment = `{"@type": %q, "cluster_name": "web", "endpoints": [{"lb_endpoints": [
+			{"endpoint": {"address": {"socket_address": {"address": "192.0.2.1", "port_value": 80}}}}]}]}`
+	)
+	for _, version := range []xds.Version{xds.V2, xds.V3Alpha} {
+		mux := http.NewServeMux()
+		answer := func(kind, resource string) {
+			mux.HandleFunc("/"+string(version)+"/discovery:"+kind, func(w http.ResponseWriter, _ *http.Request) {
+				_, _ = fmt.Fprintf(w, `{"version_info": "1", "resources": [%s]}`, resource)
+			})
+		}
+		answer("clusters", fmt.Sprintf(cluster, xds.ClusterURL(version)))
+		answer("endpoints", fmt.Sprintf(assignment, xds.AssignmentURL(version)))
+		server := httptest.NewServer(mux)
+		t.Cleanup(server.Close)
+
+		address := server.Listener.Addr().String()
+		for _, source := range []string{address, address + "/web"} {
+			expectRun(t, 0, "valid for the "+string(version)+" API", "validate", source, patientWait)
+			expectRun(t, 0, "100.00%", "simulate", source, patientWait)
+			expectRun(t, 0, "web", "watch", source, patientWait, "--until", `share("192.0.2.1") == 1.0`, "--timeout=1m")
 		}
 	}
 }

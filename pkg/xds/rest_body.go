@@ -122,7 +122,11 @@ func (b *body) add(f *eds.File, reader restReader) (hasFindings bool, err error)
 			hasFindings = true
 		case reader.isCluster && r.Cluster != nil:
 			m = r.Cluster.Message
-			b.others[r.Cluster.Message.GetName()] = r
+			// The problems of the text are those that today's Envoy has with it, which a client of an old API does not share.
+			isOldAsRequested := r.Response.AnyURL == reader.typeURL && reader.typeURL != ClusterURL(V3)
+			if !isOldAsRequested {
+				b.others[r.Cluster.Message.GetName()] = r
+			}
 		}
 
 		packed := b.Resources[r.Response.Index]
