@@ -255,7 +255,7 @@ func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {
 }
 
 func printAssignments(env *Env, format string, s *source.Snapshot) error {
-	var list []render.Assignment
+	list := make([]render.Assignment, 0, len(s.Assignments))
 	for _, held := range s.Assignments {
 		a := render.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
 		if held.Admin != nil {

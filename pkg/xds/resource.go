@@ -215,7 +215,7 @@ func (r *response) surround(w *warming) {
 
 // linkSiblings tells each decoded resource what else the response has, so that it can still be judged when the others are filtered out.
 func linkSiblings(items []Resource) {
-	var sent []*eds.Resource
+	sent := make([]*eds.Resource, 0, len(items))
 	for _, item := range items {
 		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat {
 			r.Response.Unrequested = !item.Asked

@@ -51,8 +51,8 @@ func newSession(o Options, names []string, ads bool) *session {
 	s := &session{
 		delta: o.Transport == Delta, ads: ads, follow: o.followsClusters(names), client: o.Client, ack: o.Ack, node: o.Node, nodeOnce: o.NodeOnce,
 		edsURL: AssignmentURL(o.ResourceVersion), cdsURL: ClusterURL(o.ResourceVersion),
-		fixed: map[string]bool{}, ttl: map[string]time.Time{}, greeted: map[string]bool{},
-		waiting: map[string]bool{}, patience: o.Now().Add(o.FetchTimeout),
+		fixed: make(map[string]bool, len(names)), ttl: map[string]time.Time{}, greeted: map[string]bool{},
+		waiting: make(map[string]bool, len(names)), patience: o.Now().Add(o.FetchTimeout),
 	}
 	for _, name := range names {
 		s.fixed[name], s.waiting[name] = true, true
@@ -226,7 +226,7 @@ func (s *session) asEnvoy() bool { return s.ack == AckValid && s.client == diag.
 
 // taken applies the good news of an EDS response: clusters that waited for it are warm, timers start anew.
 func (s *session) taken(r *response, now time.Time) {
-	names := map[string]bool{}
+	names := make(map[string]bool, len(r.items))
 	for i := range r.items {
 		item := &r.items[i]
 		if !item.Asked {

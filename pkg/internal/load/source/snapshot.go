@@ -122,8 +122,9 @@ func FromTracker(t *xds.Tracker) *Snapshot {
 			users[c.Service] = append(users[c.Service], c.Message)
 		}
 	}
-	s := &Snapshot{}
-	for _, name := range t.Names() {
+	names := t.Names()
+	s := &Snapshot{Assignments: make([]Held, 0, len(names))}
+	for _, name := range names {
 		if a := t.Answer(name); a != nil && a.Resource != nil {
 			held := Held{Resource: *a.Resource}
 			if r := held.Assignment; r != nil && r.Cluster == nil && len(users[name]) > 0 { // the cluster came late

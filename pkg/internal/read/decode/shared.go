@@ -26,7 +26,7 @@ func unmarshalShared(b []byte, m proto.Message) error {
 		assignment.Endpoints = append(assignment.Endpoints, group)
 		return mergeExcept(b, group, lbEndpoints, func(b []byte) error {
 			if !notPlain {
-				plain := &plainEndpoint{}
+				plain := newPlainEndpoint()
 				plain.read(plainReader{rest: b, failed: &notPlain}, shared)
 				if !notPlain {
 					group.LbEndpoints = append(group.LbEndpoints, &plain.LbEndpoint)

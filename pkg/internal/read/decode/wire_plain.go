@@ -40,7 +40,7 @@ func plainGroup(r plainReader, g *endpointv3.LocalityLbEndpoints) {
 			g.Locality = &corev3.Locality{}
 			plainLocality(r.message(), g.Locality)
 		case 2:
-			e := &plainEndpoint{}
+			e := newPlainEndpoint()
 			e.read(r.element(), nil)
 			g.LbEndpoints = append(g.LbEndpoints, &e.LbEndpoint)
 		case 3:
@@ -90,12 +90,19 @@ type plainEndpoint struct {
 	socket     corev3.SocketAddress
 }
 
+// newPlainEndpoint writes to the new memory before a nil check reads it, which would cost a second page fault.
+func newPlainEndpoint() *plainEndpoint {
+	e := &plainEndpoint{}
+	e.identifier.Endpoint = &e.endpoint
+	return e
+}
+
 // read fails at metadata unless it is given a table for that.
 func (e *plainEndpoint) read(r plainReader, shared sharedMetadata) {
 	for r.next() {
 		switch r.number {
 		case 1:
-			e.HostIdentifier, e.identifier.Endpoint = &e.identifier, &e.endpoint
+			e.HostIdentifier = &e.identifier
 			e.readEndpoint(r.message())
 		case 2:
 			e.HealthStatus = corev3.HealthStatus(r.varint())

@@ -50,7 +50,7 @@ func (c *Checker) Event(ev *xds.Event) error {
 	if len(c.Only) == 0 || slices.ContainsFunc(ev.Resources, func(r xds.Resource) bool { return c.shows(r.Name) }) {
 		c.rejection = ev.Refused
 	}
-	var all []checked
+	all := make([]checked, 0, len(ev.Resources))
 	for i := range ev.Resources {
 		item := &ev.Resources[i]
 		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat && !item.Inline {
@@ -120,7 +120,7 @@ func (c *Checker) validate(all []checked, responses *validate.Responses) {
 // store keeps the reports of subscribed names. Findings in a duplicate go with the copy that the client uses.
 func (c *Checker) store(all []checked, ev *xds.Event) {
 	if c.reports == nil {
-		c.reports = map[string]validate.Report{}
+		c.reports = make(map[string]validate.Report, len(all))
 	}
 	stored := make(map[string]bool, len(all))
 	for _, duplicates := range []bool{false, true} {
