@@ -25,13 +25,12 @@ func (p Path) with(s Step) Path {
 
 // Field returns the path of a field of the message at p. A dotted name adds several steps.
 func (p Path) Field(name string) Path {
-	if !strings.Contains(name, ".") {
-		return p.with(Step{Name: name})
-	}
+	out := make(Path, len(p), len(p)+strings.Count(name, ".")+1)
+	copy(out, p)
 	for part := range strings.SplitSeq(name, ".") {
-		p = p.with(Step{Name: part})
+		out = append(out, Step{Name: part})
 	}
-	return p
+	return out
 }
 
 // Index returns the path of the i-th element of the list at p.

@@ -59,8 +59,13 @@ type updateHost struct {
 	address  string
 	priority uint32
 	group    *endpointv3.LocalityLbEndpoints
-	path     diag.Path
 	*endpointv3.LbEndpoint
+
+	groupIndex, index int
+}
+
+func (h updateHost) path() diag.Path {
+	return diag.Path{}.Field("endpoints").Index(h.groupIndex).Field("lb_endpoints").Index(h.index)
 }
 
 func newUpdate(was, now *Context) *Update {
@@ -82,7 +87,7 @@ func updateHosts(cla *endpointv3.ClusterLoadAssignment) ([]updateHost, map[strin
 				continue
 			}
 			index[address] = len(hosts)
-			hosts = append(hosts, updateHost{address, group.GetPriority(), group, diag.Path{}.Field("endpoints").Index(i).Field("lb_endpoints").Index(j), e})
+			hosts = append(hosts, updateHost{address, group.GetPriority(), group, e, i, j})
 		}
 	}
 	return hosts, index

@@ -41,7 +41,7 @@ func blindSpots(u *Update, report func(diag.Problem)) {
 func (u *Update) blindFields(was, now *updateHost, fromProxy bool, report func(diag.Problem)) {
 	say := func(field, format string, args ...any) {
 		report(diag.Problem{
-			Rule: "in-place-update-blind-spots", Path: now.path.Field(field),
+			Rule: "in-place-update-blind-spots", Path: now.path().Field(field),
 			Message: fmt.Sprintf("endpoint %s: ", now.address) + fmt.Sprintf(format, args...),
 			Hint:    blindSpotHint,
 		})

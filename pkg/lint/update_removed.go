@@ -17,9 +17,9 @@ func removedHostKept(u *Update, report func(diag.Problem)) {
 
 	for _, host := range hostload.Leftovers(u.Now.Cluster.Message, u.Was.Resource, u.Now.Resource, u.Now.EnvoyVersion) {
 		if host.Cause == hostload.Removed {
-			report(removedHostProblem(host, u.was[u.before[host.Address]].path))
+			report(removedHostProblem(host, u.was[u.before[host.Address]].path()))
 		} else {
-			report(doubledHostProblem(host, u.now[u.after[host.Address]].path))
+			report(doubledHostProblem(host, u.now[u.after[host.Address]].path()))
 		}
 	}
 }

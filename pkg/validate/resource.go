@@ -73,6 +73,9 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
 		ignored.consider(&problem)
+		if o.verdictsOnly {
+			return
+		}
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}

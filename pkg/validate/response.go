@@ -91,7 +91,7 @@ func (s *Responses) add(resources []*eds.Resource, o *Options) (added map[slot]b
 		s.byKey = map[responseKey]*response{}
 	}
 
-	added = map[slot]bool{}
+	added = make(map[slot]bool, len(resources))
 	for _, r := range resources {
 		for _, at := range slotsOf(r) {
 			group := s.byKey[at.responseKey]
@@ -187,7 +187,10 @@ func (m member) judge(kind coverage.Kind, asDocumented bool) *Resource {
 	if asDocumented {
 		r = oldapi.Resolve(r)
 	}
-	return new(judge(r, *m.options, func(found) {}))
+
+	options := *m.options
+	options.verdictsOnly = true
+	return new(judge(r, options, func(found) {}))
 }
 
 // fault returns nil unless Envoy meets an error in the member while it handles a response of the given kind.

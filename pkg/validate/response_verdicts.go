@@ -32,7 +32,7 @@ func judgeResponses(resources []*eds.Resource, judged []Resource, o Options, all
 func findFaults(resources []*eds.Resource, judged []Resource, o Options) (faults, hidden map[responseKey][]Fault) {
 	var own Responses
 	isPresent := own.add(resources, &o)
-	known := map[*eds.Resource]*Resource{}
+	known := make(map[*eds.Resource]*Resource, len(resources))
 	for i, r := range resources {
 		known[r] = &judged[i]
 		if r.Unresolved != nil {

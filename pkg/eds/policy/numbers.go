@@ -31,10 +31,11 @@ func (p *Config) madeBy(wrapper string) {
 // chain that looks at it throws (load_balancer_impl.cc, LoadBalancerBase); those of the hash policies and of
 // load_aware_locality are made with the cluster, the others by the workers.
 func (p *Config) checkPanic() {
-	r := Refusal{Rule: "cluster-constraint", Path: clusterPath("common_lb_config.healthy_panic_threshold.value"), Late: true, Message: percentRange}
 	if !notNumber(p.HealthyPanicThreshold) {
 		return
 	}
+
+	r := Refusal{Rule: "cluster-constraint", Path: clusterPath("common_lb_config.healthy_panic_threshold.value"), Late: true, Message: percentRange}
 	q := p
 	for q != nil && (q.Name == "override_host" || q.Name == "subset") {
 		r.InSubset = r.InSubset || q.Name == "subset"

@@ -234,7 +234,7 @@ func (p *Config) adopt(child Config) {
 }
 
 // clusterPath is the root of paths into the cluster around a resource.
-func clusterPath(field string) diag.Path { return diag.Path{}.Field("cluster").Field(field) }
+func clusterPath(field string) diag.Path { return diag.Path{{Name: "cluster"}}.Field(field) }
 
 // panicThreshold of a cluster in percent; nil when absent.
 func panicThreshold(m *clusterv3.Cluster) *float64 {

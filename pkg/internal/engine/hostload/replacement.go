@@ -46,7 +46,7 @@ func UnderusedReplacement(before, after *simulate.Result, inSubset func(address 
 
 // turnover returns the serving hosts that are removed or marked as down, and the healthy new hosts, each with the busiest first.
 func turnover(before, after *simulate.Result) (leaving, added []simulate.Endpoint) {
-	existed, stays := map[string]bool{}, map[string]bool{}
+	existed, stays := make(map[string]bool, len(before.Endpoints)), make(map[string]bool, len(after.Endpoints))
 	for _, e := range after.Endpoints {
 		stays[e.Address] = !IsDown(e.Health)
 	}

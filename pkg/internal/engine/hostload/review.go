@@ -33,14 +33,14 @@ var traits = []struct {
 // hostChange is the addition or removal of a host.
 type hostChange struct {
 	Host
-	change diff.Change
+	change *diff.Change
 }
 
 // reviewNewHosts finds new hosts that may not work although the shares assume that they do.
 func reviewNewHosts(p diff.Pair, changes []diff.Change) (doubts []Doubt) {
 	var added, removed []hostChange
-	for _, change := range changes {
-		switch change.Kind {
+	for i := range changes {
+		switch change := &changes[i]; change.Kind {
 		case diff.Added:
 			added = append(added, hostChange{HostAt(p.New, change.NewPath), change})
 		case diff.Removed:
@@ -62,7 +62,7 @@ func reviewNewHosts(p diff.Pair, changes []diff.Change) (doubts []Doubt) {
 			continue
 		}
 
-		doubt := Doubt{Kind: trait.kind, Change: odd.change, was: usual, now: trait.of(odd.Host)}
+		doubt := Doubt{Kind: trait.kind, Change: *odd.change, was: usual, now: trait.of(odd.Host)}
 		for _, h := range added {
 			if trait.of(h.Host) == doubt.now {
 				doubt.hosts = append(doubt.hosts, h.change.Address)
@@ -115,7 +115,7 @@ func reviewDNSNames(old []Host, added, removed []hostChange) []Doubt {
 	for _, h := range added {
 		involvesDNS := h.hasDNSName() || former.hasDNSName()
 		if involvesDNS && !known[nameOf(h.Host)] {
-			return []Doubt{{Kind: NewDNSName, Change: h.change, was: []string{former.change.Address}, now: h.change.Address}}
+			return []Doubt{{Kind: NewDNSName, Change: *h.change, was: []string{former.change.Address}, now: h.change.Address}}
 		}
 	}
 	return nil

@@ -67,6 +67,7 @@ func entriesOf(f *workspace.File) (entries []entry) {
 		return nil
 	}
 
+	names := namesOf(f)
 	for _, r := range f.Used() {
 		if r.Reported() {
 			continue
@@ -74,7 +75,7 @@ func entriesOf(f *workspace.File) (entries []entry) {
 		if r.Kind() == eds.KindAssignment {
 			entries = append(entries, entry{oldapi.Written(r).Assignment, assignmentPlace(r)})
 		}
-		if r.Cluster != nil && r.Cluster.Message != nil && slices.Contains(namesOf(f), r.Cluster.File) {
+		if r.Cluster != nil && r.Cluster.Message != nil && slices.Contains(names, r.Cluster.File) {
 			entries = append(entries, entry{r.Cluster.Message, clusterPlace(r)})
 		}
 	}
