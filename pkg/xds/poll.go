@@ -279,10 +279,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	whole := refuseSotW(r)
 	ev.Refused = whole
 	if isCDS {
-		for _, item := range r.items {
-			ev.Clusters = append(ev.Clusters, readClusterFor(p.o.Subscriptions, item))
-		}
-		markDuplicates(ev.Clusters)
+		ev.Clusters = readClusters(p.o.Subscriptions, r.items)
 		if whole == nil {
 			ev.Refused = refuseClusters(ev.Clusters)
 		}

@@ -261,13 +261,7 @@ func (s *session) afterWarming() {
 }
 
 func (s *session) receiveCDS(r *response, refused error, now time.Time, ev *Event, check func(*Event) error) (stop bool) {
-	var clusters []Cluster
-	for _, item := range r.items {
-		if item.Any != nil {
-			clusters = append(clusters, readClusterFor(s.warm.list, item))
-		}
-	}
-	markDuplicates(clusters)
+	clusters := readClusters(s.warm.list, r.items)
 	ev.Clusters = clusters
 	whole := refused != nil
 	if !whole {
