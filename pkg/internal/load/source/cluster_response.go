@@ -12,28 +12,33 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// ClusterResources returns the clusters of a CDS response as validate reads them from the named source.
-func ClusterResources(ev *xds.Event, source string, envoyVersion int) []*eds.Resource {
-	set := &served.Set{}
+// JudgeClusters returns the clusters of a CDS response as validate reads them from the named source, and Envoy's errors in them.
+func JudgeClusters(ev *xds.Event, source string, o validate.Options) ([]*eds.Resource, []validate.Fault) {
+	var clusters []served.Resource
 	for _, item := range ev.Resources {
 		if item.Any != nil {
-			set.Clusters = append(set.Clusters, decode(served.Clusters, item, ev))
+			clusters = append(clusters, decode(served.Clusters, item, ev))
 		}
 	}
-	return set.File(eds.NewLoader(eds.Options{EnvoyVersion: envoyVersion}), source, nil, nil).Resources
+	return judgeClusters(clusters, source, eds.Options{EnvoyVersion: o.EnvoyVersion}, o)
+}
+
+func judgeClusters(clusters []served.Resource, source string, loading eds.Options, o validate.Options) ([]*eds.Resource, []validate.Fault) {
+	set := &served.Set{Clusters: clusters}
+	entries := set.File(eds.NewLoader(loading), source, nil, nil).Resources
+	if len(entries) == 0 {
+		return nil, nil
+	}
+
+	var responses validate.Responses
+	responses.Add(entries, o)
+	return entries, responses.Faults(entries[0])
 }
 
 // rejectedClusters returns the clusters that came with named assignments, if Envoy rejects their response as a whole.
 func (s *Snapshot) rejectedClusters(source string) []*eds.Resource {
-	set := &served.Set{Clusters: s.allClusters}
-	entries := set.File(eds.NewLoader(s.Loading), source, nil, nil).Resources
-	if len(entries) == 0 {
-		return nil
-	}
-
-	var responses validate.Responses
-	responses.Add(entries, validate.Options{EnvoyVersion: s.Loading.EnvoyVersion})
-	if faults := responses.Faults(entries[0]); len(faults) == 0 || !faults[0].Early {
+	entries, faults := judgeClusters(s.allClusters, source, s.Loading, validate.Options{EnvoyVersion: s.Loading.EnvoyVersion})
+	if len(faults) == 0 || !faults[0].Early {
 		return nil
 	}
 	return entries

@@ -30,13 +30,8 @@ func (c *checkedClusters) isRejected() bool { return len(c.faults) > 0 && c.faul
 // checkClusters judges a CDS response. If NACKs are sent, it marks the clusters that Envoy would reject, or returns an error if
 // Envoy rejects them all.
 func (c *Checker) checkClusters(ev *xds.Event) error {
-	entries := source.ClusterResources(ev, c.Source, c.Options.EnvoyVersion)
-	c.clusters.faults = nil
-	if len(entries) > 0 {
-		var responses validate.Responses
-		responses.Add(entries, c.Options)
-		c.clusters.faults = responses.Faults(entries[0])
-	}
+	entries, faults := source.JudgeClusters(ev, c.Source, c.Options)
+	c.clusters.faults = faults
 	c.clusters.apply(ev, entries)
 	if !c.NACKs {
 		return nil
