@@ -47,8 +47,8 @@ func (r Resource) ForToday() Resource {
 	return r
 }
 
-// appliesUnderAPI reports whether a problem counts for a resource. It adds a hint to one that would not count as documented.
-func appliesUnderAPI(r *eds.Resource, p *diag.Problem) bool {
+// keepUnderAPI reports whether a problem counts for a resource. It adds a hint to one that would not count as documented.
+func keepUnderAPI(r *eds.Resource, p *diag.Problem) bool {
 	if !oldapi.Allows(r, *p) {
 		return true
 	}

@@ -167,7 +167,7 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 			if unreadable && losesValue(p.Rule) || build.lacks(p) {
 				lost = append(lost, p.Path)
 			}
-			if build.keep(&p) && appliesUnderAPI(c.Resource, &p) {
+			if build.keep(&p) && keepUnderAPI(c.Resource, &p) {
 				emit(produced{p, around, in})
 			}
 		}
@@ -188,7 +188,7 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 	slices.SortFunc(lost, comparePaths)
 	report := func(p diag.Problem) {
 		p = oldapi.Restate(c.Resource, p)
-		if !follows(p.Path, lost) && build.keep(&p) && appliesUnderAPI(c.Resource, &p) {
+		if !follows(p.Path, lost) && build.keep(&p) && keepUnderAPI(c.Resource, &p) {
 			emit(produced{Problem: p, in: c})
 		}
 	}
