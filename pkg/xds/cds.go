@@ -31,6 +31,10 @@ func (c *Cluster) wanted() bool { return c.IsEDS() && c.Err == nil }
 // readCluster judges one cluster of a CDS response.
 func readCluster(item Resource) Cluster {
 	c := Cluster{Name: item.Name}
+	if item.Any == nil {
+		c.Why = "it has no body"
+		return c
+	}
 	m := &clusterv3.Cluster{}
 	if err := proto.Unmarshal(item.Any.GetValue(), m); err != nil {
 		c.Why, c.Err = "it cannot be decoded", fmt.Errorf("unable to unpack: %w", err)
@@ -72,17 +76,6 @@ func readEDS(c *Cluster) {
 	default:
 		c.Service = e.Name
 	}
-}
-
-// readClusters judges the entries of a CDS response that have a body.
-func readClusters(l *subs.List, items []Resource) (clusters []Cluster) {
-	for _, item := range items {
-		if item.Any != nil {
-			clusters = append(clusters, readClusterFor(l, item))
-		}
-	}
-	markDuplicates(clusters)
-	return clusters
 }
 
 // readClusterFor is readCluster for a client that may ignore the cluster, or get its assignment from another server.

@@ -279,7 +279,10 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	whole := refuseSotW(r)
 	ev.Refused = whole
 	if isCDS {
-		ev.Clusters = readClusters(p.o.Subscriptions, r.items)
+		for _, item := range r.items {
+			ev.Clusters = append(ev.Clusters, readClusterFor(p.o.Subscriptions, item))
+		}
+		markDuplicates(ev.Clusters)
 		if whole == nil {
 			ev.Refused = refuseClusters(ev.Clusters)
 		}

@@ -261,7 +261,13 @@ func (s *session) afterWarming() {
 }
 
 func (s *session) receiveCDS(r *response, refused error, now time.Time, ev *Event, check func(*Event) error) (stop bool) {
-	clusters := readClusters(s.warm.list, r.items)
+	var clusters []Cluster
+	for _, item := range r.items {
+		if item.Any != nil {
+			clusters = append(clusters, readClusterFor(s.warm.list, item))
+		}
+	}
+	markDuplicates(clusters)
 	ev.Clusters = clusters
 	whole := refused != nil
 	if !whole {
