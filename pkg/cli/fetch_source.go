@@ -56,7 +56,8 @@ func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, arg
 // takeBareAddress removes HOST:PORT from the names if nothing else names a source, or if it is the bootstrap's server. If several
 // look like an address, a local one is the likeliest.
 func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags, args []string) (names []string) {
-	if hasSource := f.server != "" || c.admin.value != "" || c.csds.value != ""; hasSource {
+	hasSource := f.server != "" || c.admin.value != "" || c.csds.value != ""
+	if hasSource {
 		return args
 	}
 

@@ -87,7 +87,7 @@ func updateHosts(cla *endpointv3.ClusterLoadAssignment) ([]updateHost, map[strin
 				continue
 			}
 			index[address] = len(hosts)
-			hosts = append(hosts, updateHost{address, group.GetPriority(), group, e, i, j})
+			hosts = append(hosts, updateHost{address: address, priority: group.GetPriority(), group: group, LbEndpoint: e, groupIndex: i, index: j})
 		}
 	}
 	return hosts, index

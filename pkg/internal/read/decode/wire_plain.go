@@ -90,7 +90,8 @@ type plainEndpoint struct {
 	socket     corev3.SocketAddress
 }
 
-// newPlainEndpoint writes to the new memory before a nil check reads it, which would cost a second page fault.
+// newPlainEndpoint returns an endpoint that is ready for read. Setting the link here writes to the new memory before the
+// compiler's nil check reads it, which saves a page fault.
 func newPlainEndpoint() *plainEndpoint {
 	e := &plainEndpoint{}
 	e.identifier.Endpoint = &e.endpoint
