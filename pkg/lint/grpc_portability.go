@@ -53,7 +53,7 @@ func grpcPortability(c *Context, report func(diag.Problem)) {
 	for i, group := range groups {
 		for j, ep := range group.GetLbEndpoints() {
 			if who, what := unportableAddress(group, ep); who != "" {
-				warn(diag.Path{}.Field("endpoints").Index(i).Field("lb_endpoints").Index(j), who, what)
+				warn(endpointPath(i, j), who, what)
 			}
 		}
 	}

@@ -31,7 +31,7 @@ func transportMatchNamespaces(c *Context, report func(diag.Problem)) {
 
 			groupMatters = groupMatters || chosen == nil
 			if label, meant := misplacedLabel(entries, e.GetMetadata()); meant != nil {
-				report(misplacedLabelProblem(groupPath(i).Field("lb_endpoints").Index(j), label, meant))
+				report(misplacedLabelProblem(endpointPath(i, j), label, meant))
 			}
 		}
 

@@ -64,9 +64,7 @@ type updateHost struct {
 	groupIndex, index int
 }
 
-func (h updateHost) path() diag.Path {
-	return diag.Path{}.Field("endpoints").Index(h.groupIndex).Field("lb_endpoints").Index(h.index)
-}
+func (h updateHost) path() diag.Path { return endpointPath(h.groupIndex, h.index) }
 
 func newUpdate(was, now *Context) *Update {
 	u := &Update{Was: was, Now: now, changed: map[uint32]bool{}}

@@ -113,7 +113,7 @@ func envoySum(c *Context, says string) diag.Override {
 var grpcHostSum = GRPCSays("sum of weights of endpoints in the same locality exceeds maximum value 4294967295")
 
 func hostSum(at place, message string) diag.Problem {
-	path := groupPath(int(at.group)).Field("lb_endpoints").Index(int(at.index)).Field("load_balancing_weight")
+	path := endpointPath(int(at.group), int(at.index)).Field("load_balancing_weight")
 	return diag.Problem{Rule: "host-weight-sum-overflow", Path: path, Message: message}
 }
 
