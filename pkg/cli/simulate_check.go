@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -119,4 +120,17 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects
 		warnIf(!matters, strings.Join(message, "; "))
 	}
 	return nil
+}
+
+// assertFailuresExample is an assertion about the state after each of --failures.
+const assertFailuresExample = `'failures.all(f, f.hottest != null && f.hottest.share <= 0.4)'`
+
+// warnOfUncheckedFailures names the assertions that --failures has no effect on.
+func warnOfUncheckedFailures(env *Env, texts []string) {
+	const warning = "this covers only the state before --failures; to check each failure, use a form such as " + assertFailuresExample
+	for _, text := range texts {
+		if !expression.Uses(text, "failures") {
+			warnOfAssertion(env, "--assert", text, warning)
+		}
+	}
 }

@@ -179,27 +179,6 @@ func knownLocalities(in []workspace.Assignment, subjects []scenario.Subject) fle
 	return known
 }
 
-// resolveNodeLocality expands a bare zone in the options' node locality, as for --caller. The name of a region stays one.
-func resolveNodeLocality(options *simulate.Options, in []workspace.Assignment) error {
-	if options.NodeLocality == nil {
-		return nil
-	}
-	known := fleet.Localities{}
-	for _, a := range in {
-		known.Add(a.Resource)
-		known.AddLocalCluster(scenario.Subject{Resource: a.Resource, Options: options})
-	}
-	if known.HasRegion(options.NodeLocality.GetRegion()) {
-		return nil
-	}
-	locality, err := known.Resolve(simulate.LocalityOf(options.NodeLocality))
-	if err != nil {
-		return usagef("--node-locality: %w", err)
-	}
-	options.NodeLocality = locality.Message()
-	return nil
-}
-
 func (o *fleetOptions) resolvedCallers(known fleet.Localities) ([]fleet.Caller, error) {
 	var callers []fleet.Caller
 	for _, c := range o.callers {

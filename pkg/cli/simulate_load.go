@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -15,24 +14,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
-
-// optionsFor completes the options of the run for one assignment.
-func (o *callerOptions) optionsFor(a *workspace.Assignment, shared *simulate.Options) *simulate.Options {
-	out := a.SimulationOptions(shared)
-	if a != nil {
-		out.MetadataMatch = o.matchFor(a.Assignment)
-	}
-	return out
-}
-
-// matchForAll returns the metadata match for a route, which may lead to any of the assignments.
-func (o *callerOptions) matchForAll(in []workspace.Assignment) map[string]any {
-	all := &endpointv3.ClusterLoadAssignment{}
-	for _, a := range in {
-		all.Endpoints = append(all.Endpoints, a.Assignment.GetEndpoints()...)
-	}
-	return o.matchFor(all)
-}
 
 // inputGaps collects what a run's input lacked, to be reported after the results.
 type inputGaps struct {

@@ -1,102 +1,52 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// question describes the run for a report. --force needs no words, because the rejection has them.
+// question describes the run for a report.
 func (o *simulateOptions) question(flags *pflag.FlagSet) *scenario.Question {
-	q := &scenario.Question{WhatIfs: o.whatIfsInWords(flags), Compares: o.compare, AsDocumented: o.asDocumented, Assertions: o.assertions}
+	q := o.whatIfOptions.question(flags, o.compare)
+	q.Assertions = o.assertions
 	if o.maxFailed.set {
 		q.MaxFailed = &o.maxFailed.fraction
 	}
-
-	weighting := "locality-weighted"
-	if !o.localityWeighted {
-		weighting = "not " + weighting
-	}
-	switch {
-	case !flags.Changed("locality-weighted"):
-	case o.compare && len(o.setLocalityWeight) == 0:
-		q.WhatIfs = append(q.WhatIfs, "the cluster is "+weighting)
-	default:
-		q.Weighting = weighting
-	}
-
 	if o.failures != "" {
 		q.WhatIfs = append(q.WhatIfs, "each "+o.failures+" fails in turn")
 	}
 	return q
 }
 
-// whatIfsInWords returns a clause for each what-if, in the order in which they are applied.
-func (o *whatIfOptions) whatIfsInWords(flags *pflag.FlagSet) []string {
-	clauses := grouping.Map(slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight), changeInWords)
-	for _, drop := range o.setDrop {
-		amount := "nothing"
-		if drop.Percent != nil {
-			amount = canonical.Percent(drop.Percent)
-		}
-		clauses = append(clauses, drop.Category+" drops "+amount)
+// simulation turns the flags into the options that all subjects start from.
+func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
+	out, err := o.withoutCaller(cmd, env)
+	if err != nil {
+		return nil, err
 	}
-	clauses = append(clauses, grouping.Map(slices.Concat(o.fail, o.unreachable, o.age), changeInWords)...)
 
-	if o.policy != "" {
-		clauses = append(clauses, "the policy is "+o.policy)
+	out.Requests = o.requests
+	out.Seed = o.seed
+	out.RPS = o.rps
+	out.Explain = o.explain
+	out.HashKeys = o.hashKeys
+	if o.hashKeysFile != "" {
+		keys, err := readHashKeys(cmd.Context(), env, o.hashKeysFile, o.maxBytes)
+		if err != nil {
+			return nil, err
+		}
+		out.HashKeys = slices.Concat(o.hashKeys, keys)
 	}
-	if flags.Changed("panic-threshold") {
-		clauses = append(clauses, "the panic threshold is "+phrase.ExactPercent(o.panicThreshold/100))
-	}
-	if flags.Changed("overprovisioning-factor") {
-		clauses = append(clauses, fmt.Sprintf("the overprovisioning factor is %d", o.overprovisioningFactor))
-	}
-	return clauses
+	return out, o.describeCaller(cmd.Context(), o.flagConfig(env), out)
 }
 
-func changeInWords(c simulate.Change) string {
-	subject, isPlural := selectionInWords(c)
-	clause := func(singular, plural string) string {
-		if isPlural {
-			return subject + " " + plural
-		}
-		return subject + " " + singular
-	}
-
-	switch c.Kind {
-	case simulate.SetHealth:
-		return clause("is", "are") + " " + c.Health.String()
-	case simulate.SetWeight:
-		return fmt.Sprintf("%s weight %d", clause("has", "have"), c.Weight)
-	case simulate.SetLocalityWeight:
-		return fmt.Sprintf("%s locality weight %d", clause("has", "have"), c.Weight)
-	case simulate.SetAge:
-		return fmt.Sprintf("%s been healthy for %s", clause("has", "have"), c.Age)
-	case simulate.Unreachable:
-		return clause("refuses", "refuse") + " connections"
-	}
-	return clause("fails", "fail")
-}
-
-func selectionInWords(c simulate.Change) (subject string, isPlural bool) {
-	subject = c.Selector.String()
-	if subject == "all" {
-		subject, isPlural = "all endpoints", true
-	}
-
-	switch {
-	case c.Percent != nil:
-		return phrase.ExactPercent(*c.Percent/100) + " of " + subject, isPlural
-	case c.Count != nil:
-		return fmt.Sprintf("%d of %s", *c.Count, subject), *c.Count != 1
-	}
-	return subject, isPlural
+// withDocumentedOverride gives as-documented in a file's override the full meaning that the flag has in simulate.
+func withDocumentedOverride(o *simulate.Options) *simulate.Options {
+	o.AsDocumented = o.AsDocumented || o.OriginalAPI
+	return o
 }

@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// whatIfOptions are the flags that change what is simulated.
+type whatIfOptions struct {
+	policy                                       string
+	setHealth, setWeight, fail, unreachable, age []simulate.Change
+	setLocalityWeight                            []simulate.Change
+	setDrop                                      []author.DropSetting
+	panicThreshold                               float64
+	overprovisioningFactor                       uint32
+	localityWeighted, asDocumented, force        bool
+	callerOptions
+}
+
+func (o *whatIfOptions) bind(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	enumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "override the cluster's load balancing policy")
+	listVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "set the health_status of endpoints (repeatable)", simulate.ParseSetHealth)
+	listVar(flags, &o.setWeight, "set-weight", "SELECTOR=WEIGHT", "set the load_balancing_weight of endpoints (repeatable)", simulate.ParseSetWeight)
+	listVar(flags, &o.setLocalityWeight, "set-locality-weight", "SELECTOR=WEIGHT",
+		"set the load_balancing_weight of the endpoints' localities (repeatable)", simulate.ParseSetLocalityWeight)
+	listVar(flags, &o.setDrop, "set-drop", "CATEGORY=PERCENT|none",
+		"set or remove a category of drop_overloads (repeatable)", author.ParseDrop)
+	flags.Var(&list[simulate.Change]{items: &o.fail, parse: simulate.ParseFail, expand: expandFail, kind: "SELECTOR[=N|P%]"},
+		"fail", "mark endpoints, or N or P% of them, as unhealthy; P% alone means all=P% (repeatable)")
+	listVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that refuse connections; shows detection and retries (repeatable)", simulate.ParseUnreachable)
+	listVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
+	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
+	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "override overprovisioning_factor (percent)")
+	flags.BoolVar(&o.localityWeighted, "locality-weighted", false, "override whether Envoy uses locality weights")
+	o.callerOptions.bind(cmd)
+	hasCommas(flags, "set-health", "set-weight", "set-locality-weight", "fail", "unreachable", "age")
+	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
+	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
+}
+
+// expandFail applies a percentage without a selector to all endpoints.
+func expandFail(text string) string {
+	if strings.HasSuffix(text, "%") && !strings.Contains(text, "=") {
+		return "all=" + text
+	}
+	return text
+}
+
+// simulation turns the flags into options, but for the verdicts, which depend on the file. c says how to read --local-cluster.
+func (o *whatIfOptions) simulation(cmd *cobra.Command, env *Env, c workspace.Config) (*simulate.Options, error) {
+	out, err := o.withoutCaller(cmd, env)
+	if err != nil {
+		return nil, err
+	}
+	return out, o.describeCaller(cmd.Context(), c, out)
+}
+
+// withoutCaller is simulation without what describeCaller sets. It reads no file.
+func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
+	out := &simulate.Options{
+		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(), Advice: adviceFor(cmd),
+		Cache: &simulate.Cache{},
+	}
+	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.fail, o.unreachable, o.age)
+	for _, d := range o.setDrop {
+		out.Drops = append(out.Drops, simulate.DropChange(d))
+	}
+	flags := cmd.Flags()
+	if flags.Changed("panic-threshold") {
+		if !(o.panicThreshold >= 0 && o.panicThreshold <= 100) {
+			return nil, usagef("--panic-threshold: value %q: must be from 0 to 100", strconv.FormatFloat(o.panicThreshold, 'g', -1, 64))
+		}
+		out.PanicThreshold = &o.panicThreshold
+	}
+	if flags.Changed("overprovisioning-factor") {
+		out.OverprovisioningFactor = &o.overprovisioningFactor
+	}
+	if flags.Changed("locality-weighted") {
+		out.LocalityWeighted = &o.localityWeighted
+	}
+	return out, nil
+}

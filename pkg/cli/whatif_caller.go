@@ -1,0 +1,154 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// callerOptions supply what the input does not say about the proxy and its requests.
+type callerOptions struct {
+	nodeLocality, localCluster string
+	metadataMatch, runtime     []keyValue
+	resolve                    []keyValue
+}
+
+// keyValue is one KEY=VALUE.
+type keyValue struct{ key, value string }
+
+func (o *callerOptions) bind(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or zone=ZONE, for zone-aware routing")
+	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
+	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
+	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
+	listVar(flags, &o.resolve, "resolve", "HOST=IP[,IP]", "addresses of a host name in a DNS cluster (repeatable)", parseResolve)
+	hasCommas(flags, "resolve")
+}
+
+func parseKeyValue(s string) (keyValue, error) {
+	key, value, err := splitPair(s, "KEY=VALUE")
+	return keyValue{key, value}, err
+}
+
+func parseResolve(s string) (keyValue, error) {
+	host, addresses, err := splitPair(s, "HOST=IP[,IP]")
+	if err != nil {
+		return keyValue{}, err
+	}
+	for _, address := range strings.Split(addresses, ",") {
+		if _, err := netip.ParseAddr(address); err == nil {
+			continue
+		}
+		if _, err := netip.ParseAddrPort(address); err != nil {
+			return keyValue{}, fmt.Errorf("%q is not an IP address", address)
+		}
+	}
+	return keyValue{host, addresses}, nil
+}
+
+// describeCaller sets the options that are the same for every assignment. c says how to read --local-cluster.
+func (o *callerOptions) describeCaller(ctx context.Context, c workspace.Config, out *simulate.Options) error {
+	out.Runtime, out.Resolve = map[string]string{}, map[string][]string{}
+	if o.nodeLocality != "" {
+		out.NodeLocality = canonical.ParseLocalityArgument(o.nodeLocality)
+	}
+	for _, r := range o.runtime {
+		out.Runtime[r.key] = r.value
+	}
+	for _, r := range o.resolve {
+		out.Resolve[r.key] = append(out.Resolve[r.key], strings.Split(r.value, ",")...)
+	}
+	if o.localCluster == "" {
+		return nil
+	}
+	resources, err := loadFile(ctx, c, o.localCluster)
+	if err != nil {
+		return fmt.Errorf("--local-cluster: %w", err)
+	}
+	if len(resources) != 1 {
+		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.localCluster, escape.Count(len(resources), "assignment"))
+	}
+	out.LocalCluster = resources[0].Assignment
+	return nil
+}
+
+// resolveNodeLocality expands a bare zone in the options' node locality, as for --caller. The name of a region stays one.
+func resolveNodeLocality(options *simulate.Options, in []workspace.Assignment) error {
+	if options.NodeLocality == nil {
+		return nil
+	}
+	known := fleet.Localities{}
+	for _, a := range in {
+		known.Add(a.Resource)
+		known.AddLocalCluster(scenario.Subject{Resource: a.Resource, Options: options})
+	}
+	if known.HasRegion(options.NodeLocality.GetRegion()) {
+		return nil
+	}
+	locality, err := known.Resolve(simulate.LocalityOf(options.NodeLocality))
+	if err != nil {
+		return usagef("--node-locality: %w", err)
+	}
+	options.NodeLocality = locality.Message()
+	return nil
+}
+
+// unknownHosts is the error for a host name of --resolve that no DNS cluster has, also the local one of zone-aware routing.
+func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
+	if len(o.resolve) == 0 {
+		return nil
+	}
+	var hosts []string
+	for _, r := range in {
+		hosts = append(hosts, dnsHosts(r.Resource)...)
+		if b := r.Surroundings(); b != nil && b.Assignments[b.LocalClusterName] != nil {
+			hosts = append(hosts, dnsHosts(b.Assignments[b.LocalClusterName])...)
+		}
+	}
+	for _, r := range o.resolve {
+		if !slices.Contains(hosts, r.key) {
+			return hint.With(usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), didYouMean(r.key, hosts, "")...)
+		}
+	}
+	return nil
+}
+
+// dnsHosts are the host names of a DNS cluster; nil for others.
+func dnsHosts(r *eds.Resource) []string {
+	if r.Cluster == nil {
+		return nil
+	}
+	if t := eds.ClusterType(r.Cluster.Message); t != eds.TypeStrictDNS && t != eds.TypeLogicalDNS {
+		return nil
+	}
+	var hosts []string
+	for _, group := range r.Assignment.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			hosts = append(hosts, e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress())
+		}
+	}
+	return hosts
+}
+
+// optionsFor completes the options of the run for one assignment.
+func (o *callerOptions) optionsFor(a *workspace.Assignment, shared *simulate.Options) *simulate.Options {
+	out := a.SimulationOptions(shared)
+	if a != nil {
+		out.MetadataMatch = o.matchFor(a.Assignment)
+	}
+	return out
+}

@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+)
+
+// parseMatch takes a list or an object for JSON.
+func parseMatch(s string) (keyValue, error) {
+	match, err := parseKeyValue(s)
+	if err == nil && isJSON(match.value) && !json.Valid([]byte(match.value)) {
+		return keyValue{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", match.value, strconv.Quote(match.value))
+	}
+	return match, err
+}
+
+// isJSON tells whether a value of metadata is written as a list or an object.
+func isJSON(s string) bool { return strings.HasPrefix(s, "[") || strings.HasPrefix(s, "{") }
+
+// matchFor are the criteria of --metadata-match for an assignment. A value is text where an endpoint has that text under
+// the key, else what it looks like: a number, true or false, a list or an object in JSON, or text. Quotes make it text.
+func (o *callerOptions) matchFor(cla *endpointv3.ClusterLoadAssignment) map[string]any {
+	if len(o.metadataMatch) == 0 {
+		return nil
+	}
+	out := map[string]any{}
+	for _, m := range o.metadataMatch {
+		out[m.key] = metadataValue(m.value)
+		if hasLabel(cla, m.key, m.value) {
+			out[m.key] = m.value
+		}
+	}
+	return out
+}
+
+func hasLabel(cla *endpointv3.ClusterLoadAssignment, key, text string) bool {
+	for _, group := range cla.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			value, ok := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()[key].GetKind().(*structpb.Value_StringValue)
+			if ok && value.StringValue == text {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func metadataValue(s string) any {
+	if unquoted, err := strconv.Unquote(s); err == nil {
+		return unquoted
+	}
+	if f, err := strconv.ParseFloat(s, 64); err == nil && !math.IsNaN(f) && !math.IsInf(f, 0) {
+		return f
+	}
+	if s == "true" || s == "false" {
+		return s == "true"
+	}
+	var value any
+	if isJSON(s) && json.Unmarshal([]byte(s), &value) == nil {
+		return value
+	}
+	return s
+}
+
+// matchForAll returns the metadata match for a route, which may lead to any of the assignments.
+func (o *callerOptions) matchForAll(in []workspace.Assignment) map[string]any {
+	all := &endpointv3.ClusterLoadAssignment{}
+	for _, a := range in {
+		all.Endpoints = append(all.Endpoints, a.Assignment.GetEndpoints()...)
+	}
+	return o.matchFor(all)
+}
