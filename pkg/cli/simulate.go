@@ -2,18 +2,15 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
-	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -182,35 +179,19 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	if err := overInput(o.outputs, slices.Concat(simulatedFiles(in), args, []string{o.clusterFile, o.localCluster, o.hashKeysFile})); err != nil {
 		return err
 	}
-	outcome, err := o.runPlan(cmd, env, subjects)
-	if errors.Is(err, scenario.ErrLimit) {
-		return err
-	} else if err != nil {
-		return usageError(err)
-	}
-	noteCheckedMode(cmd, outcome.Results)
-	violations, err := outcome.Violations(assertions)
-	if err != nil {
-		return usageError(err)
-	}
-	warnings, err := outcome.BusyViolations(cmd.Context(), subjects, assertions)
+	outcome, err := o.runPlan(cmd, env, subjects, assertions)
 	if err != nil {
 		return err
 	}
-
-	results := outcome.Results
-	if o.sweep != "" {
-		results = outcome.NotSwept
-	}
-	o.outcome.Failure = simulationFailure(results, outcome.ObstacleNotes(), violations)
-	o.outcome.isQuiet = len(violations) > 0 // they are printed in any case
+	o.outcome.Failure = outcome.Failure
+	o.outcome.isQuiet = len(outcome.Violations) > 0 // they are printed in any case
 
 	err = errors.Join(
-		o.write(cmd, env, outcome, violations, warnings),
+		o.write(cmd, env, outcome),
 		o.warnIneffective(cmd, env, subjects, outcome),
 	)
-	o.noteBesideCSV(env, results)
-	reportViolations(env, violations, warnings)
+	o.noteBesideCSV(env, outcome.Reported())
+	reportViolations(env, outcome)
 	return err
 }
 
@@ -253,32 +234,6 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 	return subjects, in, nil
 }
 
-// manyRequests is a number of simulated requests that takes several seconds.
-const manyRequests = 1e8
-
-func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scenario.Subject) (*scenario.Outcome, error) {
-	progress := newProgress(env, "simulating")
-	defer progress.finish()
-	plan := scenario.Plan{Compare: o.compare, Failures: scenario.Domain(o.failures), Capacity: o.capacity, Progress: progress.set}
-	plan.HasAssertions = len(o.assertions) > 0
-	plan.ForPeople = slices.ContainsFunc(o.outputs, func(t target) bool { return !isForPrograms(t.format) })
-	plan.WhatIfs = describeWhatIfs(cmd.Flags())
-	if o.maxFailed.set {
-		plan.MaxFailed = &o.maxFailed.fraction
-	}
-	if o.sweep != "" {
-		s, err := selector.Parse(o.sweep)
-		if err != nil {
-			return nil, fmt.Errorf("--sweep: %w", err)
-		}
-		plan.Sweep = &s
-	}
-	if total := float64(o.requests) * float64(len(subjects)); total >= manyRequests {
-		fmt.Fprintf(env.Stderr, "note: simulating %.0f requests, which may take a long time; exact shares do not need --requests\n", total)
-	}
-	return plan.Run(cmd.Context(), subjects)
-}
-
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.
 func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
@@ -289,32 +244,4 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: env.widthOf(t),
 		}
 	}
-}
-
-// reportViolations prints false assertions and overloads.
-func reportViolations(env *Env, violations, warnings []scenario.Violation) {
-	report := func(label string, list []scenario.Violation) {
-		for _, v := range list {
-			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.Text()))
-			for _, line := range v.Details {
-				fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
-			}
-		}
-	}
-	report("warning", warnings)
-	report("edsctl", violations)
-}
-
-// simulationFailure names the first rejection or broken limit, or returns "".
-func simulationFailure(results []*simulate.Result, obstacles diag.Notes, violations []scenario.Violation) string {
-	const failed = "the simulation failed: "
-	switch i := slices.IndexFunc(results, scenario.Rejected); {
-	case i >= 0:
-		return failed + fmt.Sprintf("%s (%s): the client does not accept it", results[i].Name, results[i].Client)
-	case len(obstacles) > 0:
-		return failed + "the client rejects the configuration around an assignment"
-	case len(violations) > 0:
-		return failed + violations[0].String()
-	}
-	return ""
 }

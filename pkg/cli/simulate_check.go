@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -63,25 +62,6 @@ func (o *simulateOptions) hasHashKeys() bool { return len(o.hashKeys) > 0 || o.h
 
 func (o *simulateOptions) onlyCSV() bool {
 	return !slices.ContainsFunc(o.outputs, func(t target) bool { return t.format != "csv" })
-}
-
-// noteCheckedMode says which of the two locality modes of a result the checks apply to.
-func noteCheckedMode(cmd *cobra.Command, results []*simulate.Result) {
-	var checks []string
-	for _, name := range []string{"assert", "max-failed", "capacity", "failures"} {
-		if cmd.Flags().Changed(name) {
-			checks = append(checks, "--"+name)
-		}
-	}
-	if len(checks) == 0 {
-		return
-	}
-	text := "a locality-weighted cluster is not checked by " + strings.Join(checks, " or ") + "; to check it, add --locality-weighted"
-	for _, r := range results {
-		if r.LocalityWeighted != nil {
-			r.AddNotes(diag.Note{Code: "checked-mode", Text: text})
-		}
-	}
 }
 
 // warnIneffective reports the flags and runtime keys that made no difference.

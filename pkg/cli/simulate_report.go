@@ -1,13 +1,14 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -18,17 +19,17 @@ func isForPrograms(format string) bool {
 }
 
 // write gives people an obstacle in the first line, and programs in each verdict and in a note.
-func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome, violations, warnings []scenario.Violation) error {
+func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
 	if o.sweep != "" {
 		return o.writeSweeps(cmd, env, outcome)
 	}
 
 	o.gaps.dropRepeated(outcome.Results)
 	checks := func(word func(scenario.Violation) string) (notes []string) {
-		for _, v := range violations {
+		for _, v := range outcome.Violations {
 			notes = append(notes, "failed: "+word(v))
 		}
-		for _, v := range warnings {
+		for _, v := range outcome.Warnings {
 			notes = append(notes, "warning: "+word(v))
 		}
 		return notes
@@ -41,13 +42,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	o.gaps.notes = slices.DeleteFunc(o.gaps.notes, func(n diag.Note) bool { return slices.Contains(obstacles, n) })
 
 	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.notes.Format(adviceFor(cmd)), checks(scenario.Violation.Text)...)}
-	forPeople.Context = scenario.Context{Question: o.question(cmd.Flags()), Results: outcome.Contexts(violations)}
-	if i := slices.IndexFunc(o.gaps.notes, obstacle.IsRejection); i >= 0 {
-		forPeople.Context.RejectedAt = o.gaps.notes[i].File
-		if at := o.gaps.notes[i].At; at.IsKnown() {
-			forPeople.Context.RejectedAt += ":" + at.String()
-		}
-	}
+	forPeople.Context = outcome.Context(o.gaps.notes)
 
 	forPrograms := &render.Simulation{
 		Results: outcome.WithObstacles(outcome.Results), Before: outcome.WithObstacles(outcome.Before),
@@ -70,11 +65,25 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 func (o *simulateOptions) writeSweeps(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
 	o.gaps.addNotes(outcome.ObstacleNotes()...)
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.notes.Format(adviceFor(cmd))}
-	out.Context = scenario.Context{Question: o.question(cmd.Flags()), Swept: outcome.Swept}
+	out.Context = outcome.Context(o.gaps.notes)
 	out = redact.HideConfidential(out, env.confidential)
 	err := o.outcome.writeReports(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {
 		err = writePlot(cmd.Context(), env, o.plot, out)
 	}
 	return err
+}
+
+// reportViolations prints false assertions and overloads.
+func reportViolations(env *Env, outcome *scenario.Outcome) {
+	report := func(label string, list []scenario.Violation) {
+		for _, v := range list {
+			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.Text()))
+			for _, line := range v.Details {
+				fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
+			}
+		}
+	}
+	report("warning", outcome.Warnings)
+	report("edsctl", outcome.Violations)
 }

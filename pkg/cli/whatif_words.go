@@ -45,8 +45,8 @@ func describeFlags(flags *pflag.FlagSet, names []string) []string {
 }
 
 // question describes the what-ifs for a report. --force needs no words, because the rejection has them.
-func (o *whatIfOptions) question(flags *pflag.FlagSet, compares bool) *scenario.Question {
-	q := &scenario.Question{WhatIfs: o.whatIfsInWords(flags), Compares: compares, AsDocumented: o.asDocumented}
+func (o *whatIfOptions) question(flags *pflag.FlagSet, compares bool) scenario.Question {
+	q := scenario.Question{WhatIfs: o.whatIfsInWords(flags), AsDocumented: o.asDocumented}
 
 	weighting := "locality-weighted"
 	if !o.localityWeighted {

@@ -75,13 +75,8 @@ func describeFailures(r *simulate.Result) (rows []string) {
 	return rows
 }
 
-func describeViolations(t *testing.T, out *Outcome) (lines []string) {
-	t.Helper()
-	violations, err := out.Violations(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, v := range violations {
+func describeViolations(out *Outcome) (lines []string) {
+	for _, v := range out.Violations {
 		lines = append(append(lines, v.String()), v.Details...)
 	}
 	return lines
@@ -115,7 +110,7 @@ func TestFailuresAreRanked(t *testing.T) {
 		"zone r/c[]: 4 failed, 0 lost, 0.571 to dead, 0 untraced, 0.571 or 0.571 fail, 0 overloaded, 10.0.0.1:80 0.143 85.71 1",
 		"zone r/b[]: 2 failed, 0 lost, 0 to dead, 0 untraced, 0 or 0.286 fail, 5 overloaded, 10.0.0.1:80 0.2 120 1",
 		"zone r/a[]: 1 failed, 0 lost, 0 to dead, 0 untraced, 0 or 0.143 fail, 0 overloaded, 10.0.0.2:80 0.167 100 1")
-	expectLines(t, describeViolations(t, out), "web (envoy): a host exceeds the capacity of 100 requests/s", "if zone r/b fails, 10.0.0.1:80 gets 120/s")
+	expectLines(t, describeViolations(out), "web (envoy): a host exceeds the capacity of 100 requests/s", "if zone r/b fails, 10.0.0.1:80 gets 120/s")
 	expectLines(t, noteCodes(out.Results[0]), "unmonitored", "outcome", "failures", "capacity")
 	if want := []float64{33, 67, 100}; !slices.Equal(progress, want) {
 		t.Errorf("got progress %v, want %v", progress, want)
@@ -124,7 +119,7 @@ func TestFailuresAreRanked(t *testing.T) {
 
 func TestMaxFailed(t *testing.T) {
 	gate := func(limit float64, domain Domain, fields string, changes ...simulate.Change) []string {
-		return describeViolations(t, runPlan(t, Plan{Failures: domain, MaxFailed: &limit}, clusterSubject(t, &simulate.Options{Changes: changes}, threeZones(fields))))
+		return describeViolations(runPlan(t, Plan{Failures: domain, MaxFailed: &limit}, clusterSubject(t, &simulate.Options{Changes: changes}, threeZones(fields))))
 	}
 	expectLines(t, gate(0.2, Zone, ""), "web (envoy): more than 20% of requests fail",
 		"if zone r/c fails, 57.14% of requests fail", "if zone r/b fails and is not reported, 28.57% of requests fail")
@@ -142,7 +137,7 @@ func TestCapacityCountsRetries(t *testing.T) {
 	split := simulate.Split{Targets: []simulate.Target{{Cluster: "web", Share: 1, Retry: simulate.RetryPolicy{Retries: 1}}}}
 	o := &simulate.Options{RPS: 490, Changes: parsed(t, simulate.ParseUnreachable, "zone=c")}
 	out := runPlan(t, Plan{Capacity: 100}, routeSubject(t, o, split, threeZones(manyRetries)))
-	expectLines(t, describeViolations(t, out)[1:], "as simulated, 10.0.0.1:80 gets 110/s")
+	expectLines(t, describeViolations(out)[1:], "as simulated, 10.0.0.1:80 gets 110/s")
 	if n := out.Results[0].Capacity.Overloaded; n != 3 {
 		t.Errorf("got %d overloaded hosts, want 3", n)
 	}

@@ -6,16 +6,16 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// BusyViolations returns the assertions and capacity checks that pass for idle hosts and fail under load.
-func (o *Outcome) BusyViolations(ctx context.Context, subjects []Subject, assertions []*assertion.Assertion) ([]Violation, error) {
+// busyViolations returns the assertions and capacity checks that pass for idle hosts and fail under load.
+func (o *Outcome) busyViolations(ctx context.Context, subjects []Subject) ([]Violation, error) {
+	assertions := o.plan.Assertions
 	if len(assertions) == 0 && o.plan.Capacity == 0 {
 		return nil, nil
 	}
 
-	scope := o.scope(assertions)
+	scope := o.scope()
 	var out []Violation
 	for i, r := range o.Results {
 		if !dependsOnLoad(r) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -57,6 +58,8 @@ type ResultContext struct {
 
 	FalseAssertions  []string
 	ExceedsMaxFailed bool
+	// ExceedsAsSimulated is set if MaxFailed is exceeded even without any of the ranked failures.
+	ExceedsAsSimulated bool
 }
 
 // Of returns the context of a result by its position.
@@ -67,23 +70,37 @@ func (c *Context) Of(result int) ResultContext {
 	return c.Results[result]
 }
 
-// Contexts returns the context of each result, with its violations.
-func (o *Outcome) Contexts(violations []Violation) []ResultContext {
-	contexts := slices.Clone(o.contexts)
-	byResult := map[*simulate.Result]*ResultContext{}
-	for i, r := range o.Results {
-		byResult[r] = &contexts[i]
+// Context returns what a report for people needs. inputNotes are the notes about the input that the report shows.
+func (o *Outcome) Context(inputNotes diag.Notes) Context {
+	if o.plan.Sweep != nil {
+		return Context{Question: o.plan.question(), Swept: o.Swept}
 	}
+	return Context{Question: o.plan.question(), Results: o.contexts, RejectedAt: firstRejection(inputNotes)}
+}
 
-	for _, v := range violations {
-		switch c := byResult[v.Result]; v.kind {
-		case falseAssertion:
-			c.FalseAssertions = append(c.FalseAssertions, v.assertion)
-		case tooManyFail:
-			c.ExceedsMaxFailed = true
-		}
+func (p *Plan) question() *Question {
+	q := p.Question
+	q.Compares = p.Compare
+	q.MaxFailed = p.MaxFailed
+	for _, a := range p.Assertions {
+		q.Assertions = append(q.Assertions, a.String())
 	}
-	return contexts
+	if p.Failures != "" {
+		q.WhatIfs = append(slices.Clip(q.WhatIfs), "each "+string(p.Failures)+" fails in turn")
+	}
+	return &q
+}
+
+// firstRejection returns the place of the first note about a rejection, or "".
+func firstRejection(notes diag.Notes) string {
+	i := slices.IndexFunc(notes, obstacle.IsRejection)
+	switch {
+	case i < 0:
+		return ""
+	case notes[i].At.IsKnown():
+		return notes[i].File + ":" + notes[i].At.String()
+	}
+	return notes[i].File
 }
 
 // IsAboutUnnoticedFailure reports whether a note says that the client would not notice failed endpoints by itself.

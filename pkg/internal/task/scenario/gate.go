@@ -46,32 +46,31 @@ func (v Violation) Text() string {
 	return fmt.Sprintf("%s (%s): %s", v.Result.Name, phrase.Client(v.Result.Client), message)
 }
 
-// Violations checks every result that has shares against the assertions and the limits of the plan.
-func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
-	scope := o.scope(assertions)
-	var out []Violation
-	for i, r := range o.Results {
-		if !hasShares(r) {
-			continue
-		}
-		violations, err := falseAssertions(scope, assertions, r)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, violations...)
-		out = append(out, overloadViolations(r)...)
-		if details := excessFailures(r, o.contexts[i].FailUndetected, o.plan.MaxFailed); len(details) > 0 {
-			message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*o.plan.MaxFailed))
-			out = append(out, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})
-		}
+// check applies the assertions and limits to one result, and records in its context which of them it breaks.
+func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContext) ([]Violation, error) {
+	violations, err := falseAssertions(scope, p.Assertions, r)
+	if err != nil {
+		return nil, err
 	}
-	return out, nil
+	for _, v := range violations {
+		c.FalseAssertions = append(c.FalseAssertions, v.assertion)
+	}
+
+	violations = append(violations, overloadViolations(r)...)
+
+	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 {
+		c.ExceedsMaxFailed = true
+		c.ExceedsAsSimulated = asSimulated
+		message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*p.MaxFailed))
+		violations = append(violations, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})
+	}
+	return violations, nil
 }
 
-func (o *Outcome) scope(assertions []*assertion.Assertion) *assertion.Scope {
+func (o *Outcome) scope() *assertion.Scope {
 	var scope assertion.Scope
 	for _, r := range o.Results {
-		scope.Add(assertions, r)
+		scope.Add(o.plan.Assertions, r)
 	}
 	return &scope
 }
@@ -143,11 +142,12 @@ func failUnreported(s *Subject, r *simulate.Result) (float64, error) {
 }
 
 // excessFailures describes the worst few situations in which more requests fail than a limit, which may be nil.
-func excessFailures(r *simulate.Result, unreported float64, limit *float64) []string {
+// asSimulated is set if that takes none of the ranked failures.
+func excessFailures(r *simulate.Result, unreported float64, limit *float64) (lines []string, asSimulated bool) {
 	if limit == nil || r.Outcome == nil {
-		return nil
+		return nil, false
 	}
-	var lines []string
+
 	add := func(when string, failed float64) {
 		if exceeds(failed, limit) {
 			lines = append(lines, fmt.Sprintf("%s, %s of requests fail", when, phrase.ShareBeside(failed, *limit)))
@@ -158,6 +158,8 @@ func excessFailures(r *simulate.Result, unreported float64, limit *float64) []st
 	} else {
 		add("as simulated", r.Outcome.Failed)
 	}
+	asSimulated = len(lines) > 0
+
 	for _, f := range slices.SortedStableFunc(slices.Values(r.Failures), func(a, b simulate.Failure) int { return cmp.Compare(worstCase(b), worstCase(a)) }) {
 		when := "if " + f.Name + " fails"
 		if f.FailUnreported > f.FailReported+tolerance {
@@ -165,7 +167,7 @@ func excessFailures(r *simulate.Result, unreported float64, limit *float64) []st
 		}
 		add(when, worstCase(f))
 	}
-	return firstFew(lines)
+	return firstFew(lines), asSimulated
 }
 
 // exceeds reports whether a share is above a limit, which may be nil.

@@ -27,13 +27,37 @@ func TestViolations(t *testing.T) {
 			"more than 30" + tooMany, "if zone eu/a fails, 60" + tooMany, "if zone eu/b fails and is not reported, 40" + tooMany,
 		}},
 	} {
-		violations, err := runPlan(t, tt.plan, tt.subject).Violations(nil)
+		violations := runPlan(t, tt.plan, tt.subject).Violations
 		var got []string
 		for _, v := range violations {
 			got = append(append(got, v.Message), v.Details...)
 		}
-		if !slices.Equal(got, tt.want) || err != nil {
-			t.Errorf("%s: got %q, %v; want %q", tt.name, got, err, tt.want)
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%s: got %q; want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestJudgedByMaxFailed(t *testing.T) {
+	t.Parallel()
+	down, err := simulate.ParseUnreachable("zone=a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct {
+		name                 string
+		limit                float64
+		changes              []simulate.Change
+		exceeds, asSimulated bool
+	}{
+		{"within the limit", 0.6, nil, false, false},
+		{"after a failure", 0.3, nil, true, false},
+		{"as simulated", 0.3, []simulate.Change{down}, true, true},
+	} {
+		out := runPlan(t, Plan{MaxFailed: &tt.limit, Failures: Zone}, twoZones(simulate.Options{Changes: tt.changes}))
+		c := out.Context(nil).Results[0]
+		if c.ExceedsMaxFailed != tt.exceeds || c.ExceedsAsSimulated != tt.asSimulated || (out.Failure != "") != tt.exceeds {
+			t.Errorf("%s: exceeds %t, as simulated %t, failure %q", tt.name, c.ExceedsMaxFailed, c.ExceedsAsSimulated, out.Failure)
 		}
 	}
 }
@@ -44,9 +68,9 @@ func TestFalseAssertion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := runPlan(t, Plan{}, twoZones(simulate.Options{})).Violations(assertions)
-	if err != nil || len(got) != 1 || got[0].String() != "web (envoy): assertion is false: unavailable > 0.0" {
-		t.Errorf("got %v, %v", got, err)
+	got := runPlan(t, Plan{Assertions: assertions}, twoZones(simulate.Options{})).Violations
+	if len(got) != 1 || got[0].String() != "web (envoy): assertion is false: unavailable > 0.0" {
+		t.Errorf("got %v", got)
 	}
 }
 

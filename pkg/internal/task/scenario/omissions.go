@@ -18,7 +18,7 @@ func (p *Plan) noteOmissions(s *Subject, r *simulate.Result, c *ResultContext) {
 	front := frontOf(s, r)
 	r.AddNotes(filterNotes(front)...)
 
-	reliesOnShares := r.RPS > 0 || p.HasAssertions
+	reliesOnShares := r.RPS > 0 || len(p.Assertions) > 0
 	if reliesOnShares && DependsOnHashes(r) {
 		r.AddNotes(diag.Note{Code: "request-hash", Text: "the shares are averages over all hashes; a frequent key puts more load on its host"})
 	}

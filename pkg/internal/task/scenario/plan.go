@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
 // Plan says what to compute for each subject, besides its shares.
@@ -20,8 +21,12 @@ type Plan struct {
 	Capacity float64            // requests per second that one host can serve; 0 for no limit
 	// MaxFailed, if set, is the share of requests that may fail, as simulated and after each of the Failures.
 	MaxFailed *float64
-	// HasAssertions is set if assertions will be applied to the results.
-	HasAssertions bool
+	// Assertions must hold for each result that has shares.
+	Assertions []*assertion.Assertion
+	// Checks names the flags that ask for assertions, limits or failures, for a note on what they do not cover.
+	Checks []string
+	// Question has the what-ifs in words. Run adds what the other fields ask for.
+	Question Question
 	// ForPeople also computes the parts of each ResultContext that only text, Markdown and HTML show.
 	ForPeople bool
 	// WhatIfs describes the what-ifs in the options of the subjects. Each result and sweep repeats it.
@@ -30,7 +35,7 @@ type Plan struct {
 	Progress func(done float64)
 }
 
-// Outcome is the result of a Plan.
+// Outcome is the result of a Plan, judged by its assertions and limits.
 type Outcome struct {
 	Results []*simulate.Result // one per subject
 	Before  []*simulate.Result // with Plan.Compare, one per subject
@@ -39,25 +44,41 @@ type Outcome struct {
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
 
+	Violations []Violation
+	Warnings   []Violation // they occur only under load, and do not fail the run
+	Failure    string      // names the first rejection or violation; empty if the run passes
+
 	plan     *Plan
 	contexts []ResultContext // for each result
 	// beforeCache is apart from that of the results, because a cache shares only the latest list of a cluster's endpoints.
 	beforeCache simulate.Cache
 }
 
-// Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
-// in all of them.
+// Run simulates the subjects and judges the results. A selector may match nothing in some of them, but it is an error if it
+// matches nothing in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	out, err := p.run(ctx, subjects)
-	if err != nil || p.Sweep != nil {
-		return out, err
+	if err != nil {
+		return nil, err
 	}
+	if p.Sweep == nil {
+		if err := p.addSubstitutes(ctx, subjects, out); err != nil {
+			return nil, err
+		}
+	}
+	if err := out.judge(ctx, subjects); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (p *Plan) addSubstitutes(ctx context.Context, subjects []Subject, out *Outcome) error {
 	for i, r := range out.Results {
 		if Rejected(r) {
 			out.contexts[i].Substitute = p.substitute(ctx, subjects[i], r)
 		}
 	}
-	return out, ctx.Err()
+	return ctx.Err()
 }
 
 func (p *Plan) run(ctx context.Context, subjects []Subject) (*Outcome, error) {
