@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -82,23 +81,6 @@ func (o *writeOptions) bind(cmd *cobra.Command, shape, version string) {
 	o.outputFile.bind(cmd)
 }
 
-// formatByExtension is the format that the extension of a file stands for, empty when it tells nothing.
-func formatByExtension(file string) eds.Format {
-	switch strings.ToLower(filepath.Ext(file)) {
-	case ".yaml", ".yml":
-		return eds.YAML
-	case ".json":
-		return eds.JSON
-	case ".jsonl", ".ndjson":
-		return eds.JSONLines
-	case ".pb":
-		return eds.Binary
-	case ".pb_text", ".textproto", ".txtpb", ".textpb", ".prototxt", ".pbtxt":
-		return eds.TextProto
-	}
-	return ""
-}
-
 // formatOf is the format to write.
 func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 	if o.format != "" {
@@ -142,12 +124,12 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 		return hint.With(usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
 	}
 	warnOfRejections(env, c, out)
-	loader, err := o.findReferrer(cmd.Context(), env, o.pathMap, out.Data)
+	loader, err := findReferrer(cmd.Context(), env, o.file, o.pathMap, out.Data)
 	if err != nil {
 		return err
 	}
 	if loader != nil && loader.isMisshapen {
-		loader.warnOfShape(env, o.file)
+		warnOfShape(env, loader, o.file)
 	}
 	return o.write(cmd.Context(), env, c.Format, out.Data)
 }
@@ -254,13 +236,13 @@ func (o *convertOptions) conversionError(err error) error {
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
 	case errors.As(err, &shape) && o.name != "":
 		err = fmt.Errorf("convert: --name selects only a part of the %s, so the output needs another shape", shape.Shape)
-		return &codeError{exitFindings, hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints")}
+		return &codeError{code: exitFindings, err: hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints")}
 	case errors.As(err, &shape):
-		return &codeError{exitFindings, hint.With(fmt.Errorf("convert: %w", err), toShape)}
+		return &codeError{code: exitFindings, err: hint.With(fmt.Errorf("convert: %w", err), toShape)}
 	case errors.As(err, &several):
-		return &codeError{exitFindings, hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)")}
+		return &codeError{code: exitFindings, err: hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)")}
 	case errors.As(err, &target):
-		return &codeError{exitFindings, fmt.Errorf("convert: %w", err)}
+		return &codeError{code: exitFindings, err: fmt.Errorf("convert: %w", err)}
 	case errors.As(err, &none) && none.Format == eds.Binary && o.inputShape == "":
 		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
@@ -335,7 +317,7 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 	inputs := statInputs(env, inputNames(in))
 	var outputs []outputFile
 	for _, name := range convert.FileNames(parts, c.Format) {
-		out := outputFile{filepath.Join(o.split, name), o.dryRun}
+		out := outputFile{file: filepath.Join(o.split, name), dryRun: o.dryRun}
 		if out.isOneOf(inputs) {
 			return hint.With(usagef("convert: refusing to overwrite the input file %s", out.file), "split into another directory")
 		}

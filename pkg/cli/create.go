@@ -37,10 +37,6 @@ type createOptions struct {
 	overprovision   uint32
 	drop            bool
 	allowInvalid    bool
-
-	origins map[*endpointv3.LbEndpoint]string // FILE:LINE of the endpoints that come from tables
-	// described are the hosts of the command line and of tables, whose settings wait until their surroundings are known.
-	described []*hostlist.Host
 }
 
 func newCreateCmd(env *Env) *cobra.Command {
@@ -102,12 +98,12 @@ If the result has errors, nothing is written and the exit code is 1.`,
 }
 
 // checkSources refuses a command line that asks for nothing, and flags that choose among what is not asked for.
-func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
+func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Host) error {
 	dns := len(o.hosts)+len(o.services) > 0
 	var errs []error
 	if len(o.slices)+len(o.tables) == 0 {
 		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "service"))
-		if !slices.ContainsFunc(o.endpoints, func(h *hostlist.Host) bool { return h.NeedsPort }) {
+		if !slices.ContainsFunc(hosts, func(h *hostlist.Host) bool { return h.NeedsPort }) {
 			errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice, or a host without a port", "port"))
 		}
 	}
@@ -126,17 +122,18 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	if len(o.endpoints)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
+	if len(hosts)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
 		return hint.With(usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv, or give hosts after the name")
 	}
 	return nil
 }
 
 func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) error {
-	if err := o.readHosts(args); err != nil {
+	hosts, err := o.readHosts(args)
+	if err != nil {
 		return usageError(fmt.Errorf("create: %w", err))
 	}
-	if err := o.checkSources(cmd.Flags()); err != nil {
+	if err := o.checkSources(cmd.Flags(), hosts); err != nil {
 		return err
 	}
 	unlock, err := o.begin(cmd, env)
@@ -147,14 +144,8 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if o.isOneOf(statInputs(env, slices.Concat(o.tables, o.slices))) {
 		return usagef("create: refusing to overwrite the input file %s", o.file)
 	}
-	c := author.Creation{Drops: o.drops, LocalityWeights: o.weights}
-	if len(args) > 0 {
-		c.Name = args[0]
-	}
-	if cmd.Flags().Changed("overprovisioning-factor") {
-		c.Overprovision = &o.overprovision
-	}
-	if err := o.gather(cmd, env, &c); err != nil {
+	c, err := o.gather(cmd, env, args, hosts)
+	if err != nil {
 		return err
 	}
 	if c.Name == "" {
@@ -163,24 +154,24 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err := author.CheckText(c.Name); err != nil {
 		return usageError(fmt.Errorf("create: name %w", err))
 	}
-	assignment, err := author.Create(&c)
+	assignment, err := author.Create(&c.Creation)
 	if err != nil {
 		return usageError(fmt.Errorf("create: %w", err))
 	}
-	replaced, err := o.keepShape(cmd)
+	replaced, keptShape, err := o.keepShape(cmd)
 	if err != nil {
 		return err
 	}
-	clusters, err := o.fitReferrer(cmd, env, c.Name)
+	shape, clusters, err := o.fitReferrer(cmd, env, c.Name, keptShape)
 	if err != nil {
 		return err
 	}
-	rewrite.WriteHosts(o.described, replaced, clusters)
+	rewrite.WriteHosts(c.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
 		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
-		return &codeError{exitFindings, hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String())}
+		return &codeError{code: exitFindings, err: hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String())}
 	}
-	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
+	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
 	if err != nil {
 		return fmt.Errorf("create: %w", err)
@@ -193,36 +184,37 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil {
 		return err
 	}
-	if o.file != "" {
-		o.asDocumented = isDocumented(o.file)
+	validation := o.resolve(env.clientGetenv()).Validation
+	if o.path() != "" {
+		validation.AsDocumented = isDocumented(o.file)
 	}
-	findings, err := rewrite.ReviewNew(item, t, o.resolve(env.clientGetenv()).Validation)
+	findings, err := rewrite.ReviewNew(item, t, validation)
 	if err != nil {
 		return fmt.Errorf("create: %w", err)
 	}
-	if err := o.report(env, assignment, findings); err != nil {
+	if err := o.report(env, c, assignment, findings); err != nil {
 		return err
 	}
 	data, err := t.Write([]convert.Item{item})
 	if err != nil { // the target does not support it
-		return &codeError{exitFindings, fmt.Errorf("create: %w", err)}
+		return &codeError{code: exitFindings, err: fmt.Errorf("create: %w", err)}
 	}
 	err = o.write(cmd.Context(), env, t.Format, data)
 	if err == nil && replaced != nil && !o.dryRun {
-		o.reportReplaced(env, replaced, c.Name)
+		o.reportReplaced(env, replaced, c.Name, shape)
 		warnOfLink(env, o.file)
 	}
 	return err
 }
 
 // report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.
-func (o *createOptions) report(env *Env, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
+func (o *createOptions) report(env *Env, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
 	failed := false
 	for _, f := range findings {
 		failed = failed || f.Severity == diag.Error
 		path := ""
 		if len(f.Path) > 0 {
-			path = cmp.Or(o.origins[rewrite.EndpointAt(assignment, f.Path)], f.Path.String()) + ": "
+			path = cmp.Or(c.origins[rewrite.EndpointAt(assignment, f.Path)], f.Path.String()) + ": "
 		}
 		printLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
 		if f.Hint != "" {
@@ -230,7 +222,7 @@ func (o *createOptions) report(env *Env, assignment *endpointv3.ClusterLoadAssig
 		}
 	}
 	if failed && !o.allowInvalid {
-		return &codeError{exitFindings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway")}
+		return &codeError{code: exitFindings, err: hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway")}
 	}
 	return nil
 }

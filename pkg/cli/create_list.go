@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -65,4 +67,13 @@ func listName(name string) string {
 		return input.Stdin
 	}
 	return name
+}
+
+// sliceHint names the flag that makes a choice.
+func sliceHint(err error) []string {
+	var choice *author.ChoiceError
+	if !errors.As(err, &choice) {
+		return nil
+	}
+	return []string{fmt.Sprintf("choose one with --%s", choice.What)}
 }

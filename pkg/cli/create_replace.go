@@ -13,36 +13,68 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // resourcesKey matches the list of a response in YAML, JSON or text protobuf.
 var resourcesKey = regexp.MustCompile(`(?m)^resources\b|"resources"\s*:`)
 
-// keepShape loads the file that the output replaces, if any, and makes its shape the default of --to-shape.
-func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, error) {
-	if info, err := os.Stat(o.file); err != nil || !info.Mode().IsRegular() {
-		return nil, nil //nolint:nilerr // writing reports what is wrong with the path
+// keepShape loads the file that the output replaces, if any, and returns its shape unless --to-shape is given.
+func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, error) {
+	shape := eds.Shape(o.shape)
+	if info, err := os.Stat(o.path()); err != nil || !info.Mode().IsRegular() {
+		return nil, shape, nil //nolint:nilerr // writing reports what is wrong with the path
 	}
 	data, err := os.ReadFile(o.file)
 	if err != nil && !cmd.Flags().Changed("to-shape") {
-		return nil, hint.With(fmt.Errorf("%s: %w", o.file, atomicfile.BareError(err)), "to replace it without reading it, use --to-shape")
+		return nil, "", hint.With(fmt.Errorf("%s: %w", o.file, atomicfile.BareError(err)), "to replace it without reading it, use --to-shape")
 	}
 	old := eds.NewLoader(eds.Options{}).Load(o.file, data, false)
 	if cmd.Flags().Changed("to-shape") || old.Skipped || len(old.Resources) == 0 {
-		return old, nil
+		return old, shape, nil
 	}
 	switch r := old.Resources[0]; {
 	case r.Unreadable && r.Absent:
 		if resourcesKey.Match(data) { // a damaged file is a common reason to create it again
-			o.shape = string(eds.ShapeResponse)
+			shape = eds.ShapeResponse
 		}
 	case r.Embedded, r.Shape != "" && !slices.Contains(convert.Shapes(), r.Shape):
-		return nil, hint.With(usagef("create: cannot write the shape that %s has", o.file),
+		return nil, "", hint.With(usagef("create: cannot write the shape that %s has", o.file),
 			"to replace it, choose a shape with --to-shape", "to change only its hosts, use 'edsctl edit FILE sync LIST'")
 	case r.Shape != "":
-		o.shape = string(r.Shape)
+		shape = r.Shape
 	}
-	return old, nil
+	return old, shape, nil
+}
+
+// fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
+// or else shape. It warns if Envoy could not use the assignment with a name, and also returns the clusters that would use it.
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string, shape eds.Shape) (eds.Shape, []*workspace.Assignment, error) {
+	pathMap, err := configuredPathMap(cmd.Context(), env)
+	if err != nil {
+		return shape, nil, err
+	}
+	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
+	r, err := findReferrer(cmd.Context(), env, o.file, pathMap, []byte(`{"cluster_name": "any"}`))
+	if r == nil {
+		return shape, nil, err
+	}
+	switch {
+	case shape == r.shape:
+	case cmd.Flags().Changed("to-shape"):
+		warnOfShape(env, r, o.file)
+	default:
+		shape = r.shape
+		printLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.file, o.file, r.shape)
+	}
+	if r.asksFor != "" && r.asksFor != name {
+		printLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.file, r.asksFor, name)
+	}
+	return shape, r.clusters, nil
+}
+
+func warnOfShape(env *Env, r *referrer, output string) {
+	printLine(env.Stderr, "warning: %s loads %s, which Envoy can read only with --to-shape %s", r.file, output, r.shape)
 }
 
 // hasHosts reports whether a file, which may be nil, has any endpoint.
@@ -53,7 +85,7 @@ func hasHosts(f *eds.File) bool {
 }
 
 // reportReplaced says that a file was replaced, and names the other assignments that it held.
-func (o *createOptions) reportReplaced(env *Env, old *eds.File, name string) {
-	printLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, o.shape)
+func (o *createOptions) reportReplaced(env *Env, old *eds.File, name string, shape eds.Shape) {
+	printLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, shape)
 	warnOfLostAssignments(env, old, []string{name})
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -15,59 +14,76 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// readHosts adds the arguments after the name to the endpoints.
-func (o *createOptions) readHosts(args []string) error {
+// gathered is what the flags and the sources of create have supplied.
+type gathered struct {
+	author.Creation
+	origins map[*endpointv3.LbEndpoint]string // FILE:LINE of the endpoints that come from tables
+	// described are the hosts of the command line and of tables, whose settings wait until their surroundings are known.
+	described []*hostlist.Host
+}
+
+// readHosts returns the hosts of the command line: the arguments after the name, and then those of --endpoint.
+func (o *createOptions) readHosts(args []string) ([]*hostlist.Host, error) {
 	if len(args) < 2 {
-		return nil
+		return o.endpoints, nil
 	}
 	if address, _, _ := strings.Cut(args[0], ","); hostlist.IsIP(address) {
-		return fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0])
+		return nil, fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0])
 	}
 	hosts, err := parseHosts(args[1:], nil)
-	o.endpoints = append(hosts, o.endpoints...)
-	return err
+	return append(hosts, o.endpoints...), err
 }
 
 // gatherHosts adds the hosts of the command line. One without a port gets that of --port, or else that of the others.
-func (o *createOptions) gatherHosts(c *author.Creation) error {
+func (o *createOptions) gatherHosts(c *gathered, given []*hostlist.Host) error {
 	if o.slice.Port != "" {
-		if err := (&hostlist.List{Hosts: o.endpoints}).FillPort(o.slice.Port); err != nil {
+		if err := (&hostlist.List{Hosts: given}).FillPort(o.slice.Port); err != nil {
 			return err
 		}
 	}
-	hosts, err := rewrite.WithSharedPort(o.endpoints)
+	hosts, err := rewrite.WithSharedPort(given)
 	if err != nil {
 		return hint.With(err, "write it as HOST:PORT, or give --port")
 	}
 	for _, h := range hosts {
-		o.addHost(c, h)
+		c.addHost(h)
 	}
 	return nil
 }
 
-func (o *createOptions) addHost(c *author.Creation, h *hostlist.Host) {
-	o.described = append(o.described, h)
+func (c *gathered) addHost(h *hostlist.Host) {
+	c.described = append(c.described, h)
 	c.Endpoints = append(c.Endpoints, rewrite.SpecOf(h, h.Endpoint))
 }
 
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
-func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation) error {
-	if err := o.gatherHosts(c); err != nil {
-		return usageError(fmt.Errorf("create: %w", err))
+func (o *createOptions) gather(cmd *cobra.Command, env *Env, args []string, hosts []*hostlist.Host) (*gathered, error) {
+	c := &gathered{
+		Creation: author.Creation{Drops: o.drops, LocalityWeights: o.weights},
+		origins:  map[*endpointv3.LbEndpoint]string{},
 	}
-	o.origins = map[*endpointv3.LbEndpoint]string{}
+	if len(args) > 0 {
+		c.Name = args[0]
+	}
+	if cmd.Flags().Changed("overprovisioning-factor") {
+		c.Overprovision = &o.overprovision
+	}
+
+	if err := o.gatherHosts(c, hosts); err != nil {
+		return nil, usageError(fmt.Errorf("create: %w", err))
+	}
 	for _, name := range o.tables {
 		if err := o.gatherList(cmd, env, c, name); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if err := o.gatherSlices(cmd, env, c); err != nil {
-		return err
+		return nil, err
 	}
-	return o.gatherDNS(cmd.Context(), c)
+	return c, o.gatherDNS(cmd.Context(), c)
 }
 
-func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creation, name string) error {
+func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *gathered, name string) error {
 	list, isSlices, err := o.readList(cmd.Context(), env, name, o.maxBytes)
 	if err != nil {
 		return err
@@ -99,14 +115,14 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creat
 	}
 	for _, h := range list.Hosts {
 		if h.Line > 0 {
-			o.origins[h.Endpoint] = fmt.Sprintf("%s:%d", name, h.Line)
+			c.origins[h.Endpoint] = fmt.Sprintf("%s:%d", name, h.Line)
 		}
-		o.addHost(c, h)
+		c.addHost(h)
 	}
 	return nil
 }
 
-func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Creation) error {
+func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *gathered) error {
 	if len(o.slices) == 0 {
 		return nil
 	}
@@ -132,16 +148,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Cre
 	return nil
 }
 
-// sliceHint names the flag that makes a choice.
-func sliceHint(err error) []string {
-	var choice *author.ChoiceError
-	if !errors.As(err, &choice) {
-		return nil
-	}
-	return []string{fmt.Sprintf("choose one with --%s", choice.What)}
-}
-
-func (o *createOptions) gatherDNS(ctx context.Context, c *author.Creation) error {
+func (o *createOptions) gatherDNS(ctx context.Context, c *gathered) error {
 	if len(o.hosts) == 0 && len(o.services) == 0 {
 		return nil
 	}

@@ -77,22 +77,6 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	return cmd
 }
 
-// warnIfUnloadable warns if a bootstrap nearby references the output file, and cannot load the shape that fetch writes.
-func warnIfUnloadable(ctx context.Context, env *Env, file string, document []byte) error {
-	pathMap, err := configuredPathMap(ctx, env)
-	if err != nil {
-		return err
-	}
-	loader, err := (&outputFile{file: file}).findReferrer(ctx, env, pathMap, document)
-	if loader == nil || !loader.isMisshapen {
-		return err
-	}
-
-	command := shellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.shape), "-o", file})
-	printLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.file, file, command)
-	return nil
-}
-
 const defaultTimeout = 15 * time.Second
 
 // timeoutVar declares --timeout.

@@ -18,6 +18,9 @@ type formatOptions struct {
 	check, diff, write, dryRun bool
 }
 
+func (o *formatOptions) showsDiff() bool { return o.diff || o.dryRun }
+func (o *formatOptions) rewrites() bool  { return o.write && !o.dryRun }
+
 func newFormatCmd(env *Env) *cobra.Command {
 	var o formatOptions
 	cmd := &cobra.Command{
@@ -51,10 +54,7 @@ several files and directories.`,
 }
 
 func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) error {
-	if o.dryRun {
-		o.diff, o.write = true, false
-	}
-	if o.write && (o.check || o.diff) {
+	if o.rewrites() && (o.check || o.showsDiff()) {
 		return usagef("--write: cannot be combined with --check or --diff")
 	}
 	ctx := cmd.Context()
@@ -64,16 +64,16 @@ func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) er
 	}
 	files, err := ws.Find(ctx, args)
 	errs := []error{err}
-	if len(files) > 1 && !o.write && !o.check && !o.diff {
+	if len(files) > 1 && !o.rewrites() && !o.check && !o.showsDiff() {
 		return usagef("format: cannot print more than one file; use --write, --check or --diff")
 	}
 	found, changed := false, false
 	for _, file := range files {
-		t, err := readEdited(ctx, env, ws, file, o.write)
+		t, err := readEdited(ctx, env, ws, file, o.rewrites())
 		if err == nil {
-			found = found || t.hasAssignment()
+			found = found || hasAssignment(t)
 			var different bool
-			different, err = t.format(ctx, o)
+			different, err = o.formatFile(ctx, env, t)
 			t.unlock()
 			changed = changed || different
 		}
@@ -88,16 +88,16 @@ func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) er
 	return noneFound("format", escape.Count(len(files), "file"))
 }
 
-func (t *editedFile) hasAssignment() bool {
+func hasAssignment(t *editedFile) bool {
 	return slices.ContainsFunc(t.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment })
 }
 
-// format writes, shows or compares the formatted text, and tells whether it differs.
-func (t *editedFile) format(ctx context.Context, o *formatOptions) (changed bool, err error) {
+// formatFile writes, shows or compares the formatted text, and tells whether it differs.
+func (o *formatOptions) formatFile(ctx context.Context, env *Env, t *editedFile) (changed bool, err error) {
 	if err := ctx.Err(); err != nil {
 		return false, err
 	}
-	if !t.hasAssignment() {
+	if !hasAssignment(t) {
 		for _, r := range t.Resources {
 			if t.Named || r.Unreadable {
 				return false, workspace.AbsentError(r)
@@ -114,16 +114,16 @@ func (t *editedFile) format(ctx context.Context, o *formatOptions) (changed bool
 	}
 	changed = string(data) != string(t.Data)
 	switch {
-	case !o.check && !o.diff && !o.write, o.write && t.isStdin():
-		_, err = t.env.documentOutput().Write(data)
+	case !o.check && !o.showsDiff() && !o.rewrites(), o.rewrites() && t.isStdin():
+		_, err = env.documentOutput().Write(data)
 	case !changed:
-	case o.diff:
+	case o.showsDiff():
 		err = t.write(ctx, data, true)
 	case o.check:
-		_, err = fmt.Fprintln(t.env.Stdout, escape.Line(t.Name))
+		_, err = fmt.Fprintln(env.Stdout, escape.Line(t.Name))
 	default:
 		if err = t.write(ctx, data, false); err == nil {
-			printLine(t.env.Stderr, "%s: formatted", t.Name)
+			printLine(env.Stderr, "%s: formatted", t.Name)
 		}
 	}
 	return changed, err

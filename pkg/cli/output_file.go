@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -30,6 +31,14 @@ func (o *outputFile) bind(cmd *cobra.Command) {
 	noEnv(cmd.Flags(), "output-file", "dry-run")
 }
 
+// path returns the file to write, or "" for standard output.
+func (o *outputFile) path() string {
+	if o.file == stdoutName {
+		return ""
+	}
+	return o.file
+}
+
 // begin checks the name of the output file and locks it, so that it can safely be an input too.
 func (o *outputFile) begin(cmd *cobra.Command, env *Env) (unlock func(), err error) {
 	if format := eds.Format(strings.ToLower(o.file)); slices.Contains(convert.Formats(), format) {
@@ -39,29 +48,27 @@ func (o *outputFile) begin(cmd *cobra.Command, env *Env) (unlock func(), err err
 		}
 		printLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.file, advice)
 	}
-	if o.file == stdoutName {
-		o.file = ""
-	}
 	return o.lock(cmd.Context(), env)
 }
 
 func (o *outputFile) lock(ctx context.Context, env *Env) (unlock func(), err error) {
-	if o.file == "" {
+	file := o.path()
+	if file == "" {
 		return func() {}, nil
 	}
-	to, err := env.destination(o.file) // a dry run would show the file
+	to, err := env.destination(file) // a dry run would show the file
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", o.file, err)
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	if o.dryRun {
 		return func() {}, nil
 	}
-	return lockFile(ctx, env, o.file, to)
+	return lockFile(ctx, env, file, to)
 }
 
 // isOneOf reports whether the output is one of the files, under any name.
 func (o *outputFile) isOneOf(files []fs.FileInfo) bool {
-	output, err := os.Stat(o.file)
+	output, err := os.Stat(o.path())
 	return err == nil && slices.ContainsFunc(files, func(f fs.FileInfo) bool { return os.SameFile(f, output) })
 }
 
@@ -82,24 +89,42 @@ func statInputs(env *Env, names []string) []fs.FileInfo {
 
 // write writes the output or, with --dry-run, shows how the file would change.
 func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, data []byte) error {
-	if o.file == "" && format != eds.Binary && ctx.Err() == nil {
+	file := o.path()
+	if file == "" && format != eds.Binary && ctx.Err() == nil {
 		if _, err := env.documentOutput().Write(data); err != nil {
 			return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
 		}
 		return nil
 	}
-	if !o.dryRun || o.file == "" {
-		return writeWhole(ctx, env, o.file, data)
+	if !o.dryRun || file == "" {
+		return writeWhole(ctx, env, file, data)
 	}
 	var old []byte
-	if info, err := os.Stat(o.file); err == nil && info.Mode().IsRegular() {
-		if old, err = os.ReadFile(o.file); err != nil {
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+		if old, err = os.ReadFile(file); err != nil {
 			return err
 		}
 	}
 	if format == eds.Binary && !bytes.Equal(old, data) {
-		printLine(env.Stdout, "%s: would write %s", o.file, escape.Count(len(data), "byte"))
+		printLine(env.Stdout, "%s: would write %s", file, escape.Count(len(data), "byte"))
 		return nil
 	}
-	return printDiff(env, o.file, old, data)
+	return printDiff(env, file, old, data)
+}
+
+// formatByExtension is the format that the extension of a file stands for, empty when it tells nothing.
+func formatByExtension(file string) eds.Format {
+	switch strings.ToLower(filepath.Ext(file)) {
+	case ".yaml", ".yml":
+		return eds.YAML
+	case ".json":
+		return eds.JSON
+	case ".jsonl", ".ndjson":
+		return eds.JSONLines
+	case ".pb":
+		return eds.Binary
+	case ".pb_text", ".textproto", ".txtpb", ".textpb", ".prototxt", ".pbtxt":
+		return eds.TextProto
+	}
+	return ""
 }

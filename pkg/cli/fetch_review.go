@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"context"
+	"os"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// reviewFetched warns of what may go wrong if fetch writes a document to a file.
+func reviewFetched(ctx context.Context, env *Env, file string, document []byte) error {
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+		old, _ := os.ReadFile(file) // a file that cannot be read can still be replaced
+		loader := eds.NewLoader(eds.Options{})
+		warnOfLostAssignments(env, loader.Load(file, old, true), assignmentNamesIn(loader.Load(file, document, true)))
+	}
+	return warnIfUnloadable(ctx, env, file, document)
+}
+
+// warnIfUnloadable warns if a bootstrap nearby references the output file, and cannot load the shape that fetch writes.
+func warnIfUnloadable(ctx context.Context, env *Env, file string, document []byte) error {
+	pathMap, err := configuredPathMap(ctx, env)
+	if err != nil {
+		return err
+	}
+	loader, err := findReferrer(ctx, env, file, pathMap, document)
+	if loader == nil || !loader.isMisshapen {
+		return err
+	}
+
+	command := shellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.shape), "-o", file})
+	printLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.file, file, command)
+	return nil
+}
