@@ -1,41 +1,22 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
-	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
-	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 type editOptions struct {
 	sourceOptions
-	cmd          *cobra.Command // whose flags the hints repeat
-	name         string
-	all          bool
-	locality     bool
-	prune        bool
-	dryRun       bool
-	allowInvalid bool
-	isSync       bool
-	sync         syncOptions
-	simulate     simulateOptions   // describes the client
-	settings     rewrite.Settings  // derived from simulate
-	shared       *simulate.Options // what settings start from
+	verb   verbOptions
+	whatIf whatIfOptions // only those that describe the client
+	dryRun bool
 }
 
 func newEditCmd(env *Env) *cobra.Command {
@@ -106,22 +87,16 @@ errors, the editor reopens and shows them.`,
 		},
 	}
 
-	o.cmd = cmd
 	flags := cmd.Flags()
 	o.inputOptions.bindFile(cmd)
 	o.profile.bind(cmd)
 	bindNodeFlags(flags)
-	flags.StringVar(&o.name, "name", "", "edit the assignment, cluster or route with this name")
-	flags.BoolVar(&o.all, "all", false, "edit every assignment or route that the selector matches")
-	flags.BoolVar(&o.locality, "locality", false, "set, set-weight, scale-weights: change localities instead of endpoints")
-	flags.BoolVar(&o.prune, "prune", false, "remove, move, sync: delete localities that become empty")
+	o.verb.bind(cmd)
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
-	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
-	o.bindClient(cmd)
-	o.sync.bind(cmd)
+	bindEditClient(cmd, &o.whatIf)
 	flags.CountVarP(&o.verbose, "verbose", "v", "list every change, host and table, and the files that were used")
-	noEnv(flags, "allow-invalid", "dry-run")
+	noEnv(flags, "dry-run")
 	completeFlag(cmd, "name", completeNames(env))
 	return cmd
 }
@@ -133,9 +108,7 @@ func splitEditArgs(args []string) (paths, verb []string) {
 		return nil, nil
 	}
 
-	at := slices.IndexFunc(args[1:], func(word string) bool {
-		return slices.ContainsFunc(editVerbs(), func(v editVerb) bool { return v.name == word })
-	})
+	at := slices.IndexFunc(args[1:], isVerb)
 	if at < 0 {
 		at = slices.IndexFunc(args[1:], func(word string) bool {
 			_, err := os.Stat(word)
@@ -149,226 +122,76 @@ func splitEditArgs(args []string) (paths, verb []string) {
 }
 
 func checkEditArgs(_ *cobra.Command, args []string) error {
-	var names []string
-	for _, v := range editVerbs() {
-		names = append(names, v.name)
-	}
-
 	paths, verb := splitEditArgs(args)
 	switch {
 	case len(paths) == 0:
 		return errors.New("no file given")
 	case len(args) == 1:
 		return nil
-	case len(paths) > 1 && slices.Contains(names, args[0]): // the verb came first
+	case len(paths) > 1 && isVerb(args[0]): // the verb came first
 		verb = args[1:]
 	case len(verb) == 0:
 		return errors.New("several files need a verb, because the editor opens only one")
 	}
 
-	for _, arg := range verb {
-		if err := author.CheckText(arg); err != nil {
-			return err
-		}
+	err := checkVerb(verb)
+	if errors.Is(err, errUnknownVerb) && isVerb(args[0]) {
+		return hint.With(err, suggestAny("edsctl edit ", []string{shellQuoted(verb[0]) + " " + args[0] + " ..."})...)
 	}
-	if i := slices.Index(names, verb[0]); i >= 0 {
-		return editVerbs()[i].check(verb[1:])
-	}
-	return hint.With(fmt.Errorf("unknown verb %q: must be one of %s", verb[0], strings.Join(names, ", ")), suggestVerb(args[0], verb[0], names)...)
+	return err
 }
 
-// suggestVerb returns the hint for a word that is not one of the verbs. first is the first argument of edit.
-func suggestVerb(first, word string, verbs []string) []string {
-	switch {
-	case slices.Contains(verbs, first):
-		return suggestAny("edsctl edit ", []string{shellQuoted(word) + " " + first + " ..."})
-	case slices.Contains(verbs, "set-"+word):
-		return suggestAny("", []string{"set-" + word})
-	case word == "delete" || word == "rm":
-		return suggestAny("", []string{"remove"})
-	}
-	return didYouMean(word, verbs, "")
-}
-
-// checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
-func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
-	if len(verb) == 0 {
-		return refuseFlags(flags, "has no effect without a verb", slices.Concat([]string{"all", "name", "locality", "prune"}, editClientFlags, syncFlags)...)
-	}
-	if verb[0] == "shift" && isOnCommandLine(flags.Lookup("locality")) {
-		return hint.With(usagef("--locality: has no effect on shift"), suggestAny("", []string{"--locality-weighted"})...)
-	}
-	if verb[0] == "add" && isOnCommandLine(flags.Lookup("port")) {
-		return hint.With(usagef("--port: has no effect on add"), suggestAny("", []string{"add HOST:PORT"})...)
-	}
-	var unused []string
-	for flag, verbs := range map[string][]string{"locality": {"set", "set-weight", "scale-weights"}, "prune": {"remove", "move", "sync"}} {
-		if !slices.Contains(verbs, verb[0]) {
-			unused = append(unused, flag)
-		}
-	}
-	if verb[0] == "rename" {
-		unused = append(unused, editClientFlags...)
-	}
-	if verb[0] != "sync" {
-		unused = append(unused, syncFlags...)
-	}
-	slices.Sort(unused)
-	return refuseFlags(flags, "has no effect on "+verb[0], unused...)
-}
-
-func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	switch _, verb := splitEditArgs(args); {
-	case len(args) == 0, len(verb) == 1 && verb[0] == "sync":
-		return nil, cobra.ShellCompDirectiveDefault
-	case len(verb) > 0:
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	var out []cobra.Completion
+func editVerbsHelp() string {
+	var b strings.Builder
+	b.WriteString("Verbs:\n")
 	for _, v := range editVerbs() {
-		if strings.HasPrefix(v.name, prefix) {
-			out = append(out, cobra.CompletionWithDesc(v.name, v.help))
-		}
+		fmt.Fprintf(&b, "\n  %-13s  %s\n  %-13s    %s", v.name, v.args, "", v.help)
 	}
-	if len(out) == 0 { // a further path
-		return nil, cobra.ShellCompDirectiveDefault
-	}
-	return out, cobra.ShellCompDirectiveNoFileComp
+	return b.String()
 }
 
 func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error {
 	paths, verb := splitEditArgs(args)
-	if o.all && o.name != "" {
-		return usagef("--all: cannot be combined with --name")
-	}
-	if err := checkEditFlags(cmd.Flags(), verb); err != nil {
+	if err := o.verb.check(cmd.Flags(), paths, verb); err != nil {
 		return err
 	}
-	o.isSync = len(verb) > 0 && verb[0] == "sync"
-	if o.isSync {
-		if err := checkSyncArgs(cmd.Flags(), paths[0], verb[1]); err != nil {
-			return err
-		}
-		o.all = false // a default from the environment or a configuration file
+	r, err := newEditRequest(cmd, env, o, paths)
+	if err != nil {
+		return err
 	}
 
 	ctx := cmd.Context()
-	ws, err := o.openWorkspace(cmd, env)
-	if err != nil {
-		return err
-	}
-	scope, err := findEditScope(ctx, ws, paths)
-	if err != nil {
-		return err
-	}
-	o.simulate.sourceOptions = o.sourceOptions
-	shared, err := o.simulate.simulation(cmd, env)
-	if err != nil {
-		return err
-	}
-	o.shared = shared
-	o.settings = func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
-
 	if len(verb) == 0 {
-		return runEditor(ctx, env, o, scope)
+		return runEditor(ctx, r)
 	}
 	defer exitSoon(ctx, env)() // there is no editor to wait for
-	if err := scope.checkUnparsed(env, o.all); err != nil {
-		return err
-	}
-	if cluster, ok := weightedCluster(verb); ok {
-		return o.runRouteShift(cmd, env, scope, scope.routedName(ctx, cluster), verb[2])
-	}
-	if verb[0] == "replace" {
-		return o.runReplace(ctx, env, scope, verb[1], verb[2])
-	}
-	return o.runVerb(cmd, env, scope, verb[0], verb[1:])
+	return r.run(ctx, verb, func(edits []*plannedEdit) error { return writeEdits(ctx, r, edits) })
 }
 
-// runVerb applies a verb to the assignments that the flags and its selectors choose.
-func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, verb string, args []string) error {
-	newPlanner := func(args []string) (planner, error) { return o.planner(cmd, env, scope.paths, verb, args) }
-	plan, err := newPlanner(args)
+// newEditRequest finds the files at the paths, and reads those that describe the client.
+func newEditRequest(cmd *cobra.Command, env *Env, o *editOptions, paths []string) (*editRequest, error) {
+	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	selectors, err := parseSelectors(selectorArgs(verb, args))
+	scope, err := findEditScope(cmd.Context(), ws, paths)
 	if err != nil {
-		return usageError(err)
+		return nil, err
 	}
-	// A cluster in another file cannot follow a new name until this file is written.
-	return o.applyTo(cmd.Context(), env, scope, selectors, verb != "rename", plan.withClusterNames(selectors, args, newPlanner))
-}
-
-// applyTo opens the files in which the selectors match, and edits them. linked is as for open.
-func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, selectors rewrite.Selectors, linked bool, plan planner) (err error) {
-	chosen, warnings, err := o.chooseFiles(ctx, scope, selectors)
-	defer func() { err = explainLeftOut(err, warnings) }()
+	simulation, err := o.whatIf.simulation(cmd, env, o.flagConfig(env))
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	files, err := o.open(ctx, env, scope, chosen, linked)
-	if err != nil {
-		return err
-	}
-	defer files.unlock()
-	if err := o.locateIn(files, selectors); err != nil {
-		return err
-	}
-
-	shortLabels := sync.OnceValue(func() hostfield.ShortLabels { return o.shortLabels(files, selectors) })
-	for _, t := range files {
-		t.shortLabels = shortLabels
-	}
-	return o.apply(ctx, files, plan.withWarnings(warnings))
-}
-
-// planner applies a verb to the assignments of a file.
-type planner func(*editedFile) (*plannedEdit, error)
-
-// withWarnings adds warnings to the report of the first file.
-func (plan planner) withWarnings(warnings diag.Notes) planner {
-	return func(t *editedFile) (*plannedEdit, error) {
-		e, err := plan(t)
-		if err != nil {
-			return nil, err
-		}
-
-		e.remarks = append(grouping.Map(warnings, rewrite.Warning), e.remarks...)
-		warnings = nil
-		return e, nil
-	}
-}
-
-func (o *editOptions) planner(cmd *cobra.Command, env *Env, paths []string, name string, args []string) (planner, error) {
-	switch name {
-	case "shift":
-		return o.shiftPlanner(paths, args)
-	case "add":
-		return o.addPlanner(args), nil
-	case "set":
-		return o.setPlanner(name, args[0], args[1:]), nil
-	case "set-weight", "set-health":
-		return o.setPlanner(name, args[0], []string{strings.TrimPrefix(name, "set-") + "=" + args[1]}), nil
-	case "sync":
-		return o.syncPlanner(cmd, env, paths, args[0])
-	}
-	if _, err := parseVerb(o, name, args); err != nil {
-		return nil, usageError(fmt.Errorf("%s: %w", name, err))
-	}
-	return func(t *editedFile) (*plannedEdit, error) {
-		verb, _ := parseVerb(o, name, args) // for each file, because a verb keeps state between its steps
-		e, err := o.plan(t, verb)
-		if err != nil && name == "set-drop" && t.HasPlainPercentages() {
-			err = hint.With(err, "to rewrite the plain percentages first, run: "+o.fixCommand(t))
-		}
-		if err != nil || name != "scale-weights" {
-			return e, err
-		}
-		if !o.locality {
-			e.remarks = localityRemarks(e.Edited, args[0])
-		}
-		return e, t.CheckComputedWeights(e.Data)
+	return &editRequest{
+		cmd:        cmd,
+		env:        env,
+		flags:      &o.verb,
+		scope:      scope,
+		caller:     &o.whatIf.callerOptions,
+		simulation: simulation,
+		maxBytes:   o.maxBytes,
+		dryRun:     o.dryRun,
+		verbose:    o.verbose > 0,
 	}, nil
 }

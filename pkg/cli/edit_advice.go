@@ -35,13 +35,13 @@ func plainEdit(args ...string) hintCommand {
 }
 
 // nextEdit proposes an edit with the flags of this one, except those that belong to its verb.
-func (o *editOptions) nextEdit(args ...string) hintCommand {
-	return rerun(o.cmd, args...).without("locality", "prune").without(syncFlags...)
+func (r *editRequest) nextEdit(args ...string) hintCommand {
+	return rerun(r.cmd, args...).without("locality", "prune").without(syncFlags...)
 }
 
 // commandLine returns another edit of the same assignments.
-func (o *editOptions) commandLine(paths []string, verb string, args ...string) string {
-	return o.nextEdit(slices.Concat(paths, []string{verb}, args)...).String()
+func (r *editRequest) commandLine(verb string, args ...string) string {
+	return r.nextEdit(slices.Concat(r.scope.Paths, []string{verb}, args)...).String()
 }
 
 // neutralFactor returns a factor that changes every weight and no share, or "" if there are no endpoints. It halves the
@@ -60,10 +60,10 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 }
 
 // unapplied returns the parts of an edit that a running Envoy does not apply, with their remedies as hints.
-func (o *editOptions) unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
+func (r *editRequest) unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
 	for _, u := range f.Unapplied(after) {
 		if u.Hint != "" {
-			u.Hint = remedy(&u.Finding, u.Assignment.Assignment, o.nextEdit)
+			u.Hint = remedy(&u.Finding, u.Assignment.Assignment, r.nextEdit)
 		}
 		findings = append(findings, u.Finding)
 	}

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
@@ -25,25 +24,24 @@ import (
 const remark = "#~ "
 
 // runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
-func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) error {
-	if !scope.isSingle {
-		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", scope.name())
+func runEditor(ctx context.Context, r *editRequest) error {
+	if !r.scope.IsSingle {
+		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", r.scope.Name())
 	}
-	t, err := scope.openOne(ctx, env, scope.inputs[0], scope.neighboursOf(ctx, scope.inputs), false, false)
+	t, err := r.openSingle(ctx)
 	if err != nil {
 		return err
 	}
 	if t.isStdin() {
 		return usagef("edit: standard input cannot be opened in an editor")
 	}
-	o.tolerateOldAPI(t)
 
 	dir, err := os.MkdirTemp("", "edsctl-edit-")
 	if err != nil {
 		return fmt.Errorf("edit: %w", err)
 	}
 	copyPath := filepath.Join(dir, filepath.Base(t.Name))
-	kept, err := t.editLoop(ctx, env, o, copyPath)
+	kept, err := editLoop(ctx, r, t, copyPath)
 	if kept {
 		notChanged := hint.With(fmt.Errorf("%s: not changed", t.Name), "your edits are kept in "+copyPath)
 		if err == nil { // given up
@@ -55,7 +53,8 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) 
 }
 
 // editLoop lets the user edit; kept tells that the copy holds work that is not in the file.
-func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, copyPath string) (kept bool, err error) {
+func editLoop(ctx context.Context, r *editRequest, t *editedFile, copyPath string) (kept bool, err error) {
+	env := r.env
 	text, remarks := t.Data, ""
 	for {
 		if err := os.WriteFile(copyPath, append([]byte(remarks), text...), 0o600); err != nil {
@@ -81,29 +80,29 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 		}
 		text = saved
 		edited := t.Parse(text)
-		findings, ok := t.Review(edited, o.allowInvalid)
+		findings, ok := t.Review(edited, r.flags.allowInvalid)
 		if !ok {
-			remarks = t.remarks(findings, text)
+			remarks = editorRemarks(t, findings, text)
 			continue
 		}
 		t.printFindings(env.Stderr, findings, text)
 		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
 		unlock, err := lockFile(ctx, env, t.Name, env.scope.Anywhere(t.Name))
 		if err == nil {
-			err = t.write(ctx, text, o.dryRun)
+			err = t.write(ctx, text, r.dryRun)
 			unlock()
 		}
 		if err == nil {
-			report := o.describe(&plannedEdit{Edited: &author.Edited{Data: text, File: edited}, file: t})
+			report := r.describeText(t, text, edited)
 			report.Effects = nil // an editor session ends silently unless something is wrong
-			t.printReport(report, o.verbose > 0)
+			t.printReport(report, r.verbose)
 		}
 		return err != nil, err
 	}
 }
 
-// remarks are the findings for which a text cannot be written, as lines for the top of the copy.
-func (t *editedFile) remarks(findings []diag.Finding, text []byte) string {
+// editorRemarks are the findings for which a text cannot be written, as lines for the top of the copy.
+func editorRemarks(t *editedFile, findings []diag.Finding, text []byte) string {
 	var b bytes.Buffer
 	b.WriteString("Fix these errors, or save without changes to cancel. These lines will be removed.\n")
 	// The lines above the text do not count in the positions.

@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
-	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -30,8 +29,6 @@ type editedFile struct {
 	otherBootstraps []string
 	// linked is the file with the clusters of its neighbours, if it has some but is validated without them.
 	linked *rewrite.File
-	// shortLabels has the same result for all files of an edit, so that its arguments mean the same in each.
-	shortLabels func() hostfield.ShortLabels
 }
 
 // readEdited reads a file, after locking it if lock is set. The caller must call unlock.

@@ -6,10 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-
-	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -17,15 +13,15 @@ import (
 )
 
 // addPlanner returns the function that adds hosts to a file.
-func (o *editOptions) addPlanner(args []string) planner {
-	return func(t *editedFile) (*plannedEdit, error) {
+func (r *editRequest) addPlanner(args []string) planner {
+	return func(t editTarget) (*plannedEdit, error) {
 		hosts, err := parseHosts(args, t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(args)); err != nil {
 			return nil, usageError(fmt.Errorf("add: %w", err))
 		}
 
 		request := &rewrite.Add{Hosts: hosts}
-		e, err := o.plan(t, addressSelectors(args).RefuseNamed(t.AddVerb(request)))
+		e, err := r.plan(t, addressSelectors(args).RefuseNamed(t.AddVerb(request)))
 		if err == nil {
 			e.remarks = request.Remarks
 		}
@@ -60,20 +56,6 @@ func parseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.
 	return hosts, nil
 }
 
-// shortLabels returns the label keys of the assignments in which the selectors match. If they match in none, it returns those of
-// all, so that the selector is blamed and not the label.
-func (o *editOptions) shortLabels(files editedFiles, selectors rewrite.Selectors) (labels hostfield.ShortLabels) {
-	for _, t := range files {
-		matched := slices.DeleteFunc(o.candidates(t.File.File), func(r *eds.Resource) bool { return !selectors.AnyMatches(r) })
-		labels = append(labels, t.ShortLabels(matched)...)
-	}
-
-	if len(labels) == 0 && len(selectors) > 0 {
-		return o.shortLabels(files, nil)
-	}
-	return labels
-}
-
 func fieldOwner(isLocality bool) hostfield.Owner {
 	if isLocality {
 		return hostfield.Group
@@ -82,9 +64,9 @@ func fieldOwner(isLocality bool) hostfield.Owner {
 }
 
 // setPlanner returns the function that writes fields in a file, for set and the verbs that stand for one of its fields.
-func (o *editOptions) setPlanner(verb, selection string, fields []string) planner {
-	return func(t *editedFile) (*plannedEdit, error) {
-		request, err := parseSet(selection, fields, fieldOwner(o.locality && verb != "set-health"), t.shortLabels())
+func (r *editRequest) setPlanner(verb, selection string, fields []string) planner {
+	return func(t editTarget) (*plannedEdit, error) {
+		request, err := parseSet(selection, fields, fieldOwner(r.flags.locality && verb != "set-health"), t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(fields)); err != nil {
 			return nil, usageError(fmt.Errorf("%s: %w", verb, err))
 		}
@@ -92,13 +74,13 @@ func (o *editOptions) setPlanner(verb, selection string, fields []string) planne
 			return nil, usagef("%s: expected one value; to change several fields, use set", verb)
 		}
 
-		e, err := o.plan(t, t.SetVerb(request))
+		e, err := r.plan(t, t.SetVerb(request))
 		if err != nil {
 			return nil, err
 		}
 
 		setsWeight := slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Weight })
-		if setsWeight && !o.locality {
+		if setsWeight && !r.flags.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
 		return e, nil
@@ -131,27 +113,4 @@ func parseSet(selection string, fields []string, owner hostfield.Owner, labels h
 		isGiven[setting.Name] = true
 	}
 	return request, nil
-}
-
-// completeSetting completes the FIELD=VALUE of set: fields of the API from its descriptors, and labels from the files at a path.
-func completeSetting(cmd *cobra.Command, env *Env, path, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	if strings.HasPrefix(prefix, "metadata.") {
-		return selectorCompletions(cmd, env, []string{path}, prefix)
-	}
-	isLocality, _ := cmd.Flags().GetBool("locality") // edit declares it
-	owner := fieldOwner(isLocality)
-	directive := cobra.ShellCompDirectiveNoFileComp
-	var candidates []cobra.Completion
-	if name, _, hasName := strings.Cut(prefix, "="); !hasName {
-		directive |= cobra.ShellCompDirectiveNoSpace
-		for _, name := range hostfield.Names(owner) {
-			candidates = append(candidates, name+"=")
-		}
-		candidates = append(candidates, "metadata.")
-	} else if field, err := hostfield.Parse(name, owner); err == nil {
-		for _, value := range append(field.Choices(), author.None) {
-			candidates = append(candidates, name+"="+value)
-		}
-	}
-	return slices.DeleteFunc(candidates, func(c cobra.Completion) bool { return !strings.HasPrefix(c, prefix) }), directive
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // runReplace replaces one address with another. It is meant to be repeated, so it also succeeds if only the new one is left.
-func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope, old, next string) error {
+func (r *editRequest) runReplace(ctx context.Context, old, next string, use editConsumer) error {
 	for _, address := range []string{old, next} {
 		isSelector := address == "all" || strings.ContainsAny(address, "=,/*")
 		if isSelector && !strings.HasPrefix(address, "unix:") {
@@ -31,14 +31,15 @@ func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope
 		return usageError(fmt.Errorf("replace: %w", err))
 	}
 
-	err = o.applyTo(ctx, env, scope, selectors[:1], true, func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: t.PlanningSettings(o.settings)}
-		e, err := o.plan(t, selectors.RefuseNamed(t.ReplaceVerb(request)))
+	replace := func(t editTarget) (*plannedEdit, error) {
+		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: t.PlanningSettings(t.settings)}
+		e, err := r.plan(t, selectors.RefuseNamed(t.ReplaceVerb(request)))
 		if err == nil {
 			e.remarks = request.Remarks
 		}
 		return e, err
-	})
+	}
+	err = r.applyTo(ctx, "replace", selectors[:1], replace, use)
 	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok {
 		return err
 	}
@@ -47,7 +48,8 @@ func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope
 		_, err := selectors[1].Select(cla)
 		return &author.Outcome{Messages: []string{fmt.Sprintf("%s is already an endpoint, and %s is not", next, old)}}, err
 	}}}
-	if o.applyTo(ctx, env, scope, selectors[1:], true, func(t *editedFile) (*plannedEdit, error) { return o.plan(t, findNew) }) != nil {
+	confirm := func(t editTarget) (*plannedEdit, error) { return r.plan(t, findNew) }
+	if r.applyTo(ctx, "replace", selectors[1:], confirm, use) != nil {
 		return err
 	}
 	return nil

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -37,24 +38,24 @@ func (o *syncOptions) limit() float64 {
 }
 
 // syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
-func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, paths []string, name string) (planner, error) {
+func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, error) {
 	if !source.IsKubernetes(name) {
-		if err := refuseFlags(cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
+		if err := refuseFlags(r.cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
 			return nil, err
 		}
 	}
 
-	list, isSlices, err := o.sync.readList(cmd.Context(), env, name, o.maxBytes)
+	list, isSlices, err := r.flags.sync.readList(ctx, r.env, name, r.maxBytes)
 	if err != nil {
 		return nil, err
 	}
 	if !isSlices {
-		if err := refuseFlags(cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
+		if err := refuseFlags(r.cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
 			return nil, err
 		}
 	}
 	if !isSlices && !list.HasServices && len(list.Hosts) > 0 {
-		if err := refuseFlags(cmd.Flags(), needsServices, "service"); err != nil {
+		if err := refuseFlags(r.cmd.Flags(), needsServices, "service"); err != nil {
 			return nil, err
 		}
 	}
@@ -62,20 +63,27 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, paths []string, 
 	name = listName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
-		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint+o.commandLine(paths, "remove", "all"))}
+		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint+r.commandLine("remove", "all"))}
 	}
 
-	return func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: t.PlanningSettings(o.settings)}
+	return func(t editTarget) (*plannedEdit, error) {
+		request := &rewrite.Sync{
+			List:     list,
+			ListName: name,
+			Service:  r.flags.sync.tableService(list),
+			MaxLoad:  r.flags.sync.limit(),
+			Prune:    r.flags.prune,
+			Settings: t.PlanningSettings(t.settings),
+		}
 		allHosts := rewrite.Selectors{{}}
-		e, err := o.plan(t, allHosts.RefuseNamed(t.SyncVerb(request)))
+		e, err := r.plan(t, allHosts.RefuseNamed(t.SyncVerb(request)))
 		if err != nil {
 			return nil, syncError(err, "nothing was written")
 		}
 		if request.Refused != nil {
 			e.refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), "the hosts that are down were taken out of service, but the others stay")
 		}
-		e.quietIfEmpty = !isTerminal(env.Stderr)
+		e.quietIfEmpty = !isTerminal(r.env.Stderr)
 		e.remarks = request.Remarks
 		return e, nil
 	}, nil

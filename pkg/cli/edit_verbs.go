@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -15,8 +17,8 @@ import (
 type editVerb struct {
 	name, args, help string
 	n                int // of arguments; -n: n or more
-	// parse is nil for a verb that needs more than the assignment; see editOptions.planner.
-	parse func(o *editOptions, args []string) (author.Verb, error)
+	// parse is nil for a verb that needs more than the assignment; see editRequest.planner.
+	parse func(o *verbOptions, args []string) (author.Verb, error)
 }
 
 func (v editVerb) check(args []string) error {
@@ -30,7 +32,7 @@ func (v editVerb) check(args []string) error {
 func editVerbs() []editVerb {
 	return []editVerb{
 		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints, with the settings that their neighbours share", -1, nil},
-		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
+		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *verbOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
 		{"replace", "OLD NEW", "give a new address the port, locality, weight and labels of an old one", 2, nil},
 		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil},
 		{"set", "SELECTOR FIELD=VALUE|none...", "set any field of endpoints, or of their localities with --locality", -2, nil},
@@ -38,32 +40,62 @@ func editVerbs() []editVerb {
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
 		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil},
 		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, nil},
-		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return rewrite.Drain(s) })},
-		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
+		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *verbOptions, s selector.Selector) author.Verb { return rewrite.Drain(s) })},
+		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *verbOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
 		{"move", "SELECTOR PLACE", "move endpoints to another priority or locality", 2, parseMove},
 		{"set-drop", "CATEGORY=PERCENT|none...", "change drop_overloads", -1, parseSetDrop},
 		{"set-policy", "FIELD=VALUE|none...", "change a field of the policy", -1, parseSetPolicy},
-		{"rename", "NAME", "change cluster_name", 1, func(_ *editOptions, args []string) (author.Verb, error) { return author.Rename(args[0]), nil }},
+		{"rename", "NAME", "change cluster_name", 1, func(_ *verbOptions, args []string) (author.Verb, error) { return author.Rename(args[0]), nil }},
 	}
 }
 
-func editVerbsHelp() string {
-	var b strings.Builder
-	b.WriteString("Verbs:\n")
-	for _, v := range editVerbs() {
-		fmt.Fprintf(&b, "\n  %-13s  %s\n  %-13s    %s", v.name, v.args, "", v.help)
+// isVerb reports whether a word is the name of a verb.
+func isVerb(word string) bool {
+	return slices.ContainsFunc(editVerbs(), func(v editVerb) bool { return v.name == word })
+}
+
+// errUnknownVerb is the error for a word that is not the name of a verb.
+var errUnknownVerb = errors.New("unknown verb")
+
+// checkVerb fails unless the words, of which there is at least one, are a verb and the right number of arguments.
+func checkVerb(words []string) error {
+	for _, word := range words {
+		if err := author.CheckText(word); err != nil {
+			return err
+		}
 	}
-	return b.String()
+
+	var names []string
+	for _, v := range editVerbs() {
+		if v.name == words[0] {
+			return v.check(words[1:])
+		}
+		names = append(names, v.name)
+	}
+
+	err := fmt.Errorf("%w %q: must be one of %s", errUnknownVerb, words[0], strings.Join(names, ", "))
+	return hint.With(err, suggestVerb(words[0], names)...)
+}
+
+// suggestVerb returns the hint for a word that is not one of the verbs.
+func suggestVerb(word string, verbs []string) []string {
+	switch {
+	case slices.Contains(verbs, "set-"+word):
+		return suggestAny("", []string{"set-" + word})
+	case word == "delete" || word == "rm":
+		return suggestAny("", []string{"remove"})
+	}
+	return didYouMean(word, verbs, "")
 }
 
 // parseVerb makes the edit of a command line.
-func parseVerb(o *editOptions, name string, args []string) (author.Verb, error) {
+func parseVerb(o *verbOptions, name string, args []string) (author.Verb, error) {
 	for _, v := range editVerbs() {
 		if v.name == name {
 			return v.parse(o, args)
 		}
 	}
-	return author.Verb{}, errors.New("unknown verb") // checked with the arguments
+	return author.Verb{}, errUnknownVerb // checked with the arguments
 }
 
 // selectorArgs returns those arguments of a verb that are selectors.
@@ -80,8 +112,8 @@ func selectorArgs(name string, args []string) []string {
 	return nil
 }
 
-func withSelectors(verb func(*editOptions, selector.Selector) author.Verb) func(*editOptions, []string) (author.Verb, error) {
-	return func(o *editOptions, args []string) (author.Verb, error) {
+func withSelectors(verb func(*verbOptions, selector.Selector) author.Verb) func(*verbOptions, []string) (author.Verb, error) {
+	return func(o *verbOptions, args []string) (author.Verb, error) {
 		selectors, err := parseSelectors(args)
 		if err != nil {
 			return author.Verb{}, err
@@ -90,7 +122,7 @@ func withSelectors(verb func(*editOptions, selector.Selector) author.Verb) func(
 	}
 }
 
-func parseScaleWeights(o *editOptions, args []string) (author.Verb, error) {
+func parseScaleWeights(o *verbOptions, args []string) (author.Verb, error) {
 	s, err := selector.Parse(args[0])
 	if err != nil {
 		return author.Verb{}, err
@@ -106,7 +138,7 @@ func parseScaleWeights(o *editOptions, args []string) (author.Verb, error) {
 	return author.ScaleWeights(s, factor, o.locality), nil
 }
 
-func parseMove(o *editOptions, args []string) (author.Verb, error) {
+func parseMove(o *verbOptions, args []string) (author.Verb, error) {
 	s, err := selector.Parse(args[0])
 	if err != nil {
 		return author.Verb{}, err
@@ -118,7 +150,7 @@ func parseMove(o *editOptions, args []string) (author.Verb, error) {
 	return author.Move(s, to, o.prune), nil
 }
 
-func parseSetDrop(_ *editOptions, args []string) (author.Verb, error) {
+func parseSetDrop(_ *verbOptions, args []string) (author.Verb, error) {
 	var settings []author.DropSetting
 	for i := 0; i < len(args); i++ {
 		arg := args[i]
@@ -135,7 +167,7 @@ func parseSetDrop(_ *editOptions, args []string) (author.Verb, error) {
 	return author.SetDrop(settings), nil
 }
 
-func parseSetPolicy(_ *editOptions, args []string) (author.Verb, error) {
+func parseSetPolicy(_ *verbOptions, args []string) (author.Verb, error) {
 	var settings []author.PolicySetting
 	for _, arg := range args {
 		s, err := author.ParsePolicySetting(arg)
@@ -145,4 +177,16 @@ func parseSetPolicy(_ *editOptions, args []string) (author.Verb, error) {
 		settings = append(settings, s)
 	}
 	return author.SetPolicy(settings), nil
+}
+
+func parseSelectors(args []string) (rewrite.Selectors, error) {
+	var all rewrite.Selectors
+	for _, arg := range args {
+		s, err := selector.Parse(arg)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, s)
+	}
+	return all, nil
 }

@@ -19,7 +19,7 @@ func TestInterruptedWrites(t *testing.T) {
 	for name, write := range map[string]func(ctx context.Context, t *editedFile) error{
 		"edit": func(ctx context.Context, t *editedFile) error {
 			e, err := t.Edit(t.Resources, author.Rename("b"))
-			return errors.Join(err, new(editOptions).writeEdits(ctx, []*plannedEdit{{Edited: e, file: t}}))
+			return errors.Join(err, writeEdits(ctx, &editRequest{flags: &verbOptions{}}, []*plannedEdit{{Edited: e, file: editTarget{editedFile: t}}}))
 		},
 		"edit, difference": func(ctx context.Context, t *editedFile) error { return t.write(ctx, []byte("x"), true) },
 		"fix": func(ctx context.Context, t *editedFile) error {

@@ -3,6 +3,7 @@ package phrase
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,11 @@ func List(items []string, limit int) string {
 		return strings.Join(items, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(items[:limit], ", "), len(items)-limit)
+}
+
+// Names sorts the names that a message offers and abbreviates a long list.
+func Names(names []string) string {
+	return List(slices.Compact(slices.Sorted(slices.Values(names))), Many)
 }
 
 // QuotedList is like List but quotes each item.

@@ -1,4 +1,4 @@
-package cli
+package rewrite
 
 import (
 	"context"
@@ -9,73 +9,105 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// chooseFiles returns the files of an edit, among those that its paths name and those that these load. The warnings are about
-// assignments that it leaves out although they could be meant.
-func (o *editOptions) chooseFiles(ctx context.Context, s *editScope, selectors rewrite.Selectors) ([]*input.File, diag.Notes, error) {
-	if err := s.loadReferences(ctx); err != nil {
-		return nil, nil, err
+// Chosen is the files of an edit, and the choice that applies within them.
+type Chosen struct {
+	Files  []*input.File
+	Choice Choice
+}
+
+// Files returns the files of an edit, among those that its paths name and those that these load. The warnings are about
+// assignments that it leaves out although they could be meant, and also come with an error.
+func (c Choice) Files(ctx context.Context, s *Scope, selectors Selectors) (Chosen, diag.Notes, error) {
+	chosen, warnings, err := c.matchFiles(ctx, s, selectors)
+	if err != nil {
+		return Chosen{}, warnings, err
+	}
+	return chosen, warnings, chosen.Choice.checkFileCount(s, chosen.Files)
+}
+
+// checkFileCount fails if the edit applies to several files and may not change them all.
+func (c Choice) checkFileCount(s *Scope, files []*input.File) error {
+	if len(files) < 2 || c.All {
+		return nil
 	}
 
-	own := s.withAssignment(o.name)
-	loaded, unread, leftAlone := o.loadedCandidates(s, own)
+	advice := "choose one of them"
+	if c.Name == "" {
+		advice += ", or use --name" + c.orAll(" or --all")
+	}
+	err := choiceErrorf("%s: the edit applies to %s; %s", s.Name(), escape.Count(len(files), "file"), advice)
+	return hint.With(err, "files: "+phrase.Names(fileNames(files)))
+}
+
+func fileNames(files []*input.File) []string {
+	return grouping.Map(files, func(in *input.File) string { return in.Name })
+}
+
+func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (Chosen, diag.Notes, error) {
+	if err := s.loadReferences(ctx); err != nil {
+		return Chosen{}, nil, err
+	}
+
+	own := s.withAssignment(c.Name)
+	loaded, unread, leftAlone := c.loadedCandidates(s, own)
 	warnings := slices.Concat(s.missing, s.leftAloneWarnings(leftAlone, selectors))
 	hasCandidates := len(own)+len(loaded) > 0
 	if !hasCandidates && len(unread) > 0 {
-		return nil, append(warnings, unreadWarnings(unread[1:])...), unreadError(unread[0])
+		return Chosen{}, append(warnings, unreadWarnings(unread[1:])...), unreadError(unread[0])
 	}
-	if err := o.checkUnread(unread); err != nil {
-		return nil, warnings, err
+	if err := c.checkUnread(unread); err != nil {
+		return Chosen{}, warnings, err
 	}
 	warnings = append(warnings, unreadWarnings(unread)...)
 
-	var err error
 	switch {
 	case !hasCandidates && len(leftAlone) > 0:
-		return nil, warnings, fmt.Errorf("%s: nothing was written because the edit matches no file that it may change", s.name())
+		return Chosen{}, warnings, fmt.Errorf("%s: nothing was written because the edit matches no file that it may change", s.Name())
 	case !hasCandidates:
-		return nil, warnings, s.noAssignmentError(o.name)
+		return Chosen{}, warnings, s.noAssignmentError(c.Name)
 	case len(loaded) == 0:
-		own, err = o.narrowFiles(s, own, selectors)
-		return own, warnings, err
+		chosen, err := c.narrowFiles(s, own, selectors)
+		return chosen, warnings, err
 	}
 
 	// The load_assignment of an EDS cluster gets no traffic, so it does not compete with the cluster's file.
-	inline := slices.DeleteFunc(o.candidatesIn(s, own), func(r *eds.Resource) bool { return r.Superseded })
-	if o.isUnqualified() && selectors.AllMatchIn(inline) {
-		warnings = append(warnings, o.alsoMeant(loaded, selectors)...)
-		own, err = o.narrowFiles(s, own, selectors)
-		return own, warnings, err
+	inline := slices.DeleteFunc(c.candidatesIn(s, own), func(r *eds.Resource) bool { return r.Superseded })
+	if c.isUnqualified() && selectors.AllMatchIn(inline) {
+		warnings = append(warnings, c.alsoMeant(loaded, selectors)...)
+		chosen, err := c.narrowFiles(s, own, selectors)
+		return chosen, warnings, err
 	}
 
-	if err := refuseVariants(s.ws.Variants(loaded), selectors); err != nil {
-		return nil, warnings, err
+	if err := refuseVariants(s.Workspace.Variants(loaded), selectors); err != nil {
+		return Chosen{}, warnings, err
 	}
-	matched, err := o.matchAmong(s, slices.Concat(inline, distinctAssignments(loaded)), selectors)
+	matched, settled, err := c.matchAmong(s, slices.Concat(inline, distinctAssignments(loaded)), selectors)
 	if err != nil {
-		return nil, warnings, err
+		return Chosen{}, warnings, err
 	}
 	reached, err := s.writable(ctx, loaded, matched)
-	return append(filesHolding(own, matched), reached...), warnings, err
+	return Chosen{append(filesHolding(own, matched), reached...), settled}, warnings, err
 }
 
 // loadedCandidates sorts the assignments that --name allows and that are loaded from files other than own. leftAlone are those
 // whose files the paths do not stand for.
-func (o *editOptions) loadedCandidates(s *editScope, own []*input.File) (loaded, unread, leftAlone []workspace.Loaded) {
-	isOwn, isInput := pathSet(own), pathSet(s.inputs)
-	for _, l := range workspace.LoadedBy(s.loaded) {
+func (c Choice) loadedCandidates(s *Scope, own []*input.File) (loaded, unread, leftAlone []workspace.Loaded) {
+	isOwn, isInput := pathSet(own), pathSet(s.Inputs)
+	for _, l := range workspace.LoadedBy(s.Loaded) {
 		switch file := workspace.AbsPath(l.File); {
-		case !allowsName(o.name, l.Resource):
-		case l.Kind() == eds.KindUnreadable && isInput[file]: // checkUnparsed names it
+		case !allowsName(c.Name, l.Resource):
+		case l.Kind() == eds.KindUnreadable && isInput[file]: // Unparsed names it
 		case l.IsMissing():
 			unread = append(unread, l)
 		case isOwn[file]:
-		case s.ws.CheckIncluded(l, s.paths) != nil:
+		case s.Workspace.CheckIncluded(l, s.Paths) != nil:
 			leftAlone = append(leftAlone, l)
 		case l.Absent:
 			unread = append(unread, l)
@@ -90,7 +122,7 @@ func (o *editOptions) loadedCandidates(s *editScope, own []*input.File) (loaded,
 }
 
 // refuseVariants fails if the edit applies to an assignment that a bootstrap may load from either of two files.
-func refuseVariants(variants []workspace.Variant, selectors rewrite.Selectors) error {
+func refuseVariants(variants []workspace.Variant, selectors Selectors) error {
 	for _, v := range variants {
 		if selectors.AnyMatches(v.Resource) || selectors.AnyMatches(v.Of.Resource) {
 			err := fmt.Errorf("%s: nothing was written because %s", v.Of.By.Name, v.Describe())
@@ -110,9 +142,9 @@ func pathSet(files []*input.File) map[string]bool {
 
 // checkUnread fails with --all if a referenced file cannot be parsed, as in a directory. A missing one is no error, because it
 // may exist only where Envoy runs.
-func (o *editOptions) checkUnread(unread []workspace.Loaded) error {
+func (c Choice) checkUnread(unread []workspace.Loaded) error {
 	for _, l := range unread {
-		if l.Unreadable && o.all {
+		if l.Unreadable && c.All {
 			return fmt.Errorf("%w; nothing was written", unreadError(l))
 		}
 	}
@@ -128,7 +160,7 @@ func unreadError(l workspace.Loaded) error {
 }
 
 // alsoMeant warns of the loaded assignments to which an edit of others would apply too.
-func (o *editOptions) alsoMeant(loaded []workspace.Loaded, selectors rewrite.Selectors) diag.Notes {
+func (c Choice) alsoMeant(loaded []workspace.Loaded, selectors Selectors) diag.Notes {
 	var names []string
 	for _, l := range loaded {
 		if selectors.AnyMatches(l.Resource) {
@@ -140,7 +172,7 @@ func (o *editOptions) alsoMeant(loaded []workspace.Loaded, selectors rewrite.Sel
 		return nil
 	}
 	const text = "did not change %s, which the edit could also mean; choose with --name%s"
-	return diag.Notes{diag.Notef("cluster-not-edited", text, someNames(names), o.orAll(" or --all"))}
+	return diag.Notes{diag.Notef("cluster-not-edited", text, phrase.Names(names), c.orAll(" or --all"))}
 }
 
 func nameAndFile(r *eds.Resource) string {
@@ -167,23 +199,23 @@ func distinctAssignments(loaded []workspace.Loaded) []*eds.Resource {
 }
 
 // matchAmong returns the assignments to which an edit applies, and fails if it takes --name or --all to choose among them.
-func (o *editOptions) matchAmong(s *editScope, matched []*eds.Resource, selectors rewrite.Selectors) (_ []*eds.Resource, err error) {
+func (c Choice) matchAmong(s *Scope, matched []*eds.Resource, selectors Selectors) (_ []*eds.Resource, _ Choice, err error) {
 	if len(selectors) > 0 {
-		if matched, err = o.locate(selectors, matched); err != nil {
-			return nil, err
+		if matched, c, err = c.locate(selectors, matched); err != nil {
+			return nil, c, err
 		}
 	}
 
 	isAmbiguous := slices.ContainsFunc(matched, func(r *eds.Resource) bool { return r.Node != matched[0].Node })
-	if isAmbiguous && o.isUnqualified() {
-		err = usagef("%s: the edit applies to several assignments; choose one with --name%s", s.name(), o.orAll(", or use --all"))
-		return nil, hint.With(err, "available names: "+someNames(grouping.Map(matched, nameAndFile)))
+	if isAmbiguous && c.isUnqualified() {
+		err = choiceErrorf("%s: the edit applies to several assignments; choose one with --name%s", s.Name(), c.orAll(", or use --all"))
+		return nil, c, hint.With(err, "available names: "+phrase.Names(grouping.Map(matched, nameAndFile)))
 	}
-	return matched, nil
+	return matched, c, nil
 }
 
 // writable returns the files of those loaded assignments that are matched, and fails if one of them may not be written.
-func (s *editScope) writable(ctx context.Context, loaded []workspace.Loaded, matched []*eds.Resource) (files []*input.File, _ error) {
+func (s *Scope) writable(ctx context.Context, loaded []workspace.Loaded, matched []*eds.Resource) (files []*input.File, _ error) {
 	isPending := map[string]bool{}
 	for _, r := range matched {
 		isPending[workspace.AbsPath(r.File)] = true
@@ -197,7 +229,7 @@ func (s *editScope) writable(ctx context.Context, loaded []workspace.Loaded, mat
 		}
 		delete(isPending, file)
 
-		in, err := s.ws.Writable(ctx, l)
+		in, err := s.Workspace.Writable(ctx, l)
 		if err != nil {
 			err = fmt.Errorf("%s: nothing was written because %w", l.File, err)
 			refusals = append(refusals, hint.With(err, "to edit "+l.File+", name it before the verb"))

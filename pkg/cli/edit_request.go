@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// editRequest is what a verb needs besides its arguments.
+type editRequest struct {
+	cmd   *cobra.Command // declares the flags; hints repeat its name and those that were typed
+	env   *Env
+	flags *verbOptions
+	scope *rewrite.Scope
+
+	// caller and simulation describe the client whose shares count.
+	caller     *callerOptions
+	simulation *simulate.Options
+
+	maxBytes int64 // of the list of sync
+	dryRun   bool  // nothing will be saved, so no file is locked
+	verbose  bool
+}
+
+// editConsumer takes the new versions of the files, while these are still locked.
+type editConsumer func([]*plannedEdit) error
+
+// run applies a verb in memory, and calls use if all results are valid. The verb and the flags must have been checked.
+func (r *editRequest) run(ctx context.Context, verb []string, use editConsumer) error {
+	choice := r.flags.choice(verb[0])
+	if err := r.checkUnparsed(choice); err != nil {
+		return err
+	}
+
+	if cluster, ok := weightedCluster(verb); ok {
+		return r.runRouteShift(ctx, r.scope.RoutedName(ctx, cluster), verb[2], use)
+	}
+	if verb[0] == "replace" {
+		return r.runReplace(ctx, verb[1], verb[2], use)
+	}
+	return r.runVerb(ctx, verb[0], verb[1:], use)
+}
+
+// runVerb applies a verb to the assignments that the flags and its selectors choose.
+func (r *editRequest) runVerb(ctx context.Context, verb string, args []string, use editConsumer) error {
+	newPlanner := func(args []string) (planner, error) { return r.planner(ctx, verb, args) }
+	plan, err := newPlanner(args)
+	if err != nil {
+		return err
+	}
+	selectors, err := parseSelectors(selectorArgs(verb, args))
+	if err != nil {
+		return usageError(err)
+	}
+	return r.applyTo(ctx, verb, selectors, plan.withClusterNames(selectors, args, newPlanner), use)
+}
+
+// applyTo opens the files in which the selectors match, and edits them.
+func (r *editRequest) applyTo(ctx context.Context, verb string, selectors rewrite.Selectors, plan planner, use editConsumer) (err error) {
+	chosen, warnings, err := r.flags.choice(verb).Files(ctx, r.scope, selectors)
+	defer func() { err = explainLeftOut(err, warnings) }()
+	if errors.Is(err, rewrite.ErrNoAssignment) {
+		return noneFound("edit", r.scope.Name())
+	}
+	if err != nil {
+		return explainChoice(err)
+	}
+
+	linked := verb != "rename" // a cluster in another file cannot follow a new name until this file is written
+	files, err := r.open(ctx, chosen.Files, linked)
+	if err != nil {
+		return err
+	}
+	defer files.unlock()
+
+	targets, err := r.targets(files, chosen.Choice, selectors)
+	if err != nil {
+		return err
+	}
+	return r.apply(ctx, targets, plan.withWarnings(warnings), use)
+}
+
+// targets decides what depends on all the open files.
+func (r *editRequest) targets(files editedFiles, choice rewrite.Choice, selectors rewrite.Selectors) ([]editTarget, error) {
+	choice, err := choice.Settle(files.originals(), selectors)
+	if err != nil {
+		return nil, explainChoice(err)
+	}
+	simulation := *r.simulation
+	if err := resolveNodeLocality(&simulation, files.assignments()); err != nil {
+		return nil, err
+	}
+
+	settings := r.settings(&simulation)
+	shortLabels := sync.OnceValue(func() hostfield.ShortLabels { return choice.ShortLabels(files.originals(), selectors) })
+	return grouping.Map(files, func(t *editedFile) editTarget {
+		return editTarget{editedFile: t, choice: choice, settings: settings, shortLabels: shortLabels}
+	}), nil
+}
+
+func (r *editRequest) settings(shared *simulate.Options) rewrite.Settings {
+	return func(a *workspace.Assignment) *simulate.Options { return r.caller.optionsFor(a, shared) }
+}

@@ -1,0 +1,87 @@
+package rewrite
+
+import (
+	"context"
+	"os"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+)
+
+// withClusters gives assignments that were parsed alone the clusters that use them in the loaded files.
+func (s *Scope) withClusters(assignments []*eds.Resource) (linked []*eds.Resource) {
+	type identity struct{ file, name string }
+	clusters := map[identity][]*eds.Cluster{}
+	for _, f := range s.Loaded {
+		for _, r := range f.Resources {
+			if r.Cluster != nil && r.Cluster.Message.GetName() != r.Name {
+				id := identity{workspace.AbsPath(r.File), r.Name}
+				clusters[id] = append(clusters[id], r.Cluster)
+			}
+		}
+	}
+
+	for _, r := range assignments {
+		users := clusters[identity{workspace.AbsPath(r.File), r.Name}]
+		if r.Cluster != nil || len(users) == 0 {
+			linked = append(linked, r)
+			continue
+		}
+		for _, cluster := range users {
+			with := *r
+			with.Cluster = cluster
+			linked = append(linked, &with)
+		}
+	}
+	return linked
+}
+
+// RoutedName returns the name of the only cluster whose assignment has a name. A name that a route or a cluster has stays as it is.
+func (s *Scope) RoutedName(ctx context.Context, name string) string {
+	files := s.Loaded
+	if info, err := os.Stat(s.Paths[0]); s.IsSingle && err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		files = s.Workspace.Load(ctx, s.Inputs)
+	}
+
+	var users []string
+	for _, f := range files {
+		if f.Err != nil || len(RouteSplits(s.Workspace.Editable(f).File, name)) > 0 {
+			return name
+		}
+		for _, r := range f.Resources {
+			if r.Cluster != nil && allowsName(name, r) {
+				users = append(users, r.Cluster.Message.GetName())
+			}
+		}
+	}
+
+	if len(slices.Compact(users)) != 1 {
+		return name
+	}
+	return users[0]
+}
+
+// Neighbours returns the files around the chosen ones, which may have their clusters.
+func (s *Scope) Neighbours(ctx context.Context, chosen []*input.File) workspace.Neighbourhood {
+	if len(chosen) == 1 && chosen[0].Named {
+		return s.Workspace.Neighbours(ctx, chosen[0].Name)
+	}
+	return s.Workspace.Referrers(ctx, fileNames(chosen)...) // the files of a directory are already paired by name
+}
+
+// ContextNotes names the files that supply clusters although the path does not include them.
+func (s *Scope) ContextNotes(f *File) (notes diag.Notes) {
+	for _, r := range f.Resources {
+		if !f.HasNeighbours || r.Cluster == nil || !r.Cluster.FromFlag {
+			continue
+		}
+		isSource := func(in *input.File) bool { return workspace.AbsPath(in.Name) == workspace.AbsPath(r.Cluster.File) }
+		if !slices.ContainsFunc(s.Inputs, isSource) {
+			notes.Add(diag.Note{Code: "cluster-context", Text: workspace.ContextNote(r.Cluster.File)})
+		}
+	}
+	return notes
+}
