@@ -1,12 +1,9 @@
 package cli
 
 import (
-	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
-
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // canAdd reports whether the command has a flag, and would accept it beside those of this run.
@@ -43,18 +40,4 @@ func flagsExcluding(command, name string) []string {
 		return []string{"all"}
 	}
 	return nil
-}
-
-// reportWriter returns the writer of a validation. Its summary advises --fix only if the run could have that flag.
-func (o *validateOptions) reportWriter(v *render.Validation) func(io.Writer, string, render.Options) error {
-	return func(w io.Writer, format string, options render.Options) error {
-		shown := *v
-		if hasFixesAsData := format == "json" || format == "sarif"; !o.canFix && !hasFixesAsData {
-			shown.Findings = slices.Clone(v.Findings)
-			for i := range shown.Findings {
-				shown.Findings[i].Fix = nil
-			}
-		}
-		return withOrigins(&shown, o.rendered)(w, format, options)
-	}
 }

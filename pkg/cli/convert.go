@@ -101,7 +101,7 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 		return err
 	}
 	defer unlock()
-	in, err := readConversion(cmd.Context(), env, o, args)
+	in, err := readConversion(cmd, env, o, args)
 	if err != nil {
 		return err
 	}
@@ -135,8 +135,9 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 }
 
 // readConversion reads the files of the arguments.
-func readConversion(ctx context.Context, env *Env, o *convertOptions, args []string) ([]convert.Input, error) {
-	ws, err := workspace.Open(ctx, o.flagConfig(env))
+func readConversion(cmd *cobra.Command, env *Env, o *convertOptions, args []string) ([]convert.Input, error) {
+	ctx := cmd.Context()
+	ws, err := workspace.Open(ctx, o.openFiles(cmd, env).flagConfig())
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -33,13 +32,12 @@ type diffOptions struct {
 	name, policy, scope string
 	outputs             []target
 	localityWeighted    bool
-
-	base     string
-	revision *gittree.Tree // of base
+	base                string
 }
 
 func newDiffCmd(env *Env) *cobra.Command {
 	var o diffOptions
+	var base *gittree.Tree // nil without --base
 	cmd := &cobra.Command{
 		Use:   "diff {OLD NEW | --base REV [PATH...]}",
 		Short: "Compare two versions of a configuration, and their traffic",
@@ -73,21 +71,22 @@ than doubles the load of a host.`,
 			}
 			return o.checkSides(args)
 		}),
-		PreRunE: func(cmd *cobra.Command, _ []string) error { // before the settings are read
+		PreRunE: func(cmd *cobra.Command, _ []string) (err error) { // before the settings are read
 			if o.base == "" {
 				return nil
 			}
-			return o.openRevision(cmd, env)
+			base, err = o.openRevision(cmd, env)
+			return err
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if o.revision != nil {
-				defer func() { _ = o.revision.Close() }() // it only reads
+			if base != nil {
+				defer func() { _ = base.Close() }() // it only reads
 			}
-			run, err := o.resolveRun(cmd, env, args)
+			run, err := o.resolveRun(cmd, env, base, args)
 			if err != nil {
 				return err
 			}
-			return o.outcome.exit(runDiff(cmd.Context(), env, run))
+			return run.outcome.exit(runDiff(cmd.Context(), env, run))
 		},
 	}
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")
@@ -118,47 +117,54 @@ than doubles the load of a host.`,
 // diffRun is a diff whose flags have been resolved.
 type diffRun struct {
 	*diffOptions
-	sides      [2]diffSide
-	submodules []string
-	checkout   *impact.Checkout // nil without --base
-	shared     *simulate.Options
-	render     func(target) render.Options
+	*comparison
+	acceptances acceptances
+	outcome     *runOutcome
+	shared      *simulate.Options
+	render      func(target) render.Options
 	// localityMode is the value of --locality-weighted, or nil.
 	localityMode *bool
 }
 
-func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*diffRun, error) {
-	r := &diffRun{diffOptions: o, render: renderOptions(cmd, env)}
-	if err := o.addProjectAcceptances(cmd, env); err != nil {
-		return nil, err
-	}
-	if err := o.resolveWorkload(cmd, istio.AllZones); err != nil {
-		return nil, err
-	}
-	if o.base == "" {
-		args = withoutQueries(args)
-		o.readSources(cmd, env, nil, args)
-	}
-	c, err := o.projectConfig(cmd, env)
+func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, base *gittree.Tree, args []string) (*diffRun, error) {
+	accepted, err := o.resolveAcceptances(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	if o.base == "" {
-		r.sides, err = r.argumentSides(cmd.Context(), c, args)
-	} else {
-		err = r.resolveRevision(cmd.Context(), c, args)
-	}
+	compared, err := o.resolveSides(cmd, env, base, args)
 	if err != nil {
 		return nil, err
 	}
-	if r.shared, err = o.simulation(cmd, env); err != nil {
+	shared, err := o.simulation(cmd, env, compared.inputs)
+	if err != nil {
 		return nil, err
 	}
-	o.omitNodeLocality(r.shared)
+	compared.inputs.omitNodeLocality(shared)
+
+	var localityMode *bool
 	if cmd.Flags().Changed("locality-weighted") {
-		r.localityMode = &o.localityWeighted
+		localityMode = &o.localityWeighted
 	}
-	return r, nil
+	return &diffRun{
+		diffOptions: o, comparison: compared, acceptances: accepted, outcome: compared.inputs.newOutcome(),
+		shared: shared, render: renderOptions(cmd, env), localityMode: localityMode,
+	}, nil
+}
+
+// resolveSides opens the inputs and divides them into the two sides.
+func (o *diffOptions) resolveSides(cmd *cobra.Command, env *Env, base *gittree.Tree, args []string) (*comparison, error) {
+	mesh, err := o.resolveWorkload(cmd, istio.AllZones)
+	if err != nil {
+		return nil, err
+	}
+	if base != nil {
+		set := o.openInputs(cmd, env, inputRequest{filesOnly: true, istio: mesh})
+		return o.revisionSides(cmd.Context(), set, base, args)
+	}
+
+	args = withoutQueries(args)
+	set := o.openInputs(cmd, env, inputRequest{singles: args, istio: mesh})
+	return o.argumentSides(cmd.Context(), set, args)
 }
 
 // assignmentOptions lets a cluster decide its own locality mode, because overriding it would hide a change of the mode.
@@ -176,7 +182,7 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 		return err
 	}
 	all := slices.Concat(before.Assignments, after.Assignments)
-	if err := overInput(r.outputs, r.inputs(before, after)); err != nil {
+	if err := overInput(r.outputs, r.inputFiles(before, after)); err != nil {
 		return err
 	}
 	if err := r.checkName(all); err != nil {
@@ -193,7 +199,7 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	}
 	progress := newProgress(env, "comparing")
 	report, err := impact.CompareAll(before, after, impact.Options{
-		Name: r.name, Profile: r.profile.resolve(env.clientGetenv()), Progress: progress.set, Routing: r.routeOptions(*r.shared, all),
+		Name: r.name, Profile: r.inputs.profile().resolve(env.clientGetenv()), Progress: progress.set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout,
@@ -204,7 +210,7 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report, r.outcome.isComplete()), env.scope.Relative
+	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.isComplete()), env.scope.Relative
 	r.outcome.Failure, r.outcome.isQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {
@@ -235,6 +241,21 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	return nil
 }
 
+// meshNotes describe the translation of both sides, and name the objects that were not translated. For --base, those are named only
+// if something that was not evaluated has changed.
+func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) diag.Notes {
+	notes := slices.DeleteFunc(slices.Clone(before.Mesh.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
+	notes = append(notes, after.Mesh.Notes...)
+	if r.base == "" {
+		return append(notes, after.Mesh.Unevaluated.Notes(r.workloadCommand("diff", []string{r.sides[0].name, r.sides[1].name}))...)
+	}
+	if slices.ContainsFunc(report.Results, (*impact.Result).ChangesMeshObjects) {
+		command := r.workloadCommand("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
+		return append(notes, after.Mesh.Unevaluated.Notes(command)...)
+	}
+	return notes
+}
+
 // diffFailure says why a comparison fails, or returns "". A mere difference is an ordinary answer, and therefore quiet.
 func diffFailure(d *render.Diff) (failure string, isQuiet bool) {
 	switch {
@@ -252,18 +273,8 @@ func diffFailure(d *render.Diff) (failure string, isQuiet bool) {
 	return "the two sides differ", true
 }
 
-// withFullJSON writes JSON from the diff that has every note, and leaves the other formats to write.
-func withFullJSON(full *render.Diff, write func(io.Writer, string, render.Options) error) func(io.Writer, string, render.Options) error {
-	return func(w io.Writer, format string, o render.Options) error {
-		if format == "json" {
-			return full.Write(w, format, o)
-		}
-		return write(w, format, o)
-	}
-}
-
-// inputs returns the files that a report must not overwrite.
-func (r *diffRun) inputs(sides ...impact.Side) []string {
+// inputFiles returns the files that a report must not overwrite.
+func (r *diffRun) inputFiles(sides ...impact.Side) []string {
 	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.clusterFile, r.localCluster})
 	for _, side := range sides {
 		for _, f := range side.Files {
@@ -312,12 +323,12 @@ func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assig
 }
 
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
-func (o *diffOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
+func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, set *inputSet) (*simulate.Options, error) {
 	for _, r := range o.runtime {
 		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
 		}
 	}
 	shared := &simulate.Options{Policy: o.policy, Advice: adviceFor(cmd), Cache: &simulate.Cache{}}
-	return shared, o.describeCaller(cmd.Context(), o.flagConfig(env), shared)
+	return shared, o.describeCaller(cmd.Context(), set.flagConfig(), shared)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -11,43 +12,52 @@ import (
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
-// resolveRevision makes the base revision and the working tree the sides of the run.
-func (r *diffRun) resolveRevision(ctx context.Context, c workspace.Config, paths []string) error {
-	sides, err := revision.Resolve(ctx, revision.Options{
-		Base: r.revision, BaseName: r.base, Paths: paths,
-		Config: c, EnvFiles: r.variables.envFiles, Overrides: r.variables.vars,
-		Commands: r.commands, DelayExit: delayExit,
-	})
-	if errors.As(err, new(revision.NotFileError)) {
-		return usageError(err)
-	}
+// revisionSides compares the base revision with the working tree.
+func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gittree.Tree, paths []string) (*comparison, error) {
+	c, err := set.projectConfig()
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	r.sides[0] = diffSide{Side: sides.Old, name: r.base, whole: true}
-	r.sides[1] = diffSide{Side: sides.New, name: "working tree", whole: true}
-	r.submodules = sides.Submodules
-	r.checkout = &impact.Checkout{Checkout: sides.Checkout, Gated: r.gated(), KeepTemplates: r.gateMode() == impact.LimitOnly}
-	return nil
+	sides, err := revision.Resolve(ctx, revision.Options{
+		Base: base, BaseName: o.base, Paths: paths,
+		Config: c, EnvFiles: o.variables.envFiles, Overrides: o.variables.vars,
+		Commands: slices.Clone(o.commands), DelayExit: delayExit,
+	})
+	if errors.As(err, new(revision.NotFileError)) {
+		return nil, usageError(err)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	return &comparison{
+		inputs: set,
+		sides: [2]diffSide{
+			{Side: sides.Old, name: o.base, whole: true},
+			{Side: sides.New, name: "working tree", whole: true},
+		},
+		revision:   base,
+		submodules: sides.Submodules,
+		checkout:   &impact.Checkout{Checkout: sides.Checkout, Gated: o.gated(), KeepTemplates: o.gateMode() == impact.LimitOnly},
+	}, nil
 }
 
 // openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or
 // exclude its own files.
-func (o *diffOptions) openRevision(cmd *cobra.Command, env *Env) (err error) {
-	o.revision, err = gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin))
+func (o *diffOptions) openRevision(cmd *cobra.Command, env *Env) (*gittree.Tree, error) {
+	base, err := gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin))
 	if err != nil {
-		return fmt.Errorf("--base: %w", err)
+		return nil, fmt.Errorf("--base: %w", err)
 	}
 
 	env.projectConfig = sync.OnceValues(func() (*config.File, error) {
 		known := config.Known{Rules: ruleIDs(), Flags: projectFlags(cmd.Root()), PathFlags: pathFlags()}
-		return revision.Project(cmd.Context(), o.revision, o.base, known)
+		return revision.Project(cmd.Context(), base, o.base, known)
 	})
-	return nil
+	return base, nil
 }

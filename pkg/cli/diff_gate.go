@@ -16,7 +16,6 @@ type gateOptions struct {
 	maxShift percentFlag
 	maxLoad  loadFlag
 	accepted []impact.Acceptance
-	explicit []impact.Acceptance // those of accepted that are on the command line
 }
 
 func (o *gateOptions) bind(cmd *cobra.Command) {
@@ -38,36 +37,43 @@ func (o *gateOptions) gateMode() impact.Mode {
 	return impact.Mode(o.mode)
 }
 
-// addProjectAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
-func (o *gateOptions) addProjectAcceptances(cmd *cobra.Command, env *Env) error {
+// acceptances are the approved reasons of a run.
+type acceptances struct {
+	all      []impact.Acceptance
+	explicit []impact.Acceptance // those that are on the command line
+}
+
+// resolveAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
+func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *Env) (acceptances, error) {
 	if !o.gated() {
-		return refuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
+		return acceptances{}, refuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
 	}
 	if !isExplicit(cmd.Flags().Lookup("accept")) {
-		return nil
+		return acceptances{all: o.accepted}, nil
 	}
-	o.explicit = slices.Clone(o.accepted)
+
 	project, err := env.projectConfig()
 	if err != nil {
-		return usageError(err)
+		return acceptances{}, usageError(err)
 	}
+	all := slices.Clone(o.accepted)
 	setting, _ := project.Flag("accept")
 	for _, text := range setting.Values {
 		a, err := impact.ParseAcceptance(text)
 		if err != nil {
-			return flagValueError(setting.Where, text, err)
+			return acceptances{}, flagValueError(setting.Where, text, err)
 		}
-		o.accepted = append(o.accepted, a)
+		all = append(all, a)
 	}
-	return nil
+	return acceptances{all: all, explicit: o.accepted}, nil
 }
 
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *Env, report *impact.Report, isComplete bool) *impact.Verdict {
+func (o *gateOptions) judge(env *Env, report *impact.Report, accepted acceptances, isComplete bool) *impact.Verdict {
 	if !o.gated() {
 		return nil
 	}
-	policy := impact.Policy{Mode: o.gateMode(), Accepted: o.accepted, Incomplete: !isComplete}
+	policy := impact.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete}
 	if o.maxShift.set {
 		policy.MaxShift = &o.maxShift.fraction
 	}
@@ -75,7 +81,7 @@ func (o *gateOptions) judge(env *Env, report *impact.Report, isComplete bool) *i
 		policy.MaxLoad = &o.maxLoad.factor
 	}
 	v := report.Gate(policy)
-	for _, a := range o.explicit {
+	for _, a := range accepted.explicit {
 		if v.Level != impact.Pass && !v.Uses(a) {
 			_, _ = fmt.Fprintf(env.Stderr, "note: --accept %s matches no reason\n", escape.Line(a.Text))
 		}

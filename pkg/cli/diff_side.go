@@ -9,8 +9,10 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
@@ -19,6 +21,75 @@ type diffSide struct {
 	revision.Side
 	name  string
 	whole bool // see impact.Side
+}
+
+// comparison says what a run compares.
+type comparison struct {
+	inputs *inputSet
+	sides  [2]diffSide
+
+	// The rest is empty without --base.
+	revision   *gittree.Tree
+	submodules []string
+	checkout   *impact.Checkout
+}
+
+// checkSides checks the number of sides of a diff without --base. Renderings stand for those that no argument names.
+func (o *diffOptions) checkSides(args []string) error {
+	sides := len(args)
+	if sides < 2 {
+		sides += len(o.commands)
+	}
+
+	switch {
+	case sides != 2:
+		return errors.New("needs two sides, OLD and NEW, or --base REV")
+	case len(args) == 2 && args[0] == "-" && args[1] == "-":
+		return errors.New("only one side can be standard input")
+	}
+	return nil
+}
+
+// argumentSides returns the sides of a diff without --base. For two directories, the commands run in each.
+func (o *diffOptions) argumentSides(ctx context.Context, set *inputSet, args []string) (*comparison, error) {
+	c, err := set.projectConfig()
+	if err != nil {
+		return nil, err
+	}
+	if len(args) < 2 {
+		return renderedSides(set, c, args)
+	}
+
+	sides := pathSides(c, args)
+	if len(o.commands) == 0 {
+		return &comparison{inputs: set, sides: sides}, nil
+	}
+	if !sides[0].whole || !sides[1].whole {
+		return nil, usagef("--render: needs --base, two directories to run in, or fewer than two other sides")
+	}
+
+	sites := [2]rendering.Site{o.siteIn(args[0]), o.siteIn(args[1])}
+	if err := revision.Render(ctx, slices.Clone(o.commands), sites, &sides[0].Side, &sides[1].Side); err != nil {
+		return nil, err
+	}
+	return &comparison{inputs: set, sides: sides}, nil
+}
+
+// renderedSides returns the sides for fewer than two arguments. The outputs of the commands stand for the missing ones.
+func renderedSides(set *inputSet, c workspace.Config, args []string) (*comparison, error) {
+	set, err := set.withRenderings()
+	if err != nil {
+		return nil, err
+	}
+
+	sides := pathSides(c, slices.Concat(args, set.rendered.Names()))
+	for i := range sides {
+		if out := set.rendered.Named(sides[i].name); out != nil {
+			sides[i].Config.Renderings = rendering.Outputs{out}
+			sides[i].whole = true
+		}
+	}
+	return &comparison{inputs: set, sides: sides}, nil
 }
 
 // pathSides returns the sides for two arguments. Each looks for referenced files in its own directory first.
@@ -79,7 +150,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 // loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison
 // of less than everything could not say that it rests on a sample.
 func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (side impact.Side, err error) {
-	if len(r.liveInputs) == 0 && r.scope == scopeAll && r.name == "" {
+	if len(r.inputs.live) == 0 && r.scope == scopeAll && r.name == "" {
 		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
 	side.Path = s.name
@@ -88,7 +159,7 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 	if side.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
 		return side, err
 	}
-	if in := r.liveInputs[s.name]; in != nil {
+	if in := r.inputs.live[s.name]; in != nil {
 		side.Live = in.Ref
 		side.HasNoListeners = in.fetched != nil && !in.grpc && in.fetched.HasNoListeners()
 	}

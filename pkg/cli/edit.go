@@ -170,7 +170,8 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 
 // newEditRequest finds the files at the paths, and reads those that describe the client.
 func newEditRequest(cmd *cobra.Command, env *Env, o *editOptions, paths []string) (*editRequest, error) {
-	ws, err := o.openWorkspace(cmd, env)
+	set := o.openFiles(cmd, env)
+	ws, err := set.openWorkspace()
 	if err != nil {
 		return nil, err
 	}
@@ -178,7 +179,7 @@ func newEditRequest(cmd *cobra.Command, env *Env, o *editOptions, paths []string
 	if err != nil {
 		return nil, err
 	}
-	simulation, err := o.whatIf.simulation(cmd, env, o.flagConfig(env))
+	simulation, err := o.whatIf.simulation(cmd, env, set.flagConfig())
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -21,37 +20,37 @@ import (
 
 // readBareAddresses reads the sources without a scheme, except those that are endpoints of the inputs named by known.
 // The user probably asks about such an endpoint, and it must not receive requests that are meant for a proxy.
-func (o *sourceOptions) readBareAddresses(cmd *cobra.Command, env *Env, bare []*source.Source, known []string) {
+func (set *inputSet) readBareAddresses(bare []*source.Source, known []string) {
 	// The first may be the proxy that has the others as endpoints.
 	for _, group := range [][]*source.Source{bare[:1], bare[1:]} {
 		if len(group) > 0 && len(known) > 0 {
-			assignments := o.readableAssignments(cmd, env, known)
+			assignments := set.readableAssignments(known)
 			for _, s := range group {
-				if err := endpointAsSource(cmd, s, assignments); err != nil {
+				if err := endpointAsSource(set.cmd, s, assignments); err != nil {
 					s.Err = err
 				}
 			}
 		}
-		o.readLive(cmd, env, group)
+		set.readLive(group)
 		known = append(known, bare[0].Name)
 	}
 }
 
 // probeServers reads the control planes that come before a bare address, which may then be one of their endpoints, and returns
 // their names. It does not wait long, because a server may answer only the proxy's node, which is not known yet.
-func (o *sourceOptions) probeServers(cmd *cobra.Command, env *Env, servers []*source.Source) (names []string) {
-	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
+func (set *inputSet) probeServers(servers []*source.Source) (names []string) {
+	ctx, cancel := context.WithTimeout(set.cmd.Context(), 2*time.Second)
 	defer cancel()
-	quiet := *env
+	quiet := *set.env
 	quiet.Stderr = io.Discard // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := o.live.controlPlane(ctx, &quiet, string(source.XDS), s.Ref, false); err != nil { // such as a lockout
+		if _, err := set.connection.controlPlane(ctx, &quiet, string(source.XDS), s.Ref, false); err != nil { // such as a lockout
 			continue
 		}
 		in := &liveInput{Source: s}
-		if o.read(ctx, env, &remarks{cmd: cmd, w: io.Discard}, in) == nil {
+		if set.read(ctx, &remarks{cmd: set.cmd, w: io.Discard}, in) == nil {
 			// What is missing is no error yet, because the server is asked again.
-			o.liveInputs[s.Name] = &liveInput{Source: s, snapshot: in.snapshot, fetched: in.fetched, grpc: in.grpc}
+			set.live[s.Name] = &liveInput{Source: s, snapshot: in.snapshot, fetched: in.fetched, grpc: in.grpc}
 			names = append(names, s.Name)
 		}
 	}
@@ -59,12 +58,12 @@ func (o *sourceOptions) probeServers(cmd *cobra.Command, env *Env, servers []*so
 }
 
 // readableAssignments ignores errors, which the command reports when it loads the same inputs.
-func (o *sourceOptions) readableAssignments(cmd *cobra.Command, env *Env, names []string) []workspace.Assignment {
-	config, err := o.projectConfig(cmd, env)
+func (set *inputSet) readableAssignments(names []string) []workspace.Assignment {
+	config, err := set.projectConfig()
 	if err != nil {
 		return nil
 	}
-	return assignmentsIn(cmd.Context(), config, names)
+	return assignmentsIn(set.cmd.Context(), config, names)
 }
 
 // assignmentsIn returns the assignments of those inputs that can be read.
@@ -138,43 +137,4 @@ func isOwnAdmin(a *workspace.Assignment, address string) bool {
 	hosts := []string{admin.GetSocketAddress().GetAddress(), "127.0.0.1", "::1", "localhost"}
 	isAdmin := func(host string) bool { return address == net.JoinHostPort(host, fmt.Sprint(port)) }
 	return address == admin.GetPipe().GetPath() || slices.ContainsFunc(hosts, isAdmin)
-}
-
-// explainLiveArguments makes a command that reads only files say so when it is given an address.
-func explainLiveArguments(cmd *cobra.Command) {
-	if !slices.Contains([]string{"convert", "edit", "format", "replay", "serve"}, cmd.Name()) {
-		return
-	}
-	run := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		for i, arg := range args {
-			if i > 0 && cmd.Name() == "edit" {
-				break // the verb and its arguments
-			}
-			if err := notAFile(cmd, arg); err != nil {
-				return err
-			}
-		}
-		return run(cmd, args)
-	}
-}
-
-// notAFile returns an error if the argument is an address.
-func notAFile(cmd *cobra.Command, arg string) error {
-	_, isLive := source.Parse(arg)
-	isAddress := isLive || source.IsBareAddress(arg)
-	if _, err := os.Stat(arg); err == nil || !isAddress {
-		return nil
-	}
-
-	arg = source.RedactURL(arg)
-	advice := "save it first with: edsctl fetch %s -o FILE.yaml"
-	if cmd.Name() == "replay" {
-		advice = "record it first with: edsctl watch %s --record FILE"
-	}
-	if !isLive {
-		return hint.With(fmt.Errorf("%s: no such file, and %s reads only files", arg, cmd.Name()),
-			append(source.SchemeHints(arg), fmt.Sprintf(advice, "SOURCE"))...)
-	}
-	return hint.With(fmt.Errorf("%s: %s reads only files", arg, cmd.Name()), fmt.Sprintf(advice, shellQuoted(arg)))
 }

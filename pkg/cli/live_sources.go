@@ -25,13 +25,6 @@ type liveOptions struct {
 	xdsFlags
 	timeout         time.Duration
 	connectionFlags []string // those without effect on files
-	wantsState      bool     // a client without assignments is no error if it says why
-	focus           string   // see source.Client
-	bareAddresses   bool     // see source.Resolver
-	onlyFiles       bool     // no source is live; set by readSources
-	// With holdsServers, control planes are not read, but collected in heldServers.
-	holdsServers bool
-	heldServers  []*source.Source
 }
 
 // bind declares the connection flags, except those to skip and those that the command already has.
@@ -69,6 +62,18 @@ func (o *liveOptions) withServer(args []string) []string {
 	return append(slices.Clip(args), string(source.XDS))
 }
 
+// connectionFor returns the settings with which the sources in args are reached.
+func (o *liveOptions) connectionFor(args []string) xdsFlags {
+	c := o.xdsFlags
+	c.besideControlPlane = slices.ContainsFunc(args, source.IsControlPlane)
+
+	// The command may have declared these flags itself.
+	c.nodeID, _ = o.flags.GetString("node-id")
+	c.nodeCluster, _ = o.flags.GetString("node-cluster")
+	c.nodeLocality, _ = o.flags.GetString("node-locality")
+	return c
+}
+
 // liveInput is the result of reading a source that the workspace cannot read as a file.
 type liveInput struct {
 	*source.Source
@@ -81,41 +86,31 @@ type liveInput struct {
 	unanswered error // says what the snapshot of a control plane lacks
 }
 
-// readSources resolves and reads the arguments for openWorkspace, and returns the names of the sources in args. A k8s://
-// argument stands for all its proxies in args, and for one in singles. A failure counts as that of a file. A gRPC source
-// changes the default of --client.
-func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles []string) (names []string) {
-	ctx, flags := cmd.Context(), cmd.Flags()
-	// The command may have declared these flags itself.
-	o.live.nodeID, _ = flags.GetString("node-id")
-	o.live.nodeCluster, _ = flags.GetString("node-cluster")
-	o.live.nodeLocality, _ = flags.GetString("node-locality")
-
-	o.live.besideControlPlane = slices.ContainsFunc(slices.Concat(args, singles), source.IsControlPlane)
-	resolver := o.live.resolver(env)
-	resolver.BareAddresses = o.live.bareAddresses
-	sources := resolver.Resolve(ctx, args...)
+// readSources resolves the sources of the request, and reads those that it does not hold back.
+func (set *inputSet) readSources() {
+	ctx := set.cmd.Context()
+	resolver := set.connection.resolver(set.env)
+	resolver.BareAddresses = set.request.bareAddresses
+	sources := resolver.Resolve(ctx, set.request.args...)
 	for _, s := range sources {
-		names = append(names, s.Name)
+		set.names = append(set.names, s.Name)
 	}
 	resolver.Pods = source.FirstProxy
-	sources = append(sources, resolver.Resolve(ctx, singles...)...)
+	sources = append(sources, resolver.Resolve(ctx, set.request.singles...)...)
 
-	o.live.onlyFiles = !slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind != source.Path || s.Err != nil })
-	if o.live.onlyFiles {
-		const why = "has no effect without an xds://, admin://, csds:// or k8s:// source"
-		for _, err := range leaves(refuseFlags(flags, why, o.live.connectionFlags...)) {
-			fmt.Fprintf(env.Stderr, "note: %s\n", err)
-		}
+	set.onlyFiles = !slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind != source.Path || s.Err != nil })
+	if set.onlyFiles {
+		set.noteUnusedFlags()
 	}
+
 	var bare, others, leading []*source.Source
 	var otherNames []string
 	for _, s := range sources {
 		switch {
 		case s.Bare:
 			bare = append(bare, s)
-		case s.Kind == source.ControlPlane && o.live.holdsServers:
-			o.live.heldServers = append(o.live.heldServers, s)
+		case s.Kind == source.ControlPlane && set.request.holdsServers:
+			set.heldServers = append(set.heldServers, s)
 			if len(bare) == 0 {
 				leading = append(leading, s)
 			}
@@ -124,23 +119,35 @@ func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles 
 			otherNames = append(otherNames, s.Name)
 		}
 	}
-	o.liveInputs = map[string]*liveInput{}
-	o.readLive(cmd, env, others)
+
+	set.readLive(others)
 	if len(bare) > 0 {
-		o.readBareAddresses(cmd, env, bare, append(otherNames, o.probeServers(cmd, env, leading)...))
+		set.readBareAddresses(bare, append(otherNames, set.probeServers(leading)...))
 	}
-	return names
 }
 
-// readLive adds the sources that are not plain files to liveInputs.
-func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source.Source) {
+// noteUnusedFlags names the connection flags of a run that reads only files.
+func (set *inputSet) noteUnusedFlags() {
+	names := set.options.live.connectionFlags
+	if set.istio != nil { // the translation uses the locality
+		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "node-locality" })
+	}
+
+	const why = "has no effect without an xds://, admin://, csds:// or k8s:// source"
+	for _, err := range leaves(refuseFlags(set.cmd.Flags(), why, names...)) {
+		fmt.Fprintf(set.env.Stderr, "note: %s\n", err)
+	}
+}
+
+// readLive adds the sources that are not plain files to a set that is being built.
+func (set *inputSet) readLive(sources []*source.Source) {
 	inputs := make([]*liveInput, len(sources))
-	done := readingProgress(env, sources)
-	waiting := newProgress(env, "")
+	done := readingProgress(set.env, sources)
+	waiting := newProgress(set.env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
 		if s := sources[i]; s.Kind != source.Path || s.Err != nil || isRecording(s.Name) {
 			in := &liveInput{Source: s}
-			in.err = o.read(cmd.Context(), env, &remarks{cmd: cmd, w: &in.notes, progress: waiting}, in)
+			in.err = set.read(set.cmd.Context(), &remarks{cmd: set.cmd, w: &in.notes, progress: waiting}, in)
 			inputs[i] = in
 		}
 	})
@@ -149,21 +156,23 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source
 		if in == nil {
 			continue
 		}
-		o.liveInputs[in.Name] = in
-		o.outcome.addGaps(in.unanswered)
-		fmt.Fprint(env.Stderr, in.notes.String())
-		if in.grpc && !cmd.Flags().Changed("client") {
-			o.client = diag.GRPC.String()
+		set.live[in.Name] = in
+		if in.unanswered != nil {
+			set.gaps = append(set.gaps, in.unanswered)
+		}
+		fmt.Fprint(set.env.Stderr, in.notes.String())
+		if in.grpc && !set.cmd.Flags().Changed("client") {
+			set.client = diag.GRPC.String()
 		}
 	}
 }
 
 // addLiveInputs hands the results of readLive to a workspace.
-func (o *sourceOptions) addLiveInputs(c *workspace.Config) {
+func (set *inputSet) addLiveInputs(c *workspace.Config) {
 	c.External = map[string]func() (*eds.File, error){}
-	c.Subject = o.live.focus
+	c.Subject = set.request.focus
 	c.Documents = map[string][]byte{}
-	for name, in := range o.liveInputs {
+	for name, in := range set.live {
 		switch {
 		case in.err != nil:
 			c.External[name] = func() (*eds.File, error) { return nil, in.err }
@@ -176,15 +185,15 @@ func (o *sourceOptions) addLiveInputs(c *workspace.Config) {
 	}
 }
 
-func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *liveInput) (err error) {
+func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err error) {
 	say.notesAbout(in.Arg, in.Notes)
 	if in.Err != nil {
 		return in.Err
 	}
 
-	flags := o.live.xdsFlags
+	flags := set.connection
 	if in.Kind == source.Unidentified {
-		if err := o.live.identifySource(ctx, env, say, &flags, in.Source); err != nil {
+		if err := set.identifySource(ctx, say, &flags, in.Source); err != nil {
 			return err
 		}
 	}
@@ -196,15 +205,15 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 		say.notesAbout(in.Arg, notes)
 		return err
 	case source.ControlPlane:
-		err = o.readServer(ctx, env, say, flags, in)
+		err = set.readServer(ctx, say, flags, in)
 	case source.Running:
-		err = o.live.readClient(ctx, say, in)
-		if err == nil && o.live.wantsState && len(in.Client.State().Facts) > 0 {
+		err = set.readClient(ctx, say, in)
+		if err == nil && set.request.wantsState && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
-		if !o.live.holdsServers && flags.fallBackToREST(&in.Ref, in.Client) {
+		if !set.request.holdsServers && flags.fallBackToREST(&in.Ref, in.Client) {
 			in.Kind, in.Client = source.ControlPlane, nil
-			err = o.readServer(ctx, env, say, flags, in)
+			err = set.readServer(ctx, say, flags, in)
 		}
 	case source.Path:
 		in.snapshot, err = readRecording(in.Name)
@@ -217,30 +226,30 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 }
 
 // identifySource makes an address without a scheme a control plane or a running Envoy. Its name stays as it was given.
-func (o *liveOptions) identifySource(ctx context.Context, env *Env, say *remarks, flags *xdsFlags, s *source.Source) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+func (set *inputSet) identifySource(ctx context.Context, say *remarks, flags *xdsFlags, s *source.Source) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
-	if s.Ref, err = flags.identify(ctx, env, say, s.Ref); err != nil {
+	if s.Ref, err = flags.identify(ctx, set.env, say, s.Ref); err != nil {
 		return err
 	}
 	s.Kind = source.ControlPlane
 	if s.Scheme == source.Admin {
-		proxy := flags.resolver(env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
+		proxy := flags.resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
 		s.Kind, s.Client = source.Running, proxy.Client
 		return proxy.Err
 	}
 	return nil
 }
 
-func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, given xdsFlags, in *liveInput) error {
-	ctx, cancel := context.WithTimeout(ctx, o.live.timeout)
+func (set *inputSet) readServer(ctx context.Context, say *remarks, given xdsFlags, in *liveInput) error {
+	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
 
 	flags, err := given.forServer(string(source.XDS), in.Ref)
 	if err != nil {
 		return err
 	}
-	sub, err := flags.subscription(ctx, env, say, in.Names, true)
+	sub, err := flags.subscription(ctx, set.env, say, in.Names, true)
 	if err != nil {
 		return err
 	}
@@ -250,14 +259,14 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 		sub.OnWait = say.progress.note
 	}
 
-	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
+	check := (&xdsCheck{profile: *set.profile(), clientFlag: flags.flags.Lookup("client")}).newChecker(set.env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
 		say.event(ev)
 		return check.Event(ev)
 	})
 
-	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched, o.live.timeout, err)
+	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched, set.options.live.timeout, err)
 	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
 		err = hint.With(err, append([]string{"likely cause: " + in.fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
 	}
@@ -268,15 +277,15 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	in.unanswered = err
 	in.snapshot = in.fetched.Snapshot
 	say.notesAbout("", sub.Skipped(in.fetched, true))
-	if o.clusterFile == "" {
+	if set.options.clusterFile == "" {
 		say.noCluster(in.snapshot.WithoutCluster()...)
 	}
 	return nil
 }
 
 // unreadTypes names the types of resources that the servers did not supply.
-func (o *sourceOptions) unreadTypes() (nouns []string) {
-	for _, in := range o.liveInputs {
+func (set *inputSet) unreadTypes() (nouns []string) {
+	for _, in := range set.live {
 		if in.snapshot != nil && !in.snapshot.Loading.AssignmentsOnly {
 			nouns = append(nouns, in.snapshot.UnreadTypes()...)
 		}
@@ -286,33 +295,21 @@ func (o *sourceOptions) unreadTypes() (nouns []string) {
 }
 
 // readClient reads an Envoy or a gRPC process.
-func (o *liveOptions) readClient(ctx context.Context, say *remarks, in *liveInput) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+func (set *inputSet) readClient(ctx context.Context, say *remarks, in *liveInput) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
 	c := in.Client
 	in.grpc = c.Kind == diag.GRPC
-	if o.focus != "" {
-		c.Focus = []string{o.focus}
+	if set.request.focus != "" {
+		c.Focus = []string{set.request.focus}
 	}
 	in.snapshot, err = c.ReadWithState(ctx)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if set := in.snapshot.Served; set != nil && o.wantsState {
-		set.Missing = nil // the client's state has the same facts, with their evidence
+	if served := in.snapshot.Served; served != nil && set.request.wantsState {
+		served.Missing = nil // the client's state has the same facts, with their evidence
 	}
 	say.clientState(in.snapshot)
 	return c.MissingError(render.OneLine(in.Name), in.snapshot.Missing(c.Names))
-}
-
-// notesAbout prints notes, each after the argument that it is about unless that is empty. Routine ones need -v.
-func (r *remarks) notesAbout(arg string, notes diag.Notes) {
-	verbose, _ := r.cmd.Flags().GetCount("verbose") // r.verbose is set only where -v also logs requests
-	for _, note := range notes {
-		if note.Routine && verbose == 0 {
-			continue
-		}
-		note.File = arg
-		r.note(note.Format(adviceFor(r.cmd)))
-	}
 }

@@ -76,7 +76,7 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	show := &serveLog{env: env, format: o.output, options: render.Options{Color: useColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
-	config := reload.Config{Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.SetPartial}
+	config := reload.Config{Workspace: o.openFiles(cmd, env).flagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
 	if config.AsDocumented, err = o.documentedFiles(cmd, env); err != nil {
 		return err
 	}

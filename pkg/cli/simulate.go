@@ -35,6 +35,10 @@ type simulateOptions struct {
 	capacity     float64
 	maxFailed    optionalPercentFlag
 	assertions   []string
+
+	inputs  *inputSet
+	gaps    inputGaps
+	outcome *runOutcome
 }
 
 func newSimulateCmd(env *Env) *cobra.Command {
@@ -89,21 +93,24 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 			if len(args) == 0 && len(o.callerFiles) == 0 {
 				args = env.assumeDirectory()
 			}
-			if err := o.resolveCallers(cmd); err != nil {
-				return err
-			}
-			if !o.usesRoutes() {
-				o.live.focus = o.name
-			}
-			args = o.readSources(cmd, env, args, o.callerPaths())
-			if err := o.checkHeader(&o.live); err != nil {
-				return err
-			}
-			args, err := o.addRenderings(cmd.Context(), args)
+			mesh, err := o.resolveCallers(cmd)
 			if err != nil {
 				return err
 			}
-			err = runSimulate(cmd, env, &o, args)
+			request := inputRequest{args: args, singles: o.callerPaths(), istio: mesh}
+			if !o.usesRoutes() {
+				request.focus = o.name
+			}
+			set := o.openInputs(cmd, env, request)
+			if err := o.checkHeader(cmd.Flags(), set.onlyFiles); err != nil {
+				return err
+			}
+			o.inputs, err = set.withRenderings()
+			if err != nil {
+				return err
+			}
+			o.outcome = o.inputs.newOutcome()
+			err = runSimulate(cmd, env, &o, o.inputs.names)
 			o.listSkipped(env, o.gaps.skipped)
 			o.gaps.printNotes(env, adviceFor(cmd))
 			return o.outcome.exit(err)
@@ -161,7 +168,7 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	if err != nil {
 		return err
 	}
-	o.omitNodeLocality(options)
+	o.inputs.omitNodeLocality(options)
 	if o.compare && !scenario.HasWhatIfs(options) {
 		return hint.With(usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
 	}
@@ -197,7 +204,7 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
 func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	inv, err := o.loadInventory(cmd, env, paths)
+	inv, err := o.inputs.loadInventory(paths, &o.gaps, o.outcome)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -232,16 +239,4 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 		}
 	}
 	return subjects, in, nil
-}
-
-// renderOptions returns the options for each target. Only a terminal gets colour and bars.
-func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
-	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
-	verbose, _ := cmd.Flags().GetCount("verbose")
-	return func(t target) render.Options {
-		return render.Options{
-			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
-			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: env.widthOf(t),
-		}
-	}
 }

@@ -59,7 +59,7 @@ func (o *fleetOptions) callerPaths() []string {
 
 // loadFleets is like loadSubjects, but each subject sums over all callers.
 func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if o.istio != nil {
+	if o.inputs.istio != nil {
 		return o.loadSidecarFleets(cmd, env, shared, paths)
 	}
 	files := o.callerFiles
@@ -86,7 +86,7 @@ func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simul
 
 // proxyFiles treats the inputs as callers if they are running proxies, dumps or bootstraps in at least two localities.
 func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []string) []callerFile {
-	config, err := o.projectConfig(cmd, env)
+	config, err := o.inputs.projectConfig()
 	if err != nil { // like the errors below, reported when the paths are loaded together
 		return nil
 	}
@@ -99,7 +99,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 	var names []string
 	for _, input := range inputs {
 		path := input.Name
-		if info, err := os.Stat(path); o.liveInputs[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
+		if info, err := os.Stat(path); o.inputs.live[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
 			return nil
 		}
 		names = append(names, path)
@@ -111,8 +111,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 		for _, page := range group {
 			pages = append(pages, names[page.Index])
 		}
-		probe := o.sourceOptions // a copy, so that notes about the input are not collected twice
-		in, err := probe.loadAssignments(cmd, env, "", pages)
+		in, err := o.inputs.loadAssignments("", pages)
 		if err != nil {
 			return nil
 		}

@@ -44,20 +44,21 @@ func (g *inputGaps) printNotes(env *Env, advice diag.Advice) {
 	}
 }
 
-// loadInventory reads the paths. An unreadable file does not hide the others: its error goes to o.outcome.
-func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []string) (*workspace.Inventory, error) {
-	ws, err := o.openWorkspace(cmd, env)
+// loadInventory reads the paths. An unreadable file does not hide the others: its error goes to result, and notes go to gaps.
+func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *runOutcome) (*workspace.Inventory, error) {
+	cmd := set.cmd
+	ws, err := set.openWorkspace()
 	if err != nil {
 		return nil, err
 	}
 	inv, err := ws.Inventory(cmd.Context(), args)
-	if o.istio == nil { // gateways have no part in a sidecar's requests
-		o.gaps.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller(o.workloadCommand(cmd.Name(), args))...)
+	if set.istio == nil { // gateways have no part in a sidecar's requests
+		gaps.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller(set.options.workloadCommand(cmd.Name(), args))...)
 	}
 	if err != nil && len(inv.Assignments) == 0 {
 		for _, note := range inv.Notes {
 			if obstacle.IsRejection(note) {
-				o.gaps.addNotes(note)
+				gaps.addNotes(note)
 			}
 		}
 		return nil, err
@@ -65,18 +66,20 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 	if len(inv.Templates) > 0 && len(inv.Assignments) == 0 && len(inv.Proxies()) == 0 {
 		return nil, hint.With(fmt.Errorf("%s: no assignment found outside templates", cmd.Name()), inv.Notes.Format(adviceFor(cmd))...)
 	}
-	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), append(o.gaps.skipped, inv.Skipped...)}
-	o.outcome.addGaps(err)
+	gaps.notes = append(gaps.notes, inv.Notes...)
+	gaps.skipped = append(gaps.skipped, inv.Skipped...)
+	result.addGaps(err)
 	return inv, nil
 }
 
 // loadAssignments reads the assignments that the arguments name, or those with one name. Finding none is an error.
-func (o *sourceOptions) loadAssignments(cmd *cobra.Command, env *Env, name string, args []string) ([]workspace.Assignment, error) {
-	inv, err := o.loadInventory(cmd, env, args)
+// It collects no notes or gaps, so a command can look at inputs before it loads them.
+func (set *inputSet) loadAssignments(name string, args []string) ([]workspace.Assignment, error) {
+	inv, err := set.loadInventory(args, &inputGaps{}, &runOutcome{})
 	if err != nil {
 		return nil, err
 	}
-	return named(cmd, inv.Assignments, name, args)
+	return named(set.cmd, inv.Assignments, name, args)
 }
 
 // named keeps the assignments with a name; all when it is empty.
@@ -109,4 +112,10 @@ func loadFile(ctx context.Context, c workspace.Config, name string) ([]workspace
 		return nil, err
 	}
 	return ws.Assignments(ctx, []string{name})
+}
+
+// noneFound tells that a command found no assignment, and what that is.
+func noneFound(command, where string) error {
+	return hint.With(fmt.Errorf("%s: no assignment found in %s", command, where),
+		"an assignment is a ClusterLoadAssignment: alone, in a cluster's load_assignment, or in a discovery response")
 }

@@ -32,7 +32,7 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 		}
 		out.HashKeys = slices.Concat(o.hashKeys, keys)
 	}
-	return out, o.describeCaller(cmd.Context(), o.flagConfig(env), out)
+	return out, o.describeCaller(cmd.Context(), o.inputs.flagConfig(), out)
 }
 
 // withDocumentedOverride gives as-documented in a file's override the full meaning that the flag has in simulate.

@@ -13,24 +13,25 @@ import (
 )
 
 // resolveCallers is resolveWorkload with one sidecar for each caller of a fleet.
-func (o *simulateOptions) resolveCallers(cmd *cobra.Command) error {
+func (o *simulateOptions) resolveCallers(cmd *cobra.Command) (*istio.Options, error) {
 	if len(o.workloads) > 1 {
-		return usagef("--workload: simulate answers for one caller")
+		return nil, usagef("--workload: simulate answers for one caller")
 	}
 	if len(o.workloads) > 0 && len(o.callerFiles) > 0 {
-		return hint.With(usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
+		return nil, hint.With(usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
 	}
 	callers := istio.FirstReplica
 	if o.wantsFleet() {
 		callers = istio.AllReplicas
 	}
-	if err := o.resolveWorkload(cmd, callers); err != nil || o.istio == nil {
-		return err
+	mesh, err := o.resolveWorkload(cmd, callers)
+	if err != nil || mesh == nil {
+		return nil, err
 	}
 	for _, c := range o.callers {
-		o.istio.Localities = append(o.istio.Localities, c.Locality)
+		mesh.Localities = append(mesh.Localities, c.Locality)
 	}
-	return nil
+	return mesh, nil
 }
 
 // loadSidecarFleets is loadFleets for --workload. Each zone's sidecar has its own translation.
@@ -38,7 +39,7 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 	if err := o.checkOwnPriorities(); err != nil {
 		return nil, nil, err
 	}
-	inv, err := o.loadInventory(cmd, env, paths)
+	inv, err := o.inputs.loadInventory(paths, &o.gaps, o.outcome)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,15 +20,23 @@ import (
 type statusOptions struct {
 	sourceOptions
 	xdsFlags
-	run          drift.Options
-	against      []string
-	allowLockout bool
-	outputs      []target
+	names            []string
+	observe, timeout time.Duration
+	concurrency      int
+	against          []string
+	allowLockout     bool
+	outputs          []target
+}
 
-	// Set by complete.
-	proxies []drift.Source
-	skipped []*drift.Note // about pods
-	render  func(target) render.Options
+// statusRun is a check whose sources have been resolved.
+type statusRun struct {
+	*statusOptions
+	reference   drift.Reference // nil without --against
+	assignments []string        // those that --name and --against ask for
+	proxies     []drift.Source
+	skipped     []*drift.Note // about pods
+	render      func(target) render.Options
+	outcome     runOutcome
 }
 
 func newStatusCmd(env *Env) *cobra.Command {
@@ -57,10 +66,11 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 		GroupID: groupLive,
 		Args:    atLeastOne("source"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.complete(cmd, env, args); err != nil {
+			run, err := o.resolveRun(cmd, env, args)
+			if err != nil {
 				return err
 			}
-			return o.outcome.exit(runStatus(cmd.Context(), env, &o))
+			return run.outcome.exit(runStatus(cmd.Context(), env, run))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -70,58 +80,68 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 	fs.Lookup("server").Hidden = true // --against names the server
 	asText := func(s string) (string, error) { return s, nil }
 	listVar(fs, &o.against, "against", "SOURCE", "compare with xds://HOST:PORT, k8s://NAMESPACE or files (repeatable)", asText)
-	listVar(fs, &o.run.Names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
-	fs.DurationVar(&o.run.Observe, "observe", 0, "count requests for this long and compare with the prediction")
-	fs.IntVar(&o.run.Concurrency, "concurrency", 8, "number of proxies to read at a time")
+	listVar(fs, &o.names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
+	fs.DurationVar(&o.observe, "observe", 0, "count requests for this long and compare with the prediction")
+	fs.IntVar(&o.concurrency, "concurrency", 8, "number of proxies to read at a time")
 	allowLockoutVar(fs, &o.allowLockout)
 	fs.Bool("show-all", false, "do not shorten long lists")
-	timeoutVar(cmd, &o.run.Timeout, "time limit for each proxy and each query of the control plane")
-	limitFlag(fs, "observe", "a duration like 10s", func() bool { return o.run.Observe >= 0 })
-	limitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.run.Concurrency > 0 })
+	timeoutVar(cmd, &o.timeout, "time limit for each proxy and each query of the control plane")
+	limitFlag(fs, "observe", "a duration like 10s", func() bool { return o.observe >= 0 })
+	limitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.concurrency > 0 })
 	noProject(fs, "against")
 	textOrJSONVar(cmd, &o.outputs, "table")
 	return cmd
 }
 
-// complete resolves the proxies and what they are compared with.
-func (o *statusOptions) complete(cmd *cobra.Command, env *Env, args []string) (err error) {
+// resolveRun resolves the proxies and what they are compared with.
+func (o *statusOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*statusRun, error) {
 	if slices.Contains(args, "-") && slices.Contains(o.against, "-") {
-		return usagef("standard input cannot be both a source and --against")
+		return nil, usagef("standard input cannot be both a source and --against")
 	}
 	if err := overInput(o.outputs, namedFiles(cmd, slices.Concat(args, o.against))); err != nil {
-		return err
+		return nil, err
 	}
-	o.render = renderOptions(cmd, env)
-	o.run.Settle = drift.DefaultSettle
-	o.run.Reference, err = o.reference(cmd, env)
+
+	files := o.openFiles(cmd, env)
+	reference, names, err := o.resolveReference(cmd, env, files)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return o.resolveProxies(cmd.Context(), env, args)
+	proxies, skipped, err := o.resolveProxies(cmd.Context(), env, files, reference, args)
+	if err != nil {
+		return nil, err
+	}
+	return &statusRun{
+		statusOptions: o, reference: reference, assignments: slices.Concat(o.names, names),
+		proxies: proxies, skipped: skipped, render: renderOptions(cmd, env),
+	}, nil
 }
 
-func runStatus(ctx context.Context, env *Env, o *statusOptions) error {
-	readings := len(o.proxies)
-	if o.run.Observe > 0 {
+func runStatus(ctx context.Context, env *Env, r *statusRun) error {
+	readings := len(r.proxies)
+	if r.observe > 0 {
 		readings *= 2
-		fmt.Fprintf(env.Stderr, "note: counting requests for %s\n", o.run.Observe)
+		fmt.Fprintf(env.Stderr, "note: counting requests for %s\n", r.observe)
 	}
 	progress := newProgress(env, "reading proxies")
-	o.run.Step = progress.counter(readings)
+	options := drift.Options{
+		Reference: r.reference, Names: r.assignments, Observe: r.observe, Concurrency: r.concurrency,
+		Timeout: r.timeout, Settle: drift.DefaultSettle, Step: progress.counter(readings),
+	}
 	done := progress.showElapsed()
-	report, err := drift.Run(ctx, o.proxies, o.run)
+	report, err := drift.Run(ctx, r.proxies, options)
 	done()
 	if err != nil {
 		return err
 	}
-	report.Notes = append(report.Notes, o.skipped...)
-	o.outcome.addGaps(statusGaps(report))
-	o.outcome.Failure = statusFailure(report)
+	report.Notes = append(report.Notes, r.skipped...)
+	r.outcome.addGaps(statusGaps(report))
+	r.outcome.Failure = statusFailure(report)
 
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Status(w, format, report, options)
 	}
-	return o.outcome.writeReports(ctx, env, o.outputs, write, o.render)
+	return r.outcome.writeReports(ctx, env, r.outputs, write, r.render)
 }
 
 // statusGaps returns only exit codes for the proxies that were not compared, since the report has the details.

@@ -10,10 +10,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// reference returns what --against names, or nil.
-func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference, error) {
+// resolveReference returns what --against names, or nil, and the names of the assignments in its address.
+func (o *statusOptions) resolveReference(cmd *cobra.Command, env *Env, files *inputSet) (drift.Reference, []string, error) {
 	resolver := o.resolver(env)
 	resolver.Pods = source.EndpointSlices
 	sources := resolver.Resolve(cmd.Context(), o.against...)
@@ -23,7 +24,7 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 		case mayBeServer && len(sources) == 1:
 			return o.serverReference(cmd, env, s)
 		case mayBeServer, s.Kind == source.Running, s.Err != nil:
-			return nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
+			return nil, nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
 		}
 	}
 
@@ -36,53 +37,65 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 		}
 	}
 	if len(o.against) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
+	reference, err := o.fileReference(cmd.Context(), env, files, sources)
+	return reference, nil, err
+}
 
+// fileReference returns the assignments and EndpointSlices that --against names.
+func (o *statusOptions) fileReference(ctx context.Context, env *Env, files *inputSet, sources []*source.Source) (drift.Reference, error) {
 	var routes []drift.RouteLister
-	o.liveInputs = map[string]*liveInput{}
+	objects := map[string][]byte{}
 	for _, s := range sources {
 		if s.Kind == source.Path {
 			continue
 		}
-		data, _, err := s.ReadObjects(cmd.Context())
+		data, _, err := s.ReadObjects(ctx)
 		if err != nil {
 			return nil, err
 		}
-		o.liveInputs[s.Name] = &liveInput{Source: s, objects: data}
+		objects[s.Name] = data
 		routes = append(routes, func(ctx context.Context, kind string) ([]byte, error) {
 			return o.kube.session(env).Routes(ctx, s.Address, kind)
 		})
 	}
-	ws, err := o.openWorkspace(cmd, env)
+
+	config, err := files.workspaceConfig()
 	if err != nil {
 		return nil, err
 	}
-	return drift.Files(cmd.Context(), ws, o.against, routes...)
+	config.Documents = objects
+	ws, err := workspace.Open(ctx, config)
+	if err != nil {
+		return nil, err
+	}
+	return drift.Files(ctx, ws, o.against, routes...)
 }
 
 // serverReference returns the control plane that --against names, with or without a scheme.
-func (o *statusOptions) serverReference(cmd *cobra.Command, env *Env, s *source.Source) (_ drift.Reference, err error) {
+func (o *statusOptions) serverReference(cmd *cobra.Command, env *Env, s *source.Source) (_ drift.Reference, names []string, err error) {
 	flags, ref := o.xdsFlags, s.Ref
 	if s.Kind == source.Unidentified {
-		ctx, cancel := context.WithTimeout(cmd.Context(), o.run.Timeout)
+		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
 		if ref, err = flags.identify(ctx, env, &remarks{cmd: cmd, w: io.Discard}, ref); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	if ref.Scheme == source.Admin {
-		return nil, usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
+		return nil, nil, usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
 	}
 
-	o.run.Names = append(o.run.Names, ref.Names...)
-	return flags.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
+	server, err := flags.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
+	return server, ref.Names, err
 }
 
-// resolveProxies sets proxies to the live ones in the order of the arguments, followed by the saved ones.
-func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, args []string) error {
-	_, o.besideControlPlane = o.run.Reference.(*drift.ControlPlane)
-	resolver := o.resolver(env)
+// resolveProxies returns the live proxies in the order of the arguments, followed by the saved ones.
+func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, files *inputSet, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
+	connection := o.xdsFlags
+	_, connection.besideControlPlane = reference.(*drift.ControlPlane)
+	resolver := connection.resolver(env)
 	resolver.BareAddresses = true
 	sources := resolver.Resolve(ctx, args...)
 	o.warnOfPlaintext(env.Stderr, sources)
@@ -95,29 +108,29 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, args []str
 			paths = append(paths, s.Name)
 			continue
 		case s.Kind == source.ControlPlane:
-			return usagef("%s is a control plane, not a proxy; pass it with --against", source.RedactURL(s.Arg))
+			return nil, nil, usagef("%s is a control plane, not a proxy; pass it with --against", source.RedactURL(s.Arg))
 		case s.Kind == source.Objects:
-			return fmt.Errorf("%s: %w", s.Arg, source.ErrObjectsAsProxy)
+			return nil, nil, fmt.Errorf("%s: %w", s.Arg, source.ErrObjectsAsProxy)
 		case exitCodeOf(s.Err) == exitUsage:
-			return s.Err
+			return nil, nil, s.Err
 		case s.Err != nil: // it must not hide the other proxies
-			o.proxies = append(o.proxies, drift.Unreadable(s.Name, errors.Unwrap(s.Err)))
+			proxies = append(proxies, drift.Unreadable(s.Name, errors.Unwrap(s.Err)))
 		default:
 			if s.Bare { // the table shows it as it was given
 				s.Client.Name = s.Arg
 			}
-			o.proxies = append(o.proxies, drift.Live{Client: s.Client})
+			proxies = append(proxies, drift.Live{Client: s.Client})
 		}
 
 		for _, message := range s.Notes.Format(nil) {
-			o.skipped = append(o.skipped, &drift.Note{Message: message, Proxies: []string{s.Arg}})
+			skipped = append(skipped, &drift.Note{Message: message, Proxies: []string{s.Arg}})
 		}
 		hasEnvoy = hasEnvoy || s.Scheme != source.CSDS
 	}
 
-	if o.run.Observe > 0 && !hasEnvoy {
-		return usagef("--observe needs the admin interface of a running Envoy")
+	if o.observe > 0 && !hasEnvoy {
+		return nil, nil, usagef("--observe needs the admin interface of a running Envoy")
 	}
-	o.proxies = append(o.proxies, drift.SavedProxies(ctx, paths, o.flagConfig(env).Input)...)
-	return nil
+	proxies = append(proxies, drift.SavedProxies(ctx, paths, files.flagConfig().Input)...)
+	return proxies, skipped, nil
 }

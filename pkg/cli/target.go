@@ -169,3 +169,20 @@ func writeWhole(ctx context.Context, env *Env, file string, data []byte) error {
 	}
 	return writeTargets(ctx, env, []target{{file: file}}, write, func(target) render.Options { return render.Options{} })
 }
+
+// annotatesFiles reports whether a format is shown beside the files of a pull request, where a rendering has no place.
+func annotatesFiles(format string) bool {
+	return format == "github" || format == "gitlab" || format == "sarif"
+}
+
+// renderOptions returns the options for each target. Only a terminal gets colour and bars.
+func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
+	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
+	verbose, _ := cmd.Flags().GetCount("verbose")
+	return func(t target) render.Options {
+		return render.Options{
+			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
+			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: env.widthOf(t),
+		}
+	}
+}

@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -35,17 +34,18 @@ type validateOptions struct {
 	baseline   baselineOptions
 
 	showAll, quiet bool
+}
 
-	paths  []string
+// validateRun is a validation whose inputs are open.
+type validateRun struct {
+	*validateOptions
+	inputs    *inputSet
+	workspace *workspace.Workspace
+	outcome   *runOutcome
+
 	color  bool // of standard output
 	advice diag.Advice
 	canFix bool // no other flag excludes --fix
-}
-
-// ruleLevel is one --rule.
-type ruleLevel struct {
-	id    string
-	level diag.Severity
 }
 
 func newValidateCmd(env *Env) *cobra.Command {
@@ -67,11 +67,11 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ws, err := o.complete(cmd, env, args)
+			run, err := o.resolveRun(cmd, env, args)
 			if err != nil {
 				return err
 			}
-			return o.outcome.exit(runValidate(cmd.Context(), env, ws, &o))
+			return run.outcome.exit(runValidate(cmd.Context(), env, run))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -104,9 +104,6 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	return cmd
 }
 
-// failNever is the value of --fail-on with which findings never make the exit code 1.
-const failNever = "never"
-
 func parseRuleLevel(s string) (ruleLevel, error) {
 	id, text, err := splitPair(s, "ID=LEVEL")
 	if err != nil {
@@ -119,11 +116,11 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 		return ruleLevel{}, fmt.Errorf("level %q: %w", text, err)
 	}
 	level, err := diag.ParseSeverity(strings.ToLower(text))
-	return ruleLevel{id, level}, err
+	return ruleLevel{id: id, level: level}, err
 }
 
-// complete checks the flags against each other, fills in the options that follow from them and opens the workspace.
-func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) (*workspace.Workspace, error) {
+// checkArgs checks the flags against each other and the arguments, and returns the sources to read.
+func (o *validateOptions) checkArgs(env *Env, args []string) ([]string, error) {
 	args = o.live.withServer(args)
 	switch {
 	case o.diff && !o.fix:
@@ -141,123 +138,129 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 	case len(args) == 0:
 		args = env.assumeDirectory()
 	}
-	o.advice = adviceFor(cmd)
-	o.canFix = canAdd(cmd, "fix")
-	if err := o.resolveWorkload(cmd, istio.PossibleReplicas); err != nil {
-		return nil, err
-	}
-	o.color = useColor(cmd, env, env.Stdout)
-	o.live.focus = o.name
-	o.paths = o.readSources(cmd, env, args, nil)
-	if o.stdinName != "" {
-		o.disk = workspace.StdinAs(input.Disk(env.Stdin), o.stdinName)
-		for i, path := range o.paths {
-			if path == "-" {
-				o.paths[i] = o.stdinName
-			}
-		}
-	}
-	if o.fix && len(o.liveInputs) > 0 {
-		return nil, usagef("--fix: cannot change a live source or a recording")
-	}
-	if o.baseline.readFrom != "" || o.baseline.writeTo != "" {
-		if *o.maxFindings > 0 && cmd.Flags().Changed("max-findings") {
-			fmt.Fprintln(env.Stderr, "note: --max-findings has no effect with a baseline, which needs every finding")
-		}
-		*o.maxFindings = 0
-	}
-	if o.name != "" { // comments about the other resources would look unused
-		o.ruleLevels = append(o.ruleLevels, ruleLevel{"unused-ignore", diag.Off})
-	}
-	var err error
-	o.paths, err = o.addRenderings(cmd.Context(), o.paths)
+	return args, nil
+}
+
+// resolveRun opens the inputs and their workspace.
+func (o *validateOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*validateRun, error) {
+	args, err := o.checkArgs(env, args)
 	if err != nil {
 		return nil, err
 	}
-	return o.openWorkspace(cmd, env)
+	mesh, err := o.resolveWorkload(cmd, istio.PossibleReplicas)
+	if err != nil {
+		return nil, err
+	}
+
+	hasBaseline := o.baseline.readFrom != "" || o.baseline.writeTo != ""
+	request := inputRequest{args: args, stdinName: o.stdinName, istio: mesh, focus: o.name, allFindings: hasBaseline}
+	if o.name != "" { // comments about the other resources would look unused
+		request.rulesOff = []string{"unused-ignore"}
+	}
+	set := o.openInputs(cmd, env, request)
+	if o.fix && len(set.live) > 0 {
+		return nil, usagef("--fix: cannot change a live source or a recording")
+	}
+	if hasBaseline && *o.maxFindings > 0 && cmd.Flags().Changed("max-findings") {
+		fmt.Fprintln(env.Stderr, "note: --max-findings has no effect with a baseline, which needs every finding")
+	}
+
+	set, err = set.withRenderings()
+	if err != nil {
+		return nil, err
+	}
+	ws, err := set.openWorkspace()
+	if err != nil {
+		return nil, err
+	}
+	return &validateRun{
+		validateOptions: o, inputs: set, workspace: ws, outcome: set.newOutcome(),
+		color: useColor(cmd, env, env.Stdout), advice: adviceFor(cmd), canFix: canAdd(cmd, "fix"),
+	}, nil
 }
 
-func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *validateOptions) error {
-	if o.fix {
-		if err := fixAll(ctx, env, ws, o.paths, o.diff); err != nil || o.diff {
+func runValidate(ctx context.Context, env *Env, r *validateRun) error {
+	ws, paths := r.workspace, r.inputs.names
+	if r.fix {
+		if err := fixAll(ctx, env, ws, paths, r.diff); err != nil || r.diff {
 			return err
 		}
 	}
 	var names []string
-	if o.name != "" {
-		names = []string{o.name}
+	if r.name != "" {
+		names = []string{r.name}
 	}
-	checked, inputErr := ws.Validate(ctx, o.paths, names...)
-	o.outcome.addGaps(inputErr)
-	if !o.fix && len(o.liveInputs) == 0 {
-		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(o.paths), rendering.IsName), checked.Findings)
+	checked, inputErr := ws.Validate(ctx, paths, names...)
+	r.outcome.addGaps(inputErr)
+	if !r.fix && len(r.inputs.live) == 0 {
+		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(paths), rendering.IsName), checked.Findings)
 	}
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
-		AssumedDirectory: env.assumedDirectory && len(o.commands) == 0, HasBareFile: checked.HasBareFile,
+		Clients: r.inputs.profile().clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
+		AssumedDirectory: env.assumedDirectory && len(r.commands) == 0, HasBareFile: checked.HasBareFile,
 	}
-	result.Coverage.Unchecked = append(o.unreadTypes(), result.Coverage.Unchecked...)
-	result.Coverage.UncheckedGRPC = append(o.unreadTypes(), result.Coverage.UncheckedGRPC...)
+	result.Coverage.Unchecked = append(r.inputs.unreadTypes(), result.Coverage.Unchecked...)
+	result.Coverage.UncheckedGRPC = append(r.inputs.unreadTypes(), result.Coverage.UncheckedGRPC...)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
-		return o.reportGaps(ctx, env, result, checked)
-	case o.name != "" && len(result.Resources) == 0:
-		o.outcome.addGap(outcome.Empty, fmt.Errorf("--name: no assignment or cluster is named %q", o.name))
-		return o.reportGaps(ctx, env, result, checked)
+		return r.reportGaps(ctx, env, result, checked)
+	case r.name != "" && len(result.Resources) == 0:
+		r.outcome.addGap(outcome.Empty, fmt.Errorf("--name: no assignment or cluster is named %q", r.name))
+		return r.reportGaps(ctx, env, result, checked)
 	}
-	inputs := slices.Concat(result.Read, o.paths, []string{o.baseline.readFrom, o.baseline.writeTo})
-	if o.stdinName != "" {
-		inputs = append(inputs, input.Stdin)
+	files := slices.Concat(result.Read, paths, []string{r.baseline.readFrom, r.baseline.writeTo})
+	if r.stdinName != "" {
+		files = append(files, input.Stdin)
 	}
-	if err := overInput(o.outputs, inputs); err != nil {
+	if err := overInput(r.outputs, files); err != nil {
 		return err
 	}
-	noteUnmatched(env, o.clusterFile, result.Resources)
-	o.listSkipped(env, checked.Skipped)
-	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(o.workloadCommand("validate", o.paths)))
-	for _, note := range notes.Format(o.advice) {
+	noteUnmatched(env, r.clusterFile, result.Resources)
+	r.listSkipped(env, checked.Skipped)
+	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.workloadCommand("validate", paths)))
+	for _, note := range notes.Format(r.advice) {
 		printLine(env.Stderr, "note: %s", note)
 	}
-	if err := foundNone(result); err != nil && !o.allowEmpty {
-		o.outcome.addGap(outcome.Empty, err)
+	if err := foundNone(result); err != nil && !r.allowEmpty {
+		r.outcome.addGap(outcome.Empty, err)
 	}
-	if err := o.baseline.apply(ctx, env, result, checked.Lines.Source, o.outcome.isComplete(), o.quiet); err != nil {
+	if err := r.baseline.apply(ctx, env, result, checked.Lines.Source, r.outcome.isComplete(), r.quiet); err != nil {
 		return err
 	}
 
-	o.outcome.Failure = validationFailure(result, o.failOn)
-	o.outcome.isQuiet = o.quiet
+	r.outcome.Failure = validationFailure(result, r.failOn)
+	r.outcome.isQuiet = r.quiet
 
 	// A server's partial answer replaces earlier reports. After any other gap, they are kept.
-	keepsFiles := slices.ContainsFunc(o.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
-	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return keepsFiles && isRegularFile(t.file) })
-	return o.report(ctx, env, targets, result, checked)
+	keepsFiles := slices.ContainsFunc(r.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
+	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool { return keepsFiles && isRegularFile(t.file) })
+	return r.report(ctx, env, targets, result, checked)
 }
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
-func (o *validateOptions) reportGaps(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation) error {
-	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool {
+func (r *validateRun) reportGaps(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation) error {
+	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool {
 		return t.format == "text" || t.format == "json" || isRegularFile(t.file)
 	})
-	return o.report(ctx, env, targets, result, checked)
+	return r.report(ctx, env, targets, result, checked)
 }
 
 // report writes the result to the targets.
-func (o *validateOptions) report(ctx context.Context, env *Env, targets []target, result *render.Validation, checked *workspace.Validation) error {
+func (r *validateRun) report(ctx context.Context, env *Env, targets []target, result *render.Validation, checked *workspace.Validation) error {
 	if slices.ContainsFunc(targets, func(t target) bool { return t.format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	result = redact.HideConfidential(result, env.confidential)
 
-	err := o.outcome.writeReports(ctx, env, targets, o.reportWriter(result), func(t target) render.Options {
+	err := r.outcome.writeReports(ctx, env, targets, r.reportWriter(result), func(t target) render.Options {
 		return render.Options{
-			Color: t.file == "" && o.color, Width: env.widthOf(t), Version: env.Version.Number,
-			FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet, Verbose: o.verbose > 0,
+			Color: t.file == "" && r.color, Width: env.widthOf(t), Version: env.Version.Number,
+			FailOn: r.failOn, ShowAll: r.showAll, Quiet: r.quiet, Verbose: r.verbose > 0,
 		}
 	})
 	if err != nil {
@@ -287,40 +290,6 @@ func foundNone(v *render.Validation) error {
 		return errors.New("validate: nothing could be checked, because the Envoy configuration is in templates that need rendering")
 	}
 	return noneFound("validate", escape.Count(v.Files+v.Skipped, "file"))
-}
-
-// noneFound tells that a command found no assignment, and what that is.
-func noneFound(command, where string) error {
-	return hint.With(fmt.Errorf("%s: no assignment found in %s", command, where),
-		"an assignment is a ClusterLoadAssignment: alone, in a cluster's load_assignment, or in a discovery response")
-}
-
-// failOn is validationFailure for a command that prints its findings on standard error.
-func failOn(v *render.Validation, threshold string) error {
-	if validationFailure(v, threshold) != "" {
-		return errFindings()
-	}
-	return nil
-}
-
-// validationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
-// because each follows from a finding, which the user may have turned off or put in a baseline.
-func validationFailure(v *render.Validation, threshold string) string {
-	if threshold == failNever {
-		return ""
-	}
-
-	least, _ := diag.ParseSeverity(threshold) // the flag allows no other values
-	var counts []string
-	for severity := diag.Error; severity >= max(least, diag.Info); severity-- {
-		if n := v.Count(severity); n > 0 {
-			counts = append(counts, escape.Count(n, severity.String()))
-		}
-	}
-	if len(counts) == 0 {
-		return ""
-	}
-	return "validation failed with " + strings.Join(counts, ", ")
 }
 
 // noteUnmatched names the assignments that no cluster of --cluster asks for, which usually means a misspelt name.

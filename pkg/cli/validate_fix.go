@@ -40,7 +40,7 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 		if err != nil {
 			continue
 		}
-		fixed, err := t.fix(ctx, preview)
+		fixed, err := fixFile(ctx, env, t, preview)
 		t.unlock()
 		if errors.Is(err, checkout.ErrLeaves) { // its findings are reported as usual
 			printLine(env.Stderr, "note: not fixed: %s", err)
@@ -75,8 +75,8 @@ func errFixStdin() error {
 	return hint.With(usagef("--fix: cannot modify standard input"), "use --fix --dry-run to preview the fixes")
 }
 
-// fix makes the fixes of one file.
-func (t *editedFile) fix(ctx context.Context, preview bool) (changed bool, err error) {
+// fixFile makes the fixes of one file.
+func fixFile(ctx context.Context, env *Env, t *editedFile, preview bool) (changed bool, err error) {
 	result := t.Fix()
 	if len(result.Fixes) == 0 {
 		return false, nil
@@ -89,7 +89,7 @@ func (t *editedFile) fix(ctx context.Context, preview bool) (changed bool, err e
 		if preview {
 			done = "can be fixed"
 		}
-		printLine(t.env.Stderr, "%s:%d: %s: %s [%s]", t.Name, f.Line, done, f.Message, f.Rule)
+		printLine(env.Stderr, "%s:%d: %s: %s [%s]", t.Name, f.Line, done, f.Message, f.Rule)
 	}
 	return true, nil
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
@@ -36,11 +37,11 @@ func (o *routeOptions) usesRoutes() bool {
 func (o *routeOptions) describesRequest() bool { return o.method != "GET" || len(o.requestHeaders) > 0 }
 
 // checkHeader refuses a --header that no server would get, because it was then meant for the request of --route.
-func (o *routeOptions) checkHeader(live *liveOptions) error {
-	if o.route == "" || !live.onlyFiles {
+func (o *routeOptions) checkHeader(flags *pflag.FlagSet, onlyFiles bool) error {
+	if o.route == "" || !onlyFiles {
 		return nil
 	}
-	return refuseFlags(live.flags, "is sent only to servers; use --request-header for a header of the --route request", "header")
+	return refuseFlags(flags, "is sent only to servers; use --request-header for a header of the --route request", "header")
 }
 
 func (o *routeOptions) parseRequest() (*route.Request, error) {

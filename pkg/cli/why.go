@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -30,9 +31,13 @@ type whyOptions struct {
 	allowLockout   bool
 	window         time.Duration
 	outputs        []target
+}
 
-	// Set by complete.
-	names    []string // of the sources
+// whyRun is a question whose live sources have been read.
+type whyRun struct {
+	inputs   *inputSet
+	outputs  []target
+	outcome  *runOutcome
 	question diagnose.Question
 	config   workspace.Config
 	render   func(target) render.Options
@@ -67,10 +72,11 @@ only possible.`,
   kubectl logs web-7d9f -c istio-proxy | edsctl why -`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.complete(cmd, env, args); err != nil {
+			run, err := o.resolveRun(cmd, env, args)
+			if err != nil {
 				return err
 			}
-			return o.outcome.exit(runWhy(cmd.Context(), env, &o))
+			return run.outcome.exit(runWhy(cmd.Context(), env, run))
 		},
 	}
 	flags := cmd.Flags()
@@ -91,19 +97,18 @@ only possible.`,
 	o.bindWorkload(cmd)
 	o.live.bindOnce(cmd)
 	allowLockoutVar(flags, &o.allowLockout)
-	o.live.bareAddresses = true
-	o.live.wantsState = true
 	return cmd
 }
 
-// complete reads the live sources and fills in the options that follow from them and from the flags.
-func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error {
+// resolveRun reads the live sources, and completes the question with what they say.
+func (o *whyOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*whyRun, error) {
 	q, err := o.parseQuestion(cmd)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := o.resolveWorkload(cmd, istio.FirstReplica); err != nil {
-		return err
+	mesh, err := o.resolveWorkload(cmd, istio.FirstReplica)
+	if err != nil {
+		return nil, err
 	}
 
 	args = o.live.withServer(args)
@@ -111,77 +116,85 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 		args = env.assumeDirectory()
 	}
 	if err := overInput(o.outputs, namedFiles(cmd, args)); err != nil {
-		return err
+		return nil, err
 	}
 
-	if o.route == "" {
-		o.live.focus = o.name
-	}
-	q.Sources, err = o.readInputs(cmd, env, args)
+	set, sources, err := o.readInputs(cmd, env, args, mesh)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
+	q.Sources = sources
 	q.Live = map[string]*source.Client{}
 	var read []*source.Source
-	for name, in := range o.liveInputs {
+	for name, in := range set.live {
 		if in.Bare && exitCodeOf(in.Err) == exitUsage {
-			return in.Err
+			return nil, in.Err
 		}
 		q.Live[name] = in.Client
 		read = append(read, in.Source)
 	}
 	o.live.warnOfPlaintext(env.Stderr, read)
 
-	q.Container = o.firstContainer(q.Live)
+	q.Container = o.firstContainer(set.names, q.Live)
 	for _, arg := range o.live.kube.kubectlArgs() {
 		q.KubectlFlags += " " + arg
 	}
-	o.question = q
-	o.render = renderOptions(cmd, env)
 
-	o.names, err = o.addRenderings(cmd.Context(), o.names)
+	set, err = set.withRenderings()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	o.config, err = o.workspaceConfig(cmd, env)
+	config, err := set.workspaceConfig()
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	o.question.Observed = o.observe(cmd, env)
-	return nil
+	q.Observed = o.observe(cmd, env, set, config, &q)
+	return &whyRun{
+		inputs: set, outputs: o.outputs, outcome: set.newOutcome(),
+		question: q, config: config, render: renderOptions(cmd, env),
+	}, nil
 }
 
-func runWhy(ctx context.Context, env *Env, o *whyOptions) error {
-	report, err := diagnose.RunForClients(ctx, o.config, o.names, o.question)
+func runWhy(ctx context.Context, env *Env, r *whyRun) error {
+	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.names, r.question)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):
 		return usageError(err)
 	case errors.Is(err, diagnose.ErrNothingFound):
-		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(o.names), "source")),
+		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(r.inputs.names), "source")),
 			"pass a whole bootstrap, listener, route configuration or cluster of the v3 API, or the proxy's admin address")
 	case report == nil:
 		return err
 	}
 
-	o.outcome.addGaps(err)
+	r.outcome.addGaps(err)
 	if report.Failed() {
-		o.outcome.Failure = "found a cause of failing requests or updates"
+		r.outcome.Failure = "found a cause of failing requests or updates"
 	}
 
-	o.nameEvidence(report)
-	o.addAccessFlags(report.Unchecked)
+	nameEvidence(report, r.inputs.rendered)
+	addAccessFlags(report.Unchecked, r.inputs)
 	report = redact.HideConfidential(report, env.confidential)
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Why(w, format, report, options)
 	}
-	return o.outcome.writeReports(ctx, env, o.outputs, write, o.render)
+	return r.outcome.writeReports(ctx, env, r.outputs, write, r.render)
+}
+
+// nameEvidence adds the template and the object to the evidence in renderings.
+func nameEvidence(report *diagnose.Report, rendered rendering.Outputs) {
+	for _, cause := range report.Causes {
+		for i, e := range cause.Evidence {
+			cause.Evidence[i].File = rendered.Place(e.File, e.Line)
+		}
+	}
 }
 
 // firstContainer returns the arguments of kubectl for the first source that is a pod, or "".
-func (o *whyOptions) firstContainer(live map[string]*source.Client) string {
-	for _, name := range o.names {
+func (o *whyOptions) firstContainer(names []string, live map[string]*source.Client) string {
+	for _, name := range names {
 		if c := live[name]; c != nil && c.Container != nil {
 			return strings.Join(slices.Concat(c.Container, o.live.kube.kubectlArgs()), " ")
 		}

@@ -9,18 +9,18 @@ import (
 )
 
 // addAccessFlags gives the commands that read a live source again the flags with which this run has reached it.
-func (o *whyOptions) addAccessFlags(gaps []diagnose.Gap) {
-	isLive := func(word string) bool { return o.liveInputs[word] != nil }
+func addAccessFlags(gaps []diagnose.Gap, set *inputSet) {
+	isLive := func(word string) bool { return set.live[word] != nil }
 	for i, gap := range gaps {
 		words := strings.Fields(gap.Command)
 		if !strings.HasPrefix(gap.Command, "edsctl why ") || !slices.ContainsFunc(words, isLive) {
 			continue
 		}
 
-		flags := o.live.accessFlags()
-		if o.live.besideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
+		flags := set.connection.accessFlags()
+		if set.connection.besideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
 			// Beside a control plane, credentials are for that server, so repeating them would send them elsewhere.
-			flags = typedFlags(o.live.flags, "kubeconfig", "context")
+			flags = typedFlags(set.connection.flags, "kubeconfig", "context")
 		}
 		if len(flags) > 0 {
 			gaps[i].Command += " " + shellWords(flags)

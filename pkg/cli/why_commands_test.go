@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"testing"
-
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -28,13 +26,12 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		{"edsctl why k8s://shop/web xds://SERVER:PORT", false, " --context prod"},
 		{"edsctl why admin://ADMIN", false, ""},
 	} {
-		o := &whyOptions{}
-		o.liveInputs = map[string]*liveInput{"k8s://shop/web": {}}
-		o.live.flags = flags
-		o.live.besideControlPlane = tt.besideControlPlane
+		set := &inputSet{live: map[string]*liveInput{"k8s://shop/web": {}}}
+		set.connection.flags = flags
+		set.connection.besideControlPlane = tt.besideControlPlane
 
 		gaps := []diagnose.Gap{{Command: tt.command}}
-		o.addAccessFlags(gaps)
+		addAccessFlags(gaps, set)
 		if want := tt.command + tt.added; gaps[0].Command != want {
 			t.Errorf("got %q, want %q", gaps[0].Command, want)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -20,20 +21,19 @@ func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.
-func (o *whyOptions) observe(cmd *cobra.Command, env *Env) map[string]*diagnose.Observation {
+func (o *whyOptions) observe(cmd *cobra.Command, env *Env, set *inputSet, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
 	envoys := map[string]*source.Client{}
-	for name, in := range o.liveInputs {
+	for name, in := range set.live {
 		if in.err == nil && in.Client != nil && in.Client.Kind == diag.Envoy {
 			envoys[name] = in.Client
 		}
 	}
 
 	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
-	q := &o.question
 	isNarrowQuestion := q.Request != nil || q.Endpoints != nil
 	if isNarrowQuestion && observer.Extend && len(envoys) > 0 {
 		observer.Narrowed = true
-		observer.Routed = diagnose.RoutedClusters(cmd.Context(), o.config, slices.Sorted(maps.Keys(envoys)), q)
+		observer.Routed = diagnose.RoutedClusters(cmd.Context(), config, slices.Sorted(maps.Keys(envoys)), q)
 	}
 
 	if progress := newProgress(env, "counting requests"); progress.terminal {

@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -23,8 +22,6 @@ type workloadOptions struct {
 	allWorkloads bool
 	zones        [][]simulate.LocalityID
 	istiodEnv    []string
-
-	istio *istio.Options // set by resolveWorkload; nil without --workload
 }
 
 func (o *workloadOptions) bindWorkload(cmd *cobra.Command) {
@@ -55,53 +52,38 @@ func parseZones(s string) ([]simulate.LocalityID, error) {
 	return zones, nil
 }
 
-// resolveWorkload checks the flags and finds the companion program.
-func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Callers) error {
+// resolveWorkload checks the flags and finds the companion program. It returns nil without --workload.
+func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Callers) (*istio.Options, error) {
 	flags := cmd.Flags()
 	if len(o.workloads) == 0 && !o.allWorkloads {
-		return refuseFlags(flags, "needs --workload", "zones", "istiod-env")
+		return nil, refuseFlags(flags, "needs --workload", "zones", "istiod-env")
 	}
 	if o.client == diag.GRPC.String() {
-		return usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
+		return nil, usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
 	}
 	companion, err := istio.FindCompanion()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	o.istio = &istio.Options{Companion: companion, Workloads: o.workloads, All: o.allWorkloads, Callers: callers, Env: o.istiodEnv}
-	o.istio.Zones = slices.Concat(o.zones...)
-	if o.istio.Several() {
+
+	mesh := &istio.Options{Companion: companion, Workloads: o.workloads, All: o.allWorkloads, Callers: callers, Env: o.istiodEnv}
+	mesh.Zones = slices.Concat(o.zones...)
+	if mesh.Several() {
 		request, _ := flags.GetString("route")
-		o.istio.Merge = request == ""
-		o.istio.Callers = max(callers, istio.AllReplicas)
+		mesh.Merge = request == ""
+		mesh.Callers = max(callers, istio.AllReplicas)
 	}
 	if locality, _ := flags.GetString("node-locality"); locality != "" {
-		o.istio.Localities = []simulate.LocalityID{fleet.ParseLocality(locality)}
+		mesh.Localities = []simulate.LocalityID{fleet.ParseLocality(locality)}
 	}
-	o.live.connectionFlags = slices.DeleteFunc(o.live.connectionFlags, func(name string) bool { return name == "node-locality" })
-	return nil
+	return mesh, nil
 }
 
 // omitNodeLocality leaves --node-locality to the translation, which has applied it and put it in the sidecar's bootstrap.
-func (o *workloadOptions) omitNodeLocality(options *simulate.Options) {
-	if o.istio != nil {
+func (set *inputSet) omitNodeLocality(options *simulate.Options) {
+	if set.istio != nil {
 		options.NodeLocality = nil
 	}
-}
-
-// meshNotes describe the translation of both sides, and name the objects that were not translated. For --base, those are named only
-// if something that was not evaluated has changed.
-func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) diag.Notes {
-	notes := slices.DeleteFunc(slices.Clone(before.Mesh.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
-	notes = append(notes, after.Mesh.Notes...)
-	if r.base == "" {
-		return append(notes, after.Mesh.Unevaluated.Notes(r.workloadCommand("diff", []string{r.sides[0].name, r.sides[1].name}))...)
-	}
-	if slices.ContainsFunc(report.Results, (*impact.Result).ChangesMeshObjects) {
-		command := r.workloadCommand("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
-		return append(notes, after.Mesh.Unevaluated.Notes(command)...)
-	}
-	return notes
 }
 
 // workloadCommand returns a command that reads the same objects, for advice about another flag.

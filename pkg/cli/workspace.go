@@ -21,14 +21,13 @@ type sourceOptions struct {
 	clusterFile string
 	verbose     int // a count, as in the other commands that share EDSCTL_VERBOSE
 	ruleLevels  []ruleLevel
+	live        liveOptions
+}
 
-	live       liveOptions
-	liveInputs map[string]*liveInput // by the name of the source; filled by readSources
-
-	disk input.Tree // shared by all workspaces of a run, because a pipe can be read only once
-	gaps inputGaps  // filled while loading
-
-	outcome runOutcome
+// ruleLevel is one --rule.
+type ruleLevel struct {
+	id    string
+	level diag.Severity
 }
 
 // bindNodeFlags declares the flags that override a bootstrap's node. xdsFlags includes them.
@@ -52,44 +51,46 @@ func (o *sourceOptions) listSkipped(env *Env, skipped []*workspace.File) {
 }
 
 // flagConfig returns the workspace configuration that the flags alone describe.
-func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
-	if o.disk == nil {
-		o.disk = input.Disk(env.Stdin)
-	}
+func (set *inputSet) flagConfig() workspace.Config {
+	o, env := set.options, set.env
 	c := workspace.Config{
-		Input:        input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, Exclude: o.excluded(), MaxBytes: o.maxBytes},
+		Input:        input.Options{Stdin: env.Stdin, Tree: set.disk, Include: o.include, Exclude: o.excluded(), MaxBytes: o.maxBytes},
 		PathMap:      o.pathMap,
 		Variables:    o.variables.values(),
 		ClusterFile:  o.clusterFile,
 		Confidential: env.confidential,
-		Renderings:   o.rendered,
-		Profile:      o.resolve(env.clientGetenv()),
+		Renderings:   set.rendered,
+		Profile:      set.profile().resolve(env.clientGetenv()),
 	}
-	o.addLiveInputs(&c)
+	set.addLiveInputs(&c)
 	return c
 }
 
 // projectConfig is flagConfig with the excludes, rule levels and per-path overrides of the configuration files.
-func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.Config, error) {
-	c := o.flagConfig(env)
-	c.Istio = o.istio
-	c.Node.ID, _ = cmd.Flags().GetString("node-id") // empty for commands without these flags
-	c.Node.Cluster, _ = cmd.Flags().GetString("node-cluster")
+func (set *inputSet) projectConfig() (workspace.Config, error) {
+	flags := set.cmd.Flags()
+	c := set.flagConfig()
+	c.Istio = set.istio
+	c.Node.ID, _ = flags.GetString("node-id") // empty for commands without these flags
+	c.Node.Cluster, _ = flags.GetString("node-cluster")
 
-	project, err := env.projectConfig()
+	project, err := set.env.projectConfig()
 	if err != nil {
 		return c, usageError(err)
 	}
-	user, err := env.userConfig()
+	user, err := set.env.userConfig()
 	if err != nil {
 		return c, usageError(err)
 	}
 
 	flagRules := map[string]diag.Severity{}
-	for _, r := range o.ruleLevels {
+	for _, r := range set.options.ruleLevels {
 		flagRules[r.id] = r.level
 	}
-	base, flags, getenv := o.profile, cmd.Flags(), c.Profile.Validation.Getenv
+	for _, id := range set.request.rulesOff {
+		flagRules[id] = diag.Off
+	}
+	base, getenv := set.profile(), c.Profile.Validation.Getenv
 	base.rules = map[string]diag.Severity{}
 	for _, rules := range []map[string]diag.Severity{user.RuleLevels(), project.RuleLevels(), flagRules} {
 		maps.Copy(base.rules, rules)
@@ -111,24 +112,29 @@ func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.C
 }
 
 // workspaceConfig is projectConfig with a display of the progress.
-func (o *sourceOptions) workspaceConfig(cmd *cobra.Command, env *Env) (workspace.Config, error) {
-	c, err := o.projectConfig(cmd, env)
+func (set *inputSet) workspaceConfig() (workspace.Config, error) {
+	c, err := set.projectConfig()
 	c.Progress = func(total int) (step, done func()) {
-		p := newProgress(env, "reading files")
+		p := newProgress(set.env, "reading files")
 		return p.counter(total), p.finish
 	}
 	c.LogProgress = func(name string, size int64) (read func(int64), done func()) {
-		p := newProgress(env, "reading "+escape.Line(name))
+		p := newProgress(set.env, "reading "+escape.Line(name))
 		return p.bytes(size), p.finish
 	}
 	return c, err
 }
 
 // openWorkspace returns the workspace of a command that reads its files once.
-func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *Env) (*workspace.Workspace, error) {
-	c, err := o.workspaceConfig(cmd, env)
+func (set *inputSet) openWorkspace() (*workspace.Workspace, error) {
+	c, err := set.workspaceConfig()
 	if err != nil {
 		return nil, err
 	}
-	return workspace.Open(cmd.Context(), c)
+	return workspace.Open(set.cmd.Context(), c)
+}
+
+// openWorkspace returns the workspace of a command that needs nothing else of its inputs.
+func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *Env) (*workspace.Workspace, error) {
+	return o.openFiles(cmd, env).openWorkspace()
 }

@@ -1,38 +1,20 @@
 package cli
 
 import (
-	"fmt"
 	"io"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
-// annotatesFiles reports whether a format is shown beside the files of a pull request, where a rendering has no place.
-func annotatesFiles(format string) bool {
-	return format == "github" || format == "gitlab" || format == "sarif"
-}
-
-// withOrigins returns the writer of a validation. For annotations, it moves the findings in renderings to their sources.
-func withOrigins(v *render.Validation, outputs rendering.Outputs) func(io.Writer, string, render.Options) error {
+// withFullJSON writes JSON from the diff that has every note, and leaves the other formats to write.
+func withFullJSON(full *render.Diff, write func(io.Writer, string, render.Options) error) func(io.Writer, string, render.Options) error {
 	return func(w io.Writer, format string, o render.Options) error {
-		if !annotatesFiles(format) || len(outputs) == 0 {
-			return v.Write(w, format, o)
+		if format == "json" {
+			return full.Write(w, format, o)
 		}
-		moved := *v
-		moved.Findings = slices.Clone(v.Findings)
-		for i := range moved.Findings {
-			f := &moved.Findings[i]
-			if file, line, ok := outputs.Origin(f.File, f.Span.Start.Line); ok {
-				f.Message += fmt.Sprintf(" (in %s:%d)", f.File, f.Span.Start.Line)
-				f.File = file
-				f.Span = diag.Span{Start: diag.Position{Line: line, Column: 1}, End: diag.Position{Line: line, Column: 1}}
-				f.Fix = nil
-			}
-		}
-		return moved.Write(w, format, o)
+		return write(w, format, o)
 	}
 }
 

@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/render"
+)
+
+// failNever is the value of --fail-on with which findings never make the exit code 1.
+const failNever = "never"
+
+// failOn is validationFailure for a command that prints its findings on standard error.
+func failOn(v *render.Validation, threshold string) error {
+	if validationFailure(v, threshold) != "" {
+		return errFindings()
+	}
+	return nil
+}
+
+// validationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
+// because each follows from a finding, which the user may have turned off or put in a baseline.
+func validationFailure(v *render.Validation, threshold string) string {
+	if threshold == failNever {
+		return ""
+	}
+
+	least, _ := diag.ParseSeverity(threshold) // the flag allows no other values
+	var counts []string
+	for severity := diag.Error; severity >= max(least, diag.Info); severity-- {
+		if n := v.Count(severity); n > 0 {
+			counts = append(counts, escape.Count(n, severity.String()))
+		}
+	}
+	if len(counts) == 0 {
+		return ""
+	}
+	return "validation failed with " + strings.Join(counts, ", ")
+}

@@ -1,0 +1,17 @@
+package cli
+
+import (
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// notesAbout prints notes, each after the argument that it is about unless that is empty. Routine ones need -v.
+func (r *remarks) notesAbout(arg string, notes diag.Notes) {
+	verbose, _ := r.cmd.Flags().GetCount("verbose") // r.verbose is set only where -v also logs requests
+	for _, note := range notes {
+		if note.Routine && verbose == 0 {
+			continue
+		}
+		note.File = arg
+		r.note(note.Format(adviceFor(r.cmd)))
+	}
+}
