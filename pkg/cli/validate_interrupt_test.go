@@ -7,8 +7,8 @@ import (
 
 func TestInterruptedFix(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, _ *Env, f *editedFile) error {
-		_, err := f.fix(ctx, false)
+	checkInterrupted(t, func(ctx context.Context, env *Env, f *editedFile) error {
+		_, err := fixFile(ctx, env, f, false)
 		return err
 	})
 }
