@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -200,7 +201,7 @@ func (o *convertOptions) noteIgnoredWeights(env *Env, in []convert.Input) {
 	}
 	if len(names) > 0 {
 		printLine(env.Stderr, "note: Envoy ignores the locality weights of %s; to use them, add %s to the new cluster",
-			someNames(names), "common_lb_config.locality_weighted_lb_config")
+			phrase.Names(names), "common_lb_config.locality_weighted_lb_config")
 	}
 }
 

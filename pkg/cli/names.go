@@ -9,11 +9,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-// someNames sorts the names that an error offers and abbreviates a long list.
-func someNames(names []string) string {
-	return phrase.Names(names)
-}
-
 // noSuchName is the error of a --name that fits none of the names.
 func noSuchName(name string, names []string) error {
 	lacksText := func(candidate string) bool {
@@ -21,9 +16,9 @@ func noSuchName(name string, names []string) error {
 	}
 	hints := didYouMean(name, names, "")
 	if containing := slices.DeleteFunc(slices.Clone(names), lacksText); len(containing) > 0 {
-		hints = []string{"names that contain it: " + someNames(containing)}
+		hints = []string{"names that contain it: " + phrase.Names(containing)}
 	} else if hints == nil {
-		hints = []string{"available names: " + someNames(names)}
+		hints = []string{"available names: " + phrase.Names(names)}
 	}
 	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
 }

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // warnOfLostAssignments names the assignments of a replaced file that are not among the written ones.
 func warnOfLostAssignments(env *Env, old *eds.File, written []string) {
 	lost := slices.DeleteFunc(assignmentNamesIn(old), func(name string) bool { return slices.Contains(written, name) })
 	if len(lost) > 0 {
-		printLine(env.Stderr, "warning: %s no longer contains %s", old.Name, someNames(lost))
+		printLine(env.Stderr, "warning: %s no longer contains %s", old.Name, phrase.Names(lost))
 	}
 }
 
