@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"testing"
+
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
