@@ -1,17 +1,10 @@
 package cli
 
 import (
-	"errors"
-	"slices"
-
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 type simulateOptions struct {
@@ -35,10 +28,6 @@ type simulateOptions struct {
 	capacity     float64
 	maxFailed    optionalPercentFlag
 	assertions   []string
-
-	inputs  *inputSet
-	gaps    inputGaps
-	outcome *runOutcome
 }
 
 func newSimulateCmd(env *Env) *cobra.Command {
@@ -89,31 +78,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
   edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args = o.live.withServer(args)
-			if len(args) == 0 && len(o.callerFiles) == 0 {
-				args = env.assumeDirectory()
-			}
-			mesh, err := o.resolveCallers(cmd)
-			if err != nil {
-				return err
-			}
-			request := inputRequest{args: args, singles: o.callerPaths(), istio: mesh}
-			if !o.usesRoutes() {
-				request.focus = o.name
-			}
-			set := o.openInputs(cmd, env, request)
-			if err := o.checkHeader(cmd.Flags(), set.onlyFiles); err != nil {
-				return err
-			}
-			o.inputs, err = set.withRenderings()
-			if err != nil {
-				return err
-			}
-			o.outcome = o.inputs.newOutcome()
-			err = runSimulate(cmd, env, &o, o.inputs.names)
-			o.listSkipped(env, o.gaps.skipped)
-			o.gaps.printNotes(env, adviceFor(cmd))
-			return o.outcome.exit(err)
+			return runSimulate(cmd, env, &o, args)
 		},
 	}
 	flags := cmd.Flags()
@@ -150,93 +115,4 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	hasCommas(flags, "assert")
 	o.live.bindOnce(cmd)
 	return cmd
-}
-
-func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string) error {
-	if err := o.check(args); err != nil {
-		return err
-	}
-	assertions, err := compileAssertions(env, "--assert", o.assertions)
-	if err != nil {
-		return err
-	}
-	if o.failures != "" {
-		warnOfUncheckedFailures(env, o.assertions)
-	}
-
-	options, err := o.simulation(cmd, env)
-	if err != nil {
-		return err
-	}
-	o.inputs.omitNodeLocality(options)
-	if o.compare && !scenario.HasWhatIfs(options) {
-		return hint.With(usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
-	}
-	load := o.loadSubjects
-	if o.wantsFleet() {
-		load = o.loadFleets
-	}
-	subjects, in, err := load(cmd, env, options, args)
-	if err != nil {
-		return err
-	}
-	if err := o.unknownHosts(in); err != nil {
-		return err
-	}
-	if err := overInput(o.outputs, slices.Concat(simulatedFiles(in), args, []string{o.clusterFile, o.localCluster, o.hashKeysFile})); err != nil {
-		return err
-	}
-	outcome, err := o.runPlan(cmd, env, subjects, assertions)
-	if err != nil {
-		return err
-	}
-	o.outcome.Failure = outcome.Failure
-	o.outcome.isQuiet = len(outcome.Violations) > 0 // they are printed in any case
-
-	err = errors.Join(
-		o.write(cmd, env, outcome),
-		o.warnIneffective(cmd, env, subjects, outcome),
-	)
-	o.noteBesideCSV(env, outcome.Reported())
-	reportViolations(env, outcome)
-	return err
-}
-
-// loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
-func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	inv, err := o.inputs.loadInventory(paths, &o.gaps, o.outcome)
-	if err != nil {
-		return nil, nil, err
-	}
-	if len(inv.Sidecars) > 0 { // other proxies in the input are not the caller
-		inv = workspace.JoinSidecars(inv.FirstCallers())
-	}
-	return o.subjectsIn(cmd, inv, shared, paths)
-}
-
-func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventory, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if o.usesRoutes() {
-		return o.routeSubjects(inv, shared)
-	}
-	in, err := named(cmd, inv.Assignments, o.name, paths)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := resolveNodeLocality(shared, in); err != nil {
-		return nil, nil, err
-	}
-	if len(in) > 1 && o.rps > 0 {
-		const text = "each cluster is assumed to receive the whole --rps; to divide it as a route does, use --route"
-		o.gaps.addNotes(diag.Note{Code: "rps-per-cluster", Text: text})
-	}
-
-	var subjects []scenario.Subject
-	for i := range in {
-		for _, client := range in[i].Validation.Clients {
-			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(o.optionsFor(&in[i], shared)))
-			s.Obstacle = in[i].Obstacle()
-			subjects = append(subjects, s)
-		}
-	}
-	return subjects, in, nil
 }

@@ -58,22 +58,22 @@ func (o *fleetOptions) callerPaths() []string {
 }
 
 // loadFleets is like loadSubjects, but each subject sums over all callers.
-func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if o.inputs.istio != nil {
-		return o.loadSidecarFleets(cmd, env, shared, paths)
+func (l *subjectLoader) loadFleets(paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if l.inputs.istio != nil {
+		return l.loadSidecarFleets(paths)
 	}
-	files := o.callerFiles
+	files := l.callerFiles
 	if len(files) == 0 {
-		files = o.proxyFiles(cmd, env, paths)
+		files = l.proxyFiles(paths)
 	}
 	if len(files) > 0 {
-		return o.loadViews(cmd, env, shared, files)
+		return l.loadViews(files)
 	}
-	subjects, in, err := o.loadSubjects(cmd, env, shared, paths)
+	subjects, in, err := l.loadSubjects(paths)
 	if err != nil {
 		return nil, nil, err
 	}
-	callers, err := o.resolvedCallers(knownLocalities(in, subjects))
+	callers, err := l.resolvedCallers(knownLocalities(in, subjects))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -85,13 +85,13 @@ func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simul
 }
 
 // proxyFiles treats the inputs as callers if they are running proxies, dumps or bootstraps in at least two localities.
-func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []string) []callerFile {
-	config, err := o.inputs.projectConfig()
+func (l *subjectLoader) proxyFiles(paths []string) []callerFile {
+	config, err := l.inputs.projectConfig()
 	if err != nil { // like the errors below, reported when the paths are loaded together
 		return nil
 	}
 	config.Input.Include = slices.Concat(config.Input.Include, admindump.PageGlobs())
-	inputs, err := config.Find(cmd.Context(), paths)
+	inputs, err := config.Find(l.cmd.Context(), paths)
 	if err != nil || len(inputs) < 2 {
 		return nil
 	}
@@ -99,7 +99,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 	var names []string
 	for _, input := range inputs {
 		path := input.Name
-		if info, err := os.Stat(path); o.inputs.live[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
+		if info, err := os.Stat(path); l.inputs.live[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
 			return nil
 		}
 		names = append(names, path)
@@ -111,7 +111,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 		for _, page := range group {
 			pages = append(pages, names[page.Index])
 		}
-		in, err := o.inputs.loadAssignments("", pages)
+		in, err := l.inputs.loadAssignments("", pages)
 		if err != nil {
 			return nil
 		}
@@ -129,21 +129,21 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 }
 
 // loadViews builds fleets whose callers each have their own input.
-func (o *simulateOptions) loadViews(cmd *cobra.Command, env *Env, shared *simulate.Options, files []callerFile) ([]scenario.Subject, []workspace.Assignment, error) {
-	if err := o.checkOwnPriorities(); err != nil {
+func (l *subjectLoader) loadViews(files []callerFile) ([]scenario.Subject, []workspace.Assignment, error) {
+	if err := l.checkOwnPriorities(); err != nil {
 		return nil, nil, err
 	}
 	var all []workspace.Assignment
 	views := make([]fleet.View, len(files))
 	for i, f := range files {
-		subjects, in, err := o.loadSubjects(cmd, env, shared, f.paths)
+		subjects, in, err := l.loadSubjects(f.paths)
 		if err != nil {
 			return nil, nil, err
 		}
 		views[i].Subjects, all = subjects, append(all, in...)
 	}
 	known := knownLocalities(all, views[0].Subjects)
-	callers, err := o.resolvedCallers(known)
+	callers, err := l.resolvedCallers(known)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // inputGaps collects what a run's input lacked, to be reported after the results.
@@ -24,17 +22,6 @@ type inputGaps struct {
 func (g *inputGaps) addNotes(notes ...diag.Note) {
 	for _, note := range notes {
 		g.notes.Add(note)
-	}
-}
-
-// dropRepeated removes the notes about a file that the only result has too.
-func (g *inputGaps) dropRepeated(results []*simulate.Result) {
-	if len(results) != 1 {
-		return
-	}
-	for _, repeated := range results[0].TypedNotes() {
-		repeated.File = results[0].File
-		g.notes = slices.DeleteFunc(g.notes, func(note diag.Note) bool { return note == repeated })
 	}
 }
 

@@ -1,20 +1,20 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// simulation turns the flags into the options that all subjects start from.
-func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
+// simulationSettings turns the flags into the options that all subjects start from. c says how to read --local-cluster.
+func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *Env, c workspace.Config) (*simulate.Options, error) {
 	out, err := o.withoutCaller(cmd, env)
 	if err != nil {
 		return nil, err
@@ -32,13 +32,7 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 		}
 		out.HashKeys = slices.Concat(o.hashKeys, keys)
 	}
-	return out, o.describeCaller(cmd.Context(), o.inputs.flagConfig(), out)
-}
-
-// withDocumentedOverride gives as-documented in a file's override the full meaning that the flag has in simulate.
-func withDocumentedOverride(o *simulate.Options) *simulate.Options {
-	o.AsDocumented = o.AsDocumented || o.OriginalAPI
-	return o
+	return out, o.describeCaller(cmd.Context(), c, out)
 }
 
 // plan turns the flags into what is computed and checked for each subject.
@@ -69,27 +63,4 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 		plan.Sweep = &s
 	}
 	return plan, nil
-}
-
-// manyRequests is a number of simulated requests that takes several seconds.
-const manyRequests = 1e8
-
-func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scenario.Subject, assertions []*assertion.Assertion) (*scenario.Outcome, error) {
-	plan, err := o.plan(cmd.Flags(), assertions)
-	if err != nil {
-		return nil, err
-	}
-	if total := float64(o.requests) * float64(len(subjects)); total >= manyRequests {
-		fmt.Fprintf(env.Stderr, "note: simulating %.0f requests, which may take a long time; exact shares do not need --requests\n", total)
-	}
-
-	progress := newProgress(env, "simulating")
-	defer progress.finish()
-	plan.Progress = progress.set
-
-	outcome, err := plan.Run(cmd.Context(), subjects)
-	if scenario.IsMistake(err) {
-		return nil, usageError(err)
-	}
-	return outcome, err
 }

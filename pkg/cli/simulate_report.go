@@ -1,13 +1,11 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 
-	"github.com/spf13/cobra"
-
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -18,60 +16,80 @@ func isForPrograms(format string) bool {
 	return format == "json" || format == "yaml" || format == "csv"
 }
 
-// write gives people an obstacle in the first line, and programs in each verdict and in a note.
-func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
-	if o.sweep != "" {
-		return o.writeSweeps(cmd, env, outcome)
+// report writes the outcome to every target, adds the remarks on standard error, and returns the result of the command.
+func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) error {
+	result := *loaded.result
+	result.Failure = outcome.Failure
+	result.isQuiet = len(outcome.Violations) > 0 // they are printed in any case
+	notes := outcome.InputNotes(loaded.gaps.notes)
+
+	write := r.writeResults
+	if r.sweep != "" {
+		write = r.writeSweeps
 	}
+	err := errors.Join(
+		write(&result, outcome, notes),
+		r.warnIneffective(r.cmd, r.env, loaded.subjects, outcome),
+	)
+	r.noteBesideCSV(r.env, outcome.Reported())
+	reportViolations(r.env, outcome)
 
-	o.gaps.dropRepeated(outcome.Results)
-	checks := func(word func(scenario.Violation) string) (notes []string) {
-		for _, v := range outcome.Violations {
-			notes = append(notes, "failed: "+word(v))
-		}
-		for _, v := range outcome.Warnings {
-			notes = append(notes, "warning: "+word(v))
-		}
-		return notes
+	gaps := inputGaps{notes: notes.All, skipped: loaded.gaps.skipped}
+	if r.printsTable() { // which names the obstacles itself
+		gaps.notes = notes.ForPeople
 	}
+	return r.finish(gaps, &result, err)
+}
 
-	obstacles := outcome.ObstacleNotes()
-	gaps := o.gaps
-	gaps.notes = slices.Clone(gaps.notes)
-	gaps.addNotes(obstacles...)
-	o.gaps.notes = slices.DeleteFunc(o.gaps.notes, func(n diag.Note) bool { return slices.Contains(obstacles, n) })
+func (o *simulateOptions) printsTable() bool {
+	return slices.ContainsFunc(o.outputs, func(t target) bool { return t.file == "" && t.format == "table" })
+}
 
-	forPeople := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: append(o.gaps.notes.Format(adviceFor(cmd)), checks(scenario.Violation.Text)...)}
-	forPeople.Context = outcome.Context(o.gaps.notes)
-
+// writeResults gives people an obstacle in the first line, and programs in each verdict and in a note.
+func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
+	advice := adviceFor(r.cmd)
+	forPeople := &render.Simulation{
+		Results: outcome.Results,
+		Before:  outcome.Before,
+		Notes:   append(notes.ForPeople.Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
+		Context: outcome.Context(notes.ForPeople),
+	}
 	forPrograms := &render.Simulation{
-		Results: outcome.WithObstacles(outcome.Results), Before: outcome.WithObstacles(outcome.Before),
-		Notes: append(gaps.notes.Format(adviceFor(cmd)), checks(scenario.Violation.String)...),
-	}
-	if !slices.ContainsFunc(o.outputs, func(t target) bool { return t.file == "" && t.format == "table" }) {
-		o.gaps = gaps // so that standard error names the obstacles
+		Results: outcome.WithObstacles(outcome.Results),
+		Before:  outcome.WithObstacles(outcome.Before),
+		Notes:   append(notes.All.Format(advice), violationNotes(outcome, scenario.Violation.String)...),
 	}
 
 	write := func(w io.Writer, format string, options render.Options) error {
-		report := forPeople
+		shown := forPeople
 		if isForPrograms(format) {
-			report = forPrograms
+			shown = forPrograms
 		}
-		return redact.HideConfidential(report, env.confidential).Write(w, format, options)
+		return redact.HideConfidential(shown, r.env.confidential).Write(w, format, options)
 	}
-	return o.outcome.writeReports(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
+	return result.writeReports(r.cmd.Context(), r.env, r.outputs, write, renderOptions(r.cmd, r.env))
 }
 
-func (o *simulateOptions) writeSweeps(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
-	o.gaps.addNotes(outcome.ObstacleNotes()...)
-	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.notes.Format(adviceFor(cmd))}
-	out.Context = outcome.Context(o.gaps.notes)
-	out = redact.HideConfidential(out, env.confidential)
-	err := o.outcome.writeReports(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
-	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {
-		err = writePlot(cmd.Context(), env, o.plot, out)
+func (r *simulateRun) writeSweeps(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
+	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(adviceFor(r.cmd))}
+	out.Context = outcome.Context(notes.All)
+	out = redact.HideConfidential(out, r.env.confidential)
+
+	err := result.writeReports(r.cmd.Context(), r.env, r.outputs, out.Write, renderOptions(r.cmd, r.env))
+	if err == nil && r.plot != "" && len(out.Sweeps) > 0 {
+		err = writePlot(r.cmd.Context(), r.env, r.plot, out)
 	}
 	return err
+}
+
+func violationNotes(outcome *scenario.Outcome, word func(scenario.Violation) string) (notes []string) {
+	for _, v := range outcome.Violations {
+		notes = append(notes, "failed: "+word(v))
+	}
+	for _, v := range outcome.Warnings {
+		notes = append(notes, "warning: "+word(v))
+	}
+	return notes
 }
 
 // reportViolations prints false assertions and overloads.

@@ -33,29 +33,29 @@ func (o *simulateOptions) request() (*route.Request, error) {
 }
 
 // routeSubjects is subjectsIn for --route and --routes.
-func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simulate.Options) ([]scenario.Subject, []workspace.Assignment, error) {
-	request, err := o.request()
+func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subject, []workspace.Assignment, error) {
+	request, err := l.request()
 	if err != nil {
 		return nil, nil, err
 	}
-	if o.allRoutes && o.rps > 0 {
+	if l.allRoutes && l.rps > 0 {
 		const text = "each route is assumed to receive the whole --rps, and a host's load is not summed over routes"
-		o.gaps.addNotes(diag.Note{Code: "rps-per-route", Text: text})
+		l.gaps.addNotes(diag.Note{Code: "rps-per-route", Text: text})
 	}
-	if err := resolveNodeLocality(shared, inv.Assignments); err != nil {
+	if err := resolveNodeLocality(l.shared, inv.Assignments); err != nil {
 		return nil, nil, err
 	}
 
-	match := o.matchForAll(inv.Assignments)
+	match := l.matchForAll(inv.Assignments)
 	var subjects []scenario.Subject
 	var listeners []string
 	for _, p := range inv.Proxies() {
-		flows, err := o.flows(p, request)
+		flows, err := l.flows(p, request)
 		if err != nil {
 			return nil, nil, err
 		}
 		listeners = append(listeners, p.Routes().Listeners()...)
-		options := withDocumentedOverride(p.SimulationOptions(shared))
+		options := withDocumentedOverride(p.SimulationOptions(l.shared))
 		options.MetadataMatch = match
 		for _, flow := range flows {
 			for _, client := range p.Validation.Clients {
@@ -71,19 +71,19 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 	switch {
 	case len(subjects) > 0:
 		return subjects, inv.Assignments, nil
-	case o.listener != "" && len(listeners) > 0 && !slices.Contains(listeners, o.listener):
-		return nil, nil, usagef("--listener: unknown listener %q; available listeners: %s", o.listener, phrase.List(listeners, phrase.Many))
-	case o.listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
+	case l.listener != "" && len(listeners) > 0 && !slices.Contains(listeners, l.listener):
+		return nil, nil, usagef("--listener: unknown listener %q; available listeners: %s", l.listener, phrase.List(listeners, phrase.Many))
+	case l.listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
 		return nil, nil, hint.With(errors.New("the input has no routes for user traffic"), "to follow the others, give --listener one of "+phrase.List(listeners, phrase.Many))
 	}
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
 }
 
-func (o *simulateOptions) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
+func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
 	if request == nil {
-		return p.Flows(o.listener), nil
+		return p.Flows(l.listener), nil
 	}
-	flow, err := p.Find(*request, o.listener)
+	flow, err := p.Find(*request, l.listener)
 	if errors.Is(err, istio.ErrNoListener) || errors.Is(err, route.ErrNoHost) {
 		return nil, usagef("--route: %w", err)
 	}
@@ -93,6 +93,6 @@ func (o *simulateOptions) flows(p *workspace.Proxy, request *route.Request) ([]*
 	if flow == nil {
 		return nil, nil
 	}
-	o.gaps.addNotes(p.ExplainCatchAll(*request, flow)...)
+	l.gaps.addNotes(p.ExplainCatchAll(*request, flow)...)
 	return []*route.Flow{flow}, nil
 }

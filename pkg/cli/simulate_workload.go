@@ -35,11 +35,11 @@ func (o *simulateOptions) resolveCallers(cmd *cobra.Command) (*istio.Options, er
 }
 
 // loadSidecarFleets is loadFleets for --workload. Each zone's sidecar has its own translation.
-func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if err := o.checkOwnPriorities(); err != nil {
+func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if err := l.checkOwnPriorities(); err != nil {
 		return nil, nil, err
 	}
-	inv, err := o.inputs.loadInventory(paths, &o.gaps, o.outcome)
+	inv, err := l.inputs.loadInventory(paths, &l.gaps, l.result)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -57,7 +57,7 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 		if s.Locality == (simulate.LocalityID{}) && len(inv.Sidecars) == 1 {
 			return nil, nil, hint.With(usagef("--fleet: the zones of the callers are unknown"), "pass --zones REGION/ZONE,... or add the Nodes to the input")
 		}
-		subjects, _, err := o.subjectsIn(cmd, s.Inventory, shared, paths)
+		subjects, _, err := l.subjectsIn(s.Inventory, paths)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -66,14 +66,14 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 		replicas = append(replicas, fleet.Caller{Locality: s.Locality, Weight: float64(s.Replicas)})
 	}
 
-	callers, err := o.resolvedCallers(known)
+	callers, err := l.resolvedCallers(known)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(callers) == 0 {
 		callers = replicas
 		const text = "every caller is assumed to send the same number of requests"
-		o.gaps.addNotes(diag.Note{Code: "equal-callers", Text: text, Needs: diag.NeedsCallers})
+		l.gaps.addNotes(diag.Note{Code: "equal-callers", Text: text, Needs: diag.NeedsCallers})
 	}
 
 	subjects, err := fleet.FromViews(views, callers)

@@ -56,7 +56,7 @@ func (o *Outcome) firstFailure() string {
 	switch i := slices.IndexFunc(results, Rejected); {
 	case i >= 0:
 		return failed + fmt.Sprintf("%s (%s): the client does not accept it", results[i].Name, results[i].Client)
-	case len(o.ObstacleNotes()) > 0:
+	case len(o.obstacleNotes()) > 0:
 		return failed + "the client rejects the configuration around an assignment"
 	case len(o.Violations) > 0:
 		return failed + o.Violations[0].String()

@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// ObstacleNotes names each error that the results set aside.
-func (o *Outcome) ObstacleNotes() (notes diag.Notes) {
+// obstacleNotes names each error that the results set aside.
+func (o *Outcome) obstacleNotes() (notes diag.Notes) {
 	for _, c := range o.contexts {
 		if c.Obstacle != nil {
 			notes.Add(obstacle.Note(c.Obstacle))

@@ -1,0 +1,117 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
+)
+
+// simulateRun is the checked flags of simulate. Nothing changes it once it is built.
+type simulateRun struct {
+	*simulateOptions
+	cmd      *cobra.Command
+	env      *Env
+	compiled []*assertion.Assertion
+	settings *simulate.Options // what all subjects start from
+}
+
+func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string) error {
+	set, err := o.openArguments(cmd, env, args)
+	if err != nil {
+		return err
+	}
+	r, err := newSimulateRun(cmd, env, o, set)
+	if err != nil {
+		return set.newOutcome().exit(err)
+	}
+
+	loaded, err := r.load(set)
+	if err != nil {
+		return r.finish(loaded.gaps, loaded.result, err)
+	}
+	outcome, err := r.runPlan(loaded.subjects)
+	if err != nil {
+		return r.finish(loaded.gaps, loaded.result, err)
+	}
+	return r.report(loaded, outcome)
+}
+
+// openArguments opens the paths, the files of the callers and the renderings.
+func (o *simulateOptions) openArguments(cmd *cobra.Command, env *Env, args []string) (*inputSet, error) {
+	args = o.live.withServer(args)
+	if len(args) == 0 && len(o.callerFiles) == 0 {
+		args = env.assumeDirectory()
+	}
+	mesh, err := o.resolveCallers(cmd)
+	if err != nil {
+		return nil, err
+	}
+
+	request := inputRequest{args: args, singles: o.callerPaths(), istio: mesh}
+	if !o.usesRoutes() {
+		request.focus = o.name
+	}
+	set := o.openInputs(cmd, env, request)
+	if err := o.checkHeader(cmd.Flags(), set.onlyFiles); err != nil {
+		return nil, err
+	}
+	return set.withRenderings()
+}
+
+func newSimulateRun(cmd *cobra.Command, env *Env, o *simulateOptions, set *inputSet) (*simulateRun, error) {
+	if err := o.check(set.names); err != nil {
+		return nil, err
+	}
+
+	compiled, err := compileAssertions(env, "--assert", o.assertions)
+	if err != nil {
+		return nil, err
+	}
+	if o.failures != "" {
+		warnOfUncheckedFailures(env, o.assertions)
+	}
+
+	settings, err := o.simulationSettings(cmd, env, set.flagConfig())
+	if err != nil {
+		return nil, err
+	}
+	if o.compare && !scenario.HasWhatIfs(settings) {
+		return nil, hint.With(usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
+	}
+	return &simulateRun{simulateOptions: o, cmd: cmd, env: env, compiled: compiled, settings: settings}, nil
+}
+
+// manyRequests is a number of simulated requests that takes several seconds.
+const manyRequests = 1e8
+
+func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, error) {
+	plan, err := r.plan(r.cmd.Flags(), r.compiled)
+	if err != nil {
+		return nil, err
+	}
+	if total := float64(r.requests) * float64(len(subjects)); total >= manyRequests {
+		fmt.Fprintf(r.env.Stderr, "note: simulating %.0f requests, which may take a long time; exact shares do not need --requests\n", total)
+	}
+
+	progress := newProgress(r.env, "simulating")
+	defer progress.finish()
+	plan.Progress = progress.set
+
+	outcome, err := plan.Run(r.cmd.Context(), subjects)
+	if scenario.IsMistake(err) {
+		return nil, usageError(err)
+	}
+	return outcome, err
+}
+
+// finish prints the gaps and returns the result of the command. stopped is the error that ended it early, or nil.
+func (r *simulateRun) finish(gaps inputGaps, result *runOutcome, stopped error) error {
+	r.listSkipped(r.env, gaps.skipped)
+	gaps.printNotes(r.env, adviceFor(r.cmd))
+	return result.exit(stopped)
+}

@@ -1,0 +1,100 @@
+package cli
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// loadedSubjects is what a set of inputs has to simulate, and what it lacks.
+type loadedSubjects struct {
+	subjects []scenario.Subject
+	gaps     inputGaps
+	result   *runOutcome // has the inputs that were not read
+}
+
+// subjectLoader collects the gaps during one call of load.
+type subjectLoader struct {
+	*simulateRun
+	inputs *inputSet
+	shared *simulate.Options // the run's, with the cache and the resolved locality of these inputs
+	gaps   inputGaps
+	result *runOutcome
+}
+
+// load reads a set of inputs. It returns their gaps even with an error, which they may explain.
+func (r *simulateRun) load(set *inputSet) (loadedSubjects, error) {
+	shared := *r.settings
+	shared.Cache = &simulate.Cache{}
+	set.omitNodeLocality(&shared)
+
+	l := &subjectLoader{simulateRun: r, inputs: set, shared: &shared, result: set.newOutcome()}
+	subjects, err := l.loadAndCheck()
+	return loadedSubjects{subjects: subjects, gaps: l.gaps, result: l.result}, err
+}
+
+// loadAndCheck returns the subjects, unless --resolve or --output does not fit the files that they come from.
+func (l *subjectLoader) loadAndCheck() ([]scenario.Subject, error) {
+	load := l.loadSubjects
+	if l.wantsFleet() {
+		load = l.loadFleets
+	}
+	subjects, in, err := load(l.inputs.names)
+	if err != nil {
+		return nil, err
+	}
+
+	if err := l.unknownHosts(in); err != nil {
+		return nil, err
+	}
+	read := slices.Concat(simulatedFiles(in), l.inputs.names, []string{l.clusterFile, l.localCluster, l.hashKeysFile})
+	return subjects, overInput(l.outputs, read)
+}
+
+// loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
+func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	inv, err := l.inputs.loadInventory(paths, &l.gaps, l.result)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(inv.Sidecars) > 0 { // other proxies in the input are not the caller
+		inv = workspace.JoinSidecars(inv.FirstCallers())
+	}
+	return l.subjectsIn(inv, paths)
+}
+
+func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if l.usesRoutes() {
+		return l.routeSubjects(inv)
+	}
+	in, err := named(l.cmd, inv.Assignments, l.name, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := resolveNodeLocality(l.shared, in); err != nil {
+		return nil, nil, err
+	}
+	if len(in) > 1 && l.rps > 0 {
+		const text = "each cluster is assumed to receive the whole --rps; to divide it as a route does, use --route"
+		l.gaps.addNotes(diag.Note{Code: "rps-per-cluster", Text: text})
+	}
+
+	var subjects []scenario.Subject
+	for i := range in {
+		for _, client := range in[i].Validation.Clients {
+			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.optionsFor(&in[i], l.shared)))
+			s.Obstacle = in[i].Obstacle()
+			subjects = append(subjects, s)
+		}
+	}
+	return subjects, in, nil
+}
+
+// withDocumentedOverride gives as-documented in a file's override the full meaning that the flag has in simulate.
+func withDocumentedOverride(o *simulate.Options) *simulate.Options {
+	o.AsDocumented = o.AsDocumented || o.OriginalAPI
+	return o
+}

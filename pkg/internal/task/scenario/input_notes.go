@@ -1,0 +1,42 @@
+package scenario
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// InputNotes are the notes about the input that go with an outcome.
+type InputNotes struct {
+	All       diag.Notes
+	ForPeople diag.Notes // without the obstacles that their report begins with
+}
+
+// InputNotes combines the notes from loading the subjects with those about the obstacles.
+func (o *Outcome) InputNotes(loaded diag.Notes) InputNotes {
+	obstacles := o.obstacleNotes()
+	all := o.withoutRepeated(loaded)
+	for _, note := range obstacles {
+		all.Add(note)
+	}
+	if o.plan.Sweep != nil {
+		return InputNotes{All: all, ForPeople: all}
+	}
+
+	isObstacle := func(n diag.Note) bool { return slices.Contains(obstacles, n) }
+	return InputNotes{All: all, ForPeople: slices.DeleteFunc(o.withoutRepeated(loaded), isObstacle)}
+}
+
+// withoutRepeated returns a copy of the notes without those about a file that the only result shows too.
+func (o *Outcome) withoutRepeated(notes diag.Notes) diag.Notes {
+	notes = slices.Clone(notes)
+	if o.plan.Sweep != nil || len(o.Results) != 1 {
+		return notes
+	}
+
+	for _, repeated := range o.Results[0].TypedNotes() {
+		repeated.File = o.Results[0].File
+		notes = slices.DeleteFunc(notes, func(note diag.Note) bool { return note == repeated })
+	}
+	return notes
+}
