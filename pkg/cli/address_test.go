@@ -16,14 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 func hostsIn(text string) []string {
@@ -163,35 +158,6 @@ func TestSecretNodeMetadataIsNotSentInPlaintextUnasked(t *testing.T) {
 		{"@type": "type.googleapis.com/envoy.admin.v3.EndpointsConfigDump", "dynamic_endpoint_configs": [{"endpoint_config": {
 			"@type": "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", "cluster_name": "web"}}]}]}`)
 	expectRun(t, exitFailure, "has a credential.*--plaintext", "status", dump, "--against", "xds://"+address)
-	if seen.count("") > 0 {
-		t.Errorf("the server received %q", seen.lines)
-	}
-}
-
-func TestNoPlaintextToAnotherMachine(t *testing.T) {
-	t.Parallel()
-	seen := &traffic{}
-	local := shopResources(socketListener).atAddress(t, ordinaryADS, seen.ofStreams())
-	connect := func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", local) }
-	for target, isLocal := range map[string]bool{
-		"192.0.2.9:18000": false, "xds.example:18000": false, "localhost.example:18000": false, "127.0.0.1.example:18000": false,
-		"localhost:18000": true, "127.0.0.2:18000": true, "[::1]:18000": true, "unix:/run/xds.sock": true,
-	} {
-		o := xds.Options{Dial: xds.Dial{Target: target, Connect: connect}}
-		found, err := source.Identify(t.Context(), o.Dial)
-		if err != nil || !found.LacksTLS {
-			t.Fatalf("%s: found %+v, %v", target, found, err)
-		}
-		for _, found := range []*source.Found{&found, nil} { // without and with a scheme
-			o := o
-			f := &xdsFlags{flags: pflag.NewFlagSet("", pflag.ContinueOnError), found: found}
-			_, err := f.fallBackToPlaintext(t.Context(), &remarks{w: io.Discard}, &o)
-			namesFlag := strings.Contains(strings.Join(hint.Of(err), " "), "--plaintext")
-			if o.Dial.Plaintext != isLocal || namesFlag != (!isLocal && found != nil) {
-				t.Errorf("%s: plaintext is %t, with the error %v", target, o.Dial.Plaintext, err)
-			}
-		}
-	}
 	if seen.count("") > 0 {
 		t.Errorf("the server received %q", seen.lines)
 	}

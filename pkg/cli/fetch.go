@@ -77,16 +77,8 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	return cmd
 }
 
-const defaultTimeout = 15 * time.Second
-
-// timeoutVar declares --timeout.
-func timeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
-	cmd.Flags().DurationVar(timeout, "timeout", defaultTimeout, help)
-	limitFlag(cmd.Flags(), "timeout", "a positive duration, such as 15s", func() bool { return *timeout > 0 })
-}
-
 func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) error {
-	names, err := o.takeSource(cmd.Context(), env, &o.xdsFlags, args)
+	given, err := o.chooseSource(cmd.Context(), env, &o.xdsFlags, args)
 	if err != nil {
 		return err
 	}
@@ -98,23 +90,25 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) erro
 		return usagef("--with-clusters needs --output yaml or json")
 	}
 	say := newRemarks(env, cmd, o.verbose)
-	o.waitsForServer = o.retry
-	finding, cancel := limitIfBare(cmd.Context(), o.url, o.timeout)
+	via := connector{xdsFlags: &o.xdsFlags, waitsForServer: o.retry}
+	finding, cancel := limitIfBare(cmd.Context(), given.url, o.timeout)
 	defer cancel()
-	client, err := o.selected(finding, env, say, &o.xdsFlags, o.record, names)
+	from, err := o.locate(finding, env, say, via, given, o.record)
 	if err != nil {
 		return cmp.Or(cmd.Context().Err(), err)
 	}
 	ctx, cancel := context.WithTimeout(finding, o.timeout)
 	defer cancel()
-	if client != nil {
-		err := o.fetchFromClient(ctx, env, say, client)
-		if !o.fallBackToREST(o.url, client) {
-			return err
-		}
-		say.address = o.url.Address
+	if from.client == nil {
+		return o.fetchFromServer(ctx, env, say, via, from.server, given.names)
 	}
-	return o.fetchFromServer(ctx, env, say, names)
+
+	err = o.fetchFromClient(ctx, env, say, from.client)
+	if rest, ok := via.restFallback(from.url, from.client); ok {
+		say.address = rest.Address
+		return o.fetchFromServer(ctx, env, say, via, from.server.at(rest), given.names)
+	}
+	return err
 }
 
 // limitIfBare makes the search for a server count towards the timeout. The login to a Kubernetes cluster does not.
@@ -125,8 +119,8 @@ func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (c
 	return context.WithCancel(ctx)
 }
 
-func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remarks, names []string) error {
-	sub, err := o.subscription(ctx, env, say, names, o.withListeners)
+func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remarks, via connector, server xdsServer, names []string) error {
+	sub, err := via.subscription(ctx, env, say, server, names, o.withListeners)
 	if err != nil {
 		return err
 	}
@@ -134,7 +128,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	if !o.printsDump() && o.record == "" && !o.flags.Changed("cluster-wait") {
 		sub.ClusterWait = 0 // the output has no place for clusters
 	}
-	check := o.newChecker(env, &sub.Options)
+	check := o.checker(env, &sub.Options)
 	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {
 		return err

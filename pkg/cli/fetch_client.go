@@ -16,8 +16,7 @@ import (
 // clientFlags select a running client instead of a management server.
 type clientFlags struct {
 	admin, csds countedString
-	names       []string    // of --name
-	url         *source.Ref // the source among the arguments, if any
+	names       []string // of --name
 }
 
 // countedString is a string flag that knows how often it was given.
@@ -43,28 +42,43 @@ func (c *clientFlags) bind(cmd *cobra.Command) {
 	noEnv(cmd.Flags(), "name")
 }
 
-// selected returns the client that the URL or the flags name, or nil. record is the value of --record.
-func (c *clientFlags) selected(ctx context.Context, env *Env, say *remarks, f *xdsFlags, record string, names []string) (*source.Client, error) {
-	if c.url != nil && c.url.Bare {
-		ref, err := f.identify(ctx, env, say, *c.url)
+// locatedSource is what fetch or watch reads: a running client, or else a management server.
+type locatedSource struct {
+	client *source.Client
+	url    *source.Ref // of the client, unless a flag names it
+	server xdsServer
+}
+
+// locate finds out what kind of source was given. record is the value of --record.
+func (c *clientFlags) locate(ctx context.Context, env *Env, say *remarks, via connector, given givenSource, record string) (*locatedSource, error) {
+	url := given.url
+	if url != nil && url.Bare {
+		ref, err := via.identify(ctx, env, say, *url)
 		if err != nil {
 			return nil, err
 		}
-		c.url = &ref
 		say.address = ref.Address
+		if ref.Scheme == source.XDS {
+			return &locatedSource{server: given.server.at(ref)}, nil
+		}
+		url = &ref.Ref
 	}
-	at, err := c.address()
+
+	at, err := c.address(url)
 	switch {
-	case at == nil:
+	case err != nil:
 		return nil, err
+	case at == nil:
+		return &locatedSource{server: given.server}, nil
 	case record != "":
 		return nil, usagef("--record saves what a management server sends: it cannot be combined with %s", at.label)
-	case f.server != "" || f.bootstrap != "":
+	case given.server.address != "" || given.server.bootstrap.name != "":
 		return nil, usagef("%s cannot be combined with --server or --bootstrap", at.label)
 	}
-	s := f.resolver(env).ResolveFlag(ctx, at.label, at.scheme, at.address, names)
+
+	s := via.resolver(env).ResolveFlag(ctx, at.label, at.scheme, at.address, given.names)
 	say.notesAbout(s.Arg, s.Notes)
-	return s.Client, s.Err
+	return &locatedSource{client: s.Client, url: url, server: given.server}, s.Err
 }
 
 // fetchFromClient prints the assignments of a running client.
@@ -88,7 +102,7 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remar
 	if c.Kind == diag.Envoy && o.verbose == 0 {
 		least = diag.Warning // Envoy rebuilds what it dumps, so advice about the form is useless
 	}
-	check := o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
+	check := o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	_ = check.Event(snapshot.Response()) // there is nobody to send a NACK to
 	return errors.Join(missing, o.report(say, check, least, hasTable), o.rejectionError(snapshot))
 }
@@ -120,7 +134,7 @@ func clientVerdict(s *source.Snapshot) string {
 // rejectionError makes a NACK by the client count like a finding.
 func (o *fetchOptions) rejectionError(s *source.Snapshot) error {
 	if len(s.Rejections) > 0 && o.failOn != failNever {
-		return &codeError{exitFindings, errors.New("fetch: the client has rejected an update")}
+		return &codeError{code: exitFindings, err: errors.New("fetch: the client has rejected an update")}
 	}
 	return nil
 }

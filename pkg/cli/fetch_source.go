@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/spf13/pflag"
+
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -17,16 +19,43 @@ control plane (xds://HOST:PORT) or an Envoy (admin://HOST:PORT). It can also be
 a REST server's URL, a pod (k8s://NAMESPACE/POD) or a gRPC client
 (csds://HOST:PORT). --server, --bootstrap, --admin and --csds can name it too.`
 
-// takeSource removes the source URL from the arguments of fetch or watch, if there is one, and lets it replace the
-// values of --server, --admin and --csds. It returns the names of the assignments.
-func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, args []string) (names []string, err error) {
+// givenSource is what the command line of fetch or watch asks for.
+type givenSource struct {
+	url    *source.Ref // the source among the arguments, if any
+	server xdsServer
+	names  []string // of the assignments
+}
+
+// chooseSource separates the source from the names. A source among the arguments overrides --server, --admin and --csds.
+func (c *clientFlags) chooseSource(ctx context.Context, env *Env, f *xdsFlags, args []string) (givenSource, error) {
+	url, names, err := takeURL(f.flags, args)
+	if err != nil {
+		return givenSource{}, err
+	}
+
+	given := givenSource{url: url, server: f.givenServer(), names: names}
+	switch {
+	case url != nil:
+		if given.server, err = serverForURL(f, *url); err != nil {
+			return givenSource{}, err
+		}
+	case given.server.address == "" && c.admin.value == "" && c.csds.value == "":
+		given = takeBareAddress(ctx, env, given.server, names)
+	}
+
+	given.names, err = distinctNames(slices.Concat(given.names, c.names))
+	return given, err
+}
+
+// takeURL splits the arguments into the source URL, if there is one, and the names.
+func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []string, err error) {
 	var addressFlag string // the one on the command line
 	for _, name := range []string{"server", "admin", "csds"} {
-		if isOnCommandLine(f.flags.Lookup(name)) {
+		if isOnCommandLine(flags.Lookup(name)) {
 			addressFlag = name
 		}
 	}
-	hasSourceFlag := addressFlag != "" || isOnCommandLine(f.flags.Lookup("bootstrap"))
+	hasSourceFlag := addressFlag != "" || isOnCommandLine(flags.Lookup("bootstrap"))
 
 	for _, arg := range args {
 		ref, isSource := source.Parse(arg)
@@ -34,48 +63,37 @@ func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, arg
 		switch {
 		case !isSource, ref.IsHTTP() && ref.Scheme == source.Admin && hasSourceFlag:
 			names = append(names, arg) // a cluster may be named like a web address
-		case c.url != nil:
-			return nil, usageError(hint.With(errors.New("only one source can be given"), "use 'edsctl status' to compare several proxies"))
+		case url != nil:
+			return nil, nil, usageError(hint.With(errors.New("only one source can be given"), "use 'edsctl status' to compare several proxies"))
 		case addressFlag != "" && !usesServerFlag:
-			return nil, usagef("%s cannot be combined with --%s", source.RedactURL(arg), addressFlag)
+			return nil, nil, usagef("%s cannot be combined with --%s", source.RedactURL(arg), addressFlag)
 		default:
-			c.url = &ref
+			url = &ref
 			names = append(names, ref.Names...)
 		}
 	}
-
-	if c.url == nil {
-		return distinctNames(slices.Concat(c.takeBareAddress(ctx, env, f, names), c.names))
-	}
-	if err := c.useURL(f); err != nil {
-		return nil, err
-	}
-	return distinctNames(slices.Concat(names, c.names))
+	return url, names, nil
 }
 
-// takeBareAddress removes HOST:PORT from the names if nothing else names a source, or if it is the bootstrap's server. If several
+// takeBareAddress removes HOST:PORT from the names if the bootstrap names no server, or names that one. If several
 // look like an address, a local one is the likeliest.
-func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags, args []string) (names []string) {
-	hasSource := f.server != "" || c.admin.value != "" || c.csds.value != ""
-	if hasSource {
-		return args
-	}
-
+func takeBareAddress(ctx context.Context, env *Env, server xdsServer, args []string) givenSource {
 	isAddress := func(arg string) bool {
 		_, ok := source.ParseBare(arg)
 		return ok
 	}
 	i := slices.IndexFunc(args, isAddress)
 	if i < 0 {
-		return args
+		return givenSource{server: server, names: args}
 	}
 
-	b, err := f.readBootstrap(ctx, env)
+	b, file, err := server.readBootstrap(ctx, env)
+	server.bootstrap = file
 	if err != nil { // it is reported later
-		return args
+		return givenSource{server: server, names: args}
 	}
 	if b.Target != "" {
-		return f.takeBootstrapServer(b, args)
+		return takeBootstrapServer(server, b, args)
 	}
 
 	isLocal := func(arg string) bool {
@@ -84,47 +102,39 @@ func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags
 	}
 	i = max(i, slices.IndexFunc(args, isLocal))
 	ref, _ := source.ParseBare(args[i])
-	c.url = &ref
-	return slices.Concat(args[:i], ref.Names, args[i+1:])
+	return givenSource{url: &ref, server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
 }
 
 // takeBootstrapServer removes the address of the bootstrap's own server from the names. Any other HOST:PORT stays, because
 // that is also the form of a gRPC target.
-func (f *xdsFlags) takeBootstrapServer(b *xds.Bootstrap, args []string) (names []string) {
-	list := source.NewProxy(b.Node, f.envoyBootstrap).Subscriptions
+func takeBootstrapServer(server xdsServer, b *xds.Bootstrap, args []string) givenSource {
+	list := source.NewProxy(b.Node, server.bootstrap.envoyText).Subscriptions
 	for i, arg := range args {
 		switch ref, isAddress := source.ParseBare(arg); {
 		case !isAddress:
 		case subscription.Address(ref.Address) == subscription.Address(b.Target):
-			return slices.Concat(args[:i], ref.Names, args[i+1:])
-		case f.bootstrap != "" && list.IsHostOfMainServer(ref.Address): // a replica other than the first
-			f.server = ref.Address
-			return slices.Concat(args[:i], ref.Names, args[i+1:])
+			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
+		case server.bootstrap.name != "" && list.IsHostOfMainServer(ref.Address): // a replica other than the first
+			server.address = ref.Address
+			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
 		}
 	}
-	return args
+	return givenSource{server: server, names: args}
 }
 
-// useURL overrides what variables and configuration files say about the source.
-func (c *clientFlags) useURL(f *xdsFlags) error {
-	c.admin = countedString{}
-	c.csds = countedString{}
+// serverForURL returns the server that goes with a source URL, which overrides variables and configuration files.
+func serverForURL(f *xdsFlags, url source.Ref) (xdsServer, error) {
 	switch {
-	case c.url.Scheme != source.XDS && c.url.Address == "":
-		return usagef("%s must be followed by HOST:PORT or unix:PATH", c.url.Scheme)
-	case c.url.Scheme != source.XDS:
-		f.server = ""
-		if !isOnCommandLine(f.flags.Lookup("bootstrap")) {
-			f.bootstrap = ""
-		}
-	case c.url.Address != "":
-		flags, err := f.forServer(string(source.XDS), *c.url)
-		if err != nil {
-			return err
-		}
-		f.server = flags.server
+	case url.Scheme == source.XDS && url.Address == "":
+		return f.givenServer(), nil
+	case url.Scheme == source.XDS:
+		return f.serverOf(string(source.XDS), probedRef{Ref: url})
+	case url.Address == "":
+		return xdsServer{}, usagef("%s must be followed by HOST:PORT or unix:PATH", url.Scheme)
+	case isOnCommandLine(f.flags.Lookup("bootstrap")):
+		return xdsServer{bootstrap: f.givenServer().bootstrap}, nil
 	}
-	return nil
+	return xdsServer{}, nil
 }
 
 // clientAddress is where a running client is, and how the user said so.
@@ -135,10 +145,14 @@ type clientAddress struct {
 }
 
 // address returns the running client that the URL or the flags name, or nil.
-func (c *clientFlags) address() (*clientAddress, error) {
-	if c.url != nil && c.url.Scheme != source.XDS {
-		return &clientAddress{string(c.url.Scheme), c.url.Scheme, c.url.Address}, nil
+func (c *clientFlags) address(url *source.Ref) (*clientAddress, error) {
+	if url != nil && url.Scheme == source.XDS {
+		return nil, nil
 	}
+	if url != nil {
+		return &clientAddress{string(url.Scheme), url.Scheme, url.Address}, nil
+	}
+
 	given := c.admin
 	at := &clientAddress{"--admin", source.Admin, given.value}
 	if c.csds.value != "" {

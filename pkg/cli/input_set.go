@@ -42,7 +42,7 @@ type inputSet struct {
 	rendered rendering.Outputs
 	istio    *istio.Options // nil without --workload
 
-	connection  xdsFlags
+	connection  connector
 	onlyFiles   bool                  // no source is live
 	live        map[string]*liveInput // by the name of the source
 	heldServers []*source.Source

@@ -30,10 +30,11 @@ func bindKubeFlags(fs *pflag.FlagSet) *kubeFlags {
 func (k *kubeFlags) session(env *Env) *kube.Session {
 	k.once.Do(func() {
 		timeout, _ := k.flags.GetDuration("timeout") // that of watch is 0 by default
-		k.config.Timeout = cmp.Or(timeout, defaultTimeout)
-		k.config.Getenv = env.Getenv
-		k.config.UserAgent = "edsctl/" + env.Version.Number
-		k.current = kube.NewSession(k.config)
+		config := k.config
+		config.Timeout = cmp.Or(timeout, defaultTimeout)
+		config.Getenv = env.Getenv
+		config.UserAgent = "edsctl/" + env.Version.Number
+		k.current = kube.NewSession(config)
 	})
 	return k.current
 }

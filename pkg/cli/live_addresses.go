@@ -44,7 +44,7 @@ func (set *inputSet) probeServers(servers []*source.Source) (names []string) {
 	quiet := *set.env
 	quiet.Stderr = io.Discard // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.connection.controlPlane(ctx, &quiet, string(source.XDS), s.Ref, false); err != nil { // such as a lockout
+		if _, err := set.connection.controlPlane(ctx, &quiet, string(source.XDS), probedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
 			continue
 		}
 		in := &liveInput{Source: s}

@@ -33,7 +33,7 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 	o.xdsFlags.bind(all)
 	o.bindClusterWait(all)
 	timeoutVar(all, &o.timeout, "how long to wait for a server or proxy")
-	o.flags, o.kube.flags = cmd.Flags(), cmd.Flags()
+	o.readFrom(cmd.Flags())
 	all.Flags().VisitAll(func(f *pflag.Flag) {
 		if o.flags.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
 			o.flags.AddFlag(f)
@@ -62,16 +62,9 @@ func (o *liveOptions) withServer(args []string) []string {
 	return append(slices.Clip(args), string(source.XDS))
 }
 
-// connectionFor returns the settings with which the sources in args are reached.
-func (o *liveOptions) connectionFor(args []string) xdsFlags {
-	c := o.xdsFlags
-	c.besideControlPlane = slices.ContainsFunc(args, source.IsControlPlane)
-
-	// The command may have declared these flags itself.
-	c.nodeID, _ = o.flags.GetString("node-id")
-	c.nodeCluster, _ = o.flags.GetString("node-cluster")
-	c.nodeLocality, _ = o.flags.GetString("node-locality")
-	return c
+// connectionFor returns how the sources in args are reached.
+func (o *liveOptions) connectionFor(args []string) connector {
+	return connector{xdsFlags: &o.xdsFlags, besideControlPlane: slices.ContainsFunc(args, source.IsControlPlane)}
 }
 
 // liveInput is the result of reading a source that the workspace cannot read as a file.
@@ -191,9 +184,9 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 		return in.Err
 	}
 
-	flags := set.connection
+	ref := probedRef{Ref: in.Ref}
 	if in.Kind == source.Unidentified {
-		if err := set.identifySource(ctx, say, &flags, in.Source); err != nil {
+		if ref, err = set.identifySource(ctx, say, in.Source); err != nil {
 			return err
 		}
 	}
@@ -205,15 +198,16 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 		say.notesAbout(in.Arg, notes)
 		return err
 	case source.ControlPlane:
-		err = set.readServer(ctx, say, flags, in)
+		err = set.readServer(ctx, say, ref, in)
 	case source.Running:
 		err = set.readClient(ctx, say, in)
 		if err == nil && set.request.wantsState && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
-		if !set.request.holdsServers && flags.fallBackToREST(&in.Ref, in.Client) {
+		if rest, ok := set.connection.restFallback(&in.Ref, in.Client); ok && !set.request.holdsServers {
+			in.Ref = rest.Ref
 			in.Kind, in.Client = source.ControlPlane, nil
-			err = set.readServer(ctx, say, flags, in)
+			err = set.readServer(ctx, say, rest, in)
 		}
 	case source.Path:
 		in.snapshot, err = readRecording(in.Name)
@@ -226,30 +220,32 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 }
 
 // identifySource makes an address without a scheme a control plane or a running Envoy. Its name stays as it was given.
-func (set *inputSet) identifySource(ctx context.Context, say *remarks, flags *xdsFlags, s *source.Source) (err error) {
+func (set *inputSet) identifySource(ctx context.Context, say *remarks, s *source.Source) (probedRef, error) {
 	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
-	if s.Ref, err = flags.identify(ctx, set.env, say, s.Ref); err != nil {
-		return err
+	ref, err := set.connection.identify(ctx, set.env, say, s.Ref)
+	s.Ref = ref.Ref
+	if err != nil {
+		return ref, err
 	}
 	s.Kind = source.ControlPlane
 	if s.Scheme == source.Admin {
-		proxy := flags.resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
+		proxy := set.connection.resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
 		s.Kind, s.Client = source.Running, proxy.Client
-		return proxy.Err
+		return ref, proxy.Err
 	}
-	return nil
+	return ref, nil
 }
 
-func (set *inputSet) readServer(ctx context.Context, say *remarks, given xdsFlags, in *liveInput) error {
+func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef, in *liveInput) error {
 	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
 
-	flags, err := given.forServer(string(source.XDS), in.Ref)
+	server, err := set.connection.serverOf(string(source.XDS), ref)
 	if err != nil {
 		return err
 	}
-	sub, err := flags.subscription(ctx, set.env, say, in.Names, true)
+	sub, err := set.connection.subscription(ctx, set.env, say, server, in.Names, true)
 	if err != nil {
 		return err
 	}
@@ -259,7 +255,8 @@ func (set *inputSet) readServer(ctx context.Context, say *remarks, given xdsFlag
 		sub.OnWait = say.progress.note
 	}
 
-	check := (&xdsCheck{profile: *set.profile(), clientFlag: flags.flags.Lookup("client")}).newChecker(set.env, &sub.Options)
+	validation := set.profile().resolve(set.env.clientGetenv()).Validation
+	check := newChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
 		say.event(ev)

@@ -73,7 +73,7 @@ func runReplay(cmd *cobra.Command, env *Env, o *replayOptions, path string) erro
 		return err
 	}
 	defer closeFile()
-	w := &monitor.Watcher{Checker: o.newChecker(env, &xds.Options{}), Replayed: true, Emit: func(monitor.Event) {}}
+	w := &monitor.Watcher{Checker: o.checker(env, &xds.Options{}), Replayed: true, Emit: func(monitor.Event) {}}
 	w.Checker.Only = o.names
 	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
 	asLines := slices.Contains(render.WatchFormats(), o.output)

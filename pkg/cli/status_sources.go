@@ -15,7 +15,7 @@ import (
 
 // resolveReference returns what --against names, or nil, and the names of the assignments in its address.
 func (o *statusOptions) resolveReference(cmd *cobra.Command, env *Env, files *inputSet) (drift.Reference, []string, error) {
-	resolver := o.resolver(env)
+	resolver := connector{xdsFlags: &o.xdsFlags}.resolver(env)
 	resolver.Pods = source.EndpointSlices
 	sources := resolver.Resolve(cmd.Context(), o.against...)
 	for _, s := range sources {
@@ -75,11 +75,12 @@ func (o *statusOptions) fileReference(ctx context.Context, env *Env, files *inpu
 
 // serverReference returns the control plane that --against names, with or without a scheme.
 func (o *statusOptions) serverReference(cmd *cobra.Command, env *Env, s *source.Source) (_ drift.Reference, names []string, err error) {
-	flags, ref := o.xdsFlags, s.Ref
+	via := connector{xdsFlags: &o.xdsFlags}
+	ref := probedRef{Ref: s.Ref}
 	if s.Kind == source.Unidentified {
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
-		if ref, err = flags.identify(ctx, env, &remarks{cmd: cmd, w: io.Discard}, ref); err != nil {
+		if ref, err = via.identify(ctx, env, &remarks{cmd: cmd, w: io.Discard}, s.Ref); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -87,15 +88,14 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *Env, s *source.
 		return nil, nil, usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
 	}
 
-	server, err := flags.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
+	server, err := via.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
 	return server, ref.Names, err
 }
 
 // resolveProxies returns the live proxies in the order of the arguments, followed by the saved ones.
 func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, files *inputSet, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
-	connection := o.xdsFlags
-	_, connection.besideControlPlane = reference.(*drift.ControlPlane)
-	resolver := connection.resolver(env)
+	_, hasControlPlane := reference.(*drift.ControlPlane)
+	resolver := connector{xdsFlags: &o.xdsFlags, besideControlPlane: hasControlPlane}.resolver(env)
 	resolver.BareAddresses = true
 	sources := resolver.Resolve(ctx, args...)
 	o.warnOfPlaintext(env.Stderr, sources)

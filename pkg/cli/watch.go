@@ -74,33 +74,33 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) erro
 	if err != nil {
 		return err
 	}
-	names, err := o.takeSource(cmd.Context(), env, &o.xdsFlags, args)
+	given, err := o.chooseSource(cmd.Context(), env, &o.xdsFlags, args)
 	if err != nil {
 		return err
 	}
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
 		return usageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	o.waitsForServer = true
+	via := connector{xdsFlags: &o.xdsFlags, waitsForServer: true}
 	ctx, cancel := o.limit(cmd.Context())
 	defer cancel()
-	w := &monitor.Watcher{Names: names, Until: until, MaxUpdates: o.maxUpdates}
+	w := &monitor.Watcher{Names: given.names, Until: until, MaxUpdates: o.maxUpdates}
 	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
 	w.Emit = func(ev monitor.Event) {
 		if out.write(ev); out.err != nil {
 			cancel()
 		}
 	}
-	client, err := o.selected(ctx, env, out.say, &o.xdsFlags, o.record, names)
+	from, err := o.locate(ctx, env, out.say, via, given, o.record)
 	switch {
 	case err != nil:
-	case client != nil:
-		err = o.watchClient(ctx, env, out.say, w, client)
-		if o.fallBackToREST(o.url, client) {
-			err = o.watchServer(ctx, env, out.say, w)
+	case from.client != nil:
+		err = o.watchClient(ctx, env, out.say, w, from.client)
+		if rest, ok := via.restFallback(from.url, from.client); ok {
+			err = o.watchServer(ctx, env, out.say, w, via, from.server.at(rest))
 		}
 	default:
-		err = o.watchServer(ctx, env, out.say, w)
+		err = o.watchServer(ctx, env, out.say, w, via, from.server)
 	}
 	switch {
 	case out.err != nil:
@@ -128,7 +128,7 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 
 func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *source.Client) error {
 	w.Names = c.Names // a k8s:// address may add some
-	w.Checker = o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
+	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.refresh == 0 || !o.flags.Changed("refresh-delay")
 	if err := w.Poll(ctx, c.Poll, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
 		return c.Explain(ctx, err)
@@ -136,8 +136,8 @@ func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, 
 	return nil
 }
 
-func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher) error {
-	sub, err := o.subscription(ctx, env, say, w.Names, false)
+func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, via connector, server xdsServer) error {
+	sub, err := via.subscription(ctx, env, say, server, w.Names, false)
 	if err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	w.Preset = sub.Preset
-	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.FixedNames(), sub.StaticClusters
+	w.Checker, w.Names, w.StaticClusters = o.checker(env, &sub.Options), sub.FixedNames(), sub.StaticClusters
 	w.Subscriptions = sub.Proxy.Subscriptions
 	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {

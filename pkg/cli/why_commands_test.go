@@ -29,7 +29,7 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		{"edsctl why admin://ADMIN", false, ""},
 	} {
 		set := &inputSet{live: map[string]*liveInput{"k8s://shop/web": {}}}
-		set.connection.flags = flags
+		set.connection.xdsFlags = &xdsFlags{flags: flags}
 		set.connection.besideControlPlane = tt.besideControlPlane
 
 		gaps := []diagnose.Gap{{Command: tt.command}}

@@ -32,7 +32,7 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *Env, args []string, mes
 
 	progress := newProgress(env, "waiting for the control plane")
 	for _, s := range set.heldServers {
-		reference, err := set.connection.controlPlane(cmd.Context(), env, string(source.XDS), s.Ref, o.allowLockout)
+		reference, err := set.connection.controlPlane(cmd.Context(), env, string(source.XDS), probedRef{Ref: s.Ref}, o.allowLockout)
 		if err != nil {
 			return nil, sources, err
 		}

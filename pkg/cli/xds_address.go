@@ -21,25 +21,22 @@ import (
 // probeInterval is the pause between attempts to find a server that is not up yet.
 const probeInterval = 500 * time.Millisecond
 
-// identify finds out what is at an address without a scheme, and returns the source with its scheme. For a control plane, it
-// makes that the server of the flags.
-func (f *xdsFlags) identify(ctx context.Context, env *Env, say *remarks, ref source.Ref) (source.Ref, error) {
-	d, err := f.resolver(env).Dial(source.Ref{Arg: ref.Address})
+// identify finds out what is at an address without a scheme, and returns the source with its scheme.
+func (c connector) identify(ctx context.Context, env *Env, say *remarks, ref source.Ref) (probedRef, error) {
+	d, err := c.resolver(env).Dial(source.Ref{Arg: ref.Address})
 	if err != nil {
-		return ref, err
+		return probedRef{Ref: ref}, err
 	}
-	if f.besideControlPlane {
+	if c.besideControlPlane {
 		d.Plaintext = false // the flag is for the control plane
 	}
-	found, err := f.probe(ctx, say, d)
+	found, err := c.probe(ctx, say, d)
 	if err != nil {
-		return ref, err
+		return probedRef{Ref: ref}, err
 	}
 	if !found.IsAdmin {
 		ref.Scheme = source.XDS
-		f.server = ref.Address
-		f.found = &found
-		return ref, nil
+		return probedRef{Ref: ref, discovery: discovery{found: &found}}, nil
 	}
 
 	ref.Scheme = source.Admin
@@ -48,29 +45,29 @@ func (f *xdsFlags) identify(ctx context.Context, env *Env, say *remarks, ref sou
 	case !found.LacksTLS:
 		ref.Address = "https://" + ref.Address
 		same = append([]string{ref.Address}, ref.Names...)
-	case d.Plaintext, f.besideControlPlane:
+	case d.Plaintext, c.besideControlPlane:
 	case hasCredentials(d):
-		return ref, f.plaintextError(ref.Address, keepsCredentials)
-	case f.flags.Changed("plaintext"):
-		return ref, f.plaintextError(ref.Address, obeysFlags)
+		return probedRef{Ref: ref}, c.plaintextError(ref.Address, keepsCredentials)
+	case c.flags.Changed("plaintext"):
+		return probedRef{Ref: ref}, c.plaintextError(ref.Address, obeysFlags)
 	}
-	if !f.besideControlPlane {
-		same = append(same, f.accessFlags()...)
+	if !c.besideControlPlane {
+		same = append(same, c.accessFlags()...)
 	}
 	say.note("found an Envoy; this is the same as " + shellWords(same))
-	return ref, nil
+	return probedRef{Ref: ref}, nil
 }
 
 // probe is source.Identify. If there is no sign of a server, it either waits for one, or leaves the explanation to the request
 // that follows.
-func (f *xdsFlags) probe(ctx context.Context, say *remarks, d xds.Dial) (source.Found, error) {
+func (c connector) probe(ctx context.Context, say *remarks, d xds.Dial) (source.Found, error) {
 	for isFirst := true; ; isFirst = false {
 		found, err := source.Identify(ctx, d)
 		failed, isAbsent := errors.AsType[*xds.StreamError](err)
 		switch {
 		case !isAbsent:
 			return found, err
-		case !f.waitsForServer:
+		case !c.waitsForServer:
 			return found, nil
 		}
 		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, failed)
@@ -87,8 +84,8 @@ func (f *xdsFlags) probe(ctx context.Context, say *remarks, d xds.Dial) (source.
 }
 
 // fallBackToPlaintext turns TLS off if the server has none and that is safe: nothing has asked for TLS, the server is on this
-// machine, and no credential would be sent. It reports whether it has done so.
-func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds.Options) (bool, error) {
+// machine, and no credential would be sent. It reports whether it has done so. known is nil if the server was not probed yet.
+func (c connector) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds.Options, known *source.Found, asksForTLS bool) (bool, error) {
 	d := o.Dial
 	if d.Plaintext {
 		return false, nil
@@ -96,7 +93,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 
 	obstacle := ""
 	switch {
-	case f.asksForTLS():
+	case asksForTLS:
 		obstacle = obeysFlags
 	case !source.IsLocal(d.Target):
 		obstacle = staysLocal
@@ -106,11 +103,11 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 
 	var found source.Found
 	switch {
-	case f.found != nil:
-		found = *f.found
+	case known != nil:
+		found = *known
 	case obstacle == "":
 		var err error
-		if found, err = f.probe(ctx, say, d); err != nil {
+		if found, err = c.probe(ctx, say, d); err != nil {
 			return false, err
 		}
 	}
@@ -119,15 +116,16 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 		return false, hint.With(fmt.Errorf("%s is the admin interface of an Envoy, not a control plane", d.Target), "write "+string(source.Admin)+d.Target)
 	}
 	if found.LacksTLS && obstacle != "" {
-		return false, f.plaintextError(d.Target, obstacle)
+		return false, c.plaintextError(d.Target, obstacle)
 	}
 	o.Dial.Plaintext = found.LacksTLS
 	return found.LacksTLS, nil
 }
 
 // asksForTLS reports whether anything but the default would be the reason for a connection to use TLS.
-func (f *xdsFlags) asksForTLS() bool {
-	return f.hasTLSFlags() || f.flags.Changed("plaintext") || f.bootstrapHasTLS || strings.Contains(f.server, "://")
+func (f *xdsFlags) asksForTLS(server xdsServer, b *xds.Bootstrap) bool {
+	bootstrapHasTLS := b.Target != "" && !b.Plaintext
+	return f.hasTLSFlags() || f.flags.Changed("plaintext") || bootstrapHasTLS || strings.Contains(server.address, "://")
 }
 
 func (f *xdsFlags) hasTLSFlags() bool {
@@ -159,19 +157,11 @@ func (f *xdsFlags) accessFlags() []string {
 
 // proxyCommand returns the command that asks the same server with a proxy's bootstrap. It names the server, because a
 // bootstrap often has the address that a container sees, and a bare address beside --bootstrap may be taken for a name.
-func (f *xdsFlags) proxyCommand(d xds.Dial) string {
+func (f *xdsFlags) proxyCommand(conn *connection) string {
 	protocol := typedFlags(f.flags, "as", "transport", "service", "transport-version", "resource-version")
-	words := slices.Concat([]string{"edsctl", "fetch"}, f.serverWords(d), f.accessFlags(), protocol)
-	if d.Plaintext {
+	words := slices.Concat([]string{"edsctl", "fetch"}, conn.serverWords(), f.accessFlags(), protocol)
+	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
 	return shellWords(append(words, "--bootstrap", "FILE"))
-}
-
-func shellWords(words []string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = shellQuoted(word)
-	}
-	return strings.Join(quoted, " ")
 }

@@ -14,8 +14,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // serveTLSAs starts a server that answers 418 and has a self-signed certificate for one name or IP address.
@@ -59,19 +57,5 @@ func TestPresetCertificate(t *testing.T) {
 		args := strings.Fields("fetch --transport rest --service eds --server " + address + " " + c.flags)
 		expectRun(t, 3, c.want, append(args, "--cacert", ca)...)
 		expectRun(t, 3, refused, append(args, "--cacert", otherCA)...)
-	}
-	remote := xds.Dial{Target: "xds.example.com:8001"}
-	(&xdsFlags{as: "contour"}).acceptPresetCertificate(&remote)
-	if remote.TLS != nil {
-		t.Errorf("a remote server may have other names: %v", remote.TLS)
-	}
-}
-
-func TestPresetNodeID(t *testing.T) {
-	for as, isUnique := range map[string]bool{"envoy-gateway": true, "envoy": false, "": false} {
-		f := &xdsFlags{as: as}
-		if first, second := f.defaultNodeID(), f.defaultNodeID(); (first != second) != isUnique {
-			t.Errorf("--as %q gives the ids %q and %q", as, first, second)
-		}
 	}
 }

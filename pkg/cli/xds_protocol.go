@@ -8,34 +8,46 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// chooseProtocol applies the preset, the bootstrap and a REST URL to the protocol in o, and records what they leave open.
-func (f *xdsFlags) chooseProtocol(o *xds.Options, preset xds.Preset, b *xds.Bootstrap) error {
+// chooseProtocol applies the preset, the bootstrap and a REST URL to the protocol in o, and returns what they leave open.
+func (f *xdsFlags) chooseProtocol(o *xds.Options, server xdsServer, preset xds.Preset, b *xds.Bootstrap) (source.OpenChoices, error) {
 	f.choose("transport-version", "", string(b.Version), func(s string) { o.TransportVersion = xds.Version(s) })
 	f.choose("resource-version", "", string(b.Version), func(s string) { o.ResourceVersion = xds.Version(s) })
 	f.choose("transport", string(preset.Transport), string(b.Transport), func(s string) { o.Transport = xds.Transport(s) })
 	f.choose("service", string(preset.Service), string(b.Service), func(s string) { o.Service = xds.Service(s) })
 
 	isKnownClient := f.as != "" || b.Service != "" // a client speaks only one version
-	f.open = source.OpenChoices{
+	open := source.OpenChoices{
 		TransportVersion: !f.flags.Changed("transport-version") && !isKnownClient,
 		ResourceVersion:  !f.flags.Changed("resource-version"),
 		Transport:        !f.flags.Changed("transport") && preset.Transport == "" && b.Transport == "",
 		Service:          o.Service == xds.ServiceAuto,
 	}
-	if f.lacksAdminPages && f.open.Transport {
+	if server.lacksAdminPages && open.Transport {
 		o.Transport = xds.REST
-		f.open.Transport = false
+		open.Transport = false
 	}
-	return f.applyRESTURL(o)
+
+	if prefix, version, isREST := source.ParseRESTURL(server.address); isREST {
+		return source.OpenChoices{}, f.applyRESTURL(o, prefix, version)
+	}
+	return open, nil
 }
 
-// applyRESTURL takes the transport, the version and the path from the server's URL, if it has them.
-func (f *xdsFlags) applyRESTURL(o *xds.Options) error {
-	prefix, version, isREST := source.ParseRESTURL(f.server)
+// choose takes a value from the preset or the bootstrap when the user gave the flag none.
+func (f *xdsFlags) choose(flag, preset, bootstrap string, set func(string)) {
+	switch {
+	case f.flags.Changed(flag):
+	case preset != "":
+		set(preset)
+	case bootstrap != "":
+		set(bootstrap)
+	}
+}
+
+// applyRESTURL sets the transport, and the path and version that the URL of a REST server has.
+func (f *xdsFlags) applyRESTURL(o *xds.Options, prefix string, version xds.Version) error {
 	hasVersion := strings.HasPrefix(string(o.TransportVersion)+"-", string(version)+"-") // v3alpha-late has the path of v3alpha
 	switch {
-	case !isREST:
-		return nil
 	case o.Transport != xds.REST && isOnCommandLine(f.flags.Lookup("transport")):
 		return usagef("--transport %s cannot be combined with the URL of a REST server", o.Transport)
 	case !hasVersion && isOnCommandLine(f.flags.Lookup("transport-version")):
@@ -47,25 +59,22 @@ func (f *xdsFlags) applyRESTURL(o *xds.Options) error {
 
 	o.Transport = xds.REST
 	o.Dial.Path = prefix
-	f.open = source.OpenChoices{}
 	return nil
 }
 
-// fallBackToREST makes a URL the server of the flags if reading it as an Envoy has shown that it is none, and reports whether it
-// has done so. ref may be nil.
-func (f *xdsFlags) fallBackToREST(ref *source.Ref, c *source.Client) bool {
-	if ref == nil || !ref.MayBeRESTServer(c) {
-		return false
+// restFallback returns a URL as a management server, if reading it as an Envoy has shown that it is none. ref may be nil.
+func (c connector) restFallback(ref *source.Ref, client *source.Client) (probedRef, bool) {
+	if ref == nil || !ref.MayBeRESTServer(client) {
+		return probedRef{}, false
 	}
-	if f.besideControlPlane && f.mayHaveCredentials() { // they are meant for that one
-		return false
+	if c.besideControlPlane && c.mayHaveCredentials() { // they are meant for that one
+		return probedRef{}, false
 	}
 
-	ref.Scheme = source.XDS
-	ref.Address = source.WithoutQuery(ref.Address)
-	f.server = ref.Address
-	f.lacksAdminPages = true
-	return true
+	rest := probedRef{Ref: *ref, discovery: discovery{lacksAdminPages: true}}
+	rest.Scheme = source.XDS
+	rest.Address = source.WithoutQuery(ref.Address)
+	return rest, true
 }
 
 // mayHaveCredentials reports whether a flag sets up TLS, or can add a secret to a request.
@@ -75,16 +84,16 @@ func (f *xdsFlags) mayHaveCredentials() bool {
 	return hasHeaders || hasMetadata || f.hasTLSFlags()
 }
 
-// foundNote says how a server has answered, as arguments that the user can repeat. It returns "" if that is what o asks for
+// foundNote says how a server has answered, as arguments that the user can repeat. It returns "" if that is what conn asks for
 // first, unless isVerbose is set and anything was left to find.
-func (f *xdsFlags) foundNote(o xds.Options, s *source.Server, p source.Protocol, isVerbose bool) string {
-	isNews := p.Transport != o.Transport || p.TransportVersion != o.TransportVersion || f.lacksAdminPages
-	hasSearched := f.open.Transport || f.found != nil || f.hasFallenBack
+func (f *xdsFlags) foundNote(conn *connection, s *source.Server, p source.Protocol, isVerbose bool) string {
+	isNews := p.Transport != conn.Transport || p.TransportVersion != conn.TransportVersion || conn.server.lacksAdminPages
+	hasSearched := conn.open.Transport || conn.server.found != nil || conn.hasFallenBack
 	if isShown := isNews || isVerbose && hasSearched; !isShown {
 		return ""
 	}
 
-	words := append(f.sameServer(o.Dial, s.Names), "--transport", string(p.Transport))
+	words := append(f.sameServer(conn, s.Names), "--transport", string(p.Transport))
 	if p.TransportVersion != xds.V3 || p.ResourceVersion != xds.V3 {
 		words = append(words, "--transport-version", string(p.TransportVersion), "--resource-version", string(p.ResourceVersion))
 	}
@@ -96,27 +105,27 @@ func (f *xdsFlags) foundNote(o xds.Options, s *source.Server, p source.Protocol,
 }
 
 // sameServer returns the arguments that reach some assignments of a server, or all, without a search for TLS.
-func (f *xdsFlags) sameServer(d xds.Dial, names []string) []string {
-	server := f.serverWords(d)
+func (f *xdsFlags) sameServer(conn *connection, names []string) []string {
+	server := conn.serverWords()
 	words := slices.Concat(server, names)
 	if ref, _ := source.Parse(server[0] + "/" + strings.Join(names, ",")); len(names) > 0 && slices.Equal(ref.Names, names) {
 		words = []string{ref.Arg}
 	}
 
 	words = append(words, f.accessFlags()...)
-	if d.Plaintext {
+	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
 	return words
 }
 
 // serverWords returns the source that names a server, or --server if none does.
-func (f *xdsFlags) serverWords(d xds.Dial) []string {
-	if source.IsControlPlane(f.server) {
-		return []string{source.WithoutQuery(f.server)}
+func (c *connection) serverWords() []string {
+	if source.IsControlPlane(c.server.address) {
+		return []string{source.WithoutQuery(c.server.address)}
 	}
-	if ref, _ := source.Parse(string(source.XDS) + d.Target); ref.Address == d.Target {
+	if ref, _ := source.Parse(string(source.XDS) + c.Dial.Target); ref.Address == c.Dial.Target {
 		return []string{ref.Arg}
 	}
-	return []string{"--server", d.Target}
+	return []string{"--server", c.Dial.Target}
 }

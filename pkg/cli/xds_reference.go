@@ -20,28 +20,30 @@ func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 }
 
 // controlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref source.Ref, allowLockout bool) (*drift.ControlPlane, error) {
+func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref probedRef, allowLockout bool) (*drift.ControlPlane, error) {
 	say := &remarks{w: env.Stderr}
-	flags, err := f.forServer(label, ref)
+	server, err := f.serverOf(label, ref)
 	if err != nil {
 		return nil, err
 	}
-	options, _, err := flags.options(ctx, env, say)
+	conn, err := connector{xdsFlags: f}.connection(ctx, env, say, server)
 	if err != nil {
 		return nil, err
 	}
-	if flags.hasFallenBack {
-		say.note("found a server without TLS; this is the same as " + shellWords(flags.sameServer(options.Dial, ref.Names)))
+	if conn.hasFallenBack {
+		say.note("found a server without TLS; this is the same as " + shellWords(f.sameServer(conn, ref.Names)))
 	}
-	if source.IsKuma(f.as, options.Node) && !allowLockout {
+	if source.IsKuma(f.as, conn.Node) && !allowLockout {
 		return nil, usageError(drift.ErrLockout)
 	}
-	if options.Transport == xds.SotW && !flags.flags.Changed("transport") {
+
+	options := conn.Options
+	if options.Transport == xds.SotW && !f.flags.Changed("transport") {
 		options.Transport = "" // that of each proxy
 	}
-	cp := &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: flags.overrides()}
+	cp := &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: f.overrides()}
 	cp.CheckNode = func(node *corev3.Node) error {
-		if flags.hasFallenBack && hasSecretMetadata(node) {
+		if conn.hasFallenBack && hasSecretMetadata(node) {
 			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)
 		}
 		return nil

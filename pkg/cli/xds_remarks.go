@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -115,17 +114,6 @@ func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attem
 		return rerun(cmd, args...).without("name").String()
 	}
 	return rerun(cmd, append(args, names...)...).without("name").with(a.Flag, a.Value).String()
-}
-
-// shellQuoted quotes a word for a shell when it needs that.
-func shellQuoted(w string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:=,@%+", r)
-	}
-	if w != "" && strings.IndexFunc(w, func(r rune) bool { return !plain(r) }) < 0 {
-		return w
-	}
-	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }
 
 func (r *remarks) findings(v *render.Validation, failOn string) {

@@ -16,6 +16,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -28,6 +29,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -120,11 +122,7 @@ func replayOnTheWire(t *testing.T, name, file string) {
 	if strings.Contains(method, "Aggregated") {
 		o.Service = xds.ServiceADS
 	}
-	flags := xdsCheck{validate: "on"}
-	for _, f := range flags.profile.flags() {
-		*f.value = f.byDefault
-	}
-	check := flags.newChecker(&Env{Getenv: func(string) string { return "" }}, &o)
+	check := defaultChecker(&o)
 	check.Options.UnknownFields = "default"
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 	defer cancel()
@@ -138,6 +136,13 @@ func replayOnTheWire(t *testing.T, name, file string) {
 	default:
 		t.Errorf("the transcript was not played to its end: %v", err)
 	}
+}
+
+// defaultChecker returns the checker of a run without flags.
+func defaultChecker(o *xds.Options) *monitor.Checker {
+	var defaults profile
+	defaults.bind(&cobra.Command{})
+	return newChecker(defaults.resolve(func(string) string { return "" }).Validation, false, o)
 }
 
 // TestRefusalsOfGRPC compares the texts with which grpc-go refused responses with those predicted for a NACK.
@@ -175,15 +180,11 @@ func TestRefusalsOfGRPC(t *testing.T) {
 			want[m.Nonce] = m.Detail.Message
 		}
 	}
-	flags := xdsCheck{validate: "on"}
-	for _, f := range flags.profile.flags() {
-		*f.value = f.byDefault
-	}
 	for nonce, m := range bodies {
 		got := ""
 		lis, stop := serveOnce(t, m)
 		o := xds.Options{Dial: xds.Dial{Target: lis, Plaintext: true}, Ack: xds.AckValid, Client: diag.GRPC, Service: xds.ServiceEDS, Node: &corev3.Node{Id: "n1"}}
-		check := flags.newChecker(&Env{Getenv: func(string) string { return "" }}, &o)
+		check := defaultChecker(&o)
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		_ = xds.Watch(ctx, o, []string{"a"}, func(ev *xds.Event) error {
 			if ev.Kind == xds.Sent && ev.Ack != xds.NoAck {

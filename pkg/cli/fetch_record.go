@@ -2,8 +2,13 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -52,4 +57,27 @@ func (r *serverRecording) Record(ev *xds.Event) error {
 		}
 	}
 	return r.Recorder.Record(ev)
+}
+
+// openRecording begins a run in a recording; without a file it returns a recorder that records nothing.
+func openRecording(ctx context.Context, file string, o xds.Options, names []string) (*xds.Recorder, error) {
+	if file == "" {
+		return nil, nil
+	}
+	if file == stdoutName {
+		return nil, usagef("--record: needs a file, because the result goes to standard output")
+	}
+	var scope checkout.Scope
+	scope.Add(".")
+	if _, err := scope.Destination(file); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	r, err := xds.NewRecorder(ctx, file, xds.RecordHeader{
+		Time: time.Now().UTC(), Server: o.Dial.Target, Transport: o.Transport, Service: o.Service, Resource: o.ResourceVersion,
+		Names: names, NodeID: o.Node.GetId(),
+	})
+	if errors.Is(err, xds.ErrNoRecording) {
+		return nil, hint.With(err, "give --record a new file, or a recording to append to")
+	}
+	return r, err
 }

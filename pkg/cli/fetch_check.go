@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
+	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// xdsCheck holds the flags that control the validation of live assignments.
+type xdsCheck struct {
+	profile
+	validate   string
+	failOn     string
+	clientFlag *pflag.Flag
+}
+
+func (c *xdsCheck) bind(cmd *cobra.Command) {
+	c.profile.bind(cmd, "client", "envoy-version", "unknown-fields", documentedFlag)
+	c.clientFlag = cmd.Flags().Lookup("client")
+	enumVar(cmd, &c.validate, "validate", "on", []string{"on", "off"}, "validate the assignments")
+}
+
+// bindFailOn declares --fail-on. watch lacks it because findings do not end a watch.
+func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
+	enumVar(cmd, &c.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "lowest severity that causes exit code 1")
+}
+
+// checker returns the checker that the flags describe, and updates o to match.
+func (c *xdsCheck) checker(env *Env, o *xds.Options) *monitor.Checker {
+	check := newChecker(c.resolve(env.clientGetenv()).Validation, c.clientFlag.Changed, o)
+	check.Off = c.validate == "off"
+	return check
+}
+
+// report prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
+// for those that reach --fail-on.
+func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
+	v := &render.Validation{Report: check.Report(), Clients: check.Options.Clients}
+	failed := failOn(v, c.failOn)
+	if reason := check.Rejection(); reason != nil && c.failOn != failNever {
+		failed = &codeError{code: exitFindings, err: fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, render.Reason(reason.Error()))}
+	}
+	if threshold, err := diag.ParseSeverity(c.failOn); err == nil {
+		least = min(least, threshold)
+	}
+	v.Findings = slices.DeleteFunc(v.Findings, func(f diag.Finding) bool { return f.Severity < least })
+	say.notesAbout("", v.Report.Notes(v.Clients))
+
+	hasVerdict := !check.Off && check.Rejection() == nil
+	if len(v.Findings) > 0 || needsVerdict && hasVerdict {
+		say.findings(v, c.failOn)
+	}
+	return failed
+}

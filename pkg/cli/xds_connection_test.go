@@ -1,0 +1,77 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+	"google.golang.org/grpc"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// serveNoStreams starts a gRPC server without TLS, which fails the test if it receives a stream.
+func serveNoStreams(t *testing.T) (address string) {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	refuse := func(_ any, stream grpc.ServerStream) error {
+		method, _ := grpc.MethodFromServerStream(stream)
+		t.Errorf("the server received %q", method)
+		return nil
+	}
+	server := grpc.NewServer(grpc.UnknownServiceHandler(refuse), grpc.WaitForHandlers(true))
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(server.Stop)
+	return listener.Addr().String()
+}
+
+func TestNoPlaintextToAnotherMachine(t *testing.T) {
+	t.Parallel()
+	local := serveNoStreams(t)
+	dial := func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", local) }
+	for target, isLocal := range map[string]bool{
+		"192.0.2.9:18000": false, "xds.example:18000": false, "localhost.example:18000": false, "127.0.0.1.example:18000": false,
+		"localhost:18000": true, "127.0.0.2:18000": true, "[::1]:18000": true, "unix:/run/xds.sock": true,
+	} {
+		o := xds.Options{Dial: xds.Dial{Target: target, Connect: dial}}
+		found, err := source.Identify(t.Context(), o.Dial)
+		if err != nil || !found.LacksTLS {
+			t.Fatalf("%s: found %+v, %v", target, found, err)
+		}
+		for _, found := range []*source.Found{&found, nil} { // without and with a scheme
+			o := o
+			c := connector{xdsFlags: &xdsFlags{flags: pflag.NewFlagSet("", pflag.ContinueOnError)}}
+			_, err := c.fallBackToPlaintext(t.Context(), &remarks{w: io.Discard}, &o, found, false)
+			namesFlag := strings.Contains(strings.Join(hint.Of(err), " "), "--plaintext")
+			if o.Dial.Plaintext != isLocal || namesFlag != (!isLocal && found != nil) {
+				t.Errorf("%s: plaintext is %t, with the error %v", target, o.Dial.Plaintext, err)
+			}
+		}
+	}
+}
+
+func TestPresetCertificateOfARemoteServer(t *testing.T) {
+	remote := xds.Dial{Target: "xds.example.com:8001"}
+	(&xdsFlags{as: "contour"}).acceptPresetCertificate(&remote)
+	if remote.TLS != nil {
+		t.Errorf("a remote server may have other names: %v", remote.TLS)
+	}
+}
+
+func TestPresetNodeID(t *testing.T) {
+	for as, isUnique := range map[string]bool{"envoy-gateway": true, "envoy": false, "": false} {
+		f := &xdsFlags{as: as}
+		if first, second := f.defaultNodeID(), f.defaultNodeID(); (first != second) != isUnique {
+			t.Errorf("--as %q gives the ids %q and %q", as, first, second)
+		}
+	}
+}
