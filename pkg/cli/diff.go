@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -331,4 +332,12 @@ func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, set *inputSet) (*
 	}
 	shared := &simulate.Options{Policy: o.policy, Advice: adviceFor(cmd), Cache: &simulate.Cache{}}
 	return shared, o.describeCaller(cmd.Context(), set.flagConfig(), shared)
+}
+
+func withoutQueries(args []string) []string {
+	out := make([]string, len(args))
+	for i, arg := range args {
+		out[i] = source.WithoutQuery(arg)
+	}
+	return out
 }

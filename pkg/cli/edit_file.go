@@ -8,12 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/render"
 )
@@ -46,26 +42,6 @@ func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *in
 	return t, nil
 }
 
-// lockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.
-func lockFile(ctx context.Context, env *Env, name string, to checkout.Destination) (unlock func(), err error) {
-	unlock, err = atomicfile.Lock(ctx, name, func() {
-		fmt.Fprintf(env.Stderr, "%s: waiting for another process to unlock the file\n", name)
-	})
-	if err != nil {
-		return nil, &lockError{name, err}
-	}
-	env.sweeper.Sweep(to.Path)
-	return unlock, nil
-}
-
-type lockError struct {
-	name string
-	err  error
-}
-
-func (e *lockError) Error() string { return e.name + ": " + e.err.Error() }
-func (e *lockError) Unwrap() error { return e.err }
-
 func (t *editedFile) isStdin() bool { return t.Name == input.Stdin }
 
 // write saves the new contents, or previews them as a diff.
@@ -92,17 +68,6 @@ func warnOfLink(env *Env, name string) {
 		printLine(env.Stderr, "warning: %s is a link to %s, and Envoy does not reload a link whose target is replaced; "+
 			"give Envoy the target's path, or move a new link into place", name, target)
 	}
-}
-
-// printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
-func printDiff(env *Env, name string, before, after []byte) error {
-	before, after = redact.Text(before), redact.Text(after)
-	out, patch := env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
-	if env.colors(env.Stdout) {
-		out, patch = env.Stdout, render.ColorPatch(patch)
-	}
-	_, err := io.WriteString(out, patch)
-	return err
 }
 
 // printReport prints to standard error, because standard output may carry the edited file or its patch.

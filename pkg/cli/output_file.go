@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,6 +18,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // outputFile holds the flags of a command whose -o names a file.
@@ -127,4 +131,15 @@ func formatByExtension(file string) eds.Format {
 		return eds.TextProto
 	}
 	return ""
+}
+
+// printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
+func printDiff(env *Env, name string, before, after []byte) error {
+	before, after = redact.Text(before), redact.Text(after)
+	out, patch := env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
+	if env.colors(env.Stdout) {
+		out, patch = env.Stdout, render.ColorPatch(patch)
+	}
+	_, err := io.WriteString(out, patch)
+	return err
 }

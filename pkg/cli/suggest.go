@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
 // didYouMean returns the hint that names the candidate nearest to a word, as prefix+candidate, and no hint when none
@@ -50,26 +49,6 @@ func suggestCommand(word string, commands []string) []string {
 		return didYouMean(word, commands, "edsctl ")
 	}
 	return suggestAny("edsctl ", meant)
-}
-
-// transportGuesses are what people mean by other values of --transport.
-var transportGuesses = map[string]string{
-	"ads": "--service ads", "eds": "--service eds", "grpc": "--transport sotw", "stream": "--transport sotw",
-	"delta-grpc": "--transport delta", "incremental": "--transport delta", "http": "--transport rest", "json": "--transport rest",
-}
-
-// guessingEnum is an enum that knows what some wrong values mean.
-type guessingEnum struct {
-	pflag.Value
-	guesses map[string]string
-}
-
-func (e guessingEnum) Set(s string) error {
-	err := e.Value.Set(s)
-	if meant, ok := e.guesses[normalizeWord(s)]; ok && err != nil {
-		return hint.With(err, suggestAny("", []string{meant})...)
-	}
-	return err
 }
 
 // flagGuesses are what people mean by flags that do not exist. A spelling applies to the commands that have its flag,

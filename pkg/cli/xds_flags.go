@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -145,10 +145,22 @@ func parseNodeField(s string) (nodeField, error) {
 	return field, nil
 }
 
-func withoutQueries(args []string) []string {
-	out := make([]string, len(args))
-	for i, arg := range args {
-		out[i] = source.WithoutQuery(arg)
+// transportGuesses are what people mean by other values of --transport.
+var transportGuesses = map[string]string{
+	"ads": "--service ads", "eds": "--service eds", "grpc": "--transport sotw", "stream": "--transport sotw",
+	"delta-grpc": "--transport delta", "incremental": "--transport delta", "http": "--transport rest", "json": "--transport rest",
+}
+
+// guessingEnum is an enum that knows what some wrong values mean.
+type guessingEnum struct {
+	pflag.Value
+	guesses map[string]string
+}
+
+func (e guessingEnum) Set(s string) error {
+	err := e.Value.Set(s)
+	if meant, ok := e.guesses[normalizeWord(s)]; ok && err != nil {
+		return hint.With(err, suggestAny("", []string{meant})...)
 	}
-	return out
+	return err
 }
