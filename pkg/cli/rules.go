@@ -77,9 +77,9 @@ func runRules(cmd *cobra.Command, env *Env, outputs []target, ids []string) erro
 		case format == "json":
 			return render.RulesJSON(w, rules)
 		case len(ids) > 0:
-			return o.RuleExplanations(w, rules)
+			return render.ExplainRules(w, rules, o)
 		default:
-			return o.RuleList(w, rules)
+			return render.ListRules(w, rules, o)
 		}
 	}
 	return writeTargets(cmd.Context(), env, outputs, write, renderOptions(cmd, env))

@@ -42,7 +42,7 @@ func briefText(d *Diff, o Options) blocks {
 // briefMarkdown is briefText as a comment for a pull request.
 func briefMarkdown(d *Diff, o Options) string {
 	b := newBrief(d.Gate, inMarkdown, o)
-	m := markdownWriter{o.ShowAll}
+	m := markdownWriter{showAll: o.ShowAll}
 	effects, remarks := b.effects(d)
 	var eachNote blocks
 	for _, note := range remarks {
@@ -348,7 +348,7 @@ func (e *entry) advice(withChecks bool) (texts []string) {
 // scriptLine shows a line that starts with "+ " or "- ".
 func scriptLine(line string) spans {
 	mark, code, _ := strings.Cut(line, " ")
-	return spans{{mark, markColours[mark], asCode}, {text: " " + code}}
+	return spans{{text: mark, style: markColours[mark], markup: asCode}, {text: " " + code}}
 }
 
 // words returns the first line of an entry, which ends in its places, and the changed lines of its script. It leaves out a

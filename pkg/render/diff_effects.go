@@ -167,7 +167,7 @@ func sharedNotes(parts []noted, showAll bool) (notes diag.Notes) {
 		names := grouping.Map(equal, func(r remark) string { return r.part })
 		slices.Sort(names)
 		n := equal[0].Note
-		n.Text += affixes{" (", ")"}.around(listOf(names, showAll))
+		n.Text += affixes{before: " (", after: ")"}.around(listOf(names, showAll))
 		notes = append(notes, n)
 	}
 	return notes

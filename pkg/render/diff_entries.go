@@ -291,14 +291,3 @@ func placesOf(sites []site, showAll bool) string {
 	}
 	return phrase.List(places, phrase.Many)
 }
-
-// location is the place of a change or a reason.
-func location(file string, line int, inOld bool) string {
-	if line > 0 {
-		file += ":" + strconv.Itoa(line)
-	}
-	if inOld && file != "" {
-		return "was " + file
-	}
-	return file
-}

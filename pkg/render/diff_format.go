@@ -46,15 +46,6 @@ type DiffAssignment struct {
 	Findings []DiffFinding
 }
 
-// DiffFinding is what a rule about updates reports.
-type DiffFinding struct {
-	Rule     string
-	Severity diag.Severity
-	Path     string
-	Message  string
-	Hint     string
-}
-
 // Same tells whether the sides do not differ.
 func (d *Diff) Same() bool {
 	for _, a := range d.Assignments {

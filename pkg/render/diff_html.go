@@ -116,9 +116,6 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) ht
 	return s
 }
 
-// roundingError is the largest difference between two shares that are the same.
-const roundingError = 1e-12
-
 // losesMore reports whether any kind of loss grows.
 func losesMore(t *diff.Traffic) bool {
 	growth := max(t.After.Dropped-t.Before.Dropped, t.After.Unavailable-t.Before.Unavailable, deadShare(t.After)-deadShare(t.Before))
@@ -153,23 +150,6 @@ func comparedFrame(t *diff.Traffic, moved htmlreport.Figure) htmlreport.Frame {
 	f.Flow = tree.diagram()
 	emphasiseMoves(f.Flow)
 	return f
-}
-
-// addBefore records the shares of an earlier version of the tree, and adds the nodes that only it has.
-func (n *flowNode) addBefore(old *flowNode) {
-	n.before = &old.share
-	children := map[string]*flowNode{}
-	for _, child := range n.children {
-		children[child.name] = child
-		child.addBefore(&flowNode{})
-	}
-	for _, child := range old.children {
-		if children[child.name] == nil {
-			children[child.name] = n.send(child.kind, child.name, 0)
-			children[child.name].state = child.state
-		}
-		children[child.name].addBefore(child)
-	}
 }
 
 // emphasiseMoves marks the nodes whose share changes by at least half as much as that of any other in their column.

@@ -24,7 +24,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups(o)
-	m := markdownWriter{o.ShowAll}
+	m := markdownWriter{showAll: o.ShowAll}
 	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
 	group := func(title string, group []DiffAssignment, open bool, room int) string {
 		changes := parts.group(group)
@@ -32,7 +32,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 			return ""
 		}
 		title += ": " + escape.Count(countChanges(group), "change")
-		return m.render(collapsible{title, open, m.fit(changes, room, "change")})
+		return m.render(collapsible{title: title, open: open, body: m.fit(changes, room, "change")})
 	}
 	summary := line("", "%s", groups.summary())
 	var sections blocks
@@ -59,7 +59,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 		}
 		items.add(parts.changes("", a.Changes)...)
 		open := len(groups.computed) <= openSections
-		sections.add(collapsible{a.Name + ": " + a.summary(), open, m.fit(items, room/2, "item")})
+		sections.add(collapsible{title: a.Name + ": " + a.summary(), open: open, body: m.fit(items, room/2, "item")})
 	}
 	_, err := io.WriteString(w, joinNonEmpty("\n", head, m.fit(sections, room, "section"), tail))
 	return err

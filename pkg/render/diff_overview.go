@@ -36,12 +36,12 @@ func (p problem) score() float64 { return 3*float64(p.kind) + p.share }
 
 // lossIn describes the requests that fail in a result, or else those that are dropped.
 func lossIn(r *simulate.Result) problem {
-	a := &answer{Result: r, claim: claim{kind: areDropped, share: r.Dropped}}
-	kind := dropsRequests
-	if lost := losses(r); len(lost) > 0 {
-		a.claim, kind = lost[0], failsRequests
+	loss := describeLoss(r)
+	kind := failsRequests
+	if loss.isDrop {
+		kind = dropsRequests
 	}
-	return problem{kind, a.claimRank().share, a.status(), a.claimText("")}
+	return problem{kind, loss.share, loss.status, loss.details}
 }
 
 // changeProblem returns the worst thing that a change does to a subject: a client refuses it, or more requests are lost.
@@ -105,10 +105,10 @@ func diffOverview(group []DiffAssignment) blocks {
 	for _, s := range all {
 		findings = append(findings, namedFindings(s.Name, s.Findings)...)
 		if s.kind == isRefused {
-			remarks = append(remarks, remark{diag.Note{Code: s.status, Text: s.details}, s.Name})
+			remarks = append(remarks, remark{Note: diag.Note{Code: s.status, Text: s.details}, part: s.Name})
 		}
 		for _, t := range s.Traffic {
-			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) remark { return remark{n, s.Name} })...)
+			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) remark { return remark{Note: n, part: s.Name} })...)
 		}
 	}
 	return blocks{g, diffParts{}.findings(findings), gap{}, notes{texts: foldRemarks(remarks), wrap: wrapOnTerminal}}

@@ -104,12 +104,10 @@ func (p diffParts) group(group []DiffAssignment) (page blocks) {
 	return page
 }
 
-var markColours = map[string]style{"+": green, "-": red, "~": yellow}
-
 // paragraph describes a change, after the name of its owner unless that is empty.
 func (c changeLine) paragraph(indent, owner string) paragraph {
 	text := spans{
-		{c.mark, markColours[c.mark], asCode}, {text: " "},
+		{text: c.mark, style: markColours[c.mark], markup: asCode}, {text: " "},
 		{text: c.subject, markup: asSubject}, {text: c.words}, placeSpan(c.place),
 	}
 	if owner != "" {

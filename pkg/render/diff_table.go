@@ -133,18 +133,6 @@ func beforeAndAfter(s diff.Shift) string {
 	return fmt.Sprintf("%s -> %s", phrase.PercentColumn(s.Before), phrase.PercentColumn(s.After))
 }
 
-// signed is a difference of shares in percentage points: two decimals, more for one that is smaller.
-func signed(delta float64) string {
-	switch abs := math.Abs(delta); {
-	case abs < 1e-12:
-		return "0"
-	case abs < 0.00005:
-		return fmt.Sprintf("%+.2g", delta*100)
-	default:
-		return fmt.Sprintf("%+.2f", delta*100)
-	}
-}
-
 // remarksBelow returns the lines below a traffic table from which some rows were omitted.
 func remarksBelow(t *diff.Traffic, omitted int) (lines []string) {
 	if omitted > 0 {

@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -31,16 +30,6 @@ type shiftRow struct {
 	weighted diff.Shift // if the table has both locality modes
 	busy     diff.Shift // of a host
 	more     int        // further hosts with the same figures
-}
-
-func priorityName(priority uint32) string { return fmt.Sprintf("priority %d", priority) }
-
-// localityName leaves out priority 0, which is the only one in most clusters.
-func localityName(priority uint32, id simulate.LocalityID) string {
-	if priority == 0 {
-		return localityLabel(id)
-	}
-	return localityLabel(id) + " in " + priorityName(priority)
 }
 
 // shiftRows are the lines of the traffic table, the sums first.

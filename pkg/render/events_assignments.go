@@ -11,7 +11,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 )
 
 // Assignment is one assignment that a server sent.
@@ -122,9 +121,3 @@ func shortVersion(v string) string {
 	}
 	return v
 }
-
-// Printable replaces the control characters of a text from elsewhere.
-func Printable(text string) string { return escape.Text(text) }
-
-// OneLine is Printable without newlines and tabs.
-func OneLine(text string) string { return oneLine(text) }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -135,4 +136,16 @@ func (g grid) folded(showAll bool) grid {
 		g.rows = g.rows[:shown]
 	}
 	return g
+}
+
+// signed is a difference of shares in percentage points: two decimals, more for one that is smaller.
+func signed(delta float64) string {
+	switch abs := math.Abs(delta); {
+	case abs < 1e-12:
+		return "0"
+	case abs < 0.00005:
+		return fmt.Sprintf("%+.2g", delta*100)
+	default:
+		return fmt.Sprintf("%+.2f", delta*100)
+	}
 }

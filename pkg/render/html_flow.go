@@ -225,3 +225,20 @@ func (n *flowNode) isLeafLike(other *flowNode) bool {
 	isLeaf := len(n.children) == 0 && n.kind != "localities"
 	return isLeaf && n.share == other.share && n.move() == other.move()
 }
+
+// addBefore records the shares of an earlier version of the tree, and adds the nodes that only it has.
+func (n *flowNode) addBefore(old *flowNode) {
+	n.before = &old.share
+	children := map[string]*flowNode{}
+	for _, child := range n.children {
+		children[child.name] = child
+		child.addBefore(&flowNode{})
+	}
+	for _, child := range old.children {
+		if children[child.name] == nil {
+			children[child.name] = n.send(child.kind, child.name, 0)
+			children[child.name].state = child.state
+		}
+		children[child.name].addBefore(child)
+	}
+}

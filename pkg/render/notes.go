@@ -3,13 +3,10 @@ package render
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // noted is a part of the output that has notes. Consecutive parts with the same name and place are shown together.
@@ -93,71 +90,6 @@ func (r *repeatedNote) listed(showAll bool) diag.Note {
 	n := r.Note
 	n.Text += " (" + strings.Join(subjects, "; ") + more + ")"
 	return n
-}
-
-func notedAnswers(answers []*answer, o Options) []noted {
-	parts := grouping.Map(answers, func(a *answer) noted {
-		notes := grouping.Map(a.notes, func(n diag.Note) partNote {
-			own := partNote{n, n.Subject, a.IsAboutCluster(n)}
-			own.Subject = ""
-			return own
-		})
-		return noted{name: a.name(), place: filePlace(a.Result), file: a.File, notes: notes}
-	})
-	if !o.Verbose {
-		omitExpectedSources(parts)
-	}
-	return parts
-}
-
-// withNotesOnce returns a copy of the sweeps for people, and the notes that several share.
-func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
-	parts := make([]noted, len(s.Sweeps))
-	for i, sweep := range s.Sweeps {
-		_, notes := splitSweepNotes(sweep)
-		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: partNotes(notes)}
-	}
-	if !o.Verbose {
-		omitExpectedSources(parts)
-	}
-	own, shared := notesOnce(parts, o.ShowAll)
-	out := *s
-	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
-	for i, sweep := range s.Sweeps {
-		out.Sweeps[i] = new(*sweep)
-		out.Sweeps[i].Notes = nil
-		out.Sweeps[i].AddNotes(own[i]...)
-	}
-	return &out, shared.Format(nil)
-}
-
-// withNotesOnce returns a copy of the diff in which the notes that several subjects share are among InputNotes.
-func (d *Diff) withNotesOnce(showAll bool) *Diff {
-	if d.Same() { // text output then has no final notes
-		return d
-	}
-	out := *d
-	out.Assignments = slices.Clone(d.Assignments)
-	var parts []noted
-	var traffic []*diff.Traffic
-	for i := range out.Assignments {
-		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups(Options{}).computed) == 0 {
-			continue // its traffic is not shown
-		}
-		a := &out.Assignments[i]
-		a.Result = new(*a.Result)
-		a.Traffic = slices.Clone(a.Traffic)
-		for j := range a.Traffic {
-			parts, traffic = append(parts, noted{name: a.Name, notes: partNotes(a.Traffic[j].TypedNotes())}), append(traffic, &a.Traffic[j])
-		}
-	}
-	own, shared := notesOnce(parts, showAll)
-	for i, t := range traffic {
-		t.Notes = nil
-		t.AddNotes(own[i]...)
-	}
-	out.AddInputNotes(shared...)
-	return &out
 }
 
 func partNotes(notes diag.Notes) []partNote {

@@ -22,7 +22,7 @@ func (r remark) line() string { return r.Format(nil) }
 func foldRemarks(remarks []remark) (texts []string) {
 	for _, same := range fold(remarks, func(r remark) diag.Note { return r.Note }) {
 		parts := slices.Compact(grouping.Map(same, func(r remark) string { return r.part }))
-		text := same[0].line() + affixes{" (", ")"}.around(phrase.List(parts, phrase.Few))
+		text := same[0].line() + affixes{before: " (", after: ")"}.around(phrase.List(parts, phrase.Few))
 		if len(groupBy(same, remark.line)) > 1 {
 			text = joinNonEmpty(": ", same[0].part, same[0].line()) + andSimilar(len(same)-1, "--show-all")
 		}

@@ -15,16 +15,6 @@ const incompleteID = "incomplete"
 // These bound the list of gaps, so that it fits in a comment beside maxMarkdownBytes.
 const maxGaps, maxGapBytes = 7, 500
 
-// gaps returns what the run did not read or was not sent.
-func (o Options) gaps() []outcome.Gap {
-	if o.Outcome == nil {
-		return nil
-	}
-	return o.Outcome.Gaps
-}
-
-func (o Options) isIncomplete() bool { return len(o.gaps()) > 0 }
-
 func gapsHeadline(gaps []outcome.Gap) string {
 	counts := map[outcome.Kind]int{}
 	for _, g := range gaps {
@@ -50,7 +40,7 @@ func gapBlocks(o Options) blocks {
 	}
 
 	gaps := o.gaps()
-	page := blocks{paragraph{text: spans{{gapsHeadline(gaps), bold | red, asStrong}}}}
+	page := blocks{paragraph{text: spans{{text: gapsHeadline(gaps), style: bold | red, markup: asStrong}}}}
 	shown := shownOf(len(gaps), maxGaps, o.showsEverything())
 	for _, g := range gaps[:shown] {
 		page.add(item(shortened(g.Message, maxGapBytes)))

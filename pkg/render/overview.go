@@ -8,7 +8,6 @@ import (
 )
 
 const (
-	screenLines  = 38  // of a terminal with 40, beside the command and the next prompt
 	maxPageLines = 90  // of the details of a large input; longer ones give way to an overview
 	largeInput   = 100 // hosts
 	overviewRows = 15

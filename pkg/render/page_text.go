@@ -10,6 +10,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 )
 
+// screenLines is what a terminal of 40 lines shows beside the command and the next prompt.
+const screenLines = 38
+
 // pageWidth is the width of prose, and of tables if the width of the output is not known.
 const pageWidth = 80
 

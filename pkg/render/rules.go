@@ -44,7 +44,7 @@ func RulesJSON(w io.Writer, rules []lint.Rule) error {
 		r := &rules[i]
 		doc.Rules[i] = jsonRule{
 			ID: r.ID, Summary: r.Summary, Severity: r.Severity.String(), Producer: string(r.Producer), Needs: r.Needs, Since: r.Since,
-			Clients: byClient[jsonRuleEffect]{ruleEffect(r, diag.Envoy), ruleEffect(r, diag.GRPC)},
+			Clients: byClient[jsonRuleEffect]{Envoy: ruleEffect(r, diag.Envoy), GRPC: ruleEffect(r, diag.GRPC)},
 		}
 	}
 	return writeJSON(w, doc)
@@ -63,11 +63,8 @@ func ruleEffect(r *lint.Rule, client diag.Client) jsonRuleEffect {
 	return out
 }
 
-// RuleList writes one line a rule.
-func RuleList(w io.Writer, rules []lint.Rule) error { return Options{}.RuleList(w, rules) }
-
-// RuleList is like the function of that name, within the width of o.
-func (o Options) RuleList(w io.Writer, rules []lint.Rule) error {
+// ListRules writes one line for each rule.
+func ListRules(w io.Writer, rules []lint.Rule, o Options) error {
 	g := grid{header: []string{"rule", "severity", "summary"}, hideHeader: true, overflow: wrapLastColumn}
 	for i := range rules {
 		g.rows = append(g.rows, textCells(rules[i].ID, rules[i].Severity.String(), rules[i].Summary))
@@ -75,14 +72,9 @@ func (o Options) RuleList(w io.Writer, rules []lint.Rule) error {
 	return writeText(w, Options{Width: o.Width}, g)
 }
 
-// RuleExplanations writes all that the registry says about each rule, with an example that fires it and one that does
+// ExplainRules writes all that the registry says about each rule, with an example that fires it and one that does
 // not.
-func RuleExplanations(w io.Writer, rules []lint.Rule) error {
-	return Options{}.RuleExplanations(w, rules)
-}
-
-// RuleExplanations is like the function of that name, within the width of o.
-func (o Options) RuleExplanations(w io.Writer, rules []lint.Rule) error {
+func ExplainRules(w io.Writer, rules []lint.Rule, o Options) error {
 	var page blocks
 	for i := range rules {
 		r := &rules[i]

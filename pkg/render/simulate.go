@@ -59,13 +59,3 @@ func (s *Simulation) Write(w io.Writer, format string, o Options) error {
 	}
 	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(SimulationFormats(), ", "))
 }
-
-// bar is a share as a bar of a width in characters, in steps of an eighth.
-func bar(share float64, width int) string {
-	eighths := int(share*float64(width)*8 + 0.5)
-	text := strings.Repeat("█", min(eighths/8, width))
-	if rest := eighths % 8; rest > 0 && eighths/8 < width {
-		text += string([]rune("▏▎▍▌▋▊▉")[rest-1])
-	}
-	return text
-}

@@ -235,3 +235,21 @@ func spreadStatus(r *simulate.Result) string {
 	}
 	return ""
 }
+
+// lossText is the claim about the requests that a result loses.
+type lossText struct {
+	isDrop  bool
+	share   float64 // of the requests
+	status  string  // a few words for a table
+	details string  // a clause for a sentence
+}
+
+// describeLoss words the requests that fail in a result, or else those that are dropped.
+func describeLoss(r *simulate.Result) lossText {
+	a := &answer{Result: r, claim: claim{kind: areDropped, share: r.Dropped}}
+	lost := losses(r)
+	if len(lost) > 0 {
+		a.claim = lost[0]
+	}
+	return lossText{isDrop: len(lost) == 0, share: a.claimRank().share, status: a.status(), details: a.claimText("")}
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -121,4 +122,15 @@ func unhealthyCounts(r *simulate.Result) string {
 		return fmt.Sprintf("%d %s", len(same), same[0].Health)
 	})
 	return labelled("not healthy:", joinNonEmpty(", ", counts...))
+}
+
+// busyTitle heads the column of the shares under load.
+const busyTitle = "under load"
+
+// rateRange returns the rate of a share, and that under load if it differs.
+func rateRange(idle, busy, rps float64) string {
+	if !busyshare.Differ(idle, busy) {
+		return phrase.RateColumn(idle * rps)
+	}
+	return phrase.RateColumn(idle*rps) + " to " + phrase.RateColumn(busy*rps)
 }

@@ -179,3 +179,39 @@ func undetectedReasons(r *simulate.Result) (reasons []string) {
 	}
 	return reasons
 }
+
+func notedAnswers(answers []*answer, o Options) []noted {
+	parts := grouping.Map(answers, func(a *answer) noted {
+		notes := grouping.Map(a.notes, func(n diag.Note) partNote {
+			own := partNote{Note: n, subject: n.Subject, ofCluster: a.IsAboutCluster(n)}
+			own.Subject = ""
+			return own
+		})
+		return noted{name: a.name(), place: filePlace(a.Result), file: a.File, notes: notes}
+	})
+	if !o.Verbose {
+		omitExpectedSources(parts)
+	}
+	return parts
+}
+
+// withNotesOnce returns a copy of the sweeps for people, and the notes that several share.
+func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
+	parts := make([]noted, len(s.Sweeps))
+	for i, sweep := range s.Sweeps {
+		_, notes := splitSweepNotes(sweep)
+		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: partNotes(notes)}
+	}
+	if !o.Verbose {
+		omitExpectedSources(parts)
+	}
+	own, shared := notesOnce(parts, o.ShowAll)
+	out := *s
+	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
+	for i, sweep := range s.Sweeps {
+		out.Sweeps[i] = new(*sweep)
+		out.Sweeps[i].Notes = nil
+		out.Sweeps[i].AddNotes(own[i]...)
+	}
+	return &out, shared.Format(nil)
+}

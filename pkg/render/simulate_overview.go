@@ -135,7 +135,7 @@ func refusalBlocks(rows []*answer, stated *objection) (page blocks) {
 	var refusals []remark
 	for _, a := range rows {
 		if f := a.refusal; f != nil && !f.is(stated) && !f.readsLike(stated) {
-			refusals = append(refusals, remark{diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, a.name()})
+			refusals = append(refusals, remark{Note: diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, part: a.name()})
 		}
 	}
 

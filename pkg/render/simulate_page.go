@@ -17,7 +17,7 @@ func simulationTable(w io.Writer, s *Simulation, o Options) error {
 
 func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
 	body, end := s.page(inMarkdown, o)
-	m := markdownWriter{o.showsEverything()}
+	m := markdownWriter{showAll: o.showsEverything()}
 	tail := m.fit(end, maxMarkdownBytes/3, "note")
 	_, err := io.WriteString(w, joinNonEmpty("\n", m.fit(body, maxMarkdownBytes-len(tail), "item"), tail))
 	return err
@@ -58,7 +58,7 @@ func (s subject) blocks(m medium, o Options) (page blocks) {
 	others, _ := partition(s, func(a *answer) bool { return a != first })
 	for _, a := range append(subject{first}, others...) {
 		if ranking := failureGrid(m, a.Result).ranking(); len(ranking.rows) > 0 {
-			ranking.title += client(a, affixes{" (", ")"})
+			ranking.title += client(a, affixes{before: " (", after: ")"})
 			if onlyRanking && len(s) == 1 {
 				ranking.title = ""
 			}
@@ -69,7 +69,7 @@ func (s subject) blocks(m medium, o Options) (page blocks) {
 	if !onlyRanking {
 		page.add(newShareTable(s).blocks(o.showsEverything()))
 		for _, a := range s {
-			page.add(fleetBlocks(m, a.Fleet, client(a, affixes{" (", ")"}), o))
+			page.add(fleetBlocks(m, a.Fleet, client(a, affixes{before: " (", after: ")"}), o))
 		}
 	}
 
@@ -78,7 +78,7 @@ func (s subject) blocks(m medium, o Options) (page blocks) {
 		page.add(a.detailBlocks(client(a, affixes{after: ": "}), o.Verbose || len(a.Steps) > 0))
 	}
 	for _, a := range s {
-		page.add(traceBlocks(m, a.Result, a.before, client(a, affixes{" (", ")"})))
+		page.add(traceBlocks(m, a.Result, a.before, client(a, affixes{before: " (", after: ")"})))
 	}
 	return page
 }

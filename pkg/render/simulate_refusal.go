@@ -66,7 +66,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	case substitute == nil:
 		way = wayToShares(r, "--force")
 	case !hasShares(substitute.Result):
-		next := joinNonEmpty(" ", causeText(substitute.Result), affixes{"(", ")"}.around(obstacle.Place(substitute.Result.Cause)))
+		next := joinNonEmpty(" ", causeText(substitute.Result), affixes{before: "(", after: ")"}.around(obstacle.Place(substitute.Result.Cause)))
 		f.reasons = append(f.reasons, "there is another error: "+next)
 		way = wayToShares(substitute.Result, "--as-documented --force")
 	case substitute.AsDocumented:
@@ -156,7 +156,7 @@ func (f *objection) is(other *objection) bool {
 
 // String returns the refusal with its place.
 func (f *objection) String() string {
-	return oneLine(joinNonEmpty(": ", f.statement, f.reasons[0])) + affixes{" (", ")"}.around(obstacle.Place(f.cause))
+	return oneLine(joinNonEmpty(": ", f.statement, f.reasons[0])) + affixes{before: " (", after: ")"}.around(obstacle.Place(f.cause))
 }
 
 // readsLike reports whether another refusal, which may be nil, has the same words and place.

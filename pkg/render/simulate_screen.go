@@ -182,7 +182,7 @@ func (v *screen) caveatsOfRows() (remarks []remark) {
 
 	for _, a := range slices.Concat(rows...) {
 		for _, text := range a.caveats {
-			remarks = append(remarks, remark{diag.Note{Code: "caveat", Text: text}, a.name()})
+			remarks = append(remarks, remark{Note: diag.Note{Code: "caveat", Text: text}, part: a.name()})
 		}
 	}
 	return remarks

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -163,11 +162,4 @@ func localityRows(hosts []shareRow, levels []*simulate.Priority) (rows []shareRo
 		rows = append(rows, row)
 	}
 	return rows
-}
-
-func localityLabel(id simulate.LocalityID) string {
-	if id == (simulate.LocalityID{}) {
-		return "no locality"
-	}
-	return phrase.Place(id).String()
 }

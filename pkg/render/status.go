@@ -97,8 +97,6 @@ func (p *statusPage) proxies() {
 	p.add(g, gap{})
 }
 
-func spaced[T ~string](id T) string { return strings.ReplaceAll(string(id), "_", " ") }
-
 // mergedProblems shows a difference once if many clusters have it, as when several routes lead to one Service.
 func (p *statusPage) mergedProblems() []*drift.Problem {
 	type content struct {

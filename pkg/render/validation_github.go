@@ -12,9 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// maxAnnotations is how many annotations of each level GitHub shows for a step. It drops the rest without notice.
-const maxAnnotations = 10
-
 // validationGitHub writes workflow commands, which GitHub shows as annotations. Findings beyond its limit become plain log
 // lines, and the summary follows.
 func validationGitHub(w io.Writer, v *Validation, o Options) error {
@@ -70,13 +67,4 @@ func details(f *diag.Finding) string {
 		lines = append(lines, "hint: "+f.Hint)
 	}
 	return strings.Join(lines, "\n")
-}
-
-// The escapes of @actions/core (packages/core/src/command.ts).
-func escapeData(s string) string {
-	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(s)
-}
-
-func escapeProperty(s string) string {
-	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C").Replace(s)
 }

@@ -1,18 +1,12 @@
 package render
 
 import (
-	"bufio"
-	"encoding/json"
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
-
-// formatVersion of all JSON documents. Fields are added, none renamed or removed, while it stays.
-const formatVersion = "1"
 
 type jsonValidation struct {
 	FormatVersion string         `json:"format_version"`
@@ -50,12 +44,6 @@ type jsonVerdict struct {
 	Verdict string `json:"verdict"` // accept, reject, crash, ignore, not_applicable or unknown
 	Rule    string `json:"rule,omitempty"`
 	Message string `json:"message"`
-}
-
-// byClient has one value for each of diag.Clients, under its name.
-type byClient[T any] struct {
-	Envoy T `json:"envoy"`
-	GRPC  T `json:"grpc"`
 }
 
 type jsonFinding struct {
@@ -163,7 +151,7 @@ func findingJSON(f *diag.Finding) jsonFinding {
 		Rule: f.Rule, Severity: f.Severity.String(), File: f.File,
 		Line: f.Span.Start.Line, Column: f.Span.Start.Column, EndLine: f.Span.End.Line, EndColumn: f.Span.End.Column,
 		Resource: f.Resource, Path: f.Path.String(), Message: f.Message, Hint: f.Hint,
-		Clients:     byClient[jsonOutcome]{outcomeJSON(f.Clients[diag.Envoy]), outcomeJSON(f.Clients[diag.GRPC])},
+		Clients:     byClient[jsonOutcome]{Envoy: outcomeJSON(f.Clients[diag.Envoy]), GRPC: outcomeJSON(f.Clients[diag.GRPC])},
 		Fingerprint: f.Fingerprint,
 	}
 	if f.ResourceIndex >= 0 {
@@ -191,16 +179,4 @@ func (v *Validation) countResources() (n int) {
 		}
 	}
 	return n
-}
-
-// writeJSON writes one indented document. Text is written as it is: it does not end up in HTML.
-func writeJSON(w io.Writer, doc any) error {
-	buffered := bufio.NewWriter(w)
-	enc := json.NewEncoder(escape.JSONWriter{Raw: buffered})
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	if err := enc.Encode(doc); err != nil {
-		return err
-	}
-	return buffered.Flush()
 }

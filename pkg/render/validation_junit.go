@@ -50,7 +50,7 @@ type junitFailure struct {
 // validationJUnit writes a test suite a file and a test case an assignment. Errors, and what else fails the run, are its
 // failure; weaker findings stand in its output.
 func validationJUnit(w io.Writer, v *Validation, o Options) error {
-	failing := o.failing()
+	failing := failingSeverity(o)
 	doc := junitSuites{Name: "edsctl validate"}
 	at := map[string]int{} // suite of a file
 	suite := func(file string) *junitSuite {

@@ -73,7 +73,7 @@ func TestFindingsShown(t *testing.T) {
 		{"comment size", "markdown", Options{Verbose: true}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
 		{"quiet results", "sarif", Options{Quiet: true}, 2, map[string]int{"AGAIN": 2, "omitted": 0}},
 		{"quiet test cases", "junit", Options{Quiet: true}, 2, map[string]int{"AGAIN": 2}},
-		{"results", "sarif", Options{}, maxSARIFResults, map[string]int{`"ruleId"`: maxSARIFResults, "LAST": 1, "1 finding omitted": 1}},
+		{"results", "sarif", Options{}, 25_000, map[string]int{`"ruleId"`: 25_000, "LAST": 1, "1 finding omitted": 1}},
 	} {
 		var b strings.Builder
 		if err := repeated(tt.warnings).Write(&b, tt.format, tt.options); err != nil {

@@ -12,9 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// homepage of the project, and of the pages of its rules.
-const homepage = "https://github.com/edsctl/edsctl"
-
 // GitHub code scanning rejects a run with more results, and limits the length of a rule's description.
 const maxSARIFResults, maxSARIFDescription = 25_000, 1000
 
@@ -186,9 +183,6 @@ func ruleSARIF(id string) sarifRule {
 	}
 	return rule
 }
-
-// rulePage is the address of a rule's page.
-func rulePage(id string) string { return homepage + "/blob/main/docs/rules/" + id + ".md" }
 
 func findingSARIF(f *diag.Finding, file string, ruleIndex int) sarifResult {
 	place := sarifPlace{ArtifactLocation: sarifArtifact{fileURI(file)}}

@@ -8,8 +8,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
-// failing returns the lowest severity that counts as a failure.
-func (o Options) failing() diag.Severity {
+// failingSeverity returns the lowest severity that counts as a failure.
+func failingSeverity(o Options) diag.Severity {
 	if least, err := diag.ParseSeverity(o.FailOn); err == nil {
 		return least
 	}
@@ -19,7 +19,7 @@ func (o Options) failing() diag.Severity {
 // forClients returns the findings that every format but JSON chooses from, and how many were omitted because they concern only
 // a client that was not selected. A finding that fails the run is always shown.
 func (v *Validation) forClients(o Options) (shown []*diag.Finding, otherClients int) {
-	failing := o.failing()
+	failing := failingSeverity(o)
 	for i := range v.Findings {
 		if f := &v.Findings[i]; o.ShowAll || f.Severity >= failing || !coverage.ConcernsOtherClient(f, v.Clients) {
 			shown = append(shown, f)
@@ -32,7 +32,7 @@ func (v *Validation) forClients(o Options) (shown []*diag.Finding, otherClients 
 func (v *Validation) forReview(o Options) (shown []*diag.Finding, otherClients int) {
 	shown, otherClients = v.forClients(o)
 	if o.Quiet {
-		failing := o.failing()
+		failing := failingSeverity(o)
 		shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool { return f.Severity < failing })
 		otherClients = 0
 	}
@@ -58,7 +58,7 @@ func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
 		return shown, omitted
 	}
 
-	failing := o.failing()
+	failing := failingSeverity(o)
 	followers := followersOfErrors(shown)
 	var kept []*diag.Finding
 	for _, f := range shown {

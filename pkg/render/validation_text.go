@@ -118,18 +118,6 @@ func (t *findingWriter) finding(f *diag.Finding) {
 // placeOf starts a message. It escapes the line breaks in the name of a file, which a message would keep.
 func placeOf(file string, p diag.Position) span { return strong(place(printable(file), p)) }
 
-// maxText and maxName bound what is shown of a text and of a name, in bytes: files can hold values of megabytes. Envoy
-// cuts what it sends at the same length as maxText.
-const maxText, maxName = 4096, 120
-
-// shortened cuts a text that is longer than a bound.
-func shortened(text string, bound int) string {
-	if len(text) <= bound {
-		return text
-	}
-	return strings.ToValidUTF8(text[:bound], "") + "…"
-}
-
 // bounded prepares a text of a file or a client for a message.
 func bounded(text string) string { return shortened(strings.TrimRight(text, "\n"), maxText) }
 

@@ -137,7 +137,7 @@ var effectColours = map[diagnose.Effect]style{
 }
 
 func causeHeadline(c *diagnose.Cause) spans {
-	effect := span{spaced(c.Effect), bold | effectColours[c.Effect], asStrong}
+	effect := span{text: spaced(c.Effect), style: bold | effectColours[c.Effect], markup: asStrong}
 	return spans{effect, {text: ": " + oneLine(c.Message) + " "}, ruleSpan(string(c.Code))}
 }
 

@@ -5,13 +5,9 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
-
-// busyTitle heads the column of the shares under load.
-const busyTitle = "under load"
 
 func (row *shiftRow) busyCell() gridCell {
 	if row.kind != hostShift {
@@ -35,14 +31,6 @@ func idleCaveat(subjects []impact.Subject) string {
 		}
 	}
 	return ""
-}
-
-// rateRange returns the rate of a share, and that under load if it differs.
-func rateRange(idle, busy, rps float64) string {
-	if !busyshare.Differ(idle, busy) {
-		return phrase.RateColumn(idle * rps)
-	}
-	return phrase.RateColumn(idle*rps) + " to " + phrase.RateColumn(busy*rps)
 }
 
 // movesOnlyUnderLoad reports whether a change, such as one of the bias, moves traffic between busy hosts but not idle ones.

@@ -1,5 +1,3 @@
-// Package render writes values for people and machines: one file an output format. It takes a writer and values and
-// decides nothing.
 package render
 
 import (
@@ -8,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -39,34 +36,12 @@ type Validation struct {
 
 func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }
 
-func inRepository(repositoryPath func(string) string, file string) string {
-	if repositoryPath == nil || strings.HasPrefix(file, "<") || strings.Contains(file, "://") { // standard input or a live source
-		return file
-	}
-	return repositoryPath(file)
-}
-
 // count tells how many findings have each severity.
 func (v *Validation) count() (counts [diag.Error + 1]int) {
 	for severity := range counts {
 		counts[severity] = v.Count(diag.Severity(severity))
 	}
 	return counts
-}
-
-// Options say how a format is written.
-type Options struct {
-	Color bool
-	// Terminal: the output is a terminal, which shows bars and charts.
-	Terminal bool
-	Width    int    // in columns; 0 if it is not known, as in a pipe
-	ShowAll  bool   // do not fold repeated rows
-	Quiet    bool   // show only findings that fail the run
-	Verbose  bool   // show the whole message of a client, every host and every note
-	Version  string // of edsctl, for formats that name the tool
-	FailOn   string // the value of --fail-on, for formats that tell failures
-	// Outcome is how the run ended. Every format names its gaps. The edsctl command sets it; other programs leave it nil.
-	Outcome *outcome.Run
 }
 
 type validationFormat struct {

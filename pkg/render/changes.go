@@ -1,0 +1,17 @@
+package render
+
+import "github.com/edsctl/edsctl/pkg/diag"
+
+// DiffFinding is what a rule about updates reports.
+type DiffFinding struct {
+	Rule     string
+	Severity diag.Severity
+	Path     string
+	Message  string
+	Hint     string
+}
+
+// roundingError is the largest difference between two shares that are the same.
+const roundingError = 1e-12
+
+var markColours = map[string]style{"+": green, "-": red, "~": yellow}

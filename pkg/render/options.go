@@ -1,0 +1,28 @@
+package render
+
+import "github.com/edsctl/edsctl/pkg/internal/base/outcome"
+
+// gaps returns what the run did not read or was not sent.
+func (o Options) gaps() []outcome.Gap {
+	if o.Outcome == nil {
+		return nil
+	}
+	return o.Outcome.Gaps
+}
+
+func (o Options) isIncomplete() bool { return len(o.gaps()) > 0 }
+
+// Options say how a format is written.
+type Options struct {
+	Color bool
+	// Terminal: the output is a terminal, which shows bars and charts.
+	Terminal bool
+	Width    int    // in columns; 0 if it is not known, as in a pipe
+	ShowAll  bool   // do not fold repeated rows
+	Quiet    bool   // show only findings that fail the run
+	Verbose  bool   // show the whole message of a client, every host and every note
+	Version  string // of edsctl, for formats that name the tool
+	FailOn   string // the value of --fail-on, for formats that tell failures
+	// Outcome is how the run ended. Every format names its gaps. The edsctl command sets it; other programs leave it nil.
+	Outcome *outcome.Run
+}
