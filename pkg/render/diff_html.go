@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
-	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 )
 
 // diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
-	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 )
 
 // incompleteID stands for a rule id where a format reports a gap as it does a finding.

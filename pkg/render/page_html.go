@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 )
 
 // addToHTML puts blocks in their places in a section: problems first, then notes, tables and the other paragraphs.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
-	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 )
 
 // headline is the first line of a report or of one of its parts, and the facts below it.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
