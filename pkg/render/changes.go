@@ -1,6 +1,9 @@
 package render
 
-import "github.com/edsctl/edsctl/pkg/diag"
+import (
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+)
 
 // DiffFinding is what a rule about updates reports.
 type DiffFinding struct {
@@ -14,4 +17,4 @@ type DiffFinding struct {
 // roundingError is the largest difference between two shares that are the same.
 const roundingError = 1e-12
 
-var markColours = map[string]style{"+": green, "-": red, "~": yellow}
+var markColours = map[string]layout.Style{"+": layout.Green, "-": layout.Red, "~": layout.Yellow}

@@ -5,21 +5,22 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // verdictSpan is the verb between a client and a resource.
-func verdictSpan(v diag.VerdictKind) span {
+func verdictSpan(v diag.VerdictKind) layout.Span {
 	switch v {
 	case diag.Accept:
-		return span{text: "accepts", style: green}
+		return layout.Span{Text: "accepts", Style: layout.Green}
 	case diag.Rejected:
-		return span{text: "rejects", style: bold | red}
+		return layout.Span{Text: "rejects", Style: layout.Bold | layout.Red}
 	case diag.Crashes:
-		return span{text: "crashes on", style: bold | red}
+		return layout.Span{Text: "crashes on", Style: layout.Bold | layout.Red}
 	case diag.Ignored:
-		return span{text: "ignores", style: bold | red}
+		return layout.Span{Text: "ignores", Style: layout.Bold | layout.Red}
 	}
-	return span{text: "may or may not accept", style: bold | red}
+	return layout.Span{Text: "may or may not accept", Style: layout.Bold | layout.Red}
 }
 
 // clientTitle returns the name of a client as it is written in a sentence.
@@ -41,5 +42,5 @@ func verdictSentence(client, verdict, object, message string) string {
 	default:
 		format = "%s crashes on %s"
 	}
-	return joinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), phrase.ClientMessage(message))
+	return layout.JoinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), phrase.ClientMessage(message))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // What the gate's report shows by default.
@@ -24,37 +25,37 @@ const (
 	maxEntryLength  = 1000 // characters
 )
 
-var levelColours = map[impact.Level]style{impact.Pass: green, impact.Review: yellow, impact.Fail: red}
+var levelColours = map[impact.Level]layout.Style{impact.Pass: layout.Green, impact.Review: layout.Yellow, impact.Fail: layout.Red}
 
 // briefText is the gate's report: the verdict, the consequences, what edsctl cannot judge, and the rest.
-func briefText(d *Diff, o Options) blocks {
-	b := newBrief(d.Gate, inText, o)
-	verdict := paragraph{text: painted(b.headline(), levelColours[b.Level]), wrap: wrapOnTerminal}
-	page := blocks{verdict, b.list()}
+func briefText(d *Diff, o layout.Options) layout.Blocks {
+	b := newBrief(d.Gate, layout.InText, o)
+	verdict := layout.Paragraph{Text: layout.Painted(b.headline(), levelColours[b.Level]), Wrap: layout.WrapOnTerminal}
+	page := layout.Blocks{verdict, b.list()}
 	effects, remarks := b.effects(d)
-	page.add(effects)
+	page.Add(effects)
 	if !d.Same() { // the command then prints them on standard error
-		page.add(notes{texts: remarks, wrap: wrapOnTerminal})
+		page.Add(layout.Notes{Texts: remarks, Wrap: layout.WrapOnTerminal})
 	}
-	return append(page, closing(func() paragraph { return verdict }))
+	return append(page, layout.Closing(func() layout.Paragraph { return verdict }))
 }
 
 // briefMarkdown is briefText as a comment for a pull request.
-func briefMarkdown(d *Diff, o Options) string {
-	b := newBrief(d.Gate, inMarkdown, o)
-	m := markdownWriter{showAll: o.ShowAll}
+func briefMarkdown(d *Diff, o layout.Options) string {
+	b := newBrief(d.Gate, layout.InMarkdown, o)
+	m := layout.MarkdownWriter{ShowAll: o.ShowAll}
 	effects, remarks := b.effects(d)
-	var eachNote blocks
+	var eachNote layout.Blocks
 	for _, note := range remarks {
-		eachNote.add(notes{texts: []string{note}, marker: "- " + noteMarker})
+		eachNote.Add(layout.Notes{Texts: []string{note}, Marker: "- " + layout.NoteMarker})
 	}
-	tail := m.fit(eachNote, notesBytes, "note")
-	head := m.render(heading{title: "edsctl diff", detail: b.headline()})
-	body := m.fit(slices.Concat(b.list(), effects), maxMarkdownBytes-len(head)-len(tail), "item")
+	tail := m.Fit(eachNote, notesBytes, "note")
+	head := m.Render(layout.Heading{Title: "edsctl diff", Detail: b.headline()})
+	body := m.Fit(slices.Concat(b.list(), effects), layout.MaxMarkdownBytes-len(head)-len(tail), "item")
 	if len(effects) == 0 { // the notes continue the list
 		return head + body + tail
 	}
-	return joinNonEmpty("\n", head+body, tail)
+	return layout.JoinNonEmpty("\n", head+body, tail)
 }
 
 // brief words the headline and the entries of a verdict for every format but JSON.
@@ -64,12 +65,12 @@ type brief struct {
 	isIncomplete bool // the run did not get all of its input
 }
 
-func newBrief(v *impact.Verdict, m medium, o Options) brief {
-	return brief{diffParts{medium: m, showAll: o.ShowAll, verbose: o.Verbose}, newOutline(v), o.isIncomplete()}
+func newBrief(v *impact.Verdict, m layout.Medium, o layout.Options) brief {
+	return brief{diffParts{Medium: m, showAll: o.ShowAll, verbose: o.Verbose}, newOutline(v), o.IsIncomplete()}
 }
 
 // shown returns how many of n entries, lines or tables the report has.
-func (b brief) shown(n, limit int) int { return shownOf(n, limit, b.showsEverything()) }
+func (b brief) shown(n, limit int) int { return layout.ShownOf(n, limit, b.showsEverything()) }
 
 // headline states the verdict and counts the edits.
 func (b brief) headline() string {
@@ -184,16 +185,16 @@ func (b brief) sections() []section {
 }
 
 // list has one block for each entry. Neighbours with the same approval state it once.
-func (b brief) list() (page blocks) {
+func (b brief) list() (page layout.Blocks) {
 	if text := b.SetAsideSummary(); text != "" {
-		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.limited(text)), wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Prefix: "  ", Marker: "- ", Text: layout.Plain(b.limited(text)), Wrap: layout.WrapOnTerminal})
 	}
 
 	counted := false
 	for n, s := range b.sections() {
 		indent := ""
 		if n > 0 {
-			page.add(paragraph{marker: "- ", text: spans{strong(s.title + ":")}})
+			page.Add(layout.Paragraph{Marker: "- ", Text: layout.Spans{layout.Strong(s.title + ":")}})
 			indent = "  "
 		}
 
@@ -205,30 +206,30 @@ func (b brief) list() (page blocks) {
 
 			item := entryItem(b.lines(s, e), indent)
 			if approval != "" && !sharedWith(i+1) {
-				item.add(paragraph{prefix: "    ", marker: indent + "  - ", text: approvalLine(approval, sharedWith(i-1))})
+				item.Add(layout.Paragraph{Prefix: "    ", Marker: indent + "  - ", Text: approvalLine(approval, sharedWith(i-1))})
 			}
-			page.add(item)
+			page.Add(item)
 		}
 
 		if len(hidden) > 0 {
-			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(countHidden(hidden))})
+			page.Add(layout.Paragraph{Prefix: "  ", Marker: indent + "- ", Text: layout.Plain(countHidden(hidden))})
 		}
 		if load := b.highestLoad(); n == 0 && load != "" {
-			page.add(paragraph{prefix: "  ", marker: "- ", text: plain(load), wrap: wrapOnTerminal})
+			page.Add(layout.Paragraph{Prefix: "  ", Marker: "- ", Text: layout.Plain(load), Wrap: layout.WrapOnTerminal})
 		}
 	}
 
 	if counted {
-		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.hostsLine()), wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Prefix: "  ", Marker: "- ", Text: layout.Plain(b.hostsLine()), Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
 
 // entryItem makes a list item of the first line, and nests the others below it.
-func entryItem(lines []spans, indent string) blocks {
-	item := blocks{paragraph{prefix: "  - ", marker: indent + "- ", text: lines[0], wrap: wrapOnTerminal}}
+func entryItem(lines []layout.Spans, indent string) layout.Blocks {
+	item := layout.Blocks{layout.Paragraph{Prefix: "  - ", Marker: indent + "- ", Text: lines[0], Wrap: layout.WrapOnTerminal}}
 	for _, text := range lines[1:] {
-		item.add(paragraph{prefix: "    ", hang: 2, marker: indent + "  - ", text: text, wrap: wrapOnTerminal})
+		item.Add(layout.Paragraph{Prefix: "    ", Hang: 2, Marker: indent + "  - ", Text: text, Wrap: layout.WrapOnTerminal})
 	}
 	return item
 }
@@ -243,7 +244,7 @@ func (b brief) shortList(s section) (shown, hidden []*entry) {
 	if b.shown(len(shown), s.limit) < len(shown) {
 		shown, hidden = worstEntries(shown, keptEntries)
 	}
-	if len(s.list) > manyItems || len(b.others.list) > maxNamedHosts {
+	if len(s.list) > layout.ManyItems || len(b.others.list) > maxNamedHosts {
 		named = 1
 	}
 	return grouping.Map(shown, func(e *entry) *entry {
@@ -263,12 +264,12 @@ func (b brief) approval(s section, e *entry) string {
 	return "--accept " + strings.Join(b.Approvals(e.reasons), " --accept ")
 }
 
-func approvalLine(arguments string, shared bool) spans {
+func approvalLine(arguments string, shared bool) layout.Spans {
 	lead := "to approve it: "
 	if shared {
 		lead = "to approve these: "
 	}
-	return spans{{text: lead}, {text: arguments, markup: asCode}}
+	return layout.Spans{{Text: lead}, {Text: arguments, Markup: layout.AsCode}}
 }
 
 // plainLines describes an entry with its approval, for the formats that show each entry on its own.
@@ -283,32 +284,32 @@ func (b brief) plainLines(s section, e *entry) (texts []string) {
 }
 
 // lines describes an edit, and then its details. Among harmful edits, it says which ones only need review.
-func (b brief) lines(in section, e *entry) (lines []spans) {
-	below := func(text ...span) { lines = append(lines, text) }
+func (b brief) lines(in section, e *entry) (lines []layout.Spans) {
+	below := func(text ...layout.Span) { lines = append(lines, text) }
 	own, others := e.sites, []site(nil)
 	if e.sentence {
-		own, others = partition(e.sites, func(s site) bool { return s.label == e.sites[0].label })
+		own, others = layout.Partition(e.sites, func(s site) bool { return s.label == e.sites[0].label })
 	}
 
 	text, script := b.words(e, own, "")
 	if in.title == "" && e.reasons[0].Level != b.Level {
-		text = slices.Insert(text, 0, span{text: "to review: "})
+		text = slices.Insert(text, 0, layout.Span{Text: "to review: "})
 	}
-	lines = []spans{text}
+	lines = []layout.Spans{text}
 
 	shown := b.shown(len(script), maxScriptLines)
 	for _, line := range script[:shown] {
 		below(scriptLine(b.limited(line))...)
 	}
 	if shown < len(script) {
-		below(span{text: andMore(len(script)-shown, "changed lines")})
+		below(layout.Span{Text: layout.AndMore(len(script)-shown, "changed lines")})
 	}
 
 	shown = b.shown(len(e.under), maxUnder)
 	for _, sub := range e.under[:shown] {
 		text, _ := b.words(sub, sub.sites, e.sites[0].label)
 		if len(sub.reasons) > 0 {
-			text = slices.Insert(text, 0, span{text: "also: "})
+			text = slices.Insert(text, 0, layout.Span{Text: "also: "})
 		}
 		if sub.sites[0] == e.sites[0] && len(sub.sites) == 1 {
 			text = text[:len(text)-1] // the place
@@ -316,14 +317,14 @@ func (b brief) lines(in section, e *entry) (lines []spans) {
 		below(text...)
 	}
 	if shown < len(e.under) {
-		below(span{text: andMore(len(e.under)-shown, "changes")})
+		below(layout.Span{Text: layout.AndMore(len(e.under)-shown, "changes")})
 	}
 
 	if len(others) > 0 {
-		below(span{text: "the same for " + labelsOf(others, b.showAll)}, placeSpan(placesOf(others, b.showAll)))
+		below(layout.Span{Text: "the same for " + labelsOf(others, b.showAll)}, layout.PlaceSpan(placesOf(others, b.showAll)))
 	}
 	for _, advice := range e.advice(b.verbose) {
-		below(span{text: advice})
+		below(layout.Span{Text: advice})
 	}
 	return lines
 }
@@ -346,14 +347,14 @@ func (e *entry) advice(withChecks bool) (texts []string) {
 }
 
 // scriptLine shows a line that starts with "+ " or "- ".
-func scriptLine(line string) spans {
+func scriptLine(line string) layout.Spans {
 	mark, code, _ := strings.Cut(line, " ")
-	return spans{{text: mark, style: markColours[mark], markup: asCode}, {text: " " + code}}
+	return layout.Spans{{Text: mark, Style: markColours[mark], Markup: layout.AsCode}, {Text: " " + code}}
 }
 
 // words returns the first line of an entry, which ends in its places, and the changed lines of its script. It leaves out a
 // subject that is known already.
-func (b brief) words(e *entry, sites []site, known string) (text spans, script []string) {
+func (b brief) words(e *entry, sites []site, known string) (text layout.Spans, script []string) {
 	lines := []string{e.words}
 	if !e.sentence {
 		lines = strings.Split(e.words, "\n")
@@ -368,8 +369,8 @@ func (b brief) words(e *entry, sites []site, known string) (text spans, script [
 	case e.loss != "":
 		lead = cmp.Or(lead, "it") + " " + e.loss
 	}
-	words := joinNonEmpty(": ", lead, joinNonEmpty(" ", listOf(e.hosts, b.showAll), b.limited(withoutHash(lines[0]))))
-	return spans{{text: words}, placeSpan(placesOf(sites, b.showAll))}, lines[1:]
+	words := layout.JoinNonEmpty(": ", lead, layout.JoinNonEmpty(" ", listOf(e.hosts, b.showAll), b.limited(withoutHash(lines[0]))))
+	return layout.Spans{{Text: words}, layout.PlaceSpan(placesOf(sites, b.showAll))}, lines[1:]
 }
 
 var pluralVerbs = strings.NewReplacer("loses its ", "lose their ", "gets ", "get ")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // diffWithEverySection has a harmful edit, one to review in two clusters, an approved one and a harmless one.
@@ -53,7 +54,7 @@ func TestFormatsOfTheGateAgree(t *testing.T) {
 	for _, format := range []string{"text", "markdown", "html", "github"} {
 		for verbose, want := range wanted {
 			var out strings.Builder
-			if err := diffWithEverySection().Write(&out, format, Options{Verbose: verbose}); err != nil {
+			if err := diffWithEverySection().Write(&out, format, layout.Options{Verbose: verbose}); err != nil {
 				t.Fatal(err)
 			}
 			rest := withoutMarkup.Replace(html.UnescapeString(out.String()))

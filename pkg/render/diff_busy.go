@@ -7,13 +7,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
-func (row *shiftRow) busyCell() gridCell {
+func (row *shiftRow) busyCell() layout.Cell {
 	if row.kind != hostShift {
-		return figureCell("")
+		return layout.FigureCell("")
 	}
-	return figureCell(beforeAndAfter(row.busy))
+	return layout.FigureCell(beforeAndAfter(row.busy))
 }
 
 // dependsOnLoad reports whether the load visibly changes the figures of a listed endpoint.

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -24,9 +25,9 @@ func isCountable(c *diff.Change) bool { return c.Address != "" || c.Locality != 
 
 // groupChanges collects the changes that do the same to different hosts or localities. Every other change stays alone.
 func groupChanges(changes []*diff.Change) (groups [][]*diff.Change) {
-	for _, same := range groupBy(changes, changeKind) {
-		variants := groupBy(same, changeWords)
-		isTooVaried := len(variants) > maxVariants && same[0].Kind != diff.Health
+	for _, same := range layout.GroupBy(changes, changeKind) {
+		variants := layout.GroupBy(same, changeWords)
+		isTooVaried := len(variants) > layout.MaxVariants && same[0].Kind != diff.Health
 		switch {
 		case !isCountable(same[0]):
 			groups = slices.AppendSeq(groups, slices.Chunk(same, 1))
@@ -60,15 +61,15 @@ func countedLine(same []*diff.Change) changeLine {
 	}
 	l.subject = escape.Count(len(same), "host")
 	locality := func(c *diff.Change) string { return phrase.Place(*cmp.Or(c.Locality, &simulate.LocalityID{})).String() }
-	if name := locality(first); len(same) > 1 && name != phrase.NoLocality && len(groupBy(same, locality)) == 1 {
-		l.subject += " in " + withoutRepeatedRegion(name)
+	if name := locality(first); len(same) > 1 && name != phrase.NoLocality && len(layout.GroupBy(same, locality)) == 1 {
+		l.subject += " in " + layout.WithoutRepeatedRegion(name)
 	}
 	return l
 }
 
 // countedWords describes all changes of a subject in one phrase, such as "52 hosts removed, 52 hosts added".
 func countedWords(changes []*diff.Change) string {
-	shown, rest := shortlist(groupChanges(changes), maxVariants, func(same []*diff.Change) string { return changeKind(same[0]) })
+	shown, rest := layout.Shortlist(groupChanges(changes), layout.MaxVariants, func(same []*diff.Change) string { return changeKind(same[0]) })
 	parts := grouping.Map(shown, func(same []*diff.Change) string {
 		l := countedLine(same)
 		if len(same) > 1 && !addsOrRemovesHost(same[0]) && same[0].Summary == "" {
@@ -84,20 +85,20 @@ func countedWords(changes []*diff.Change) string {
 
 // hostTotals counts the hosts that are added or removed, or whose health changes.
 func hostTotals(changes []*diff.Change) string {
-	ofHosts, _ := partition(changes, func(c *diff.Change) bool { return addsOrRemovesHost(c) || c.Kind == diff.Health })
+	ofHosts, _ := layout.Partition(changes, func(c *diff.Change) bool { return addsOrRemovesHost(c) || c.Kind == diff.Health })
 	return countedWords(ofHosts)
 }
 
 // withHostsCounted gives each subject one entry that counts its changed hosts, if the list names too many to read.
 func withHostsCounted(list []*entry, limit int) []*entry {
-	ofHosts, counted := partition(list, func(e *entry) bool { return len(e.hosts) > 0 && len(e.reasons) == 0 })
+	ofHosts, counted := layout.Partition(list, func(e *entry) bool { return len(e.hosts) > 0 && len(e.reasons) == 0 })
 	changesOf := func(list []*entry) []*diff.Change {
 		return slices.Concat(grouping.Map(list, func(e *entry) []*diff.Change { return e.changes })...)
 	}
 	if len(changesOf(ofHosts)) <= limit {
 		return list
 	}
-	for _, same := range groupBy(ofHosts, func(e *entry) string { return e.sites[0].label }) {
+	for _, same := range layout.GroupBy(ofHosts, func(e *entry) string { return e.sites[0].label }) {
 		e := &entry{changes: changesOf(same), subject: same[0].subject, merged: len(same)}
 		e.words = countedWords(e.changes)
 		for _, c := range e.changes {
@@ -115,15 +116,15 @@ func withHostsCounted(list []*entry, limit int) []*entry {
 
 // worstEntries shortens a long list to the entries with the most harm or the most changes, and one of each other kind.
 func worstEntries(list []*entry, limit int) (shown, rest []*entry) {
-	list = worstFirst(list, func(e *entry) float64 {
+	list = layout.WorstFirst(list, func(e *entry) float64 {
 		if len(e.reasons) == 0 {
 			return float64(len(e.changes))
 		}
 		return harmTo(e.subject)
 	})
-	harmful, others := partition(list, func(e *entry) bool { return len(e.reasons) > 0 && e.reasons[0].Level == impact.Fail })
-	blocking, others := partition(others, (*entry).blocks)
-	return shortlist(slices.Concat(harmful, blocking, others), limit, func(e *entry) string {
+	harmful, others := layout.Partition(list, func(e *entry) bool { return len(e.reasons) > 0 && e.reasons[0].Level == impact.Fail })
+	blocking, others := layout.Partition(others, (*entry).blocks)
+	return layout.Shortlist(slices.Concat(harmful, blocking, others), limit, func(e *entry) string {
 		if len(e.reasons) == 0 {
 			return changeKinds(e.changes)
 		}
@@ -138,21 +139,21 @@ func countHidden(hidden []*entry) string {
 		edits += max(e.merged, 1)
 	}
 	if edits == len(hidden) {
-		return andMore(edits, "edits")
+		return layout.AndMore(edits, "edits")
 	}
-	subjects := groupBy(hidden, func(e *entry) string { return e.sites[0].label })
-	return andMore(edits, "edits to "+escape.Count(len(subjects), "resource"))
+	subjects := layout.GroupBy(hidden, func(e *entry) string { return e.sites[0].label })
+	return layout.AndMore(edits, "edits to "+escape.Count(len(subjects), "resource"))
 }
 
 // hostsLine follows a list in which hosts are counted. It gives the totals if several subjects have changes.
 func (b brief) hostsLine() string {
 	const advice = "--show-all lists the hosts"
-	changed, _ := partition(b.Subjects, func(s impact.Subject) bool { return len(s.Changes) > 0 })
+	changed, _ := layout.Partition(b.Subjects, func(s impact.Subject) bool { return len(s.Changes) > 0 })
 	if len(changed) <= 1 {
 		return advice
 	}
-	changes := grouping.Map(changed, func(s impact.Subject) []*diff.Change { return pointersTo(s.Changes) })
-	return joinNonEmpty("; ", labelled("in all:", hostTotals(slices.Concat(changes...))), advice)
+	changes := grouping.Map(changed, func(s impact.Subject) []*diff.Change { return layout.PointersTo(s.Changes) })
+	return layout.JoinNonEmpty("; ", layout.Labelled("in all:", hostTotals(slices.Concat(changes...))), advice)
 }
 
 // changeKinds is equal for lists that have the same kinds of changes.

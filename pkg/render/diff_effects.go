@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // maxTables bounds how many subjects have a table in the gate's report.
@@ -43,7 +44,7 @@ func movesInPart(t *diff.Traffic) bool {
 }
 
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
-func (b brief) effects(d *Diff) (page blocks, lines []string) {
+func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 	remarks := d.inputNotes.Behind(d.InputNotes)
 	isStated := b.reasonKinds()
 
@@ -76,8 +77,8 @@ func (b brief) effects(d *Diff) (page blocks, lines []string) {
 			parts = append(parts, noted{name: s.Label, notes: partNotes(notes)})
 		}
 
-		own, _ := partition(a.Findings, func(f DiffFinding) bool { return !isStated[f.Rule] })
-		if len(b.Subjects) > manyItems {
+		own, _ := layout.Partition(a.Findings, func(f DiffFinding) bool { return !isStated[f.Rule] })
+		if len(b.Subjects) > layout.ManyItems {
 			own = namedFindings(s.Label, own)
 		}
 		findings = append(findings, own...)
@@ -100,28 +101,28 @@ func (b brief) reasonKinds() map[string]bool {
 }
 
 // tables shows the largest moves. Subjects with equal figures, such as a cluster in two environments, share a table.
-func (b brief) tables(moving []*impact.Subject) (page blocks) {
-	moving = worstFirst(moving, largestMoveOf)
+func (b brief) tables(moving []*impact.Subject) (page layout.Blocks) {
+	moving = layout.WorstFirst(moving, largestMoveOf)
 	limit := maxTables
-	if len(moving) > manyItems {
-		moving = worstFirst(moving, harmTo)
+	if len(moving) > layout.ManyItems {
+		moving = layout.WorstFirst(moving, harmTo)
 		limit = 1
 	}
 
 	var subjects [][]site
-	var tables []blocks
+	var tables []layout.Blocks
 	hidden := 0
 	for _, s := range moving {
-		var table blocks
+		var table layout.Blocks
 		for _, t := range s.Result.Traffic {
 			t.Notes = nil
 			if b.hasTable(s, &t) {
-				table.add(b.traffic(&t))
+				table.Add(b.traffic(&t))
 			}
 		}
 
 		subject := site{label: s.Label + forCallers(s)}
-		switch i := slices.IndexFunc(tables, func(other blocks) bool { return reflect.DeepEqual(other, table) }); {
+		switch i := slices.IndexFunc(tables, func(other layout.Blocks) bool { return reflect.DeepEqual(other, table) }); {
 		case i >= 0:
 			subjects[i] = append(subjects[i], subject)
 		case len(tables) == b.shown(len(moving), limit):
@@ -138,12 +139,12 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 	hasSeveralEntries := len(b.consequences.list)+len(b.others.list)+len(b.approved.list) > 1
 	for i, table := range tables {
 		if len(tables) > 1 || hasSeveralEntries {
-			page.add(caption(labelsOf(subjects[i], b.showAll)))
+			page.Add(layout.Caption(labelsOf(subjects[i], b.showAll)))
 		}
-		page.add(table)
+		page.Add(table)
 	}
 	if hidden > 0 {
-		page.add(gap{}, paragraph{text: plain(andMore(hidden, "tables"))})
+		page.Add(layout.Gap{}, layout.Paragraph{Text: layout.Plain(layout.AndMore(hidden, "tables"))})
 	}
 	return page
 }
@@ -163,11 +164,11 @@ func verdictNotes(t *diff.Traffic) diag.Notes {
 
 // sharedNotes states each note once. It names the subjects of a note unless all have it.
 func sharedNotes(parts []noted, showAll bool) (notes diag.Notes) {
-	for _, equal := range groupBy(remarksOf(parts), remark.line) {
+	for _, equal := range layout.GroupBy(remarksOf(parts), remark.line) {
 		names := grouping.Map(equal, func(r remark) string { return r.part })
 		slices.Sort(names)
 		n := equal[0].Note
-		n.Text += affixes{before: " (", after: ")"}.around(listOf(names, showAll))
+		n.Text += layout.Affixes{Before: " (", After: ")"}.Around(listOf(names, showAll))
 		notes = append(notes, n)
 	}
 	return notes

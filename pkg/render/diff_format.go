@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // Diff is what a run of diff found.
@@ -60,7 +61,7 @@ func (d *Diff) Same() bool {
 func DiffFormats() []string { return []string{"text", "json", "markdown", "html", "github"} }
 
 // Write writes the difference in one of DiffFormats.
-func (d *Diff) Write(w io.Writer, format string, o Options) error {
+func (d *Diff) Write(w io.Writer, format string, o layout.Options) error {
 	if err := writeGaps(w, format, o); err != nil {
 		return err
 	}
@@ -188,20 +189,20 @@ func lineOf(c *diff.Change) changeLine {
 
 // changeLines describes changes. It counts those that do the same to many hosts.
 func (p diffParts) changeLines(changes []diff.Change) (lines []changeLine) {
-	all := pointersTo(changes)
+	all := layout.PointersTo(changes)
 	groups := groupChanges(all)
-	isLong := func(same []*diff.Change) bool { return len(same) > manyItems }
+	isLong := func(same []*diff.Change) bool { return len(same) > layout.ManyItems }
 	if p.showsEverything() || !slices.ContainsFunc(groups, isLong) {
 		return grouping.Map(all, lineOf)
 	}
 	for _, same := range groups {
-		if len(same) <= fewItems {
+		if len(same) <= layout.FewItems {
 			lines = append(lines, grouping.Map(same, lineOf)...)
 			continue
 		}
 		l := countedLine(same)
 		l.words += ", such as " + changeSubject(same[0])
-		l.place = joinNonEmpty("; ", l.place, "--show-all lists all")
+		l.place = layout.JoinNonEmpty("; ", l.place, "--show-all lists all")
 		lines = append(lines, l)
 	}
 	return lines

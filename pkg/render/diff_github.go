@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // annotationLevels has GitHub's name for the level of an entry.
@@ -18,11 +19,11 @@ var findingLevels = map[diag.Severity]impact.Level{diag.Info: impact.Pass, diag.
 
 // diffGitHub writes workflow commands, which GitHub shows as annotations: errors for harmful edits, warnings for what needs
 // review, and notices for the rest.
-func diffGitHub(w io.Writer, d *Diff, o Options) error {
-	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{impact.Fail: len(o.gaps())}}
+func diffGitHub(w io.Writer, d *Diff, o layout.Options) error {
+	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{impact.Fail: len(o.Gaps())}}
 	remarks := d.Notes()
 	if d.Gate != nil {
-		b := newBrief(d.Gate, inText, o)
+		b := newBrief(d.Gate, layout.InText, o)
 		a.entries(b)
 		_, remarks = b.effects(d)
 	} else {
@@ -73,7 +74,7 @@ func (a annotator) changes(groups diffGroups) {
 	for _, subject := range groups.computed {
 		a.computed(subject)
 	}
-	a.log(groups.verdict().text.String())
+	a.log(groups.verdict().Text.String())
 }
 
 // computed annotates a subject with its changes, its rejections, and what an update will not do.
@@ -97,7 +98,7 @@ func (a annotator) log(text string) { _, _ = fmt.Fprintln(a.out, escape.Line(tex
 func (a annotator) annotate(level impact.Level, at site, title, message string) {
 	a.counts[level]++
 	if a.counts[level] > maxAnnotations && !a.showAll {
-		a.log(joinNonEmpty(": ", annotationLevels[level], location(at.file, at.line, at.inOld), message))
+		a.log(layout.JoinNonEmpty(": ", annotationLevels[level], location(at.file, at.line, at.inOld), message))
 		return
 	}
 	properties := "title=" + escapeProperty(escape.Text(title))

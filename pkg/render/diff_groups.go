@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // The headings of the changes that have no traffic table.
@@ -24,8 +25,8 @@ type diffGroups struct {
 	isIncomplete bool // the run did not get all of its input
 }
 
-func (d *Diff) groups(o Options) diffGroups {
-	g := diffGroups{noEffect: d.Other, isIncomplete: o.isIncomplete()}
+func (d *Diff) groups(o layout.Options) diffGroups {
+	g := diffGroups{noEffect: d.Other, isIncomplete: o.IsIncomplete()}
 	for _, a := range d.Assignments {
 		computed, rest := *a.Result, *a.Result
 		computed.Changes, rest.Changes, rest.Traffic = nil, nil, nil
@@ -114,5 +115,5 @@ func (a *DiffAssignment) summary() string {
 
 // byLargestMove returns a group with the largest moves first.
 func byLargestMove(group []DiffAssignment) []DiffAssignment {
-	return worstFirst(group, func(a DiffAssignment) float64 { return a.largestMove() })
+	return layout.WorstFirst(group, func(a DiffAssignment) float64 { return a.largestMove() })
 }

@@ -12,10 +12,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.
-func diffHTML(w io.Writer, d *Diff, o Options) error {
+func diffHTML(w io.Writer, d *Diff, o layout.Options) error {
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups(o)
 	page := htmlreport.Page{
@@ -23,7 +24,7 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 		Version: o.Version, ShowAll: o.ShowAll, Notes: d.Notes(),
 	}
 	if d.Gate != nil {
-		newBrief(d.Gate, inHTML, o).addTo(&page)
+		newBrief(d.Gate, layout.InHTML, o).addTo(&page)
 		page.Subtitle = d.Old + " → " + d.New
 		groups = diffGroups{computed: groups.computed} // the entries list the other changes
 	}
@@ -65,7 +66,7 @@ func firstAlert(sections []htmlreport.Section) htmlreport.Lead {
 }
 
 // htmlParts has every row, because the browser folds long tables.
-var htmlParts = diffParts{medium: inHTML, showAll: true}
+var htmlParts = diffParts{Medium: layout.InHTML, showAll: true}
 
 func (b brief) addTo(page *htmlreport.Page) {
 	page.Lead = htmlreport.Lead{Text: b.headline(), Detail: b.highestLoad(), Alert: !b.Passed}
@@ -81,21 +82,21 @@ func (b brief) addTo(page *htmlreport.Page) {
 func groupSection(title string, group []DiffAssignment, alert bool) htmlreport.Section {
 	s := htmlreport.Section{Title: title}
 	s.Status = htmlreport.Cell{Text: escape.Count(countChanges(group), "change"), Alert: alert}
-	addToHTML(&s, htmlParts.group(group))
+	layout.AddToHTML(&s, htmlParts.group(group))
 	return s
 }
 
 func changeSection(a *DiffAssignment) htmlreport.Section {
 	s := htmlreport.Section{Title: a.Name, Status: htmlreport.Cell{Text: a.heading(), Alert: len(a.Findings) > 0}}
-	addToHTML(&s, htmlParts.changes("", a.Changes), htmlParts.findings(a.Findings))
+	layout.AddToHTML(&s, htmlParts.changes("", a.Changes), htmlParts.findings(a.Findings))
 	return s
 }
 
 // trafficSection emphasises what the change makes worse, and what the gate objects to. The gate may be nil.
 func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) htmlreport.Section {
 	s := changeSection(a)
-	s.Subtitle = joinNonEmpty(" · ", clientTitle(t.Client), policies(t))
-	addToHTML(&s, htmlParts.traffic(t))
+	s.Subtitle = layout.JoinNonEmpty(" · ", clientTitle(t.Client), policies(t))
+	layout.AddToHTML(&s, htmlParts.traffic(t))
 	s.Status.Alert = len(s.Problems) > 0
 	if t.Before != nil && t.After != nil {
 		largest := slices.MaxFunc(t.Modes(), func(a, b *diff.Traffic) int { return cmp.Compare(movedTraffic(a), movedTraffic(b)) })
@@ -130,7 +131,7 @@ func comparedFrame(t *diff.Traffic, moved htmlreport.Figure) htmlreport.Frame {
 		f.Alert = delta > roundingError
 		if math.Abs(delta) > roundingError {
 			f.Text = phrase.PercentColumn(before) + " → " + f.Text
-			f.Detail = signed(delta) + " points, " + detail
+			f.Detail = layout.Signed(delta) + " points, " + detail
 		} else if after > 0 {
 			f.Detail = "unchanged, " + detail
 		}

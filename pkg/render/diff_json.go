@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 type jsonDiff struct {
@@ -40,9 +41,9 @@ type jsonDiffFinding struct {
 }
 
 // diffJSON writes the difference for machines: assignments without changes are left out.
-func diffJSON(w io.Writer, d *Diff, o Options) error {
-	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Incomplete: o.gaps(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
-	doc.Same = d.Same() && !o.isIncomplete()
+func diffJSON(w io.Writer, d *Diff, o layout.Options) error {
+	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Incomplete: o.Gaps(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
+	doc.Same = d.Same() && !o.IsIncomplete()
 	doc.Gate, doc.OtherChanges = d.Gate, []jsonOtherChange{}
 	for _, a := range d.Other {
 		for _, c := range a.Changes {

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // The most bytes that each part of a comment may take. The changes with a computed effect get what the others leave.
@@ -17,50 +18,50 @@ const (
 const openSections = 3
 
 // diffMarkdown writes a comment for a pull request: a summary, then the details in collapsible sections.
-func diffMarkdown(w io.Writer, d *Diff, o Options) error {
+func diffMarkdown(w io.Writer, d *Diff, o layout.Options) error {
 	if d.Gate != nil {
 		_, err := io.WriteString(w, briefMarkdown(d, o))
 		return err
 	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups(o)
-	m := markdownWriter{showAll: o.ShowAll}
-	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
+	m := layout.MarkdownWriter{ShowAll: o.ShowAll}
+	parts := diffParts{Medium: layout.InMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
 	group := func(title string, group []DiffAssignment, open bool, room int) string {
 		changes := parts.group(group)
 		if len(changes) == 0 {
 			return ""
 		}
 		title += ": " + escape.Count(countChanges(group), "change")
-		return m.render(collapsible{title: title, open: open, body: m.fit(changes, room, "change")})
+		return m.Render(layout.Collapsible{Title: title, Open: open, Body: m.Fit(changes, room, "change")})
 	}
-	summary := line("", "%s", groups.summary())
-	var sections blocks
+	summary := layout.Line("", "%s", groups.summary())
+	var sections layout.Blocks
 	if parts.needsOverview(groups.computed) {
 		summary = groups.verdict()
 		sections = diffOverview(groups.computed)
 		groups.computed = nil
 	}
-	head := joinNonEmpty("\n", m.render(heading{title: "edsctl diff"}), m.render(summary),
+	head := layout.JoinNonEmpty("\n", m.Render(layout.Heading{Title: "edsctl diff"}), m.Render(summary),
 		group(notComputedHeading, groups.notComputed, true, notComputedBytes))
 
-	var eachNote blocks
-	for _, note := range foldNotes(d.typedNotes(), o.showsEverything()) {
-		eachNote.add(notes{texts: []string{note}})
+	var eachNote layout.Blocks
+	for _, note := range foldNotes(d.typedNotes(), o.ShowsEverything()) {
+		eachNote.Add(layout.Notes{Texts: []string{note}})
 	}
-	tail := joinNonEmpty("\n", group(noEffectHeading, groups.noEffect, false, noEffectBytes),
-		m.fit(eachNote, notesBytes, "note"))
+	tail := layout.JoinNonEmpty("\n", group(noEffectHeading, groups.noEffect, false, noEffectBytes),
+		m.Fit(eachNote, notesBytes, "note"))
 
-	room := maxMarkdownBytes - len(head) - len(tail)
+	room := layout.MaxMarkdownBytes - len(head) - len(tail)
 	for _, a := range byLargestMove(groups.computed) {
 		items := parts.findings(a.Findings) // the changes come last, so that they are the first to be left out
 		for i := range a.Traffic {
-			items.add(parts.traffic(&a.Traffic[i]))
+			items.Add(parts.traffic(&a.Traffic[i]))
 		}
-		items.add(parts.changes("", a.Changes)...)
+		items.Add(parts.changes("", a.Changes)...)
 		open := len(groups.computed) <= openSections
-		sections.add(collapsible{title: a.Name + ": " + a.summary(), open: open, body: m.fit(items, room/2, "item")})
+		sections.Add(layout.Collapsible{Title: a.Name + ": " + a.summary(), Open: open, Body: m.Fit(items, room/2, "item")})
 	}
-	_, err := io.WriteString(w, joinNonEmpty("\n", head, m.fit(sections, room, "section"), tail))
+	_, err := io.WriteString(w, layout.JoinNonEmpty("\n", head, m.Fit(sections, room, "section"), tail))
 	return err
 }

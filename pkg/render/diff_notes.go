@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // withNotesOnce returns a copy of the diff in which the notes that several subjects share are among InputNotes.
@@ -16,7 +17,7 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 	var parts []noted
 	var traffic []*diff.Traffic
 	for i := range out.Assignments {
-		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups(Options{}).computed) == 0 {
+		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups(layout.Options{}).computed) == 0 {
 			continue // its traffic is not shown
 		}
 		a := &out.Assignments[i]

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -51,7 +52,7 @@ func changeProblem(r *diff.Result) (worst problem) {
 			var p problem
 			switch verdict := diag.VerdictKind(t.NewVerdict); {
 			case verdict != diag.Accept && verdict != diag.NotApplicable:
-				p = problem{kind: isRefused, status: refusalStatus(t.NewVerdict), details: oneLine(verdictShift(t))}
+				p = problem{kind: isRefused, status: refusalStatus(t.NewVerdict), details: layout.OneLine(verdictShift(t))}
 			case t.Before != nil && t.After != nil && losesMore(t):
 				p = lossIn(t.After)
 			}
@@ -76,30 +77,30 @@ func rankedSubjects(group []DiffAssignment) []changedSubject {
 	rows := grouping.Map(group, func(a DiffAssignment) changedSubject {
 		return changedSubject{a, changeProblem(a.Result), a.largestMove()}
 	})
-	return worstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.score(), s.moved)) })
+	return layout.WorstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.score(), s.moved)) })
 }
 
 // needsOverview reports whether the subjects with a computed effect are too many to describe one by one.
 func (p diffParts) needsOverview(group []DiffAssignment) bool {
-	p.medium = inText
+	p.Medium = layout.InText
 	return !p.showsEverything() && isLarge(len(group), countChanges(group)) && isTooLong(group, p.details)
 }
 
 // diffOverview has a row for each subject, and then their findings and notes.
-func diffOverview(group []DiffAssignment) blocks {
+func diffOverview(group []DiffAssignment) layout.Blocks {
 	all := rankedSubjects(group)
-	shown, rest := shortlist(all, overviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(pointersTo(s.Changes))) })
-	g := grid{title: "Overview, worst first", overflow: wrapLastColumn}
-	column := columnsOf(&g, shown)
-	column("name", func(s *changedSubject) gridCell { return textCell(s.Name) })
-	column("moved", func(s *changedSubject) gridCell { return shareCell(s.moved) })
-	column("changes", func(s *changedSubject) gridCell {
-		words := cmp.Or(countedWords(pointersTo(s.Changes)), "the traffic changes")
-		callers := labelled("for", phrase.List(s.Callers, phrase.Few))
-		return textCell(joinNonEmpty("; ", s.status, words, callers)).alertIf(s.hasProblem())
+	shown, rest := layout.Shortlist(all, overviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(layout.PointersTo(s.Changes))) })
+	g := layout.Grid{Title: "Overview, worst first", Overflow: layout.WrapLastColumn}
+	column := layout.ColumnsOf(&g, shown)
+	column("name", func(s *changedSubject) layout.Cell { return layout.TextCell(s.Name) })
+	column("moved", func(s *changedSubject) layout.Cell { return layout.ShareCell(s.moved) })
+	column("changes", func(s *changedSubject) layout.Cell {
+		words := cmp.Or(countedWords(layout.PointersTo(s.Changes)), "the traffic changes")
+		callers := layout.Labelled("for", phrase.List(s.Callers, phrase.Few))
+		return layout.TextCell(layout.JoinNonEmpty("; ", s.status, words, callers)).AlertIf(s.hasProblem())
 	})
-	troubled, _ := partition(rest, changedSubject.hasProblem)
-	g.footer = overviewFooter(len(rest), len(troubled), "resource", "--name NAME")
+	troubled, _ := layout.Partition(rest, changedSubject.hasProblem)
+	g.Footer = overviewFooter(len(rest), len(troubled), "resource", "--name NAME")
 	var findings []DiffFinding
 	var remarks []remark
 	for _, s := range all {
@@ -111,7 +112,7 @@ func diffOverview(group []DiffAssignment) blocks {
 			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) remark { return remark{Note: n, part: s.Name} })...)
 		}
 	}
-	return blocks{g, diffParts{}.findings(findings), gap{}, notes{texts: foldRemarks(remarks), wrap: wrapOnTerminal}}
+	return layout.Blocks{g, diffParts{}.findings(findings), layout.Gap{}, layout.Notes{Texts: foldRemarks(remarks), Wrap: layout.WrapOnTerminal}}
 }
 
 func namedFindings(name string, findings []DiffFinding) []DiffFinding {
@@ -122,29 +123,29 @@ func namedFindings(name string, findings []DiffFinding) []DiffFinding {
 }
 
 // verdict counts the changes, and names the worst problem that they cause.
-func (g diffGroups) verdict() paragraph {
-	text := plain(g.summary())
+func (g diffGroups) verdict() layout.Paragraph {
+	text := layout.Plain(g.summary())
 	if isLarge(len(g.computed), countChanges(g.computed)) {
-		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a DiffAssignment) []*diff.Change { return pointersTo(a.Changes) })...))
-		summary := joinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
+		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a DiffAssignment) []*diff.Change { return layout.PointersTo(a.Changes) })...))
+		summary := layout.JoinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
 		if len(g.notComputed) > 0 {
 			summary += " The effect of " + escape.Count(countChanges(g.notComputed), "more change") + " is not computed."
 		}
-		text = plain(summary)
+		text = layout.Plain(summary)
 	}
-	if troubled, _ := partition(rankedSubjects(g.computed), changedSubject.hasProblem); len(troubled) > 0 {
+	if troubled, _ := layout.Partition(rankedSubjects(g.computed), changedSubject.hasProblem); len(troubled) > 0 {
 		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s", escape.Count(len(troubled), "resource"), troubled[0].Name, troubled[0].details)
-		text = append(text, span{text: sentence(worst), style: red})
+		text = append(text, layout.Span{Text: sentence(worst), Style: layout.Red})
 	}
-	return paragraph{text: text, hang: 2, wrap: wrapOnTerminal}
+	return layout.Paragraph{Text: text, Hang: 2, Wrap: layout.WrapOnTerminal}
 }
 
 // withEqualSubjectsMerged names the subjects that have the same changes together, and keeps some with each kind of change.
 func withEqualSubjectsMerged(group []DiffAssignment) (shown []DiffAssignment, hidden int) {
-	equal := groupBy(group, func(a DiffAssignment) string {
-		return fmt.Sprint(grouping.Map(pointersTo(a.Changes), func(c *diff.Change) string { return changeSubject(c) + changeWords(c) }))
+	equal := layout.GroupBy(group, func(a DiffAssignment) string {
+		return fmt.Sprint(grouping.Map(layout.PointersTo(a.Changes), func(c *diff.Change) string { return changeSubject(c) + changeWords(c) }))
 	})
-	equal, rest := shortlist(equal, manyItems, func(same []DiffAssignment) string { return changeKinds(pointersTo(same[0].Changes)) })
+	equal, rest := layout.Shortlist(equal, layout.ManyItems, func(same []DiffAssignment) string { return changeKinds(layout.PointersTo(same[0].Changes)) })
 	for _, same := range equal {
 		merged := *same[0].Result
 		merged.Name = phrase.List(grouping.Map(same, func(a DiffAssignment) string { return a.Name }), phrase.Few)

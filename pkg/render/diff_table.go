@@ -10,34 +10,35 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 const weightedColumn = "if locality-weighted"
 
 // traffic describes how one client's requests move.
-func (p diffParts) traffic(t *diff.Traffic) blocks {
-	return blocks{gap{}, p.shareTables(t, ""), notes{texts: t.Notes, indent: "  ", wrap: wrapAlways}}
+func (p diffParts) traffic(t *diff.Traffic) layout.Blocks {
+	return layout.Blocks{layout.Gap{}, p.shareTables(t, ""), layout.Notes{Texts: t.Notes, Indent: "  ", Wrap: layout.WrapAlways}}
 }
 
 // shareTables shows both locality modes, if the cluster is unknown and they differ. detail is added to the title.
-func (p diffParts) shareTables(t *diff.Traffic, detail string) blocks {
+func (p diffParts) shareTables(t *diff.Traffic, detail string) layout.Blocks {
 	if t.LocalityWeighted == nil {
 		return p.shareTable(t, detail, shiftRows(t))
 	}
-	if rows, ok := rowsOfBothModes(t); ok && p.medium != inHTML {
+	if rows, ok := rowsOfBothModes(t); ok && p.Medium != layout.InHTML {
 		return p.shareTable(t, detail, rows)
 	}
 	flat, weighted := *t, t.LocalityWeighted
 	flat.LocalityWeighted = nil
-	return blocks{
-		p.shareTable(&flat, joinNonEmpty(", ", detail, "locality weights ignored"), shiftRows(&flat)),
-		gap{},
-		p.shareTable(weighted, joinNonEmpty(", ", detail, "locality-weighted"), shiftRows(weighted)),
+	return layout.Blocks{
+		p.shareTable(&flat, layout.JoinNonEmpty(", ", detail, "locality weights ignored"), shiftRows(&flat)),
+		layout.Gap{},
+		p.shareTable(weighted, layout.JoinNonEmpty(", ", detail, "locality-weighted"), shiftRows(weighted)),
 	}
 }
 
-func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page blocks) {
+func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page layout.Blocks) {
 	const longestInHeader = 36 // a longer title would widen the table
 	omitted := 0
 	if !p.showsEverything() {
@@ -46,87 +47,87 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	table := shiftGrid(rows, t)
 
 	if t.Unit == simulate.UnitConnections {
-		detail = joinNonEmpty(", ", "new connections", detail)
+		detail = layout.JoinNonEmpty(", ", "new connections", detail)
 	}
 	client := clientTitle(t.Client)
 	if t.AsDocumented {
 		client = documentedTitle(client)
 	}
-	client = joinNonEmpty(", ", client, policies(t), detail)
+	client = layout.JoinNonEmpty(", ", client, policies(t), detail)
 
 	verdict := verdictShift(t)
 	switch title := "traffic (" + client + ")"; {
-	case p.medium == inMarkdown:
-		table.header[0] = client
-	case p.medium == inHTML:
-		table.title = joinNonEmpty(", ", "Traffic", detail)
-		table.header[0] = "destination"
+	case p.Medium == layout.InMarkdown:
+		table.Header[0] = client
+	case p.Medium == layout.InHTML:
+		table.Title = layout.JoinNonEmpty(", ", "Traffic", detail)
+		table.Header[0] = "destination"
 	case verdict != "" || len(rows) == 0 || len(title) > longestInHeader:
-		page.add(paragraph{text: plain(title), hang: 2, wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Text: layout.Plain(title), Hang: 2, Wrap: layout.WrapOnTerminal})
 	default:
-		table.header[0] = title
+		table.Header[0] = title
 	}
 
 	if verdict != "" {
-		page.add(paragraph{prefix: "  ", text: plain(verdict), wrap: wrapAlways, multiline: true, problem: true})
+		page.Add(layout.Paragraph{Prefix: "  ", Text: layout.Plain(verdict), Wrap: layout.WrapAlways, Multiline: true, Problem: true})
 	}
 	switch {
 	case len(rows) > 0:
-		page.add(table)
-	case t.Others.Count > 0 || p.medium != inText:
+		page.Add(table)
+	case t.Others.Count > 0 || p.Medium != layout.InText:
 	case p.notComputed:
-		page.add(line("  ", "shares are unchanged, apart from changes whose effect is not computed (below)"))
+		page.Add(layout.Line("  ", "shares are unchanged, apart from changes whose effect is not computed (below)"))
 	default:
-		page.add(line("  ", "shares are unchanged"))
+		page.Add(layout.Line("  ", "shares are unchanged"))
 	}
 
 	for _, remark := range remarksBelow(t, omitted) {
-		page.add(paragraph{prefix: "  ", text: plain(remark), wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Prefix: "  ", Text: layout.Plain(remark), Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
 
-func shiftGrid(rows []shiftRow, t *diff.Traffic) grid {
-	g := grid{overflow: namesAbove}
-	column := columnsOf(&g, rows)
-	column("", func(r *shiftRow) gridCell {
-		c := textCell(equalHostsName(r.name, r.more))
-		c.indented = true
-		c.isZone = r.kind == localityShift
+func shiftGrid(rows []shiftRow, t *diff.Traffic) layout.Grid {
+	g := layout.Grid{Overflow: layout.NamesAbove}
+	column := layout.ColumnsOf(&g, rows)
+	column("", func(r *shiftRow) layout.Cell {
+		c := layout.TextCell(layout.EqualHostsName(r.name, r.more))
+		c.Indented = true
+		c.IsZone = r.kind == localityShift
 		return c
 	})
-	column("before", func(r *shiftRow) gridCell { return shareCell(r.Before) })
-	column("after", func(r *shiftRow) gridCell { return shareCell(r.After) })
-	column("change", func(r *shiftRow) gridCell {
-		c := changeCell(r.Delta)
-		c.style = r.colour()
+	column("before", func(r *shiftRow) layout.Cell { return layout.ShareCell(r.Before) })
+	column("after", func(r *shiftRow) layout.Cell { return layout.ShareCell(r.After) })
+	column("change", func(r *shiftRow) layout.Cell {
+		c := layout.ChangeCell(r.Delta)
+		c.Style = r.colour()
 		return c
 	})
 	if dependsOnLoad(t) {
 		column(busyTitle, (*shiftRow).busyCell)
 	}
 	if t.LocalityWeighted != nil {
-		column(weightedColumn, func(r *shiftRow) gridCell {
+		column(weightedColumn, func(r *shiftRow) layout.Cell {
 			if math.Abs(r.weighted.Delta) < roundingError {
-				return figureCell("stays " + phrase.PercentColumn(r.weighted.After))
+				return layout.FigureCell("stays " + phrase.PercentColumn(r.weighted.After))
 			}
-			return figureCell(beforeAndAfter(r.weighted))
+			return layout.FigureCell(beforeAndAfter(r.weighted))
 		})
 	}
 	return g
 }
 
 // colour is red if more requests are lost, and otherwise tells a gain from a loss of traffic.
-func (r *shiftRow) colour() style {
+func (r *shiftRow) colour() layout.Style {
 	switch {
 	case math.Abs(r.Delta) < roundingError:
-		return dim
+		return layout.Dim
 	case r.kind == lossShift && r.Delta > 0:
-		return bold | red
+		return layout.Bold | layout.Red
 	case r.Delta > 0:
-		return cyan
+		return layout.Cyan
 	}
-	return yellow
+	return layout.Yellow
 }
 
 func beforeAndAfter(s diff.Shift) string {
@@ -152,7 +153,7 @@ func remarksBelow(t *diff.Traffic, omitted int) (lines []string) {
 
 func shiftRemarks(t *diff.Traffic) (lines []string) {
 	if t.Others.Count > 0 {
-		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
+		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), layout.Signed(t.Others.Delta)))
 	}
 	if dependsOnLoad(t) && busyshare.Visible(t.After) {
 		lines = append(lines, busyshare.Summary(t.After))

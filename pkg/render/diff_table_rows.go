@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -115,11 +116,11 @@ func shiftsByName(t *diff.Traffic) (shifts map[string]diff.Shift, ok bool) {
 
 // mergeEqualHosts keeps the first of the hosts whose figures print alike, and counts the others in its row.
 func mergeEqualHosts(rows []shiftRow) (merged []shiftRow) {
-	hosts, merged := partition(rows, func(row shiftRow) bool { return row.kind == hostShift })
+	hosts, merged := layout.Partition(rows, func(row shiftRow) bool { return row.kind == hostShift })
 	figures := func(row shiftRow) [4]string {
-		return [...]string{beforeAndAfter(row.Shift), signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
+		return [...]string{beforeAndAfter(row.Shift), layout.Signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
 	}
-	for _, equal := range groupBy(hosts, figures) {
+	for _, equal := range layout.GroupBy(hosts, figures) {
 		equal[0].more = len(equal) - 1
 		merged = append(merged, equal[0])
 	}
@@ -129,10 +130,10 @@ func mergeEqualHosts(rows []shiftRow) (merged []shiftRow) {
 // limitRows keeps the first of too many localities or hosts, and one that moves in each direction.
 func limitRows(rows []shiftRow) (kept []shiftRow, omitted int) {
 	direction := func(row shiftRow) [3]bool { return [...]bool{row.Before == 0, row.After == 0, row.Delta > 0} }
-	for _, same := range groupBy(rows, func(row shiftRow) shiftKind { return row.kind }) {
+	for _, same := range layout.GroupBy(rows, func(row shiftRow) shiftKind { return row.kind }) {
 		var rest []shiftRow
 		if same[0].kind >= localityShift && len(same) > maxShifts {
-			same, rest = shortlist(same, manyItems, direction)
+			same, rest = layout.Shortlist(same, layout.ManyItems, direction)
 		}
 		kept = append(kept, same...)
 		for _, row := range rest {

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -19,22 +20,22 @@ import (
 const maxEditItems = 20
 
 // Edit writes what an edit changes, how the traffic moves, and what a running Envoy will not apply.
-func Edit(w io.Writer, r *rewrite.Report, o Options) error {
+func Edit(w io.Writer, r *rewrite.Report, o layout.Options) error {
 	r = redact.Report(r)
-	var page blocks
+	var page layout.Blocks
 	var allNotes []noted
 	if len(r.Files) == 0 {
 		page, allNotes = editDetails(r, o.Verbose), editNotes(r)
 	} else {
 		for _, file := range r.Files {
-			page.add(editSummary(file))
+			page.Add(editSummary(file))
 			allNotes = append(allNotes, editNotes(file)...)
 		}
 		r = joinWarnings(r.Files)
 	}
 
-	page.add(unappliedBlocks(r.Unapplied, o.Verbose))
-	page.add(editRemarks(r.Remarks, o)...)
+	page.Add(unappliedBlocks(r.Unapplied, o.Verbose))
+	page.Add(editRemarks(r.Remarks, o)...)
 
 	if !o.Verbose {
 		omitExpectedSources(allNotes)
@@ -45,41 +46,41 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 			lines = append(lines, n.Format(nil))
 		}
 	}
-	return writeText(w, o, page, notes{texts: grouping.Distinct(lines), wrap: wrapOnTerminal})
+	return layout.WriteText(w, o, page, layout.Notes{Texts: grouping.Distinct(lines), Wrap: layout.WrapOnTerminal})
 }
 
 // editRemarks lists warnings and notes. Without -v, similar ones share a line.
-func editRemarks(all []rewrite.Remark, o Options) (page blocks) {
+func editRemarks(all []rewrite.Remark, o layout.Options) (page layout.Blocks) {
 	remarks := slices.Collect(slices.Chunk(all, 1))
 	if !o.Verbose {
-		remarks = fold(all, func(r rewrite.Remark) diag.Note { return r.Note })
+		remarks = layout.Fold(all, func(r rewrite.Remark) diag.Note { return r.Note })
 	}
 
 	for _, same := range remarks {
-		label := span{text: "note"}
+		label := layout.Span{Text: "note"}
 		if same[0].IsWarning {
-			label = severitySpan(diag.Warning)
+			label = layout.SeveritySpan(diag.Warning)
 		}
-		page.add(paragraph{text: spans{label, {text: ": " + same[0].Format(nil) + andSimilar(len(same)-1, "-v")}}, hang: 2, wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Text: layout.Spans{label, {Text: ": " + same[0].Format(nil) + andSimilar(len(same)-1, "-v")}}, Hang: 2, Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
 
 // editDetails lists the changes of one file, with a table for each effect.
-func editDetails(r *rewrite.Report, verbose bool) (page blocks) {
+func editDetails(r *rewrite.Report, verbose bool) (page layout.Blocks) {
 	for _, c := range r.Changes {
-		page.add(editChanges(c, verbose))
+		page.Add(editChanges(c, verbose))
 	}
-	parts := diffParts{medium: inText, verbose: verbose}
+	parts := diffParts{Medium: layout.InText, verbose: verbose}
 	several := slices.ContainsFunc(r.Changes, func(c rewrite.Changes) bool { return c.Name != r.Changes[0].Name })
-	for _, e := range pointersTo(r.Effects) {
+	for _, e := range layout.PointersTo(r.Effects) {
 		if !movesTraffic(e) {
 			continue
 		}
 		if several {
-			page.add(heading{title: e.Assignment})
+			page.Add(layout.Heading{Title: e.Assignment})
 		}
-		page.add(parts.shareTables(&e.Traffic, joinNonEmpty(", ", labelled("cluster", e.Cluster), labelled("subset", e.Subset))))
+		page.Add(parts.shareTables(&e.Traffic, layout.JoinNonEmpty(", ", layout.Labelled("cluster", e.Cluster), layout.Labelled("subset", e.Subset))))
 	}
 	return page
 }
@@ -91,26 +92,26 @@ func movesTraffic(e *rewrite.Effect) bool {
 // editNotes returns the notes of one file and of its effects.
 func editNotes(r *rewrite.Report) []noted {
 	all := []noted{{file: r.File, notes: partNotes(r.Notes)}}
-	for _, e := range pointersTo(r.Effects) {
+	for _, e := range layout.PointersTo(r.Effects) {
 		if e.NewVerdict != string(diag.Accept) {
 			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
 			all = append(all, noted{notes: []partNote{{Note: unknown}}})
 		} else if movesTraffic(e) {
 			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(e.TypedNotes())})
 		} else if e.Unit == simulate.UnitConnections { // say why a new drop moves nothing
-			skipped, _ := partition(e.TypedNotes(), func(n diag.Note) bool { return n.Code == "drops-skipped" })
+			skipped, _ := layout.Partition(e.TypedNotes(), func(n diag.Note) bool { return n.Code == "drops-skipped" })
 			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(skipped)})
 		}
 	}
 	return all
 }
 
-func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
+func editChanges(c rewrite.Changes, verbose bool) (page layout.Blocks) {
 	add := func(message string) {
-		page.add(paragraph{text: spans{strong(c.Name), {text: ": " + message}}, hang: 2, wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Text: layout.Spans{layout.Strong(c.Name), {Text: ": " + message}}, Hang: 2, Wrap: layout.WrapOnTerminal})
 	}
 	messages := c.Notes.Format(nil)
-	if shownOf(len(messages), maxEditItems, verbose) < len(messages) {
+	if layout.ShownOf(len(messages), maxEditItems, verbose) < len(messages) {
 		messages = countedChanges(c.Notes)
 	}
 	for _, message := range messages {
@@ -121,8 +122,8 @@ func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
 
 // countedChanges counts the changes that do the same to different hosts, which are their subjects.
 func countedChanges(changes diag.Notes) (counted []string) {
-	for _, same := range fold(changes, withoutDetails) {
-		if len(same) <= fewItems {
+	for _, same := range layout.Fold(changes, withoutDetails) {
+		if len(same) <= layout.FewItems {
 			counted = append(counted, diag.Notes(same).Format(nil)...)
 		} else {
 			counted = append(counted, countChangesOfKind(same))
@@ -143,17 +144,17 @@ func countChangesOfKind(same []diag.Note) string {
 	switch {
 	case len(same) == 1:
 		return same[0].Format(nil)
-	case same[0].Subject != "" && len(groupBy(same, action)) == 1:
+	case same[0].Subject != "" && len(layout.GroupBy(same, action)) == 1:
 		return fmt.Sprintf("%d hosts: %s", len(same), action(same[0]))
 	}
 	return fmt.Sprintf("%d changes such as %s", len(same), same[0].Format(nil))
 }
 
 // unappliedBlocks puts each hint after the last finding that it is for. It is not wrapped, so that a command in it can be copied.
-func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
+func unappliedBlocks(all []diag.Finding, verbose bool) (page layout.Blocks) {
 	shown := all
 	if !verbose {
-		similar := fold(all, func(f diag.Finding) diag.Note {
+		similar := layout.Fold(all, func(f diag.Finding) diag.Note {
 			return diag.Note{Code: f.Rule + " " + f.Severity.String(), Subject: f.Resource, Text: f.Message}
 		})
 		shown = grouping.Map(similar, func(same []diag.Finding) diag.Finding {
@@ -163,11 +164,11 @@ func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
 		})
 	}
 	for i, f := range shown {
-		text := spans{severitySpan(f.Severity), {text: ": " + f.Resource + ": " + f.Message + " "}, ruleSpan(f.Rule)}
-		page.add(paragraph{text: text, hang: 2, wrap: wrapOnTerminal})
+		text := layout.Spans{layout.SeveritySpan(f.Severity), {Text: ": " + f.Resource + ": " + f.Message + " "}, layout.RuleSpan(f.Rule)}
+		page.Add(layout.Paragraph{Text: text, Hang: 2, Wrap: layout.WrapOnTerminal})
 		isLast := i+1 == len(shown) || shown[i+1].Hint != f.Hint || shown[i+1].Resource != f.Resource
 		if isLast && f.Hint != "" {
-			page.add(paragraph{text: spans{{text: "hint:", style: bold | green}, {text: " " + f.Hint}}})
+			page.Add(layout.Paragraph{Text: layout.Spans{{Text: "hint:", Style: layout.Bold | layout.Green}, {Text: " " + f.Hint}}})
 		}
 	}
 	return page
@@ -176,14 +177,14 @@ func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
 // ColorPatch escapes a unified diff of one file and paints it as git does.
 func ColorPatch(patch string) string {
 	const headerLines = 2
-	styles := map[string]style{"+": green, "-": red, "@": cyan}
+	styles := map[string]layout.Style{"+": layout.Green, "-": layout.Red, "@": layout.Cyan}
 	lines := strings.Split(escape.Text(patch), "\n")
 	for i, text := range lines {
 		s := styles[text[:min(len(text), 1)]]
 		if i < headerLines {
-			s = bold
+			s = layout.Bold
 		}
-		lines[i] = palette(true).paint(text, s)
+		lines[i] = layout.Palette(true).Paint(text, s)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -9,16 +9,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // editSummary gives each assignment that changes in a file one line.
-func editSummary(r *rewrite.Report) (page blocks) {
-	for _, same := range groupBy(r.Changes, func(c rewrite.Changes) string { return c.Name }) {
+func editSummary(r *rewrite.Report) (page layout.Blocks) {
+	for _, same := range layout.GroupBy(r.Changes, func(c rewrite.Changes) string { return c.Name }) {
 		name := same[0].Name
 		changes := slices.Concat(grouping.Map(same, func(c rewrite.Changes) diag.Notes { return c.Notes })...)
-		parts := append(grouping.Map(groupBy(changes, diag.Note.Kind), countChangesOfKind), effectInBrief(name, r.Effects)...)
-		text := spans{{text: r.File + ": "}, strong(name), {text: ": " + strings.Join(parts, "; ")}}
-		page.add(paragraph{text: text, hang: 2, wrap: wrapOnTerminal})
+		parts := append(grouping.Map(layout.GroupBy(changes, diag.Note.Kind), countChangesOfKind), effectInBrief(name, r.Effects)...)
+		text := layout.Spans{{Text: r.File + ": "}, layout.Strong(name), {Text: ": " + strings.Join(parts, "; ")}}
+		page.Add(layout.Paragraph{Text: text, Hang: 2, Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
@@ -26,7 +27,7 @@ func editSummary(r *rewrite.Report) (page blocks) {
 // effectInBrief says how much of an assignment's traffic moves and fails, for the client and subset that are affected most.
 func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
 	var moved, failing float64
-	for _, e := range pointersTo(effects) {
+	for _, e := range layout.PointersTo(effects) {
 		if e.Assignment != name || e.NewVerdict != string(diag.Accept) {
 			continue
 		}
@@ -51,7 +52,7 @@ func joinWarnings(files []*rewrite.Report) *rewrite.Report {
 	joined := &rewrite.Report{}
 	for _, r := range files {
 		for _, f := range r.Unapplied {
-			f.Resource = joinNonEmpty(": ", r.File, f.Resource)
+			f.Resource = layout.JoinNonEmpty(": ", r.File, f.Resource)
 			joined.Unapplied = append(joined.Unapplied, f)
 		}
 		for _, remark := range r.Remarks {

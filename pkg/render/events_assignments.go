@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // Assignment is one assignment that a server sent.
@@ -30,7 +31,7 @@ func AssignmentFormats() []string { return []string{"yaml", "json", "textpb", "p
 // Assignments writes assignments so that every command can read them: YAML documents, a JSON list, one message in
 // binary or text (a DeltaDiscoveryResponse when there are several), or a table for people. Those of an older API
 // version are written as an Any, which tells theirs.
-func Assignments(w io.Writer, format string, list []Assignment, o Options) error {
+func Assignments(w io.Writer, format string, list []Assignment, o layout.Options) error {
 	switch format {
 	case "yaml", "json":
 		return assignmentsText(w, eds.Format(format), list)

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // assignmentColumn is a column of the table of endpoints.
@@ -45,63 +46,63 @@ func assignmentColumns(rows []assignmentRow) []assignmentColumn {
 
 const stateTitle = "STATE"
 
-func assignmentsTable(w io.Writer, list []Assignment, o Options) error {
+func assignmentsTable(w io.Writer, list []Assignment, o layout.Options) error {
 	var rows []assignmentRow
-	var drops blocks
+	var drops layout.Blocks
 	for i := range list {
 		a := &list[i]
 		rows = append(rows, a.rows()...)
 		if text := canonical.Drops(a.Resource.Assignment.GetPolicy()); text != "" {
-			drops.add(paragraph{text: plain(a.Name + ": drop_overloads: " + text), hang: 2, wrap: wrapOnTerminal})
+			drops.Add(layout.Paragraph{Text: layout.Plain(a.Name + ": drop_overloads: " + text), Hang: 2, Wrap: layout.WrapOnTerminal})
 		}
 	}
 	columns := assignmentColumns(rows)
 	table := assignmentGrid(rows, columns)
 	if o.Width == 0 || leastWidth(&table) <= o.Width { // in a pipe, every row has every column
-		return writeText(w, o, table, gap{}, drops)
+		return layout.WriteText(w, o, table, layout.Gap{}, drops)
 	}
 	moved := ofAssignment
 	if rest := assignmentGrid(rows, columns[moved:]); len(groupIndent)+leastWidth(&rest) > o.Width {
 		moved = ofLocality
 	}
-	return writeText(w, o, groupedAssignments(rows, columns, moved), gap{}, drops)
+	return layout.WriteText(w, o, groupedAssignments(rows, columns, moved), layout.Gap{}, drops)
 }
 
-func assignmentGrid(rows []assignmentRow, columns []assignmentColumn) grid {
-	g := grid{overflow: wrapLastColumn}
-	addColumn := columnsOf(&g, rows)
+func assignmentGrid(rows []assignmentRow, columns []assignmentColumn) layout.Grid {
+	g := layout.Grid{Overflow: layout.WrapLastColumn}
+	addColumn := layout.ColumnsOf(&g, rows)
 	for _, c := range columns {
-		addColumn(c.title, func(r *assignmentRow) gridCell { return textCell(cmp.Or(c.text(r), "-")) })
+		addColumn(c.title, func(r *assignmentRow) layout.Cell { return layout.TextCell(cmp.Or(c.text(r), "-")) })
 	}
 	return g
 }
 
 // leastWidth is the width of a table of endpoints whose states, which are sentences, are wrapped.
-func leastWidth(g *grid) int {
+func leastWidth(g *layout.Grid) int {
 	const wrappedState = 20
-	widths := g.naturalWidths()
-	if last := len(widths) - 1; g.header[last] == stateTitle {
+	widths := g.NaturalWidths()
+	if last := len(widths) - 1; g.Header[last] == stateTitle {
 		widths[last] = min(widths[last], wrappedState)
 	}
-	return g.totalWidth(widths)
+	return g.TotalWidth(widths)
 }
 
 const groupIndent = "  "
 
 // groupedAssignments moves the first columns into a heading above the rows that share them.
-func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved int) blocks {
+func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved int) layout.Blocks {
 	table := assignmentGrid(rows, columns[moved:])
-	table.indent = groupIndent
-	table.minWidths = table.naturalWidths()
-	cells := table.rows
-	table.rows = nil
-	page := blocks{table}
-	table.hideHeader = true
+	table.Indent = groupIndent
+	table.MinWidths = table.NaturalWidths()
+	cells := table.Rows
+	table.Rows = nil
+	page := layout.Blocks{table}
+	table.HideHeader = true
 
 	heading := func(r *assignmentRow, of []assignmentColumn) (text string) {
 		for _, c := range of {
 			if value := c.text(r); value != "" {
-				text = joinNonEmpty(", ", text, joinNonEmpty(" ", c.label, value))
+				text = layout.JoinNonEmpty(", ", text, layout.JoinNonEmpty(" ", c.label, value))
 			}
 		}
 		return text
@@ -114,13 +115,13 @@ func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved 
 		}
 
 		if start == 0 || rows[start-1].of != first.of {
-			page.add(paragraph{text: spans{strong(heading(first, columns[:ofAssignment]))}, wrap: wrapOnTerminal})
+			page.Add(layout.Paragraph{Text: layout.Spans{layout.Strong(heading(first, columns[:ofAssignment]))}, Wrap: layout.WrapOnTerminal})
 		}
 		if locality := heading(first, columns[ofAssignment:moved]); locality != "" {
-			page.add(paragraph{prefix: " ", text: plain(locality), wrap: wrapOnTerminal})
+			page.Add(layout.Paragraph{Prefix: " ", Text: layout.Plain(locality), Wrap: layout.WrapOnTerminal})
 		}
-		table.rows = cells[start:end]
-		page.add(table)
+		table.Rows = cells[start:end]
+		page.Add(table)
 	}
 	return page
 }

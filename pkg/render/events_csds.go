@@ -9,16 +9,17 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // ClientConfigs writes what xDS clients hold as a table: every resource with its status and, when it was refused, why.
 // With names only those resources are shown.
-func ClientConfigs(w io.Writer, configs []xds.ClientConfig, names []string, o Options) error {
+func ClientConfigs(w io.Writer, configs []xds.ClientConfig, names []string, o layout.Options) error {
 	configs = redact.Report(configs)
-	g := grid{
-		header:   []string{"CLIENT", "SCOPE", "TYPE", "NAME", "STATUS", "VERSION", "UPDATED", "ERROR"},
-		overflow: wrapLastColumn,
+	g := layout.Grid{
+		Header:   []string{"CLIENT", "SCOPE", "TYPE", "NAME", "STATUS", "VERSION", "UPDATED", "ERROR"},
+		Overflow: layout.WrapLastColumn,
 	}
 	for _, c := range configs {
 		for _, r := range c.Resources {
@@ -34,15 +35,15 @@ func ClientConfigs(w io.Writer, configs []xds.ClientConfig, names []string, o Op
 			if !r.LastUpdated.IsZero() {
 				updated = r.LastUpdated.UTC().Format(time.RFC3339)
 			}
-			status := textCell(r.Status)
+			status := layout.TextCell(r.Status)
 			if r.Status == "NACKED" {
-				status.style = bold | red
+				status.Style = layout.Bold | layout.Red
 			}
-			g.rows = append(g.rows, []gridCell{
-				textCell(c.Node.GetId()), textCell(cmp.Or(c.Scope, "-")), textCell(shortType(r.TypeURL)), textCell(r.Name),
-				status, textCell(cmp.Or(shortVersion(r.Version), "-")), textCell(updated), textCell(reason),
+			g.Rows = append(g.Rows, []layout.Cell{
+				layout.TextCell(c.Node.GetId()), layout.TextCell(cmp.Or(c.Scope, "-")), layout.TextCell(shortType(r.TypeURL)), layout.TextCell(r.Name),
+				status, layout.TextCell(cmp.Or(shortVersion(r.Version), "-")), layout.TextCell(updated), layout.TextCell(reason),
 			})
 		}
 	}
-	return writeText(w, o, g)
+	return layout.WriteText(w, o, g)
 }

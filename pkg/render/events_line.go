@@ -14,12 +14,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // EventLine writes one event of a stream in a line for people; whole adds the message as JSON.
 func EventLine(w io.Writer, ev *xds.Event, whole bool) {
-	fmt.Fprintf(w, "%s [%d] %s\n", ev.Time.Format("15:04:05.000"), ev.Stream, oneLine(eventText(ev)))
+	fmt.Fprintf(w, "%s [%d] %s\n", ev.Time.Format("15:04:05.000"), ev.Stream, layout.OneLine(eventText(ev)))
 	if !whole {
 		return
 	}
@@ -31,7 +32,7 @@ func EventLine(w io.Writer, ev *xds.Event, whole bool) {
 		if err != nil {
 			data = []byte(err.Error())
 		}
-		fmt.Fprintf(w, "  %s\n", printable(string(data)))
+		fmt.Fprintf(w, "  %s\n", layout.Printable(string(data)))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -78,7 +79,7 @@ type serveStateJSON struct {
 }
 
 // ServeChange writes a change of what is served.
-func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
+func ServeChange(w io.Writer, format string, s *ServeState, o layout.Options) error {
 	s = redact.Report(s)
 	if format == "ndjson" {
 		return writeLine(w, serveStateJSON{
@@ -86,7 +87,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 			keptAsJSON(s.Kept), s.KeptOver, s.Problem, s.ProblemOver, s.Findings, s.WeightsIgnored, s.Emptied, s.Held,
 		})
 	}
-	p := palette(o.Color)
+	p := layout.Palette(o.Color)
 	var b strings.Builder
 	if s.Address != "" {
 		how := "plaintext"
@@ -100,28 +101,28 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 		names []string
 	}{{"added", s.Added}, {"updated", s.Updated}, {"removed", s.Removed}} {
 		if len(part.names) > 0 && s.Address == "" {
-			fmt.Fprintf(&b, "%s %s\n", part.what, printable(strings.Join(part.names, ", ")))
+			fmt.Fprintf(&b, "%s %s\n", part.what, layout.Printable(strings.Join(part.names, ", ")))
 		}
 	}
 	for _, name := range s.Emptied {
-		fmt.Fprintf(&b, "%s %s has no hosts now\n", p.paint("warning:", bold|yellow), printable(name))
+		fmt.Fprintf(&b, "%s %s has no hosts now\n", p.Paint("warning:", layout.Bold|layout.Yellow), layout.Printable(name))
 	}
 	if len(s.Held) > 0 {
 		fmt.Fprintf(&b, "%s %s for up to 5s: a file is missing or may be unfinished\n",
-			p.paint("holding back", bold|yellow), printable(strings.Join(s.Held, ", ")))
+			p.Paint("holding back", layout.Bold|layout.Yellow), layout.Printable(strings.Join(s.Held, ", ")))
 	}
 	for _, f := range s.Findings {
-		fmt.Fprintf(&b, "%s %s: %s [%s]\n", p.paint(f.Severity+":", bold|yellow), oneLine(f.Name), oneLine(f.Message), f.Rule)
+		fmt.Fprintf(&b, "%s %s: %s [%s]\n", p.Paint(f.Severity+":", layout.Bold|layout.Yellow), layout.OneLine(f.Name), layout.OneLine(f.Message), f.Rule)
 		if f.Hint != "" {
-			fmt.Fprintf(&b, "hint: %s\n", oneLine(f.Hint))
+			fmt.Fprintf(&b, "hint: %s\n", layout.OneLine(f.Hint))
 		}
 	}
 	if len(s.WeightsIgnored) > 0 {
 		fmt.Fprintf(&b, "note: Envoy ignores the locality weights of %s; to use them, pass --cluster FILE with %s\n",
-			printable(phrase.List(s.WeightsIgnored, phrase.Many)), "common_lb_config.locality_weighted_lb_config")
+			layout.Printable(phrase.List(s.WeightsIgnored, phrase.Many)), "common_lb_config.locality_weighted_lb_config")
 	}
 	if len(s.KeptOver) > 0 {
-		fmt.Fprintf(&b, "%s %s\n", p.paint("no longer skipped:", bold|green), printable(strings.Join(s.KeptOver, ", ")))
+		fmt.Fprintf(&b, "%s %s\n", p.Paint("no longer skipped:", layout.Bold|layout.Green), layout.Printable(strings.Join(s.KeptOver, ", ")))
 	}
 	for _, k := range s.Kept {
 		name, what := k.Name, "not served"
@@ -131,13 +132,13 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 		if k.Serving {
 			what = "serving the last good version"
 		}
-		fmt.Fprintf(&b, "%s %s (%s): %s\n", p.paint("skipped", bold|yellow), printable(name), what, printable(k.Reason))
+		fmt.Fprintf(&b, "%s %s (%s): %s\n", p.Paint("skipped", layout.Bold|layout.Yellow), layout.Printable(name), what, layout.Printable(k.Reason))
 	}
 	if s.ProblemOver != "" {
-		fmt.Fprintf(&b, "%s %s\n", p.paint("resolved:", bold|green), printable(s.ProblemOver))
+		fmt.Fprintf(&b, "%s %s\n", p.Paint("resolved:", layout.Bold|layout.Green), layout.Printable(s.ProblemOver))
 	}
 	if s.Problem != "" {
-		fmt.Fprintf(&b, "%s %s\n", p.paint("problem:", bold|red), printable(s.Problem))
+		fmt.Fprintf(&b, "%s %s\n", p.Paint("problem:", layout.Bold|layout.Red), layout.Printable(s.Problem))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -178,7 +179,7 @@ type serveEventJSON struct {
 }
 
 // ServeEvent writes what happened between the server and a client.
-func ServeEvent(w io.Writer, format string, ev *serve.Event, o Options) error {
+func ServeEvent(w io.Writer, format string, ev *serve.Event, o layout.Options) error {
 	ev = redact.Report(ev)
 	if format == "ndjson" {
 		names := ev.Names
@@ -188,23 +189,23 @@ func ServeEvent(w io.Writer, format string, ev *serve.Event, o Options) error {
 			ev.TypeURL, ev.Version, names, ev.Removed, ev.Message,
 		})
 	}
-	_, err := fmt.Fprintf(w, "%s %s\n", ev.Time.Format("15:04:05.000"), serveText(ev, palette(o.Color)))
+	_, err := fmt.Fprintf(w, "%s %s\n", ev.Time.Format("15:04:05.000"), serveText(ev, layout.Palette(o.Color)))
 	return err
 }
 
 // serveText is what a line says of an event: without control characters but those that paint.
-func serveText(ev *serve.Event, p palette) string {
+func serveText(ev *serve.Event, p layout.Palette) string {
 	who := ev.Client.NodeID
 	if who == "" {
 		who = ev.Client.Address
 	}
-	who = oneLine(who)
-	kind := oneLine(shortType(ev.TypeURL))
+	who = layout.OneLine(who)
+	kind := layout.OneLine(shortType(ev.TypeURL))
 	switch ev.Kind {
 	case serve.Connected:
-		return fmt.Sprintf("%s %s (%s) from %s", p.paint("connected", bold), who, oneLine(ev.Client.Agent), ev.Client.Address)
+		return fmt.Sprintf("%s %s (%s) from %s", p.Paint("connected", layout.Bold), who, layout.OneLine(ev.Client.Agent), ev.Client.Address)
 	case serve.Disconnected:
-		return fmt.Sprintf("%s %s", p.paint("disconnected", bold), who)
+		return fmt.Sprintf("%s %s", p.Paint("disconnected", layout.Bold), who)
 	case serve.Subscribed, serve.Fetched:
 		var parts []string
 		if len(ev.Names) > 0 {
@@ -216,7 +217,7 @@ func serveText(ev *serve.Event, p palette) string {
 		if len(parts) == 0 {
 			parts = []string{"all"}
 		}
-		return fmt.Sprintf("%s %s %s: %s", who, ev.Kind, kind, oneLine(strings.Join(parts, "; ")))
+		return fmt.Sprintf("%s %s %s: %s", who, ev.Kind, kind, layout.OneLine(strings.Join(parts, "; ")))
 	case serve.Pushed:
 		text := fmt.Sprintf("%s pushed %s version %q: %s", who, kind, shortVersion(ev.Version), escape.Count(len(ev.Names), "resource"))
 		if len(ev.Removed) > 0 {
@@ -224,17 +225,17 @@ func serveText(ev *serve.Event, p palette) string {
 		}
 		return text
 	case serve.Downgraded:
-		return fmt.Sprintf("%s %s: %s", p.paint("downgraded", bold|yellow), oneLine(strings.Join(ev.Names, ", ")), ev.Message)
+		return fmt.Sprintf("%s %s: %s", p.Paint("downgraded", layout.Bold|layout.Yellow), layout.OneLine(strings.Join(ev.Names, ", ")), ev.Message)
 	case serve.Withheld:
 		what := "its " + kind + " resources, and gets no update of them,"
 		if len(ev.Names) > 0 {
-			what = kind + " " + oneLine(strings.Join(ev.Names, ", "))
+			what = kind + " " + layout.OneLine(strings.Join(ev.Names, ", "))
 		}
-		return fmt.Sprintf("%s %s keeps %s while %s", p.paint("warning:", bold|yellow), who, what, oneLine(ev.Message))
+		return fmt.Sprintf("%s %s keeps %s while %s", p.Paint("warning:", layout.Bold|layout.Yellow), who, what, layout.OneLine(ev.Message))
 	case serve.Nacked:
-		return fmt.Sprintf("%s %s %s version %q: %s", who, p.paint("NACK", bold|red), kind, shortVersion(ev.Version), oneLine(lastLine(ev.Message)))
+		return fmt.Sprintf("%s %s %s version %q: %s", who, p.Paint("NACK", layout.Bold|layout.Red), kind, shortVersion(ev.Version), layout.OneLine(lastLine(ev.Message)))
 	default:
-		return fmt.Sprintf("%s %s %s version %q", who, p.paint("ACK", green), kind, shortVersion(ev.Version))
+		return fmt.Sprintf("%s %s %s version %q", who, p.Paint("ACK", layout.Green), kind, shortVersion(ev.Version))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -56,7 +57,7 @@ func (c *Change) IsEmpty() bool { return len(c.Changes) == 0 }
 const maxWatchItems = 10
 
 // lines describes each change: the endpoints that came, those that went, and the rest.
-func (c *Change) lines(p palette) (lines []string) {
+func (c *Change) lines(p layout.Palette) (lines []string) {
 	var added, removed, changed []string
 	for _, d := range c.Changes {
 		what := strings.ReplaceAll(string(d.Kind), "_", " ")
@@ -82,9 +83,9 @@ func (c *Change) lines(p palette) (lines []string) {
 		}
 	}
 	add := func(mark, verb string, items []string) {
-		shown := shownOf(len(items), maxWatchItems, false)
+		shown := layout.ShownOf(len(items), maxWatchItems, false)
 		for _, item := range items[:shown] {
-			lines = append(lines, p.paint(mark, markColours[mark])+oneLine(item))
+			lines = append(lines, p.Paint(mark, markColours[mark])+layout.OneLine(item))
 		}
 		if shown < len(items) {
 			lines = append(lines, fmt.Sprintf("... and %d more %s", len(items)-shown, verb))
@@ -97,12 +98,12 @@ func (c *Change) lines(p palette) (lines []string) {
 }
 
 // Watch writes one event. In a table, the changes of an update follow its effect, unless there is just one.
-func Watch(w io.Writer, format string, l *WatchLine, o Options) error {
+func Watch(w io.Writer, format string, l *WatchLine, o layout.Options) error {
 	l = redact.Report(l)
 	if format == "ndjson" {
 		return writeLine(w, l.asJSON())
 	}
-	p := palette(o.Color)
+	p := layout.Palette(o.Color)
 	name := l.Name
 	if name == "" {
 		name = "-"
@@ -112,33 +113,33 @@ func Watch(w io.Writer, format string, l *WatchLine, o Options) error {
 		version = "-"
 	}
 	const timeLayout = "15:04:05.000"
-	head := fmt.Sprintf("%s  %s  %s  ", p.paint(l.Time.Format(timeLayout), dim), p.paint(oneLine(name), bold), oneLine(version))
+	head := fmt.Sprintf("%s  %s  %s  ", p.Paint(l.Time.Format(timeLayout), layout.Dim), p.Paint(layout.OneLine(name), layout.Bold), layout.OneLine(version))
 	text := l.text(p)
-	t := newTextWriter(w, o)
+	t := layout.NewTextWriter(w, o)
 	if o.Width > 0 && textwrap.Width(head+text) > o.Width && textwrap.Width(head) > o.Width/2 { // too little room beside it
-		t.line(strings.TrimRight(head, " "))
-		head = spaces(len(timeLayout + "  "))
+		t.Line(strings.TrimRight(head, " "))
+		head = layout.Spaces(len(timeLayout + "  "))
 	}
-	t.wrapped(head, text, 0, o.Width)
+	t.Wrapped(head, text, 0, o.Width)
 	if l.Change != nil && len(l.Change.Changes) > 1 {
 		for _, change := range l.Change.lines(p) {
-			t.wrapped(spaces(len(timeLayout+"  ")), change, 1, o.Width)
+			t.Wrapped(layout.Spaces(len(timeLayout+"  ")), change, 1, o.Width)
 		}
 	}
-	return t.out.Flush()
+	return t.Out.Flush()
 }
 
 // text is what a line says after the version: without control characters but those that paint.
-func (l *WatchLine) text(p palette) string {
+func (l *WatchLine) text(p layout.Palette) string {
 	if l.Change == nil {
-		text := oneLine(l.Text)
+		text := layout.OneLine(l.Text)
 		if l.Event != "clusters" {
-			text = p.paint(l.Event, bold) + ": " + text
+			text = p.Paint(l.Event, layout.Bold) + ": " + text
 		} else {
 			text = strings.Join(append([]string{text}, l.errors(p)...), "; ")
 		}
 		for _, n := range l.NotEDS {
-			text += "; not EDS: " + oneLine(n)
+			text += "; not EDS: " + layout.OneLine(n)
 		}
 		return text
 	}
@@ -155,38 +156,38 @@ func (l *WatchLine) text(p palette) string {
 	}
 	switch {
 	case l.Refused != "":
-		parts = append(parts, p.paint(l.Refused+" rejects it and keeps the previous version", bold|red))
+		parts = append(parts, p.Paint(l.Refused+" rejects it and keeps the previous version", layout.Bold|layout.Red))
 	case l.InDoubt:
-		parts = append(parts, p.paint("envoy may or may not apply it", bold|red))
+		parts = append(parts, p.Paint("envoy may or may not apply it", layout.Bold|layout.Red))
 	case !whole:
 		parts = append(parts, fmt.Sprintf("%s of the traffic moves", phrase.Percent(c.Moved)))
 	}
 	if l.Text != "" {
-		parts = append(parts, oneLine(l.Text))
+		parts = append(parts, layout.OneLine(l.Text))
 	}
 	if c.Dropped > 0 {
 		parts = append(parts, phrase.Percent(c.Dropped)+" dropped")
 	}
 	if c.Unavailable > 0 {
-		parts = append(parts, p.paint(phrase.Percent(c.Unavailable)+" no healthy upstream", bold|red))
+		parts = append(parts, p.Paint(phrase.Percent(c.Unavailable)+" no healthy upstream", layout.Bold|layout.Red))
 	}
 	parts = append(parts, l.errors(p)...)
 	for _, f := range c.Rules {
-		parts = append(parts, p.severity(f.Severity)+": "+oneLine(f.Message)+" ["+f.Rule+"]")
+		parts = append(parts, p.Severity(f.Severity)+": "+layout.OneLine(f.Message)+" ["+f.Rule+"]")
 	}
 	return strings.Join(parts, "; ")
 }
 
-func (l *WatchLine) errors(p palette) (texts []string) {
+func (l *WatchLine) errors(p layout.Palette) (texts []string) {
 	for _, f := range l.findings() {
 		if f.Severity != diag.Error {
 			continue
 		}
-		text := p.severity(f.Severity)
+		text := p.Severity(f.Severity)
 		if other := l.otherResource(&f); other != "" {
 			text += fmt.Sprintf(" in %q", other)
 		}
-		texts = append(texts, text+": "+oneLine(f.Message)+" ["+f.Rule+"]")
+		texts = append(texts, text+": "+layout.OneLine(f.Message)+" ["+f.Rule+"]")
 	}
 	return texts
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -21,7 +22,7 @@ func TestWatchWrapsAtWords(t *testing.T) {
 	} {
 		var got strings.Builder
 		line := &WatchLine{Event: "error", Name: tt.name, Version: "1", Text: "the server closed the stream"}
-		if err := Watch(&got, "table", line, Options{Width: tt.width}); err != nil || got.String() != tt.want {
+		if err := Watch(&got, "table", line, layout.Options{Width: tt.width}); err != nil || got.String() != tt.want {
 			t.Errorf("width %d: got %q, %v; want %q", tt.width, got.String(), err, tt.want)
 		}
 	}
@@ -48,7 +49,7 @@ func TestWatchGivesEachChangeALine(t *testing.T) {
               -192.0.2.1:80
 `
 	var got strings.Builder
-	if err := Watch(&got, "table", &WatchLine{Event: "update", Name: "web", Version: "2", Change: change}, Options{}); err != nil || got.String() != want {
+	if err := Watch(&got, "table", &WatchLine{Event: "update", Name: "web", Version: "2", Change: change}, layout.Options{}); err != nil || got.String() != want {
 		t.Errorf("got %q, %v; want %q", got.String(), err, want)
 	}
 }

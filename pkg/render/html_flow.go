@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -147,7 +148,7 @@ func (n *flowNode) skipEmptyLevels() {
 	for _, c := range n.children {
 		c.skipEmptyLevels()
 	}
-	branches, ends := partition(n.children, func(c *flowNode) bool { return c.kind != "" })
+	branches, ends := layout.Partition(n.children, func(c *flowNode) bool { return c.kind != "" })
 	if len(branches) != 1 {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -51,7 +52,7 @@ func TestHTMLKeepsNamesAsText(t *testing.T) {
 		Endpoints: []simulate.Endpoint{{Address: name, Locality: simulate.LocalityID{Zone: name}, Share: 1}},
 	}}}
 	var out strings.Builder
-	if err := s.Write(&out, "html", Options{}); err != nil {
+	if err := s.Write(&out, "html", layout.Options{}); err != nil {
 		t.Fatal(err)
 	}
 	if page := out.String(); strings.Contains(page, "<b>") || strings.Contains(page, "\u202e") || !strings.Contains(page, "<h2>&lt;b&gt;") {

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // remark is a note of a part of a report, such as a cluster. The part is empty if the note says what it is about.
@@ -20,11 +21,11 @@ func (r remark) line() string { return r.Format(nil) }
 
 // foldRemarks states once what more than a few remarks say with different names or figures.
 func foldRemarks(remarks []remark) (texts []string) {
-	for _, same := range fold(remarks, func(r remark) diag.Note { return r.Note }) {
+	for _, same := range layout.Fold(remarks, func(r remark) diag.Note { return r.Note }) {
 		parts := slices.Compact(grouping.Map(same, func(r remark) string { return r.part }))
-		text := same[0].line() + affixes{before: " (", after: ")"}.around(phrase.List(parts, phrase.Few))
-		if len(groupBy(same, remark.line)) > 1 {
-			text = joinNonEmpty(": ", same[0].part, same[0].line()) + andSimilar(len(same)-1, "--show-all")
+		text := same[0].line() + layout.Affixes{Before: " (", After: ")"}.Around(phrase.List(parts, phrase.Few))
+		if len(layout.GroupBy(same, remark.line)) > 1 {
+			text = layout.JoinNonEmpty(": ", same[0].part, same[0].line()) + andSimilar(len(same)-1, "--show-all")
 		}
 		texts = append(texts, text)
 	}
@@ -54,10 +55,10 @@ func remarksOf(parts []noted) (remarks []remark) {
 			remarks = append(remarks, remark{n.Note, part.name})
 		}
 	}
-	subjects := len(groupBy(parts, func(part noted) string { return part.name }))
+	subjects := len(layout.GroupBy(parts, func(part noted) string { return part.name }))
 	var distinct []remark
-	for _, equal := range groupBy(remarks, remark.line) {
-		bySubject := groupBy(equal, func(r remark) string { return r.part })
+	for _, equal := range layout.GroupBy(remarks, remark.line) {
+		bySubject := layout.GroupBy(equal, func(r remark) string { return r.part })
 		if len(bySubject) == subjects {
 			distinct = append(distinct, remark{Note: equal[0].Note})
 			continue
@@ -69,7 +70,7 @@ func remarksOf(parts []noted) (remarks []remark) {
 
 // distinctNotes sorts notes by their lines, and leaves out repetitions.
 func distinctNotes(notes diag.Notes) diag.Notes {
-	notes = grouping.Map(groupBy(notes, func(n diag.Note) string { return n.Format(nil) }), func(equal []diag.Note) diag.Note { return equal[0] })
+	notes = grouping.Map(layout.GroupBy(notes, func(n diag.Note) string { return n.Format(nil) }), func(equal []diag.Note) diag.Note { return equal[0] })
 	slices.SortFunc(notes, func(a, b diag.Note) int { return cmp.Compare(a.Format(nil), b.Format(nil)) })
 	return notes
 }

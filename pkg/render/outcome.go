@@ -7,12 +7,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // incompleteID stands for a rule id where a format reports a gap as it does a finding.
 const incompleteID = "incomplete"
 
-// These bound the list of gaps, so that it fits in a comment beside maxMarkdownBytes.
+// These bound the list of gaps, so that it fits in a comment beside layout.MaxMarkdownBytes.
 const maxGaps, maxGapBytes = 7, 500
 
 func gapsHeadline(gaps []outcome.Gap) string {
@@ -34,41 +35,41 @@ func gapsHeadline(gaps []outcome.Gap) string {
 	return "Incomplete: " + strings.Join(parts, ", and ")
 }
 
-func gapBlocks(o Options) blocks {
-	item := func(text string) paragraph {
-		return paragraph{prefix: "  - ", marker: "- ", text: plain(text), wrap: wrapOnTerminal}
+func gapBlocks(o layout.Options) layout.Blocks {
+	item := func(text string) layout.Paragraph {
+		return layout.Paragraph{Prefix: "  - ", Marker: "- ", Text: layout.Plain(text), Wrap: layout.WrapOnTerminal}
 	}
 
-	gaps := o.gaps()
-	page := blocks{paragraph{text: spans{{text: gapsHeadline(gaps), style: bold | red, markup: asStrong}}}}
-	shown := shownOf(len(gaps), maxGaps, o.showsEverything())
+	gaps := o.Gaps()
+	page := layout.Blocks{layout.Paragraph{Text: layout.Spans{{Text: gapsHeadline(gaps), Style: layout.Bold | layout.Red, Markup: layout.AsStrong}}}}
+	shown := layout.ShownOf(len(gaps), maxGaps, o.ShowsEverything())
 	for _, g := range gaps[:shown] {
-		page.add(item(shortened(g.Message, maxGapBytes)))
+		page.Add(item(shortened(g.Message, maxGapBytes)))
 	}
 	if shown < len(gaps) {
-		page.add(item(andMore(len(gaps)-shown, "inputs")))
+		page.Add(item(layout.AndMore(len(gaps)-shown, "inputs")))
 	}
 	return page
 }
 
 // writeGaps begins the report of an incomplete run, in the formats that are read from the top. The others have a place for the
 // gaps in their document.
-func writeGaps(w io.Writer, format string, o Options) error {
-	if !o.isIncomplete() {
+func writeGaps(w io.Writer, format string, o layout.Options) error {
+	if !o.IsIncomplete() {
 		return nil
 	}
 
 	var text strings.Builder
 	switch format {
 	case "text", "table":
-		if gaps := o.gaps(); len(gaps) == 1 && gaps[0].Kind == outcome.Empty {
+		if gaps := o.Gaps(); len(gaps) == 1 && gaps[0].Kind == outcome.Empty {
 			return nil // the summary and standard error both say so
 		}
-		return writeText(w, o, gapBlocks(o), verbatim(""))
+		return layout.WriteText(w, o, gapBlocks(o), layout.Verbatim(""))
 	case "markdown":
-		text.WriteString(markdownWriter{}.render(gapBlocks(o)...) + "\n")
+		text.WriteString(layout.MarkdownWriter{}.Render(gapBlocks(o)...) + "\n")
 	case "github":
-		for _, g := range o.gaps() {
+		for _, g := range o.Gaps() {
 			text.WriteString("::error title=" + incompleteID + "::" + escapeData(escape.Text(g.Message)) + "\n")
 		}
 	}
@@ -77,14 +78,14 @@ func writeGaps(w io.Writer, format string, o Options) error {
 }
 
 // withGaps puts the gaps of a run at the top of a page.
-func withGaps(page htmlreport.Page, o Options) *htmlreport.Page {
-	if !o.isIncomplete() {
+func withGaps(page htmlreport.Page, o layout.Options) *htmlreport.Page {
+	if !o.IsIncomplete() {
 		return &page
 	}
 
-	page.Incomplete = htmlreport.Lead{Text: gapsHeadline(o.gaps()), Alert: true}
-	for _, g := range o.gaps() {
-		page.Incomplete.Detail = joinNonEmpty("; ", page.Incomplete.Detail, g.Message)
+	page.Incomplete = htmlreport.Lead{Text: gapsHeadline(o.Gaps()), Alert: true}
+	for _, g := range o.Gaps() {
+		page.Incomplete.Detail = layout.JoinNonEmpty("; ", page.Incomplete.Detail, g.Message)
 	}
 	return &page
 }

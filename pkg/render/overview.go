@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 const (
@@ -18,15 +19,15 @@ func isLarge(subjects, hosts int) bool {
 	if subjects <= 1 {
 		return false
 	}
-	return subjects > manyItems || hosts > largeInput
+	return subjects > layout.ManyItems || hosts > largeInput
 }
 
 // isTooLong reports whether the details of some items exceed maxPageLines. It builds only as many as it takes to know.
-func isTooLong[T any](items []T, details func(T) blocks) bool {
-	t := newTextWriter(io.Discard, Options{})
+func isTooLong[T any](items []T, details func(T) layout.Blocks) bool {
+	t := layout.NewTextWriter(io.Discard, layout.Options{})
 	for _, item := range items {
-		t.write(details(item))
-		if t.height > maxPageLines {
+		t.Write(details(item))
+		if t.Height > maxPageLines {
 			return true
 		}
 	}

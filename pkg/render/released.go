@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -20,4 +21,7 @@ func RuleExplanations(w io.Writer, rules []lint.Rule) error {
 func Printable(text string) string { return escape.Text(text) }
 
 // OneLine is Printable without newlines and tabs.
-func OneLine(text string) string { return oneLine(text) }
+func OneLine(text string) string { return layout.OneLine(text) }
+
+// Options say how a format is written.
+type Options = layout.Options

@@ -3,6 +3,7 @@ package render
 import (
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -10,17 +11,17 @@ import (
 const explanationWidth = 100
 
 // explanation is the text about a rule, without the marks of Markdown for bold.
-func explanation(id string) (page blocks) {
+func explanation(id string) (page layout.Blocks) {
 	text := strings.ReplaceAll(lint.Explanation(id), "**", "")
 	for part := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 		words := strings.Join(strings.Fields(part), " ")
-		page.add(gap{}, paragraph{prefix: "  ", text: plain(words), wrap: wrapOnTerminal})
+		page.Add(layout.Gap{}, layout.Paragraph{Prefix: "  ", Text: layout.Plain(words), Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
 
 // examples has the inputs of a rule: code blocks are indented, and only those with output are wrapped.
-func examples(id string) (page blocks) {
+func examples(id string) (page layout.Blocks) {
 	headings := strings.NewReplacer("## Fires: ", "Bad example, ", "## Silent: ", "Good example, ")
 	language := "" // of the code block that the line is in
 	for text := range strings.Lines(lint.Examples(id)) {
@@ -29,15 +30,15 @@ func examples(id string) (page blocks) {
 		case strings.HasPrefix(text, "```"):
 			language = strings.TrimPrefix(text, "```")
 		case text == "":
-			page.add(gap{})
+			page.Add(layout.Gap{})
 		case language == "text":
-			page.add(paragraph{prefix: "    ", text: plain(text), hang: 2, wrap: wrapOnTerminal})
+			page.Add(layout.Paragraph{Prefix: "    ", Text: layout.Plain(text), Hang: 2, Wrap: layout.WrapOnTerminal})
 		case language != "":
-			page.add(verbatim("    " + text))
+			page.Add(layout.Verbatim("    " + text))
 		case strings.HasPrefix(text, "## "):
-			page.add(line("  ", "%s:", strings.ReplaceAll(headings.Replace(text), "`", "")))
+			page.Add(layout.Line("  ", "%s:", strings.ReplaceAll(headings.Replace(text), "`", "")))
 		default:
-			page.add(paragraph{prefix: "  ", text: plain(strings.ReplaceAll(text, "`", "")), wrap: wrapOnTerminal})
+			page.Add(layout.Paragraph{Prefix: "  ", Text: layout.Plain(strings.ReplaceAll(text, "`", "")), Wrap: layout.WrapOnTerminal})
 		}
 	}
 	return page

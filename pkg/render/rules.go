@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -64,29 +65,29 @@ func ruleEffect(r *lint.Rule, client diag.Client) jsonRuleEffect {
 }
 
 // ListRules writes one line for each rule.
-func ListRules(w io.Writer, rules []lint.Rule, o Options) error {
-	g := grid{header: []string{"rule", "severity", "summary"}, hideHeader: true, overflow: wrapLastColumn}
+func ListRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
+	g := layout.Grid{Header: []string{"rule", "severity", "summary"}, HideHeader: true, Overflow: layout.WrapLastColumn}
 	for i := range rules {
-		g.rows = append(g.rows, textCells(rules[i].ID, rules[i].Severity.String(), rules[i].Summary))
+		g.Rows = append(g.Rows, layout.TextCells(rules[i].ID, rules[i].Severity.String(), rules[i].Summary))
 	}
-	return writeText(w, Options{Width: o.Width}, g)
+	return layout.WriteText(w, layout.Options{Width: o.Width}, g)
 }
 
 // ExplainRules writes all that the registry says about each rule, with an example that fires it and one that does
 // not.
-func ExplainRules(w io.Writer, rules []lint.Rule, o Options) error {
-	var page blocks
+func ExplainRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
+	var page layout.Blocks
 	for i := range rules {
 		r := &rules[i]
-		title := paragraph{text: plain(r.ID + ": " + r.Summary), hang: 2, wrap: wrapOnTerminal}
-		page.add(gap{}, title, gap{}, ruleGrid(r), explanation(r.ID), examples(r.ID))
+		title := layout.Paragraph{Text: layout.Plain(r.ID + ": " + r.Summary), Hang: 2, Wrap: layout.WrapOnTerminal}
+		page.Add(layout.Gap{}, title, layout.Gap{}, ruleGrid(r), explanation(r.ID), examples(r.ID))
 	}
-	return writeText(w, Options{Width: min(cmp.Or(o.Width, explanationWidth), explanationWidth)}, page)
+	return layout.WriteText(w, layout.Options{Width: min(cmp.Or(o.Width, explanationWidth), explanationWidth)}, page)
 }
 
-func ruleGrid(r *lint.Rule) grid {
-	g := grid{header: []string{"property", "value"}, hideHeader: true, indent: "  ", overflow: wrapLastColumn}
-	add := func(property, value string) { g.rows = append(g.rows, textCells(property, value)) }
+func ruleGrid(r *lint.Rule) layout.Grid {
+	g := layout.Grid{Header: []string{"property", "value"}, HideHeader: true, Indent: "  ", Overflow: layout.WrapLastColumn}
+	add := func(property, value string) { g.Rows = append(g.Rows, layout.TextCells(property, value)) }
 	add("severity", severityInWords(r))
 	for _, client := range diag.Clients {
 		add(client.String(), EffectInWords(r, client))

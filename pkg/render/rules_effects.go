@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -72,7 +73,7 @@ func conditionOf(qualifier string) condition {
 
 func conditionInWords(qualifiers []string) string {
 	var phrases []string
-	for _, same := range groupBy(qualifiers, func(q string) string { return conditionOf(q).format }) {
+	for _, same := range layout.GroupBy(qualifiers, func(q string) string { return conditionOf(q).format }) {
 		var words []string
 		for _, q := range same {
 			words = append(words, conditionOf(q).word)
@@ -85,5 +86,5 @@ func conditionInWords(qualifiers []string) string {
 // alternatives returns "a, b or c".
 func alternatives(words []string) string {
 	last := len(words) - 1
-	return joinNonEmpty(" or ", strings.Join(words[:last], ", "), words[last])
+	return layout.JoinNonEmpty(" or ", strings.Join(words[:last], ", "), words[last])
 }

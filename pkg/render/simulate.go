@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -23,7 +24,7 @@ type Simulation struct {
 
 type simulationFormat struct {
 	name  string
-	write func(io.Writer, *Simulation, Options) error
+	write func(io.Writer, *Simulation, layout.Options) error
 }
 
 // simulationFormats is the one ordered list of the values of simulate --output.
@@ -46,7 +47,7 @@ func SimulationFormats() []string {
 }
 
 // Write writes the results in one of SimulationFormats.
-func (s *Simulation) Write(w io.Writer, format string, o Options) error {
+func (s *Simulation) Write(w io.Writer, format string, o layout.Options) error {
 	if err := writeGaps(w, format, o); err != nil {
 		return err
 	}

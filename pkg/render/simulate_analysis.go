@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -11,33 +12,33 @@ import (
 const maxMatrixColumns = 6
 
 // fleetBlocks returns the table of the callers and, in a detailed report, that of the traffic between zones. client follows the titles.
-func fleetBlocks(m medium, f *simulate.Fleet, client string, o Options) (page blocks) {
+func fleetBlocks(m layout.Medium, f *simulate.Fleet, client string, o layout.Options) (page layout.Blocks) {
 	if f == nil {
 		return nil
 	}
 	callers, flows := callerGrid(f), matrixGrid(f)
-	if m != inHTML && (len(zonesCalled(f)) > maxMatrixColumns || flows.totalWidth(flows.naturalWidths()) > screenWidth) {
-		flows = zoneFlowGrid(f).ranking()
+	if m != layout.InHTML && (len(zonesCalled(f)) > maxMatrixColumns || flows.TotalWidth(flows.NaturalWidths()) > screenWidth) {
+		flows = zoneFlowGrid(f).Ranking()
 	}
-	callers.title += client
-	flows.title += client
-	if m == inHTML || o.showsEverything() {
-		return blocks{callers, flows}
+	callers.Title += client
+	flows.Title += client
+	if m == layout.InHTML || o.ShowsEverything() {
+		return layout.Blocks{callers, flows}
 	}
-	return blocks{callers}
+	return layout.Blocks{callers}
 }
 
-func callerGrid(f *simulate.Fleet) grid {
-	g := grid{title: "Callers", overflow: fewerColumns}
-	column := columnsOf(&g, f.Callers)
-	column("locality", func(c *simulate.Caller) gridCell { return textCell(localityLabel(c.Locality)) })
-	column("sends", func(c *simulate.Caller) gridCell { return shareCell(c.Share) })
-	column("cross-zone", func(c *simulate.Caller) gridCell { return shareCell(c.CrossZone) })
+func callerGrid(f *simulate.Fleet) layout.Grid {
+	g := layout.Grid{Title: "Callers", Overflow: layout.FewerColumns}
+	column := layout.ColumnsOf(&g, f.Callers)
+	column("locality", func(c *simulate.Caller) layout.Cell { return layout.TextCell(localityLabel(c.Locality)) })
+	column("sends", func(c *simulate.Caller) layout.Cell { return layout.ShareCell(c.Share) })
+	column("cross-zone", func(c *simulate.Caller) layout.Cell { return layout.ShareCell(c.CrossZone) })
 	if slices.ContainsFunc(f.Callers, func(c simulate.Caller) bool { return c.ZoneAware.Mode != "off" }) {
-		column("zone-aware", func(c *simulate.Caller) gridCell { return textCell(zoneModeWords(c.ZoneAware.Mode)) })
+		column("zone-aware", func(c *simulate.Caller) layout.Cell { return layout.TextCell(zoneModeWords(c.ZoneAware.Mode)) })
 	}
 	if slices.ContainsFunc(f.Callers, func(c simulate.Caller) bool { return c.File != f.Callers[0].File }) {
-		column("input", func(c *simulate.Caller) gridCell { return textCell(c.File) })
+		column("input", func(c *simulate.Caller) layout.Cell { return layout.TextCell(c.File) })
 	}
 	return g
 }
@@ -51,26 +52,26 @@ func zonesCalled(f *simulate.Fleet) []string {
 	return slices.Compact(zones)
 }
 
-func matrixGrid(f *simulate.Fleet) grid {
-	g := grid{title: "Traffic between zones", header: []string{"from"}, overflow: fewerColumns}
+func matrixGrid(f *simulate.Fleet) layout.Grid {
+	g := layout.Grid{Title: "Traffic between zones", Header: []string{"from"}, Overflow: layout.FewerColumns}
 	zones := zonesCalled(f)
 	for _, zone := range zones {
-		g.header = append(g.header, "to "+zone)
+		g.Header = append(g.Header, "to "+zone)
 	}
 	for i, flow := range f.Matrix { // sorted by source
 		if i == 0 || flow.From != f.Matrix[i-1].From {
-			g.rows = append(g.rows, append([]gridCell{textCell(localityLabel(flow.From))}, slices.Repeat([]gridCell{shareCell(0)}, len(zones))...))
+			g.Rows = append(g.Rows, append([]layout.Cell{layout.TextCell(localityLabel(flow.From))}, slices.Repeat([]layout.Cell{layout.ShareCell(0)}, len(zones))...))
 		}
 		column, _ := slices.BinarySearch(zones, localityLabel(flow.To))
-		g.rows[len(g.rows)-1][1+column] = shareCell(flow.Share)
+		g.Rows[len(g.Rows)-1][1+column] = layout.ShareCell(flow.Share)
 	}
 	return g
 }
 
-func zoneFlowGrid(f *simulate.Fleet) grid {
-	g := grid{title: "Traffic between zones, largest first", header: []string{"from", "to", "share"}}
+func zoneFlowGrid(f *simulate.Fleet) layout.Grid {
+	g := layout.Grid{Title: "Traffic between zones, largest first", Header: []string{"from", "to", "share"}}
 	for _, flow := range slices.SortedStableFunc(slices.Values(f.Matrix), func(a, b simulate.ZoneFlow) int { return cmp.Compare(b.Share, a.Share) }) {
-		g.rows = append(g.rows, []gridCell{textCell(localityLabel(flow.From)), textCell(localityLabel(flow.To)), shareCell(flow.Share)})
+		g.Rows = append(g.Rows, []layout.Cell{layout.TextCell(localityLabel(flow.From)), layout.TextCell(localityLabel(flow.To)), layout.ShareCell(flow.Share)})
 	}
 	return g
 }

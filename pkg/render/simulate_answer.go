@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -25,7 +26,7 @@ type answer struct {
 	notes   diag.Notes // without those that the facts state
 }
 
-func (s *Simulation) answers(o Options) []*answer {
+func (s *Simulation) answers(o layout.Options) []*answer {
 	answers := make([]*answer, len(s.Results))
 	for i, r := range s.Results {
 		context := s.Context.Of(i)
@@ -36,8 +37,8 @@ func (s *Simulation) answers(o Options) []*answer {
 		answers[i] = newAnswer(r, *question, context, o)
 	}
 
-	for _, namesakes := range groupBy(answers, (*answer).name) {
-		if len(groupBy(namesakes, (*answer).clusterName)) > 1 {
+	for _, namesakes := range layout.GroupBy(answers, (*answer).name) {
+		if len(layout.GroupBy(namesakes, (*answer).clusterName)) > 1 {
 			for _, a := range namesakes {
 				a.alias = a.clusterName()
 			}
@@ -46,7 +47,7 @@ func (s *Simulation) answers(o Options) []*answer {
 	return answers
 }
 
-func newAnswer(r *simulate.Result, question scenario.Question, context scenario.ResultContext, o Options) *answer {
+func newAnswer(r *simulate.Result, question scenario.Question, context scenario.ResultContext, o layout.Options) *answer {
 	a := &answer{Result: r, question: question, context: context, refusal: refusalOf(r, context, o), claim: claim{kind: notSimulated}}
 	if substitute := context.Substitute; substitute != nil && hasShares(substitute.Result) {
 		a.Result, a.context = substitute.Result, substitute.Context
@@ -70,7 +71,7 @@ func newAnswer(r *simulate.Result, question scenario.Question, context scenario.
 
 // answerFor returns the answer for a result that was computed outside a run of simulate.
 func answerFor(r *simulate.Result) *answer {
-	return newAnswer(r, scenario.Question{}, scenario.ResultContext{}, Options{})
+	return newAnswer(r, scenario.Question{}, scenario.ResultContext{}, layout.Options{})
 }
 
 // asUntraced returns a copy of a result, which may be nil, that does not claim to lose the requests without an endpoint.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -40,14 +41,14 @@ var fates = map[claimKind]verb{
 // claimText words the claim about the shares. ending names the client or weighting for which it holds, and may be empty.
 func (a *answer) claimText(ending string) string {
 	c := a.claim
-	ending = joinNonEmpty(" ", labelled("without", c.failure), ending)
+	ending = layout.JoinNonEmpty(" ", layout.Labelled("without", c.failure), ending)
 	if before, isKnown := a.measureIn(a.before); isKnown && ending == "" {
 		ending = a.was(c, before)
 	}
 
-	text := joinNonEmpty(" ", a.statement(a.RPS > 0), ending)
+	text := layout.JoinNonEmpty(" ", a.statement(a.RPS > 0), ending)
 	if len(text)-len(c.name)-len(c.failure) > maxClaimWidth { // the table has the rate too
-		return joinNonEmpty(" ", a.statement(false), ending)
+		return layout.JoinNonEmpty(" ", a.statement(false), ending)
 	}
 	return text
 }

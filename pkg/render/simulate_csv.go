@@ -10,11 +10,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // simulationCSV writes one row an endpoint. The columns of --requests and --rps are there when one result has them.
-func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
+func simulationCSV(w io.Writer, s *Simulation, _ layout.Options) error {
 	if slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Failures) > 0 }) {
 		return failuresCSV(w, s.Results)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -19,7 +20,7 @@ func (f *detailLines) add(format string, args ...any) { *f = append(*f, fmt.Spri
 
 // detailBlocks lists what neither the headline nor the table shows. verbose adds how the shares come about. Each line starts
 // with a label, which may be empty.
-func (a *answer) detailBlocks(label string, verbose bool) (page blocks) {
+func (a *answer) detailBlocks(label string, verbose bool) (page layout.Blocks) {
 	if !hasShares(a.Result) {
 		return nil
 	}
@@ -37,7 +38,7 @@ func (a *answer) detailBlocks(label string, verbose bool) (page blocks) {
 		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), zoneReasonWords(r.ZoneAware.Reason))
 	}
 	if r.Subset != nil {
-		f.add("subset: %s, %s", r.Subset.Kind, joinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
+		f.add("subset: %s, %s", r.Subset.Kind, layout.JoinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
 	}
 	if verbose {
 		f.addDecisions(r)
@@ -48,7 +49,7 @@ func (a *answer) detailBlocks(label string, verbose bool) (page blocks) {
 	}
 
 	for _, line := range f {
-		page.add(paragraph{marker: "- ", text: plain(label + line), hang: 2, wrap: wrapOnTerminal})
+		page.Add(layout.Paragraph{Marker: "- ", Text: layout.Plain(label + line), Hang: 2, Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
@@ -79,7 +80,7 @@ func (f *detailLines) addRoute(r *simulate.Result) {
 	if route == nil {
 		return
 	}
-	path := joinNonEmpty(", ", labelled("listener", route.Listener), labelled("route configuration", route.RouteConfig), labelled("virtual host", route.VirtualHost))
+	path := layout.JoinNonEmpty(", ", layout.Labelled("listener", route.Listener), layout.Labelled("route configuration", route.RouteConfig), layout.Labelled("virtual host", route.VirtualHost))
 	if path != "" {
 		f.add("%s", path)
 	}
@@ -88,7 +89,7 @@ func (f *detailLines) addRoute(r *simulate.Result) {
 		if m.Share < 1 {
 			share = " (" + phrase.Share(m.Share) + ")"
 		}
-		f.add("%s -> %s%s", joinNonEmpty(": ", m.Name, m.Match), m.Action, share)
+		f.add("%s -> %s%s", layout.JoinNonEmpty(": ", m.Name, m.Match), m.Action, share)
 	}
 }
 
@@ -98,11 +99,11 @@ func (f *detailLines) addDecisions(r *simulate.Result) {
 		f.add("%s cluster %s", r.Cluster.Type, r.Cluster.Name)
 	}
 	for _, c := range r.Clusters {
-		f.add("cluster %s: %s", c.Name, joinNonEmpty(", ", phrase.Share(c.Share), c.Policy, c.Why))
+		f.add("cluster %s: %s", c.Name, layout.JoinNonEmpty(", ", phrase.Share(c.Share), c.Policy, c.Why))
 	}
 	for _, d := range r.Drops {
 		f.add("drop %s: %s of all requests (configured %s)%s",
-			joinNonEmpty(" ", d.Category, labelled("in", d.Cluster)), phrase.Share(d.Share), phrase.Share(d.Configured), rate(d.Rate, r.RPS))
+			layout.JoinNonEmpty(" ", d.Category, layout.Labelled("in", d.Cluster)), phrase.Share(d.Share), phrase.Share(d.Configured), rate(d.Rate, r.RPS))
 	}
 	for _, line := range priorityLines(r.Priorities) {
 		f.add("%s", line)
@@ -118,8 +119,8 @@ func (f *detailLines) addOutcome(r *simulate.Result, verbose bool) {
 	for _, d := range detections(r) {
 		isPartial := d.Detected > 0 && d.Detected < d.Unreachable
 		if isPartial || verbose {
-			text := fmt.Sprintf("%d of %s detected%s", d.Detected, escape.Count(d.Unreachable, "unreachable endpoint"), labelled(" by", d.By))
-			f.add("%s", joinNonEmpty(": ", labelled("cluster", d.Cluster), text))
+			text := fmt.Sprintf("%d of %s detected%s", d.Detected, escape.Count(d.Unreachable, "unreachable endpoint"), layout.Labelled(" by", d.By))
+			f.add("%s", layout.JoinNonEmpty(": ", layout.Labelled("cluster", d.Cluster), text))
 		}
 	}
 }
@@ -134,7 +135,7 @@ func (f *detailLines) addFleet(a *answer) {
 		crossing := claim{kind: crossZones, share: a.Fleet.CrossZone}
 		text := phrase.Share(crossing.share) + " of all requests" + rate(crossing.share*a.RPS, a.RPS)
 		if a.before != nil && a.before.Fleet != nil {
-			text = joinNonEmpty(" ", text, a.was(crossing, a.before.Fleet.CrossZone))
+			text = layout.JoinNonEmpty(" ", text, a.was(crossing, a.before.Fleet.CrossZone))
 		}
 		f.add("cross-zone: %s", text)
 	}
@@ -172,7 +173,7 @@ func priorityLines(priorities []simulate.Priority) []string {
 		if end > i {
 			name = fmt.Sprintf("priorities %d to %d: ", p.Priority, priorities[end].Priority)
 		}
-		lines = append(lines, joinNonEmpty(" ", p.Cluster, name+line))
+		lines = append(lines, layout.JoinNonEmpty(" ", p.Cluster, name+line))
 		i = end
 	}
 	return lines

@@ -7,21 +7,22 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // facts returns the labelled lines from "what if" to "limit". stated, which may be nil, is a refusal that is not repeated.
-func (s subject) facts(stated *objection) (list facts) {
+func (s subject) facts(stated *objection) (list layout.Facts) {
 	lead := s.leader()
 	_, versus := s.contrast()
 
-	list.add("what if", lead.question.WhatIfs...)
-	list.add("versus", versus...)
-	list.add("failing", s.failing()...)
-	list.add("because", strings.Join(s.reasons(stated), "; "))
-	list.add("shown", strings.Join(s.assumptions(stated), "; "))
-	list.add("busiest", s.busiest()...)
-	list.add("limit", s.limits()...)
+	list.Add("what if", lead.question.WhatIfs...)
+	list.Add("versus", versus...)
+	list.Add("failing", s.failing()...)
+	list.Add("because", strings.Join(s.reasons(stated), "; "))
+	list.Add("shown", strings.Join(s.assumptions(stated), "; "))
+	list.Add("busiest", s.busiest()...)
+	list.Add("limit", s.limits()...)
 	return list
 }
 
@@ -108,7 +109,7 @@ func (a *answer) unstatedLosses(stated claim) (items []string) {
 	add := func(lost []claim, when string) {
 		for _, c := range lost {
 			if !stated.covers(c) {
-				items = append(items, joinNonEmpty(" ", a.atLeast(c)+phrase.Share(c.share), fates[c.kind].present, when))
+				items = append(items, layout.JoinNonEmpty(" ", a.atLeast(c)+phrase.Share(c.share), fates[c.kind].present, when))
 			}
 		}
 	}
@@ -127,7 +128,7 @@ func (a *answer) unstatedLosses(stated claim) (items []string) {
 		items = append(items, a.atLeast(claim{kind: failUntilDetected})+phrase.Share(share)+" "+detectionPeriod(a.Result))
 	}
 	if c := a.untilMarked(); c.share > 0 {
-		items = append(items, joinNonEmpty(" ", phrase.Share(c.share), labelled("without", c.failure), untilMarkedUnhealthy))
+		items = append(items, layout.JoinNonEmpty(" ", phrase.Share(c.share), layout.Labelled("without", c.failure), untilMarkedUnhealthy))
 	}
 	return items
 }
@@ -233,7 +234,7 @@ func (s subject) busiest() []string {
 		case a.before != nil:
 			ending = a.was(peak, busiestShare(a.before))
 		}
-		return []string{joinNonEmpty(" ", a.figureText(peak), "per endpoint", ending)}
+		return []string{layout.JoinNonEmpty(" ", a.figureText(peak), "per endpoint", ending)}
 	})
 }
 

@@ -10,13 +10,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // headline is the first line of a report or of one of its parts, and the facts below it.
 type headline struct {
 	name, claim, place string
 	keepsCase          bool // the claim starts with a name
-	facts              facts
+	facts              layout.Facts
 	alert              bool
 }
 
@@ -41,14 +42,14 @@ func (s subject) headline(stated *objection) headline {
 }
 
 // withNameAsFact leaves the first line to the claim. The place gets a fact of its own if it does not fit beside the name.
-func (h headline) withNameAsFact(label string, o Options) headline {
+func (h headline) withNameAsFact(label string, o layout.Options) headline {
 	const labelWidth = len("  cluster  ")
-	var first facts
-	if both := h.name + " (" + h.place + ")"; labelWidth+textwrap.Width(printable(both)) <= cmp.Or(o.Width, screenWidth) {
-		first.add(label, both)
+	var first layout.Facts
+	if both := h.name + " (" + h.place + ")"; labelWidth+textwrap.Width(layout.Printable(both)) <= cmp.Or(o.Width, screenWidth) {
+		first.Add(label, both)
 	} else {
-		first.add(label, h.name)
-		first.add("source", h.place)
+		first.Add(label, h.name)
+		first.Add("source", h.place)
 	}
 
 	if !h.keepsCase {
@@ -57,20 +58,20 @@ func (h headline) withNameAsFact(label string, o Options) headline {
 	return headline{claim: h.claim, facts: append(first, h.facts...), alert: h.alert}
 }
 
-func (h headline) text() string { return joinNonEmpty(": ", h.name, h.claim) }
+func (h headline) text() string { return layout.JoinNonEmpty(": ", h.name, h.claim) }
 
-func (h headline) paragraph() paragraph {
-	first := strong(h.text())
+func (h headline) paragraph() layout.Paragraph {
+	first := layout.Strong(h.text())
 	if h.alert {
-		first.style |= red
+		first.Style |= layout.Red
 	}
-	return paragraph{text: spans{first, placeSpan(h.place)}, hang: 2, wrap: wrapOnTerminal, keepLast: h.place != ""}
+	return layout.Paragraph{Text: layout.Spans{first, layout.PlaceSpan(h.place)}, Hang: 2, Wrap: layout.WrapOnTerminal, KeepLast: h.place != ""}
 }
 
-func (h headline) blocks() blocks { return blocks{gap{}, h.paragraph(), h.facts} }
+func (h headline) blocks() layout.Blocks { return layout.Blocks{layout.Gap{}, h.paragraph(), h.facts} }
 
 func (h headline) html() htmlreport.Lead {
-	return htmlreport.Lead{Text: h.text(), Place: h.place, Facts: h.facts.html(), Alert: h.alert}
+	return htmlreport.Lead{Text: h.text(), Place: h.place, Facts: h.facts.HTML(), Alert: h.alert}
 }
 
 // nameWithMatch adds the requests that a route matches after a what-if, because its name may be no more than a position.

@@ -11,15 +11,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // A page has sections with about maxPageRows table rows in all, which is 5 MB. A diagram counts as diagramRows.
 const maxPageRows, diagramRows = 15_000, 30
 
-func simulationHTML(w io.Writer, s *Simulation, o Options) error {
+func simulationHTML(w io.Writer, s *Simulation, o layout.Options) error {
 	v := s.screen(o)
-	changed, unchanged := partition(v.all, subject.isAffected)
+	changed, unchanged := layout.Partition(v.all, subject.isAffected)
 	answers := slices.Concat(append(changed, unchanged...)...)
 	own, shared := notesOnce(notedAnswers(answers, o), o.ShowAll)
 	for i, a := range answers {
@@ -73,7 +74,7 @@ func heightInRows(section *htmlreport.Section) int {
 func (a *answer) section() htmlreport.Section {
 	r := a.Result
 	s := htmlreport.Section{
-		Title: a.name(), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, filePlace(r)),
+		Title: a.name(), Subtitle: layout.JoinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, filePlace(r)),
 		Status: a.statusCell(), Lead: subject{a}.headline(nil).html(), Assumptions: a.notes.Format(nil),
 	}
 	table := newShareTable(subject{a})
@@ -89,8 +90,8 @@ func (a *answer) section() htmlreport.Section {
 		}
 	}
 	s.Frames = append(s.Frames, a.frame(table.main())) // the last one is shown first
-	addToHTML(&s, a.detailBlocks("", true), failureGrid(inHTML, r), fleetBlocks(inHTML, r.Fleet, "", Options{}))
-	addToHTML(&s, table.endpointGrid(), traceBlocks(inHTML, r, a.before, ""))
+	layout.AddToHTML(&s, a.detailBlocks("", true), failureGrid(layout.InHTML, r), fleetBlocks(layout.InHTML, r.Fleet, "", layout.Options{}))
+	layout.AddToHTML(&s, table.endpointGrid(), traceBlocks(layout.InHTML, r, a.before, ""))
 	return s
 }
 
@@ -110,7 +111,7 @@ func (a *answer) frame(c column) htmlreport.Frame {
 }
 
 func shareFigure(label string, share float64, detail string) htmlreport.Figure {
-	return htmlreport.Figure{Label: label, Cell: shareCell(share).html(), Detail: detail}
+	return htmlreport.Figure{Label: label, Cell: layout.ShareCell(share).HTML(), Detail: detail}
 }
 
 // lossFigure is a share that should be zero.
@@ -146,51 +147,55 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 }
 
 // endpointGrid lists every endpoint of the main column, in a form that can be sorted.
-func (t shareTable) endpointGrid() grid {
+func (t shareTable) endpointGrid() layout.Grid {
 	type endpoint = *simulate.Endpoint
 	r := t.main().result
-	g := grid{title: "Endpoints"}
+	g := layout.Grid{Title: "Endpoints"}
 	if r.Unit == simulate.UnitConnections {
-		g.title = connectionsTitle
+		g.Title = connectionsTitle
 	}
 
-	column := columnsOf(&g, r.Endpoints)
-	column("endpoint", func(e endpoint) gridCell { return textCell(e.Address) })
+	column := layout.ColumnsOf(&g, r.Endpoints)
+	column("endpoint", func(e endpoint) layout.Cell { return layout.TextCell(e.Address) })
 	if len(r.Clusters) > 0 {
-		column("cluster", func(e endpoint) gridCell { return textCell(e.Cluster) })
+		column("cluster", func(e endpoint) layout.Cell { return layout.TextCell(e.Cluster) })
 	}
 	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Priority > 0 }) {
-		column("priority", func(e endpoint) gridCell { return countCell(int(e.Priority)) })
+		column("priority", func(e endpoint) layout.Cell { return layout.CountCell(int(e.Priority)) })
 	}
 	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Locality != simulate.LocalityID{} }) {
-		column("locality", func(e endpoint) gridCell { return textCell(localityLabel(e.Locality)) })
+		column("locality", func(e endpoint) layout.Cell { return layout.TextCell(localityLabel(e.Locality)) })
 	}
-	column("health", func(e endpoint) gridCell { return textCell(e.Health).alertIf(isDead(e)) })
-	column("weight", func(e endpoint) gridCell { return numberCell(fmt.Sprint(e.Weight), float64(e.Weight)) })
+	column("health", func(e endpoint) layout.Cell { return layout.TextCell(e.Health).AlertIf(isDead(e)) })
+	column("weight", func(e endpoint) layout.Cell { return layout.NumberCell(fmt.Sprint(e.Weight), float64(e.Weight)) })
 
 	for _, c := range t {
 		if hasShares(c.result) {
-			column(c.title, func(e endpoint) gridCell { return shareCell(c.shareOf(e)) })
+			column(c.title, func(e endpoint) layout.Cell { return layout.ShareCell(c.shareOf(e)) })
 		}
 	}
 	if t.showsChange() {
-		column("change", func(e endpoint) gridCell { return changeCell(visibleChange(t[0].shareOf(e), e.Share)) })
+		column("change", func(e endpoint) layout.Cell { return layout.ChangeCell(visibleChange(t[0].shareOf(e), e.Share)) })
 	}
 
 	if busyshare.Visible(r) {
-		column(busyTitle, func(e endpoint) gridCell { return shareCell(e.ShareUnderLoad()) })
+		column(busyTitle, func(e endpoint) layout.Cell { return layout.ShareCell(e.ShareUnderLoad()) })
 	}
 	if hasRetries(r) {
-		column(attemptsTitle, func(e endpoint) gridCell { return numberCell(phrase.PercentColumn(e.Attempts), e.Attempts) })
+		column(attemptsTitle, func(e endpoint) layout.Cell { return layout.NumberCell(phrase.PercentColumn(e.Attempts), e.Attempts) })
 	}
 	if r.RPS > 0 {
-		column(rateTitle(r), func(e endpoint) gridCell { return numberCell(rateRange(e.Share, e.ShareUnderLoad(), r.RPS), e.Rate) })
+		column(rateTitle(r), func(e endpoint) layout.Cell {
+			return layout.NumberCell(rateRange(e.Share, e.ShareUnderLoad(), r.RPS), e.Rate)
+		})
 	}
 	if r.Sample != nil {
-		column("sampled", func(e endpoint) gridCell { return shareCell(cmp.Or(e.Sampled, &simulate.Sampled{}).SampledShare) })
+		column("sampled", func(e endpoint) layout.Cell {
+			return layout.ShareCell(cmp.Or(e.Sampled, &simulate.Sampled{}).SampledShare)
+		})
 	}
 
-	column("why", func(e endpoint) gridCell { return textCell(e.Why) })
+	column("why", func(e endpoint) layout.Cell { return layout.TextCell(e.Why) })
 	return g
 }
 

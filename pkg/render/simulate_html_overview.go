@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -91,7 +92,7 @@ func routeMatch(r *simulate.Result) string {
 	for _, m := range cmp.Or(r.Route, &simulate.Route{}).Matches {
 		matches = append(matches, m.Match)
 	}
-	return joinNonEmpty("; ", matches...)
+	return layout.JoinNonEmpty("; ", matches...)
 }
 
 func (g *resultGroup) section() htmlreport.Section {
@@ -121,25 +122,25 @@ func overview(groups []*resultGroup) *htmlreport.Table {
 			links = append(links, g.id)
 		}
 	}
-	g := overviewGrid(inHTML, rows)
-	g.title = "Overview, worst first"
-	table := g.html()
+	g := overviewGrid(layout.InHTML, rows)
+	g.Title = "Overview, worst first"
+	table := g.HTML()
 	for i, link := range links {
 		table.Rows[i][0].Link = link
 	}
 	return &table
 }
 
-func hostsCell(r *simulate.Result) gridCell {
+func hostsCell(r *simulate.Result) layout.Cell {
 	if !hasShares(r) {
-		return numberCell("-", 0)
+		return layout.NumberCell("-", 0)
 	}
-	return countCell(len(r.Endpoints))
+	return layout.CountCell(len(r.Endpoints))
 }
 
-func healthyCell(r *simulate.Result) gridCell {
+func healthyCell(r *simulate.Result) layout.Cell {
 	if !hasShares(r) {
-		return numberCell("-", 0)
+		return layout.NumberCell("-", 0)
 	}
 	healthy := 0
 	for i := range r.Endpoints {
@@ -151,5 +152,5 @@ func healthyCell(r *simulate.Result) gridCell {
 	if lacksHealth(r) {
 		text = fmt.Sprintf("? of %d", len(r.Endpoints))
 	}
-	return numberCell(text, float64(healthy)/float64(max(len(r.Endpoints), 1)))
+	return layout.NumberCell(text, float64(healthy)/float64(max(len(r.Endpoints), 1)))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -17,14 +18,14 @@ type jsonSimulation struct {
 }
 
 // simulationJSON writes the document described in docs/reference/json.md.
-func simulationJSON(w io.Writer, s *Simulation, o Options) error {
-	return writeJSON(w, jsonSimulation{formatVersion, o.gaps(), s.Results, s.Before, withUnread(s.Notes, o)})
+func simulationJSON(w io.Writer, s *Simulation, o layout.Options) error {
+	return writeJSON(w, jsonSimulation{formatVersion, o.Gaps(), s.Results, s.Before, withUnread(s.Notes, o)})
 }
 
 // withUnread adds the unread inputs to the notes, for the programs that look for them there.
-func withUnread(notes []string, o Options) []string {
+func withUnread(notes []string, o layout.Options) []string {
 	notes = slices.Clip(notes)
-	for _, g := range o.gaps() {
+	for _, g := range o.Gaps() {
 		if g.Kind == outcome.Unread {
 			notes = append(notes, "not read: "+g.Message)
 		}
@@ -33,6 +34,6 @@ func withUnread(notes []string, o Options) []string {
 }
 
 // simulationYAML is the same document in YAML.
-func simulationYAML(w io.Writer, s *Simulation, o Options) error {
+func simulationYAML(w io.Writer, s *Simulation, o layout.Options) error {
 	return writeYAML(w, func(w io.Writer) error { return simulationJSON(w, s, o) })
 }

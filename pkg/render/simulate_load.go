@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -76,7 +77,7 @@ func describeHottest(r *simulate.Result, h *simulate.HostLoad) string {
 			busiest = e
 		}
 	}
-	return joinNonEmpty(", ", h.Address, phrase.Share(h.Share), meansOf(r).compared(busiest))
+	return layout.JoinNonEmpty(", ", h.Address, phrase.Share(h.Share), meansOf(r).compared(busiest))
 }
 
 // extremes names the hosts with the largest and the smallest share, among those that get requests. It is empty if their
@@ -99,13 +100,13 @@ func extremes(r *simulate.Result) string {
 	if most == nil || most.Share-least.Share < roundingError {
 		return ""
 	}
-	largest := joinNonEmpty(", ", most.Address, phrase.Share(most.Share), meansOf(r).compared(most))
+	largest := layout.JoinNonEmpty(", ", most.Address, phrase.Share(most.Share), meansOf(r).compared(most))
 	return fmt.Sprintf("largest share: %s; smallest: %s, %s", largest, least.Address, phrase.Share(least.Share))
 }
 
 // servingEndpoints returns the endpoints that get requests.
 func servingEndpoints(r *simulate.Result) []*simulate.Endpoint {
-	serving, _ := partition(pointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Share > 0 })
+	serving, _ := layout.Partition(layout.PointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Share > 0 })
 	return serving
 }
 
@@ -117,11 +118,11 @@ func lacksHealth(r *simulate.Result) bool {
 
 // unhealthyCounts counts the hosts that are not healthy by their status.
 func unhealthyCounts(r *simulate.Result) string {
-	others, _ := partition(pointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Health != "HEALTHY" && e.Health != "UNKNOWN" })
-	counts := grouping.Map(groupBy(others, func(e *simulate.Endpoint) string { return e.Health }), func(same []*simulate.Endpoint) string {
+	others, _ := layout.Partition(layout.PointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Health != "HEALTHY" && e.Health != "UNKNOWN" })
+	counts := grouping.Map(layout.GroupBy(others, func(e *simulate.Endpoint) string { return e.Health }), func(same []*simulate.Endpoint) string {
 		return fmt.Sprintf("%d %s", len(same), same[0].Health)
 	})
-	return labelled("not healthy:", joinNonEmpty(", ", counts...))
+	return layout.Labelled("not healthy:", layout.JoinNonEmpty(", ", counts...))
 }
 
 // busyTitle heads the column of the shares under load.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -136,7 +137,7 @@ func lossesAfter(f *simulate.Failure) (lost []claim) {
 			lost = append(lost, claim{kind: kind, share: share, failure: f.Name})
 		}
 	}
-	return worstFirst(lost, func(c claim) float64 { return c.share })
+	return layout.WorstFirst(lost, func(c claim) float64 { return c.share })
 }
 
 // lossesOfClaim returns all losses in the state that the claim describes.

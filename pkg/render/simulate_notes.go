@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -34,7 +35,7 @@ var withoutListedHosts = objection{kind: sharesDoNotApply, statement: "no endpoi
 var caveatCodes = []string{"locality-weights-unknown", "fails-none", "dns-order"}
 
 // placeNotes makes each note of the result a fact, keeps it as a note, or leaves it out.
-func (a *answer) placeNotes(o Options) {
+func (a *answer) placeNotes(o layout.Options) {
 	for _, n := range inReportWords(a.AdvisedNotes()) {
 		isCovered := a.refusal != nil && a.refusal.covers(n)
 		if isCovered || a.takeAsFact(n) {
@@ -136,9 +137,9 @@ func panicReason(r *simulate.Result) string {
 	}
 
 	p := &r.Priorities[i]
-	where := labelled("cluster", p.Cluster)
+	where := layout.Labelled("cluster", p.Cluster)
 	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Cluster == p.Cluster && other.Priority != p.Priority }) {
-		where = joinNonEmpty(" of ", priorityName(p.Priority), where)
+		where = layout.JoinNonEmpty(" of ", priorityName(p.Priority), where)
 	}
 	effect, state := "ignores health", "healthy"
 	if p.Share == 0 {
@@ -147,7 +148,7 @@ func panicReason(r *simulate.Result) string {
 	if p.Degraded > 0 {
 		state = "healthy or degraded"
 	}
-	return fmt.Sprintf("Envoy panics and %s with %d of %s %s%s", effect, p.Healthy+p.Degraded, escape.Count(p.Hosts, "endpoint"), state, labelled(" in", where))
+	return fmt.Sprintf("Envoy panics and %s with %d of %s %s%s", effect, p.Healthy+p.Degraded, escape.Count(p.Hosts, "endpoint"), state, layout.Labelled(" in", where))
 }
 
 const panicIgnoresHealth = "Envoy panics and ignores health"
@@ -174,13 +175,13 @@ func undetectedReasons(r *simulate.Result) (reasons []string) {
 	for _, d := range detections(r) {
 		isUsed := func(e simulate.Endpoint) bool { return e.Cluster == d.Cluster && e.Unreachable && e.Attempts > 0 }
 		if d.Why != "" && slices.ContainsFunc(r.Endpoints, isUsed) {
-			reasons = append(reasons, joinNonEmpty(": ", labelled("cluster", d.Cluster), reportWords.Replace(d.Why)))
+			reasons = append(reasons, layout.JoinNonEmpty(": ", layout.Labelled("cluster", d.Cluster), reportWords.Replace(d.Why)))
 		}
 	}
 	return reasons
 }
 
-func notedAnswers(answers []*answer, o Options) []noted {
+func notedAnswers(answers []*answer, o layout.Options) []noted {
 	parts := grouping.Map(answers, func(a *answer) noted {
 		notes := grouping.Map(a.notes, func(n diag.Note) partNote {
 			own := partNote{Note: n, subject: n.Subject, ofCluster: a.IsAboutCluster(n)}
@@ -196,7 +197,7 @@ func notedAnswers(answers []*answer, o Options) []noted {
 }
 
 // withNotesOnce returns a copy of the sweeps for people, and the notes that several share.
-func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
+func (s *Sweeps) withNotesOnce(o layout.Options) (*Sweeps, []string) {
 	parts := make([]noted, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
 		_, notes := splitSweepNotes(sweep)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // rowKind is equal for the rows of an overview of which one can stand for the others.
@@ -19,21 +20,21 @@ func (a *answer) rowKind() rowKind {
 
 // overviewTable has one row for each answer.
 type overviewTable struct {
-	grid
+	layout.Grid
 	answers []*answer
 }
 
-func (t *overviewTable) add(title string, cell func(*answer) gridCell) {
-	t.header = append(t.header, title)
+func (t *overviewTable) add(title string, cell func(*answer) layout.Cell) {
+	t.Header = append(t.Header, title)
 	for i, a := range t.answers {
-		t.rows[i] = append(t.rows[i], cell(a))
+		t.Rows[i] = append(t.Rows[i], cell(a))
 	}
 }
 
 // addText adds a column if its texts differ, or in any case.
 func (t *overviewTable) addText(title string, always bool, text func(*answer) string) {
-	if always || len(groupBy(t.answers, text)) > 1 {
-		t.add(title, func(a *answer) gridCell { return textCell(text(a)) })
+	if always || len(layout.GroupBy(t.answers, text)) > 1 {
+		t.add(title, func(a *answer) layout.Cell { return layout.TextCell(text(a)) })
 	}
 }
 
@@ -41,15 +42,15 @@ func (t *overviewTable) has(test func(*answer) bool) bool {
 	return slices.ContainsFunc(t.answers, test)
 }
 
-func overviewGrid(m medium, answers []*answer) grid {
+func overviewGrid(m layout.Medium, answers []*answer) layout.Grid {
 	t := overviewTable{answers: answers}
-	t.rows = make([][]gridCell, len(answers))
-	t.overflow = fewerColumns
-	t.spare = []string{"healthy", "endpoints", "policy", "destination"}
+	t.Rows = make([][]layout.Cell, len(answers))
+	t.Overflow = layout.FewerColumns
+	t.Spare = []string{"healthy", "endpoints", "policy", "destination"}
 
 	t.addText(subject(answers).noun(), true, (*answer).name)
-	for _, namesakes := range groupBy(answers, (*answer).name) {
-		if len(groupBy(namesakes, func(a *answer) string { return a.File })) > 1 {
+	for _, namesakes := range layout.GroupBy(answers, (*answer).name) {
+		if len(layout.GroupBy(namesakes, func(a *answer) string { return a.File })) > 1 {
 			t.addText("file", true, func(a *answer) string { return a.File })
 			break
 		}
@@ -57,7 +58,7 @@ func overviewGrid(m medium, answers []*answer) grid {
 	t.addText("client", false, func(a *answer) string { return clientTitle(a.Client) })
 
 	if answers[0].Route != nil {
-		t.addText("match", m == inHTML, func(a *answer) string { return routeMatch(a.Result) })
+		t.addText("match", m == layout.InHTML, func(a *answer) string { return routeMatch(a.Result) })
 		t.addText("destination", true, func(a *answer) string { return destination(a.Result) })
 	} else {
 		t.addClusterColumns(m)
@@ -65,34 +66,34 @@ func overviewGrid(m medium, answers []*answer) grid {
 	t.addLoadColumns()
 
 	if t.has(func(a *answer) bool { return a.status() != "" }) {
-		t.add("status", func(a *answer) gridCell { return textCell(a.status()).alertIf(a.hasProblem()) })
+		t.add("status", func(a *answer) layout.Cell { return layout.TextCell(a.status()).AlertIf(a.hasProblem()) })
 	}
-	return t.grid
+	return t.Grid
 }
 
-func (t *overviewTable) addClusterColumns(m medium) {
-	if m == inHTML || subject(t.answers).isSplit() {
-		t.addText("policy", m == inHTML, func(a *answer) string { return a.Policy })
+func (t *overviewTable) addClusterColumns(m layout.Medium) {
+	if m == layout.InHTML || subject(t.answers).isSplit() {
+		t.addText("policy", m == layout.InHTML, func(a *answer) string { return a.Policy })
 	}
 
 	switch {
 	case t.has(func(a *answer) bool { return len(a.Endpoints) > 0 && !lacksHealth(a.Result) }):
-		t.add("healthy", func(a *answer) gridCell { return healthyCell(a.Result) })
+		t.add("healthy", func(a *answer) layout.Cell { return healthyCell(a.Result) })
 	case t.has(func(a *answer) bool { return hasShares(a.Result) }):
-		t.add("endpoints", func(a *answer) gridCell { return hostsCell(a.Result) })
+		t.add("endpoints", func(a *answer) layout.Cell { return hostsCell(a.Result) })
 	}
 }
 
 // addLoadColumns adds the traffic between zones, and the load of the busiest endpoint.
 func (t *overviewTable) addLoadColumns() {
 	if t.has(func(a *answer) bool { return a.Fleet != nil && a.claim.kind != crossZones }) {
-		t.add("cross-zone", func(a *answer) gridCell { return shareCell(a.measure(claim{kind: crossZones})) })
+		t.add("cross-zone", func(a *answer) layout.Cell { return layout.ShareCell(a.measure(claim{kind: crossZones})) })
 	}
 
 	addLoad := func(title string, share func(*answer) float64) {
-		t.add(title, func(a *answer) gridCell {
+		t.add(title, func(a *answer) layout.Cell {
 			if len(a.Endpoints) == 0 {
-				return numberCell("-", 0)
+				return layout.NumberCell("-", 0)
 			}
 			return loadCell(share(a), a.RPS)
 		})
@@ -110,13 +111,13 @@ func (t *overviewTable) addLoadColumns() {
 
 // overviewBlocks gives the first of the ranked subjects one row for each client, and lists their refusals. stated, which may be
 // nil, is not repeated.
-func overviewBlocks(m medium, subjects []subject, stated *objection) blocks {
+func overviewBlocks(m layout.Medium, subjects []subject, stated *objection) layout.Blocks {
 	rows := slices.Concat(subjects...)
 	limit := overviewRows
 	if withShares := len(rows.withShares()); len(rows)-withShares > limit { // the other rows say nothing but that
-		limit = min(limit, fewItems+withShares)
+		limit = min(limit, layout.FewItems+withShares)
 	}
-	shown, rest := shortlist(rows, limit, (*answer).rowKind)
+	shown, rest := layout.Shortlist(rows, limit, (*answer).rowKind)
 	if len(shown) > overviewRows {
 		shown, rest = shown[:overviewRows], append(rest, shown[overviewRows:]...)
 	}
@@ -124,14 +125,14 @@ func overviewBlocks(m medium, subjects []subject, stated *objection) blocks {
 	table := overviewGrid(m, shown)
 	if len(rest) > 0 || rows.isSplit() {
 		noun, flag := unitOfAnswers(rows)
-		troubled, _ := partition(rest, (*answer).hasProblem)
-		table.footer = overviewFooter(len(rest), len(troubled), noun, flag)
+		troubled, _ := layout.Partition(rest, (*answer).hasProblem)
+		table.Footer = overviewFooter(len(rest), len(troubled), noun, flag)
 	}
-	return append(blocks{gap{}, table, gap{}}, refusalBlocks(rows, stated)...)
+	return append(layout.Blocks{layout.Gap{}, table, layout.Gap{}}, refusalBlocks(rows, stated)...)
 }
 
 // refusalBlocks lists the refusals of some answers, except stated, which may be nil.
-func refusalBlocks(rows []*answer, stated *objection) (page blocks) {
+func refusalBlocks(rows []*answer, stated *objection) (page layout.Blocks) {
 	var refusals []remark
 	for _, a := range rows {
 		if f := a.refusal; f != nil && !f.is(stated) && !f.readsLike(stated) {
@@ -140,7 +141,7 @@ func refusalBlocks(rows []*answer, stated *objection) (page blocks) {
 	}
 
 	for _, text := range foldRemarks(refusals) {
-		page.add(paragraph{text: plain(text), hang: 2, wrap: wrapOnTerminal, problem: true})
+		page.Add(layout.Paragraph{Text: layout.Plain(text), Hang: 2, Wrap: layout.WrapOnTerminal, Problem: true})
 	}
 	return page
 }

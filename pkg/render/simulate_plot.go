@@ -9,6 +9,7 @@ import (
 	"github.com/go-analyze/charts/chartdraw"
 	"github.com/go-analyze/charts/chartdraw/drawing"
 
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -140,9 +141,9 @@ func colorOf(name string, i int) drawing.Color {
 }
 
 func (p panel) draw(s *simulate.Sweep) {
-	title := fmt.Sprintf("%s (%s): requests while %s fails", printable(s.Name), s.Client, printable(s.Selector))
+	title := fmt.Sprintf("%s (%s): requests while %s fails", layout.Printable(s.Name), s.Client, layout.Printable(s.Selector))
 	if len(s.WhatIfs) > 0 {
-		title += "; " + printable(whatIfLine(s.WhatIfs))
+		title += "; " + layout.Printable(whatIfLine(s.WhatIfs))
 	}
 	p.fitted(title, plotLeft, 32, 15)
 	for _, r := range shadedRanges(s) {

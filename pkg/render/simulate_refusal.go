@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -24,7 +25,7 @@ type objection struct {
 }
 
 // refusalOf returns nil if the client accepts the configuration of a result.
-func refusalOf(r *simulate.Result, context scenario.ResultContext, o Options) *objection {
+func refusalOf(r *simulate.Result, context scenario.ResultContext, o layout.Options) *objection {
 	switch {
 	case r.Verdict == string(diag.NotApplicable):
 		statement := verdictSentence(r.Client, r.Verdict, "this configuration", "")
@@ -41,7 +42,7 @@ func refusalOf(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	return nil
 }
 
-func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *objection {
+func rejection(r *simulate.Result, context scenario.ResultContext, o layout.Options) *objection {
 	object := "this assignment"
 	if r.Route != nil || len(r.Clusters) > 0 || context.InBootstrap {
 		object = "this configuration"
@@ -66,7 +67,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	case substitute == nil:
 		way = wayToShares(r, "--force")
 	case !hasShares(substitute.Result):
-		next := joinNonEmpty(" ", causeText(substitute.Result), affixes{before: "(", after: ")"}.around(obstacle.Place(substitute.Result.Cause)))
+		next := layout.JoinNonEmpty(" ", causeText(substitute.Result), layout.Affixes{Before: "(", After: ")"}.Around(obstacle.Place(substitute.Result.Cause)))
 		f.reasons = append(f.reasons, "there is another error: "+next)
 		way = wayToShares(substitute.Result, "--as-documented --force")
 	case substitute.AsDocumented:
@@ -75,7 +76,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 		f.premise = "with a name"
 	}
 
-	if text := joinNonEmpty("; ", afterRejection(r, context), grpcDiffers, way); text != "" {
+	if text := layout.JoinNonEmpty("; ", afterRejection(r, context), grpcDiffers, way); text != "" {
 		f.notes.Add(diag.Note{Code: "after-rejection", Text: text})
 	}
 	return f
@@ -156,7 +157,7 @@ func (f *objection) is(other *objection) bool {
 
 // String returns the refusal with its place.
 func (f *objection) String() string {
-	return oneLine(joinNonEmpty(": ", f.statement, f.reasons[0])) + affixes{before: " (", after: ")"}.around(obstacle.Place(f.cause))
+	return layout.OneLine(layout.JoinNonEmpty(": ", f.statement, f.reasons[0])) + layout.Affixes{Before: " (", After: ")"}.Around(obstacle.Place(f.cause))
 }
 
 // readsLike reports whether another refusal, which may be nil, has the same words and place.

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // screenWidth is assumed where a simulation's layout must not depend on the terminal, or there is none.
@@ -18,7 +19,7 @@ const screenWidth = 100
 // screen decides what a report on a simulation begins with, and which subjects it shows in what form. All formats for people
 // share it.
 type screen struct {
-	Options
+	layout.Options
 	all        []subject // worst first
 	shown      []subject // without those that are only counted as unchanged
 	isOverview bool      // each of them gets a row instead of a section
@@ -27,7 +28,7 @@ type screen struct {
 	stated  *objection // the refusal in the preface; may be nil
 }
 
-func (s *Simulation) screen(o Options) *screen {
+func (s *Simulation) screen(o layout.Options) *screen {
 	v := &screen{Options: o, all: rankedWorstFirst(subjectsOf(s.answers(o)))}
 	if len(v.all) == 0 {
 		v.preface = &headline{claim: "Nothing was simulated"}
@@ -35,7 +36,7 @@ func (s *Simulation) screen(o Options) *screen {
 	}
 
 	v.shown = v.all
-	if !o.showsEverything() {
+	if !o.ShowsEverything() {
 		v.shown = affected(v.all)
 	}
 	v.preface, v.stated = commonRejection(v.all, s.Context.RejectedAt)
@@ -45,7 +46,7 @@ func (s *Simulation) screen(o Options) *screen {
 
 // affected returns the subjects that must be shown. If there are none, one stands for all, so that its notes can say why.
 func affected(all []subject) []subject {
-	if shown, _ := partition(all, subject.isAffected); len(shown) > 0 {
+	if shown, _ := layout.Partition(all, subject.isAffected); len(shown) > 0 {
 		return shown
 	}
 	return []subject{all[max(slices.IndexFunc(all, subject.isSelected), 0)]}
@@ -59,34 +60,34 @@ func commonRejection(all []subject, rejectedAt string) (*headline, *objection) {
 			return nil, nil
 		}
 		h := &headline{claim: "Envoy rejects the configuration", place: rejectedAt, alert: true}
-		h.facts.add("shown", "without that error")
+		h.facts.Add("shown", "without that error")
 		return h, nil
 	}
 
-	sharing, _ := partition(all, func(s subject) bool { return f.is(s.leader().refusal) })
+	sharing, _ := layout.Partition(all, func(s subject) bool { return f.is(s.leader().refusal) })
 	if len(sharing) < 2 {
 		return nil, nil
 	}
 	name := fmt.Sprintf("%d of %s", len(sharing), escape.Count(len(all), all[0].noun()))
 	h := &headline{name: name, claim: f.statement, place: obstacle.Place(f.cause), alert: true}
-	h.facts.add("because", strings.Join(f.reasons, "; "))
+	h.facts.Add("because", strings.Join(f.reasons, "; "))
 	return h, f
 }
 
 func (v *screen) needsOverview() bool {
-	if len(v.shown) == 1 || v.showsEverything() || slices.ContainsFunc(v.shown, subject.asksForDetails) {
+	if len(v.shown) == 1 || v.ShowsEverything() || slices.ContainsFunc(v.shown, subject.asksForDetails) {
 		return false
 	}
 
 	const shortestSection = 3 // lines
-	if len(v.shown)*shortestSection > screenLines || !slices.ContainsFunc(v.shown, subject.isSplit) {
+	if len(v.shown)*shortestSection > layout.ScreenLines || !slices.ContainsFunc(v.shown, subject.isSplit) {
 		return true
 	}
 
-	t := newTextWriter(io.Discard, Options{Width: screenWidth})
-	body, notes := v.page(inText)
-	t.write(body, closingNotes(inText, notes, nil))
-	return t.height > screenLines
+	t := layout.NewTextWriter(io.Discard, layout.Options{Width: screenWidth})
+	body, notes := v.page(layout.InText)
+	t.Write(body, closingNotes(layout.InText, notes, nil))
+	return t.Height > layout.ScreenLines
 }
 
 // lead returns the first headline of the report.
@@ -116,14 +117,14 @@ func (v *screen) firstHeadline() headline {
 		return h.withNameAsFact(first.noun(), v.Options)
 	}
 	if unchanged := len(v.all) - len(v.shown); unchanged > 0 {
-		h.facts.add("others", escape.Count(unchanged, first.noun())+" unchanged")
+		h.facts.Add("others", escape.Count(unchanged, first.noun())+" unchanged")
 	}
 	return h
 }
 
 // describeSpread says how many endpoints get the requests of each subject.
 func describeSpread(all []subject) string {
-	simulated, _ := partition(all, func(s subject) bool { return hasShares(s.leader().Result) })
+	simulated, _ := layout.Partition(all, func(s subject) bool { return hasShares(s.leader().Result) })
 	counts := grouping.Map(slices.Concat(simulated...).withShares(), func(a *answer) int { return len(servingEndpoints(a.Result)) })
 	least, most := slices.Min(counts), slices.Max(counts)
 	endpoints := escape.Count(most, "endpoint")
@@ -142,16 +143,16 @@ func describeSpread(all []subject) string {
 }
 
 // page returns the report in text or Markdown, and the notes that follow it.
-func (v *screen) page(m medium) (body blocks, notes []string) {
+func (v *screen) page(m layout.Medium) (body layout.Blocks, notes []string) {
 	if v.preface != nil {
 		body = v.preface.blocks()
 	}
 	parts := notedAnswers(slices.Concat(v.shown...), v.Options)
 	if v.isOverview {
 		if v.stated == nil || len(v.shown[0].withShares()) > 0 {
-			body.add(v.firstHeadline().blocks()...)
+			body.Add(v.firstHeadline().blocks()...)
 		}
-		body.add(overviewBlocks(m, v.shown, v.shown[0].leader().refusal)...)
+		body.Add(overviewBlocks(m, v.shown, v.shown[0].leader().refusal)...)
 		return body, foldRemarks(slices.Concat(v.caveatsOfRows(), remarksOf(parts)))
 	}
 
@@ -161,13 +162,13 @@ func (v *screen) page(m medium) (body blocks, notes []string) {
 		if i == 0 {
 			h = v.firstHeadline()
 		}
-		body.add(h.blocks())
-		body.add(s.blocks(m, v.Options)...)
+		body.Add(h.blocks())
+		body.Add(s.blocks(m, v.Options)...)
 
 		notes = slices.Concat(own[:len(s)]...).Format(nil)
 		own = own[len(s):]
 		if i < len(v.shown)-1 {
-			body.add(closingNotes(m, notes, nil)...)
+			body.Add(closingNotes(m, notes, nil)...)
 		}
 	}
 	return body, append(notes, shared.Format(nil)...)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -79,7 +80,7 @@ func failedShare(r *simulate.Result) float64 {
 }
 
 func countDead(r *simulate.Result) int {
-	dead, _ := partition(pointersTo(r.Endpoints), isDead)
+	dead, _ := layout.Partition(layout.PointersTo(r.Endpoints), isDead)
 	return len(dead)
 }
 
@@ -114,7 +115,7 @@ func preferredZone(r *simulate.Result, node simulate.LocalityID) string {
 }
 
 func usedClusters(r *simulate.Result) []simulate.ClusterShare {
-	used, _ := partition(r.Clusters, func(c simulate.ClusterShare) bool { return c.Share > 0 })
+	used, _ := layout.Partition(r.Clusters, func(c simulate.ClusterShare) bool { return c.Share > 0 })
 	return used
 }
 

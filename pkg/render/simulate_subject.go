@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -52,7 +53,7 @@ func (s subject) leader() *answer {
 }
 
 func (s subject) withShares() subject {
-	kept, _ := partition(s, func(a *answer) bool { return hasShares(a.Result) })
+	kept, _ := layout.Partition(s, func(a *answer) bool { return hasShares(a.Result) })
 	return kept
 }
 
@@ -66,7 +67,7 @@ func rankedWorstFirst(subjects []subject) []subject {
 	entries := grouping.Map(subjects, func(s subject) entry {
 		lead := s.leader()
 		own := slices.MinFunc(grouping.Map(s, (*answer).clusterRank), rank.compare)
-		return entry{s, own, lead.claimRank(), *healthyCell(lead.Result).value / hotness(lead.Result)}
+		return entry{s, own, lead.claimRank(), *healthyCell(lead.Result).Value / hotness(lead.Result)}
 	})
 
 	slices.SortStableFunc(entries, func(a, b entry) int {
@@ -105,7 +106,7 @@ func (s subject) place() string {
 	if lacksCluster(first.Result) {
 		parts = append(parts, "no --cluster")
 	}
-	return joinNonEmpty(", ", parts...)
+	return layout.JoinNonEmpty(", ", parts...)
 }
 
 func lacksCluster(r *simulate.Result) bool {

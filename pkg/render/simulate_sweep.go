@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -36,14 +37,14 @@ type jsonSweeps struct {
 }
 
 // Write writes the curves in one of SimulationFormats.
-func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
+func (s *Sweeps) Write(w io.Writer, format string, o layout.Options) error {
 	if err := writeGaps(w, format, o); err != nil {
 		return err
 	}
 
 	s = redact.Report(s)
 	asJSON := func(w io.Writer) error {
-		doc := jsonSweeps{formatVersion, o.gaps(), s.Sweeps, s.Rejected, withUnread(s.Notes, o)}
+		doc := jsonSweeps{formatVersion, o.Gaps(), s.Sweeps, s.Rejected, withUnread(s.Notes, o)}
 		if doc.Sweeps == nil {
 			doc.Sweeps = []*simulate.Sweep{}
 		}
@@ -51,7 +52,7 @@ func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
 	}
 	switch format {
 	case "table":
-		return writeText(w, o, s.page(inText, o))
+		return layout.WriteText(w, o, s.page(layout.InText, o))
 	case "json":
 		return asJSON(w)
 	case "yaml":
@@ -59,7 +60,7 @@ func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
 	case "csv":
 		return s.csv(w)
 	case "markdown":
-		return writeMarkdown(w, o, s.page(inMarkdown, o))
+		return layout.WriteMarkdown(w, o, s.page(layout.InMarkdown, o))
 	case "html":
 		return s.html(w, o)
 	}
@@ -89,7 +90,7 @@ func seriesOf(s *simulate.Sweep) []series {
 		}
 	}
 	for i := range s.Priorities {
-		add(printable(levelName(s, i)), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
+		add(layout.Printable(levelName(s, i)), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
 	}
 	add("unavailable", false, func(at *simulate.SweepPoint) float64 { return at.Unavailable })
 	add("dropped", false, func(at *simulate.SweepPoint) float64 { return at.Dropped })
@@ -128,10 +129,10 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 }
 
 // page describes each sweep in turn, with a chart in characters.
-func (s *Sweeps) page(m medium, o Options) (page blocks) {
+func (s *Sweeps) page(m layout.Medium, o layout.Options) (page layout.Blocks) {
 	sweeps, shared := s.headlined(o)
 	for _, sweep := range sweeps {
-		page.add(sweep.blocks(), gap{}, textChart(sweep.Sweep, o.Color), gap{}, sweepBlocks(sweep.Sweep, ""))
+		page.Add(sweep.blocks(), layout.Gap{}, textChart(sweep.Sweep, o.Color), layout.Gap{}, sweepBlocks(sweep.Sweep, ""))
 	}
 
 	unswept, leads := s.unswept(o)
@@ -140,27 +141,27 @@ func (s *Sweeps) page(m medium, o Options) (page blocks) {
 	case leads:
 		page = append(body, page...)
 	case len(s.Rejected) > 0:
-		page.add(body...)
+		page.Add(body...)
 	}
 	return append(page, closingNotes(m, append(shared, texts...), s.Notes))
 }
 
 // sweepBlocks says where panic mode applies, and lists the points under a title, which may be empty.
-func sweepBlocks(s *simulate.Sweep, title string) (page blocks) {
+func sweepBlocks(s *simulate.Sweep, title string) (page layout.Blocks) {
 	for _, r := range panicRanges(s) {
 		failed := phrase.Share(r[0] / 100)
 		if r[1] > r[0] {
 			failed += " to " + phrase.Share(r[1]/100)
 		}
-		page.add(paragraph{text: painted("panic mode with "+failed+" unhealthy: health is ignored", yellow)}, gap{})
+		page.Add(layout.Paragraph{Text: layout.Painted("panic mode with "+failed+" unhealthy: health is ignored", layout.Yellow)}, layout.Gap{})
 	}
 	points := sweepGrid(s)
-	points.title = title
-	return append(page, points, notes{texts: s.Notes, indent: "  ", wrap: wrapAlways})
+	points.Title = title
+	return append(page, points, layout.Notes{Texts: s.Notes, Indent: "  ", Wrap: layout.WrapAlways})
 }
 
 // textChart draws the lines. Without colour each has a character of its own.
-func textChart(s *simulate.Sweep, color bool) verbatim {
+func textChart(s *simulate.Sweep, color bool) layout.Verbatim {
 	lines := seriesOf(s)
 	data := make([][]float64, len(lines))
 	names := make([]string, len(lines))
@@ -187,7 +188,7 @@ func textChart(s *simulate.Sweep, color bool) verbatim {
 			used = append(used, c)
 		}
 		options = append(options, asciigraph.SeriesColors(used...), asciigraph.SeriesLegends(names...))
-		return verbatim(asciigraph.PlotMany(data, options...) + "\n" + axisTitle)
+		return layout.Verbatim(asciigraph.PlotMany(data, options...) + "\n" + axisTitle)
 	}
 	marks := []string{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9"}
 	var sets []asciigraph.CharSet
@@ -204,7 +205,7 @@ func textChart(s *simulate.Sweep, color bool) verbatim {
 		legend = append(legend, mark+" "+name)
 	}
 	options = append(options, asciigraph.SeriesChars(sets...))
-	return verbatim(asciigraph.PlotMany(data, options...) + "\n" + axisTitle + "\n      " + strings.Join(legend, "   "))
+	return layout.Verbatim(asciigraph.PlotMany(data, options...) + "\n" + axisTitle + "\n      " + strings.Join(legend, "   "))
 }
 
 const axisTitle = "      share of all requests as the selected endpoints fail"
@@ -219,29 +220,33 @@ func levelName(s *simulate.Sweep, i int) string {
 }
 
 // sweepGrid has one row per point.
-func sweepGrid(s *simulate.Sweep) grid {
-	g := grid{overflow: fewerColumns}
-	column := columnsOf(&g, s.Points)
-	column("unhealthy", func(p *simulate.SweepPoint) gridCell { return countCell(p.Failed) })
-	column("percent", func(p *simulate.SweepPoint) gridCell {
-		return numberCell(phrase.PercentColumn(p.Percent/100), p.Percent)
+func sweepGrid(s *simulate.Sweep) layout.Grid {
+	g := layout.Grid{Overflow: layout.FewerColumns}
+	column := layout.ColumnsOf(&g, s.Points)
+	column("unhealthy", func(p *simulate.SweepPoint) layout.Cell { return layout.CountCell(p.Failed) })
+	column("percent", func(p *simulate.SweepPoint) layout.Cell {
+		return layout.NumberCell(phrase.PercentColumn(p.Percent/100), p.Percent)
 	})
 	for i := range s.Priorities {
-		column(levelName(s, i), func(p *simulate.SweepPoint) gridCell { return shareCell(p.Shares[i]) })
+		column(levelName(s, i), func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.Shares[i]) })
 	}
-	column("dropped", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Dropped) })
-	column("no endpoint", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Unavailable).alertIf(p.Unavailable > 0) })
+	column("dropped", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.Dropped) })
+	column("no endpoint", func(p *simulate.SweepPoint) layout.Cell {
+		return layout.ShareCell(p.Unavailable).AlertIf(p.Unavailable > 0)
+	})
 	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.LocalReply > 0 }) {
-		column("local reply", func(p *simulate.SweepPoint) gridCell { return shareCell(p.LocalReply) })
+		column("local reply", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.LocalReply) })
 	}
 	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.Untraced > 0 }) {
-		column("untraced", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Untraced) })
+		column("untraced", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.Untraced) })
 	}
 	if !slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.CrossZone == nil }) {
-		column("cross-zone", func(p *simulate.SweepPoint) gridCell { return shareCell(*p.CrossZone) })
+		column("cross-zone", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(*p.CrossZone) })
 	}
-	column("busiest", func(p *simulate.SweepPoint) gridCell { return shareCell(p.MaxEndpoint) })
-	column("panic", func(p *simulate.SweepPoint) gridCell { return textCell(strings.Join(panics(p, "priority "), ", ")) })
+	column("busiest", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.MaxEndpoint) })
+	column("panic", func(p *simulate.SweepPoint) layout.Cell {
+		return layout.TextCell(strings.Join(panics(p, "priority "), ", "))
+	})
 	return g
 }
 
@@ -254,7 +259,7 @@ func panics(p *simulate.SweepPoint, prefix string) (names []string) {
 				clusters = append(clusters, l.Cluster)
 			}
 		}
-		names = append(names, joinNonEmpty(" ", strings.Join(slices.Compact(clusters), ","), fmt.Sprintf("%s%d", prefix, level)))
+		names = append(names, layout.JoinNonEmpty(" ", strings.Join(slices.Compact(clusters), ","), fmt.Sprintf("%s%d", prefix, level)))
 	}
 	return names
 }

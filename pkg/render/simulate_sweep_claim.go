@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -19,7 +20,7 @@ type turningPoint struct {
 }
 
 func turningPointOf(s *simulate.Sweep) turningPoint {
-	for _, p := range pointersTo(s.Points) {
+	for _, p := range layout.PointersTo(s.Points) {
 		switch {
 		case p.Unavailable > 0:
 			return turningPoint{claim{kind: findNoEndpoint, share: p.Unavailable}, p}
@@ -28,7 +29,7 @@ func turningPointOf(s *simulate.Sweep) turningPoint {
 		}
 	}
 
-	for _, p := range pointersTo(s.Points) {
+	for _, p := range layout.PointersTo(s.Points) {
 		earlierLevelLoses := false // without that, requests only return from a standby
 		for i, share := range p.Shares {
 			gain := share - s.Points[0].Shares[i]
@@ -65,7 +66,7 @@ func (p turningPoint) text(selected int, failsUntilMarked bool) string {
 	if p.Failed == 0 {
 		step = "before the first step"
 	}
-	return joinNonEmpty(" ", requests, fates[p.kind].conditional, labelled("to", p.name), step)
+	return layout.JoinNonEmpty(" ", requests, fates[p.kind].conditional, layout.Labelled("to", p.name), step)
 }
 
 // headlinedSweep is a sweep with what a report says about it first.
@@ -75,7 +76,7 @@ type headlinedSweep struct {
 }
 
 // headlined returns the sweeps, worst first, and the notes that several of them share.
-func (s *Sweeps) headlined(o Options) (all []headlinedSweep, shared []string) {
+func (s *Sweeps) headlined(o layout.Options) (all []headlinedSweep, shared []string) {
 	withOwnNotes, shared := s.withNotesOnce(o)
 	for i, sweep := range withOwnNotes.Sweeps {
 		all = append(all, headlinedSweep{sweep, s.headlineOf(i, o)})
@@ -87,7 +88,7 @@ func (s *Sweeps) headlined(o Options) (all []headlinedSweep, shared []string) {
 	return all, shared
 }
 
-func (s *Sweeps) headlineOf(i int, o Options) headline {
+func (s *Sweeps) headlineOf(i int, o layout.Options) headline {
 	sweep, start := s.Sweeps[i], subject{s.startOf(i)}
 	turn := turningPointOf(sweep)
 	unnoticed, _ := splitSweepNotes(sweep)
@@ -101,19 +102,19 @@ func (s *Sweeps) headlineOf(i int, o Options) headline {
 	if sweep.Selector == "all" {
 		steps = "all endpoints fail one after another"
 	}
-	h.facts.add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
+	h.facts.Add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
 
 	switch {
 	case failsUntilMarked:
-		h.facts.add("failing", "up to "+phrase.Share(sweep.Points[0].Selection)+" "+untilMarkedUnhealthy)
-		h.facts.add("because", strings.Join(unnoticed, "; "))
+		h.facts.Add("failing", "up to "+phrase.Share(sweep.Points[0].Selection)+" "+untilMarkedUnhealthy)
+		h.facts.Add("because", strings.Join(unnoticed, "; "))
 	case turn.kind == reachUnhealthy && len(turn.Panic) > 0:
-		h.facts.add("because", panicIgnoresHealth)
+		h.facts.Add("because", panicIgnoresHealth)
 	case turn.kind == reachUnhealthy:
-		h.facts.add("because", strings.Join(undetectedReasons(start[0].Result), "; "))
+		h.facts.Add("because", strings.Join(undetectedReasons(start[0].Result), "; "))
 	}
 	if f := start[0].refusal; f != nil {
-		h.facts.add("shown", f.premise)
+		h.facts.Add("shown", f.premise)
 	}
 
 	if len(s.Sweeps)+len(s.Rejected) == 1 {
@@ -131,10 +132,10 @@ func splitSweepNotes(s *simulate.Sweep) (unnoticed []string, rest diag.Notes) {
 		return nil, all
 	}
 
-	reasons, rest := partition(all, scenario.IsAboutUnnoticedFailure)
+	reasons, rest := layout.Partition(all, scenario.IsAboutUnnoticedFailure)
 	for _, n := range reasons {
 		_, cluster, _ := strings.Cut(n.Subject, ": ") // it follows the step
-		unnoticed = append(unnoticed, joinNonEmpty(": ", cluster, whyUnnoticed(n)))
+		unnoticed = append(unnoticed, layout.JoinNonEmpty(": ", cluster, whyUnnoticed(n)))
 	}
 	return distinct(unnoticed), rest
 }
@@ -148,11 +149,11 @@ func (s *Sweeps) startOf(i int) *answer {
 	}
 
 	r := s.Context.Swept[i]
-	return &answer{Result: r, question: *s.Context.Question, refusal: refusalOf(r, scenario.ResultContext{}, Options{})}
+	return &answer{Result: r, question: *s.Context.Question, refusal: refusalOf(r, scenario.ResultContext{}, layout.Options{})}
 }
 
 // unswept returns the report on the results that have no sweep, and whether it comes before the sweeps.
-func (s *Sweeps) unswept(o Options) (v *screen, leads bool) {
+func (s *Sweeps) unswept(o layout.Options) (v *screen, leads bool) {
 	v = (&Simulation{Results: s.Rejected, Context: s.Context}).screen(o)
 	return v, len(s.Sweeps) == 0 || v.lead().alert
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -18,7 +19,7 @@ const (
 	minFrames = 5
 )
 
-func (s *Sweeps) html(w io.Writer, o Options) error {
+func (s *Sweeps) html(w io.Writer, o layout.Options) error {
 	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
 	sweeps, shared := s.headlined(o)
 	page.Notes = s.Notes
@@ -46,10 +47,10 @@ func (s *Sweeps) html(w io.Writer, o Options) error {
 
 func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 	section := htmlreport.Section{
-		Title: s.Name, Subtitle: joinNonEmpty(" · ", clientTitle(s.Client), "failing "+s.Selector, s.File),
+		Title: s.Name, Subtitle: layout.JoinNonEmpty(" · ", clientTitle(s.Client), "failing "+s.Selector, s.File),
 		Status: htmlreport.Cell{Text: "no panic"}, Chart: sweepChart(s),
 	}
-	addToHTML(&section, sweepBlocks(s, "Steps"))
+	layout.AddToHTML(&section, sweepBlocks(s, "Steps"))
 	if ranges := panicRanges(s); len(ranges) > 0 {
 		section.Status = htmlreport.Cell{Text: "panic at " + phrase.Share(ranges[0][0]/100) + " failed", Alert: true}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -91,7 +92,7 @@ func (t shareTable) showsRates() bool { return len(t.described()) > 1 && t.main(
 
 // described returns the columns whose state the rows show.
 func (t shareTable) described() shareTable {
-	described, _ := partition(t, func(c column) bool { return !c.isBefore })
+	described, _ := layout.Partition(t, func(c column) bool { return !c.isBefore })
 	return described
 }
 
@@ -106,27 +107,27 @@ func (t shareTable) main() column { return t[t.mainIndex()] }
 func (t shareTable) showsChange() bool { return len(t) == 2 && t[0].isBefore && hasShares(t[0].result) }
 
 // blocks is the tree of shares. In text a row ends in its reason, or in a bar.
-func (t shareTable) blocks(showAll bool) blocks {
+func (t shareTable) blocks(showAll bool) layout.Blocks {
 	if !slices.ContainsFunc(t, func(c column) bool { return len(c.result.Endpoints)+len(c.result.Clusters) > 0 }) {
 		return nil
 	}
 	rows, summarized := t.foldedRows(showAll)
-	g := grid{overflow: fewerColumns, spare: []string{"change", "weight"}, ends: make([]rowEnd, len(rows))}
+	g := layout.Grid{Overflow: layout.FewerColumns, Spare: []string{"change", "weight"}, Ends: make([]layout.RowEnd, len(rows))}
 	if t.main().result.Unit == simulate.UnitConnections {
-		g.title = connectionsTitle
+		g.Title = connectionsTitle
 	}
-	add := columnsOf(&g, rows)
+	add := layout.ColumnsOf(&g, rows)
 	nameTitle, healthTitle := "endpoint", "health"
 	if summarized {
 		nameTitle, healthTitle = "endpoints", "healthy"
-		g.footer = joinNonEmpty("; ", unhealthyCounts(t.main().result), extremes(t.main().result), "--show-all lists every endpoint")
+		g.Footer = layout.JoinNonEmpty("; ", unhealthyCounts(t.main().result), extremes(t.main().result), "--show-all lists every endpoint")
 	}
 	add(nameTitle, (*shareRow).nameCell)
 	if slices.ContainsFunc(rows, func(row shareRow) bool { return row.health != "" }) {
-		add(healthTitle, func(row *shareRow) gridCell { return textCell(row.health) })
+		add(healthTitle, func(row *shareRow) layout.Cell { return layout.TextCell(row.health) })
 	}
 	if slices.ContainsFunc(rows, func(row shareRow) bool { return row.weight != "" }) {
-		add("weight", func(row *shareRow) gridCell { return figureCell(row.weight) })
+		add("weight", func(row *shareRow) layout.Cell { return layout.FigureCell(row.weight) })
 	}
 	t.addShareColumns(add)
 	t.addRateColumns(add)
@@ -136,17 +137,17 @@ func (t shareTable) blocks(showAll bool) blocks {
 	}
 	hasReasons := slices.ContainsFunc(rows, func(row shareRow) bool { return row.reason != "" })
 	for i, row := range rows {
-		g.ends[i] = rowEnd{remark: row.reason, optional: row.isMinor}
+		g.Ends[i] = layout.RowEnd{Remark: row.reason, Optional: row.isMinor}
 		if len(t) == 1 && onlyShares(t[0].result) && !hasReasons && !summarized {
-			g.ends[i].bar = row.figures[0].share
+			g.Ends[i].Bar = row.figures[0].share
 		}
 	}
-	return blocks{gap{}, g}
+	return layout.Blocks{layout.Gap{}, g}
 }
 
 const connectionsTitle = "Shares of new connections"
 
-type addColumn = func(title string, cell func(*shareRow) gridCell)
+type addColumn = func(title string, cell func(*shareRow) layout.Cell)
 
 func (t shareTable) addShareColumns(add addColumn) {
 	format := phrase.PercentColumn
@@ -155,17 +156,17 @@ func (t shareTable) addShareColumns(add addColumn) {
 	}
 
 	for i, c := range t {
-		add(c.title, func(row *shareRow) gridCell { return c.cell(row.figures[i].share, format) })
+		add(c.title, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].share, format) })
 		if busyshare.Visible(c.result) {
-			add(busyTitle, func(row *shareRow) gridCell { return c.cell(row.figures[i].busy, format) })
+			add(busyTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].busy, format) })
 		}
 		if hasRetries(c.result) {
-			add(attemptsTitle, func(row *shareRow) gridCell { return c.cell(row.figures[i].attempts, format) })
+			add(attemptsTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].attempts, format) })
 		}
 	}
 	if t.showsChange() && onlyShares(t.main().result) {
-		add("change", func(row *shareRow) gridCell {
-			return figureCell(signed(visibleChange(row.figures[0].share, row.figures[1].share)))
+		add("change", func(row *shareRow) layout.Cell {
+			return layout.FigureCell(layout.Signed(visibleChange(row.figures[0].share, row.figures[1].share)))
 		})
 	}
 }
@@ -178,11 +179,13 @@ func (t shareTable) addRateColumns(add addColumn) {
 		return
 	}
 
-	add(rateTitle(r), func(row *shareRow) gridCell {
-		return figureCell(rateRange(row.figures[i].share, row.figures[i].busy, r.RPS))
+	add(rateTitle(r), func(row *shareRow) layout.Cell {
+		return layout.FigureCell(rateRange(row.figures[i].share, row.figures[i].busy, r.RPS))
 	})
 	if hasRetries(r) {
-		add("attempts/s", func(row *shareRow) gridCell { return figureCell(phrase.RateColumn(row.figures[i].attempts * r.RPS)) })
+		add("attempts/s", func(row *shareRow) layout.Cell {
+			return layout.FigureCell(phrase.RateColumn(row.figures[i].attempts * r.RPS))
+		})
 	}
 }
 
@@ -197,7 +200,7 @@ func (t shareTable) addSampleColumns(add addColumn) {
 		if len(t.described()) > 1 {
 			title += " " + c.title
 		}
-		add(title, func(row *shareRow) gridCell { return figureCell(row.sampled(i)) })
+		add(title, func(row *shareRow) layout.Cell { return layout.FigureCell(row.sampled(i)) })
 	}
 }
 
@@ -216,43 +219,43 @@ func rateTitle(r *simulate.Result) string {
 }
 
 // cell is a share in a column; "-" where the client does not take the assignment.
-func (c column) cell(share float64, format func(float64) string) gridCell {
+func (c column) cell(share float64, format func(float64) string) layout.Cell {
 	if !hasShares(c.result) {
-		return figureCell("-")
+		return layout.FigureCell("-")
 	}
-	cell := figureCell(format(share))
+	cell := layout.FigureCell(format(share))
 	if share == 0 {
-		cell.style = dim
+		cell.Style = layout.Dim
 	}
 	return cell
 }
 
 // rangeCell is the range of the shares or rates of a summarized row's hosts, apart from those that get nothing. If all
 // get nothing, it says why.
-func (t shareTable) rangeCell(row *shareRow) gridCell {
+func (t shareTable) rangeCell(row *shareRow) layout.Cell {
 	i := t.mainIndex()
 	shares := grouping.Map(row.hosts, func(host shareRow) float64 { return host.figures[i].share })
 	shares = slices.DeleteFunc(shares, func(share float64) bool { return share == 0 })
 	if len(shares) == 0 {
 		reasons := grouping.Map(row.hosts, func(host shareRow) string { return host.reason })
-		return figureCell(cmp.Or(reasons...))
+		return layout.FigureCell(cmp.Or(reasons...))
 	}
 	format := phrase.PercentColumn
 	if rps := t[i].result.RPS; rps > 0 {
 		format = func(share float64) string { return phrase.Rate(share * rps) }
 	}
-	return figureCell(strings.Join(slices.Compact([]string{format(slices.Min(shares)), format(slices.Max(shares))}), " to "))
+	return layout.FigureCell(strings.Join(slices.Compact([]string{format(slices.Min(shares)), format(slices.Max(shares))}), " to "))
 }
 
-func (row *shareRow) nameCell() gridCell {
-	c := textCell(row.name)
-	c.depth = uint8(row.depth)
-	c.isZone = row.isLevel
+func (row *shareRow) nameCell() layout.Cell {
+	c := layout.TextCell(row.name)
+	c.Depth = uint8(row.depth)
+	c.IsZone = row.isLevel
 	switch {
 	case row.isLevel && row.depth == 0:
-		c.span = strong(row.name)
+		c.Span = layout.Strong(row.name)
 	case row.isLevel:
-		c.markup = asEmphasis
+		c.Markup = layout.AsEmphasis
 	}
 	return c
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -45,7 +46,7 @@ func levelRow(name string, children []shareRow) shareRow {
 // tree returns the rows in the order in which a request meets them. A level with one unnamed member has no row.
 func (t shareTable) tree() []shareRow {
 	byCluster := map[string][]shareRow{}
-	for _, hosts := range groupBy(t.hostRows(), func(row shareRow) string { return row.endpoint.Cluster }) {
+	for _, hosts := range layout.GroupBy(t.hostRows(), func(row shareRow) string { return row.endpoint.Cluster }) {
 		byCluster[hosts[0].endpoint.Cluster] = t.priorityRows(hosts)
 	}
 	rows := append(t.dropRows(""), byCluster[""]...)
@@ -53,7 +54,7 @@ func (t shareTable) tree() []shareRow {
 	for _, c := range t.described() {
 		clusters = append(clusters, c.result.Clusters...)
 	}
-	for _, same := range groupBy(clusters, func(c simulate.ClusterShare) string { return c.Name }) {
+	for _, same := range layout.GroupBy(clusters, func(c simulate.ClusterShare) string { return c.Name }) {
 		name := same[0].Name
 		below := slices.Concat(t.dropRows(name), byCluster[name], t.unservedRows(func(r *simulate.Result) unserved { return unservedIn(r, name) }))
 		row := shareRow{name: "cluster " + name, isLevel: true, figures: make([]figures, len(t))}
@@ -99,7 +100,7 @@ func (t shareTable) hostRow(e *simulate.Endpoint, described shareTable) shareRow
 // priorityRows arranges the hosts of one cluster.
 func (t shareTable) priorityRows(hosts []shareRow) (rows []shareRow) {
 	slices.SortStableFunc(hosts, func(a, b shareRow) int { return cmp.Compare(a.endpoint.Priority, b.endpoint.Priority) })
-	priorities := groupBy(hosts, func(row shareRow) uint32 { return row.endpoint.Priority })
+	priorities := layout.GroupBy(hosts, func(row shareRow) uint32 { return row.endpoint.Priority })
 	for _, members := range priorities {
 		first := members[0].endpoint
 		levels := t.priorities(first)
@@ -143,7 +144,7 @@ func priorityReason(p *simulate.Priority, inSubset bool) string {
 
 // localityRows arranges the hosts of one priority.
 func localityRows(hosts []shareRow, levels []*simulate.Priority) (rows []shareRow) {
-	localities := groupBy(hosts, func(row shareRow) simulate.LocalityID { return row.endpoint.Locality })
+	localities := layout.GroupBy(hosts, func(row shareRow) simulate.LocalityID { return row.endpoint.Locality })
 	if len(localities) == 1 && hosts[0].endpoint.Locality == (simulate.LocalityID{}) {
 		return hosts
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // The rows of a table with exact figures. A large service gets fewer, because its localities matter more than its hosts.
@@ -26,10 +27,10 @@ func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) 
 		limit = maxLargeTreeRows
 	}
 	rows = flatten(mergeEqualRows(tree), 0)
-	if len(rows) <= limit || hosts <= manyItems {
+	if len(rows) <= limit || hosts <= layout.ManyItems {
 		return rows, false
 	}
-	if own, others := partition(tree, shareRow.isHost); len(own) > 0 {
+	if own, others := layout.Partition(tree, shareRow.isHost); len(own) > 0 {
 		tree = append(others, levelRow("all endpoints", own))
 	}
 	tree = summarize(tree)
@@ -70,7 +71,7 @@ func mergeEqualRows(tree []shareRow) (merged []shareRow) {
 			merged = append(merged, row)
 		case !isShown[key]:
 			isShown[key] = true
-			row.name = equalHostsName(row.name, counts[key]-1)
+			row.name = layout.EqualHostsName(row.name, counts[key]-1)
 			merged = append(merged, row)
 		}
 	}
@@ -80,12 +81,12 @@ func mergeEqualRows(tree []shareRow) (merged []shareRow) {
 // summarize replaces the rows of hosts with their number in the rows above.
 func summarize(tree []shareRow) []shareRow {
 	return grouping.Map(tree, func(row shareRow) shareRow {
-		all, _ := partition(flatten(row.children, 0), shareRow.isHost)
-		healthy, _ := partition(all, func(host shareRow) bool { return isHealthy(host.endpoint) })
+		all, _ := layout.Partition(flatten(row.children, 0), shareRow.isHost)
+		healthy, _ := layout.Partition(all, func(host shareRow) bool { return isHealthy(host.endpoint) })
 		if len(all) > 0 {
 			row.health, row.reason = fmt.Sprintf("%d of %d", len(healthy), len(all)), ""
 		}
-		row.hosts, row.children = partition(row.children, shareRow.isHost)
+		row.hosts, row.children = layout.Partition(row.children, shareRow.isHost)
 		row.children = summarize(row.children)
 		return row
 	})
@@ -94,8 +95,8 @@ func summarize(tree []shareRow) []shareRow {
 // mergeLocalities keeps the largest summarized rows of each level, and one in each state of health.
 func mergeLocalities(tree []shareRow) []shareRow {
 	isLocality := func(row shareRow) bool { return len(row.hosts) > 0 && len(row.children) == 0 }
-	localities, others := partition(tree, isLocality)
-	if len(localities) <= manyItems {
+	localities, others := layout.Partition(tree, isLocality)
+	if len(localities) <= layout.ManyItems {
 		return grouping.Map(tree, func(row shareRow) shareRow {
 			row.children = mergeLocalities(row.children)
 			return row
@@ -104,8 +105,8 @@ func mergeLocalities(tree []shareRow) []shareRow {
 	largest := func(row shareRow) float32 {
 		return float32(slices.Max(grouping.Map(row.figures, func(f figures) float64 { return f.share })))
 	}
-	shown, rest := shortlist(worstFirst(localities, largest), manyItems, func(row shareRow) [2]bool {
-		healthy, _ := partition(row.hosts, func(host shareRow) bool { return isHealthy(host.endpoint) })
+	shown, rest := layout.Shortlist(layout.WorstFirst(localities, largest), layout.ManyItems, func(row shareRow) [2]bool {
+		healthy, _ := layout.Partition(row.hosts, func(host shareRow) bool { return isHealthy(host.endpoint) })
 		return [2]bool{len(healthy) == 0, len(healthy) == len(row.hosts)}
 	})
 	if len(rest) > 0 {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -36,7 +37,7 @@ func TestLargeServiceFitsOneScreen(t *testing.T) {
 	for _, before := range [][]*simulate.Result{nil, {largeService(0)}} {
 		var out strings.Builder
 		s := Simulation{Results: []*simulate.Result{largeService(1)}, Before: before}
-		if err := s.Write(&out, "table", Options{Width: 100}); err != nil {
+		if err := s.Write(&out, "table", layout.Options{Width: 100}); err != nil {
 			t.Fatal(err)
 		}
 		text := out.String()
@@ -47,7 +48,7 @@ func TestLargeServiceFitsOneScreen(t *testing.T) {
 			}
 		}
 		hasEachZone := strings.Count(text, " 0 of 223 ") == 1 && strings.Count(text, " 222 of 222 ") == 7
-		if len(lines) > screenLines || !hasEachZone || strings.Count(text, "% to ") != 8 {
+		if len(lines) > layout.ScreenLines || !hasEachZone || strings.Count(text, "% to ") != 8 {
 			t.Errorf("want one row for each zone, with its hosts and their range:\n%s", text)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -16,7 +17,7 @@ func (t shareTable) dropRows(cluster string) (rows []shareRow) {
 	at := map[category]int{}
 	for i, c := range t {
 		occurrences := map[string]int{}
-		own, _ := partition(c.result.Drops, func(d simulate.Drop) bool { return d.Cluster == cluster && hasShares(c.result) })
+		own, _ := layout.Partition(c.result.Drops, func(d simulate.Drop) bool { return d.Cluster == cluster && hasShares(c.result) })
 		for position, d := range own {
 			key := category{d.Category, occurrences[d.Category]}
 			occurrences[d.Category]++
@@ -26,7 +27,7 @@ func (t shareTable) dropRows(cluster string) (rows []shareRow) {
 			}
 			row := &rows[at[key]]
 			row.figures[i] = figures{share: d.Share, busy: d.Share}
-			row.name = "dropped: " + joinNonEmpty(", ", d.Category, phrase.ExactPercent(d.Configured))
+			row.name = "dropped: " + layout.JoinNonEmpty(", ", d.Category, phrase.ExactPercent(d.Configured))
 			if position > 0 {
 				row.name += " of the rest"
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // How many items of each list are shown by default.
@@ -24,13 +25,13 @@ const (
 )
 
 type statusPage struct {
-	blocks
+	layout.Blocks
 	showAll bool
 	report  *drift.Report
 }
 
 // Status writes the report of the status command as "json", or as a table of proxies followed by problems and notes.
-func Status(w io.Writer, format string, r *drift.Report, o Options) error {
+func Status(w io.Writer, format string, r *drift.Report, o layout.Options) error {
 	r = redact.Report(r)
 	if format == "json" {
 		return writeJSON(w, struct {
@@ -44,25 +45,25 @@ func Status(w io.Writer, format string, r *drift.Report, o Options) error {
 	p.explanations()
 	deviating := func(o *observation.Cluster) bool { return slices.ContainsFunc(o.Endpoints, deviates) }
 	listSome(p, flaggedFirst(r.Observations, deviating), "observed clusters", p.observation)
-	p.add(gap{})
+	p.Add(layout.Gap{})
 	listSome(p, r.Notes, "notes", p.note)
 	p.scope()
 	p.summary()
-	return writeText(w, o, p.blocks)
+	return layout.WriteText(w, o, p.Blocks)
 }
 
 func (p *statusPage) prose(indent, text string) {
-	p.add(paragraph{prefix: indent, text: plain(text), hang: 2, wrap: wrapOnTerminal})
+	p.Add(layout.Paragraph{Prefix: indent, Text: layout.Plain(text), Hang: 2, Wrap: layout.WrapOnTerminal})
 }
 
 // listSome adds the first items, and counts the others in a unit.
 func listSome[T any](p *statusPage, items []T, unit string, add func(T)) {
-	shown := shownOf(len(items), statusSections, p.showAll)
+	shown := layout.ShownOf(len(items), statusSections, p.showAll)
 	for _, item := range items[:shown] {
 		add(item)
 	}
 	if shown < len(items) {
-		p.prose("", andMore(len(items)-shown, unit))
+		p.prose("", layout.AndMore(len(items)-shown, unit))
 	}
 }
 
@@ -84,17 +85,17 @@ func shownState(proxy *drift.Proxy) drift.State {
 }
 
 func (p *statusPage) proxies() {
-	colours := map[drift.State]style{drift.InSync: green, drift.Stale: yellow, drift.Unknown: yellow, notCompared: yellow}
-	g := grid{header: []string{"PROXY", "NODE", "STATE", "CLUSTERS", "DETAIL"}, overflow: wrapLastColumn}
+	colours := map[drift.State]layout.Style{drift.InSync: layout.Green, drift.Stale: layout.Yellow, drift.Unknown: layout.Yellow, notCompared: layout.Yellow}
+	g := layout.Grid{Header: []string{"PROXY", "NODE", "STATE", "CLUSTERS", "DETAIL"}, Overflow: layout.WrapLastColumn}
 	for _, proxy := range p.report.Proxies {
-		state := textCell(spaced(shownState(proxy)))
-		state.style = cmp.Or(colours[shownState(proxy)], red)
-		g.rows = append(g.rows, []gridCell{
-			textCell(proxy.Source), textCell(cmp.Or(proxy.NodeID, "-")), state,
-			textCell(strconv.Itoa(proxy.Compared)), textCell(proxy.Reason),
+		state := layout.TextCell(spaced(shownState(proxy)))
+		state.Style = cmp.Or(colours[shownState(proxy)], layout.Red)
+		g.Rows = append(g.Rows, []layout.Cell{
+			layout.TextCell(proxy.Source), layout.TextCell(cmp.Or(proxy.NodeID, "-")), state,
+			layout.TextCell(strconv.Itoa(proxy.Compared)), layout.TextCell(proxy.Reason),
 		})
 	}
-	p.add(g, gap{})
+	p.Add(g, layout.Gap{})
 }
 
 // mergedProblems shows a difference once if many clusters have it, as when several routes lead to one Service.
@@ -128,16 +129,16 @@ func (p *statusPage) problem(problem *drift.Problem) {
 	if t := problem.Traffic; t != nil {
 		title += ": " + strings.Join(slices.Compact([]string{phrase.PercentColumn(t.Min), phrase.PercentColumn(t.Max)}), " to ") + " of its traffic is affected"
 	}
-	g := grid{
-		header: []string{"kind", "detail"}, hideHeader: true, indent: "  ", overflow: wrapLastColumn,
-		limit: 1 + statusRows, unit: "differences",
+	g := layout.Grid{
+		Header: []string{"kind", "detail"}, HideHeader: true, Indent: "  ", Overflow: layout.WrapLastColumn,
+		Limit: 1 + statusRows, Unit: "differences",
 	}
-	g.rows = append(g.rows, textCells("proxies", p.names(problem.Proxies)))
+	g.Rows = append(g.Rows, layout.TextCells("proxies", p.names(problem.Proxies)))
 	for _, c := range problem.Changes {
-		g.rows = append(g.rows, textCells(differenceWords(c)))
+		g.Rows = append(g.Rows, layout.TextCells(differenceWords(c)))
 	}
 	p.prose("", title)
-	p.add(g, gap{})
+	p.Add(g, layout.Gap{})
 }
 
 // explained is the proxies and resources that share a reason for a missing update.
@@ -151,14 +152,14 @@ func (p *statusPage) explanations() {
 	all := p.distinctExplanations()
 	var rest []*explained
 	if !p.showAll {
-		all, rest = shortlist(all, phrase.Few, func(x *explained) delivery.Code { return x.Code })
+		all, rest = layout.Shortlist(all, phrase.Few, func(x *explained) delivery.Code { return x.Code })
 	}
 
 	for _, x := range all {
 		p.explanation(x)
 	}
 	if len(rest) > 0 {
-		p.prose("", andMore(len(rest), "reasons"))
+		p.prose("", layout.AndMore(len(rest), "reasons"))
 	}
 }
 
@@ -195,9 +196,9 @@ func (p *statusPage) explanation(x *explained) {
 	if len(p.report.Proxies) > 1 {
 		title += " on " + p.names(slices.Compact(x.proxies))
 	}
-	p.prose("", title+": "+oneLine(x.Message))
-	p.prose("  ", "fix: "+oneLine(x.Fix))
-	p.add(gap{})
+	p.prose("", title+": "+layout.OneLine(x.Message))
+	p.prose("  ", "fix: "+layout.OneLine(x.Fix))
+	p.Add(layout.Gap{})
 }
 
 func differenceWords(c drift.Change) (kind, detail string) {
@@ -230,24 +231,24 @@ func (p *statusPage) observation(o *observation.Cluster) {
 	if o.CountsConnections {
 		counted = "NEW CONNECTIONS"
 	}
-	g := grid{
-		header: []string{"ENDPOINT", counted, "OBSERVED", "PREDICTED", ""}, indent: "  ", overflow: wrapLastColumn,
-		limit: statusRows, unit: "endpoints",
+	g := layout.Grid{
+		Header: []string{"ENDPOINT", counted, "OBSERVED", "PREDICTED", ""}, Indent: "  ", Overflow: layout.WrapLastColumn,
+		Limit: statusRows, Unit: "endpoints",
 	}
 	for _, e := range flaggedFirst(o.Endpoints, deviates) {
 		flag := ""
 		if e.Deviates {
 			flag = "beyond sampling error"
 		}
-		g.rows = append(g.rows, textCells(e.Address, fmt.Sprint(e.Requests), phrase.PercentColumn(e.Observed), e.Prediction(phrase.PercentColumn), flag))
+		g.Rows = append(g.Rows, layout.TextCells(e.Address, fmt.Sprint(e.Requests), phrase.PercentColumn(e.Observed), e.Prediction(phrase.PercentColumn), flag))
 	}
-	p.add(gap{})
+	p.Add(layout.Gap{})
 	p.prose("", fmt.Sprintf("%s on %s, observed for %.1fs", o.Cluster, o.Source, o.Seconds))
-	p.add(g)
+	p.Add(g)
 	if o.Untested != "" {
 		p.prose("  ", "not tested: "+o.Untested)
 	}
-	p.add(gap{})
+	p.Add(layout.Gap{})
 }
 
 func (p *statusPage) note(n *drift.Note) {
@@ -255,7 +256,7 @@ func (p *statusPage) note(n *drift.Note) {
 	if len(n.Proxies) != len(p.report.Proxies)-p.report.Summary[drift.Unreachable] {
 		text += " (on " + p.names(n.Proxies) + ")"
 	}
-	p.add(notes{texts: []string{text}, wrap: wrapOnTerminal})
+	p.Add(layout.Notes{Texts: []string{text}, Wrap: layout.WrapOnTerminal})
 }
 
 // scope says what was compared for the proxies that are in sync.

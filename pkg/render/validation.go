@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -46,7 +47,7 @@ func (v *Validation) count() (counts [diag.Error + 1]int) {
 
 type validationFormat struct {
 	name  string
-	write func(io.Writer, *Validation, Options) error
+	write func(io.Writer, *Validation, layout.Options) error
 }
 
 // validationFormats is the one ordered list of the values of validate --output.
@@ -70,7 +71,7 @@ func ValidationFormats() []string {
 }
 
 // Write writes what validate found in one of ValidationFormats.
-func (v *Validation) Write(w io.Writer, format string, o Options) error {
+func (v *Validation) Write(w io.Writer, format string, o layout.Options) error {
 	if err := writeGaps(w, format, o); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // absentFields has the rules that report the absence of a field at the message around it, with the fields that would
@@ -93,8 +94,8 @@ func followersOfErrors(findings []*diag.Finding) map[*diag.Finding]bool {
 		file  string
 		index int
 	}
-	for _, same := range groupBy(findings, func(f *diag.Finding) resource { return resource{f.File, f.ResourceIndex} }) {
-		errs, rest := partition(same, func(f *diag.Finding) bool { return f.Severity == diag.Error })
+	for _, same := range layout.GroupBy(findings, func(f *diag.Finding) resource { return resource{f.File, f.ResourceIndex} }) {
+		errs, rest := layout.Partition(same, func(f *diag.Finding) bool { return f.Severity == diag.Error })
 		for _, f := range rest {
 			if follows := followsError[f.Rule]; follows != nil && !followers[f] {
 				followers[f] = slices.ContainsFunc(errs, func(err *diag.Finding) bool { return follows(f, err) })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // mistake is what the findings that a report may fold together have in common.
@@ -33,34 +34,34 @@ func foldFindings(findings []*diag.Finding) (shown []*diag.Finding, folded map[*
 	folded = map[*diag.Finding][]*diag.Finding{}
 	isShown := map[*diag.Finding]bool{}
 	widespread := false
-	for _, same := range groupBy(findings, mistakeOf) {
+	for _, same := range layout.GroupBy(findings, mistakeOf) {
 		excerpts, rest := excerptsOf(same)
 		for _, f := range excerpts {
 			isShown[f] = true
 		}
 		shown = append(shown, excerpts...)
 		folded[shown[len(shown)-1]] = rest
-		widespread = widespread || len(same) > manyItems
+		widespread = widespread || len(same) > layout.ManyItems
 	}
 	if widespread {
 		sortBySeverity(shown)
 	} else {
-		shown, _ = partition(findings, func(f *diag.Finding) bool { return isShown[f] })
+		shown, _ = layout.Partition(findings, func(f *diag.Finding) bool { return isShown[f] })
 	}
 	return shown, folded
 }
 
 // excerptsOf chooses among the findings of one mistake.
 func excerptsOf(same []*diag.Finding) (shown, rest []*diag.Finding) {
-	if len(same) <= manyItems {
+	if len(same) <= layout.ManyItems {
 		repeats := map[[2]string]int{}
-		return partition(same, func(f *diag.Finding) bool {
+		return layout.Partition(same, func(f *diag.Finding) bool {
 			key := [2]string{f.File, f.Message}
 			repeats[key]++
-			return repeats[key] <= fewItems
+			return repeats[key] <= layout.FewItems
 		})
 	}
-	return samples(same, fewItems, func(f *diag.Finding) string { return f.Message })
+	return layout.Samples(same, layout.FewItems, func(f *diag.Finding) string { return f.Message })
 }
 
 // describeFolded counts the findings that were left out. file is empty if they are in several.
@@ -68,7 +69,7 @@ func describeFolded(folded []*diag.Finding) (file, text string) {
 	first := folded[0]
 	text = escape.Count(len(folded), "more "+first.Severity.String()) + " of this kind"
 	if slices.ContainsFunc(folded, func(f *diag.Finding) bool { return f.File != first.File }) {
-		files := groupBy(folded, func(f *diag.Finding) string { return f.File })
+		files := layout.GroupBy(folded, func(f *diag.Finding) string { return f.File })
 		return "", fmt.Sprintf("... and %s in %d files", text, len(files))
 	}
 	if first.Span.IsKnown() {
@@ -86,5 +87,5 @@ func (t *findingWriter) foldedLine(folded []*diag.Finding, advice string) {
 	if file != "" {
 		text = ": " + text
 	}
-	t.message("", placeOf(file, diag.Position{}), span{text: text + advice + " "}, ruleSpan(folded[0].Rule))
+	t.message("", placeOf(file, diag.Position{}), layout.Span{Text: text + advice + " "}, layout.RuleSpan(folded[0].Rule))
 }

@@ -9,16 +9,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // validationGitHub writes workflow commands, which GitHub shows as annotations. Findings beyond its limit become plain log
 // lines, and the summary follows.
-func validationGitHub(w io.Writer, v *Validation, o Options) error {
+func validationGitHub(w io.Writer, v *Validation, o layout.Options) error {
 	out := bufio.NewWriter(w)
 	findings, otherClients := v.forReview(o)
 	var counts [diag.Error + 1]int
-	counts[diag.Error] = len(o.gaps())
+	counts[diag.Error] = len(o.Gaps())
 	logged := 0
 	for _, f := range findings {
 		if counts[f.Severity]++; counts[f.Severity] > maxAnnotations && !o.ShowAll {
@@ -43,7 +44,7 @@ func validationGitHub(w io.Writer, v *Validation, o Options) error {
 		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), maxAnnotations)
 	}
 	if logged > 0 || !o.Quiet {
-		_, _ = fmt.Fprintln(out, v.summary(omissions{otherClients: otherClients, namesOthers: true, inputs: o.isIncomplete()}))
+		_, _ = fmt.Fprintln(out, v.summary(omissions{otherClients: otherClients, namesOthers: true, inputs: o.IsIncomplete()}))
 	}
 	return out.Flush()
 }
@@ -60,7 +61,7 @@ func details(f *diag.Finding) string {
 	lines := []string{f.Message}
 	for _, client := range diag.Clients {
 		if o := f.Clients[client]; o.Effect != diag.None {
-			lines = append(lines, joinNonEmpty(": ", client.String(), lint.Consequence(f.Rule, client, o.Effect), phrase.ClientMessage(o.Message)))
+			lines = append(lines, layout.JoinNonEmpty(": ", client.String(), lint.Consequence(f.Rule, client, o.Effect), phrase.ClientMessage(o.Message)))
 		}
 	}
 	if f.Hint != "" {

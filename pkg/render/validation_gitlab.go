@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 type gitlabIssue struct {
@@ -26,7 +27,7 @@ type gitlabIssue struct {
 var gitlabSeverities = map[diag.Severity]string{diag.Info: "info", diag.Warning: "minor", diag.Error: "critical"}
 
 // validationGitLab writes a GitLab Code Quality report.
-func validationGitLab(w io.Writer, v *Validation, o Options) error {
+func validationGitLab(w io.Writer, v *Validation, o layout.Options) error {
 	issues := []gitlabIssue{}
 	seen := map[string]int{}
 	add := func(issue gitlabIssue, path string, line int, fingerprint string) {
@@ -41,7 +42,7 @@ func validationGitLab(w io.Writer, v *Validation, o Options) error {
 		issues = append(issues, issue)
 	}
 
-	for _, g := range o.gaps() {
+	for _, g := range o.Gaps() {
 		add(gitlabIssue{Description: g.Message, CheckName: incompleteID, Severity: "blocker"}, ".", 1, gitlabFingerprint(".", g.Message))
 	}
 	fingerprints := v.gitlabFingerprints()

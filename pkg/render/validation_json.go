@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -103,10 +104,10 @@ type jsonSummary struct {
 }
 
 // validationJSON writes the document that docs/reference/json.md describes.
-func validationJSON(w io.Writer, v *Validation, o Options) error {
+func validationJSON(w io.Writer, v *Validation, o layout.Options) error {
 	doc := jsonValidation{
 		FormatVersion: formatVersion,
-		Incomplete:    o.gaps(),
+		Incomplete:    o.Gaps(),
 		Resources:     make([]jsonResource, len(v.Resources)),
 		Findings:      make([]jsonFinding, len(v.Findings)),
 	}

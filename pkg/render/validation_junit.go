@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 type junitSuites struct {
@@ -49,7 +50,7 @@ type junitFailure struct {
 
 // validationJUnit writes a test suite a file and a test case an assignment. Errors, and what else fails the run, are its
 // failure; weaker findings stand in its output.
-func validationJUnit(w io.Writer, v *Validation, o Options) error {
+func validationJUnit(w io.Writer, v *Validation, o layout.Options) error {
 	failing := failingSeverity(o)
 	doc := junitSuites{Name: "edsctl validate"}
 	at := map[string]int{} // suite of a file
@@ -87,7 +88,7 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 	for _, file := range files {
 		suite(file).add(junitCase{Name: "(file)"}, ofFile[file], failing)
 	}
-	for _, g := range o.gaps() {
+	for _, g := range o.Gaps() {
 		suite("(run)").addGap(g)
 	}
 	for i := range doc.Suites {
@@ -100,7 +101,7 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 
 // add puts all failing findings of a case in one failure, because Jenkins reads no more.
 func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Severity) {
-	failed, rest := partition(findings, func(f *diag.Finding) bool { return f.Severity >= failing })
+	failed, rest := layout.Partition(findings, func(f *diag.Finding) bool { return f.Severity >= failing })
 	if len(failed) > 0 {
 		message := failed[0].Message
 		if len(failed) > 1 {

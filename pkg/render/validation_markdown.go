@@ -5,22 +5,23 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // validationMarkdown writes a pull request comment or a job summary: the totals, then the findings with errors first.
-func validationMarkdown(w io.Writer, v *Validation, o Options) error {
+func validationMarkdown(w io.Writer, v *Validation, o layout.Options) error {
 	findings, omitted := v.forPeople(o)
 	remaining := len(findings)
 	var folded map[*diag.Finding][]*diag.Finding
-	if len(findings) > manyItems && !o.showsEverything() {
+	if len(findings) > layout.ManyItems && !o.ShowsEverything() {
 		findings, folded = foldFindings(findings)
 	}
 	sortBySeverity(findings)
 	var b strings.Builder
-	b.WriteString(markdownWriter{}.render(heading{title: "edsctl validate"}, paragraph{text: v.summary(omitted)}))
+	b.WriteString(layout.MarkdownWriter{}.Render(layout.Heading{Title: "edsctl validate"}, layout.Paragraph{Text: v.summary(omitted)}))
 	if len(findings) > 0 {
-		g := grid{header: []string{"Severity", "Location", "Finding", "Rule"}}
-		b.WriteString("\n" + g.markdownHeader())
+		g := layout.Grid{Header: []string{"Severity", "Location", "Finding", "Rule"}}
+		b.WriteString("\n" + g.MarkdownHeader())
 	}
 	for _, f := range findings { // one row at a time, since only a few hundred fit
 		row := findingRow(f, place(f.File, f.Span.Start), messageWithHint(f))
@@ -28,8 +29,8 @@ func validationMarkdown(w io.Writer, v *Validation, o Options) error {
 			file, text := describeFolded(folded[f])
 			row += findingRow(f, file, text+" (--show-all)")
 		}
-		if b.Len()+len(row) > maxMarkdownBytes && !o.ShowAll {
-			b.WriteString(notShown(remaining, "finding"))
+		if b.Len()+len(row) > layout.MaxMarkdownBytes && !o.ShowAll {
+			b.WriteString(layout.NotShown(remaining, "finding"))
 			break
 		}
 		b.WriteString(row)
@@ -40,6 +41,6 @@ func validationMarkdown(w io.Writer, v *Validation, o Options) error {
 }
 
 func findingRow(f *diag.Finding, location, text string) string {
-	rule := gridCell{span: span{text: f.Rule, markup: asCode}}
-	return markdownRow(append(textCells(f.Severity.String(), location, text), rule))
+	rule := layout.Cell{Span: layout.Span{Text: f.Rule, Markup: layout.AsCode}}
+	return layout.MarkdownRow(append(layout.TextCells(f.Severity.String(), location, text), rule))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -45,7 +46,7 @@ func countParts(some, all coverage.Counts) []string {
 
 func joinParts(names []string) string {
 	last := len(names) - 1
-	return joinNonEmpty(" and ", strings.Join(names[:last], ", "), names[last])
+	return layout.JoinNonEmpty(" and ", strings.Join(names[:last], ", "), names[last])
 }
 
 // unaccepted counts the parts that a client does not accept, by verdict, and reports whether there are any others. A
@@ -107,11 +108,11 @@ func (v *Validation) repeatsCluster(r *validate.Resource, client diag.Client) bo
 }
 
 // tallyParts is tally for input that hasParts.
-func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans) {
+func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout.Spans) {
 	title := clientTitle(client.String())
 	byVerdict, acceptsRest := v.unaccepted(client)
 	if counts, found := byVerdict[diag.NotApplicable]; found {
-		text = plain(" There is no " + title + " result for " + joinParts(countParts(counts, v.Coverage.Checked)) + ".")
+		text = layout.Plain(" There is no " + title + " result for " + joinParts(countParts(counts, v.Coverage.Checked)) + ".")
 	}
 
 	lead, end := " "+title+" ", ""
@@ -119,7 +120,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 		lead += "still "
 	}
 	say := func(verdict diag.VerdictKind, object string) {
-		text = append(text, span{text: lead}, verdictSpan(verdict), span{text: " " + object})
+		text = append(text, layout.Span{Text: lead}, verdictSpan(verdict), layout.Span{Text: " " + object})
 		lead, end = ", and ", "."
 	}
 	for _, verdict := range []diag.VerdictKind{diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {
@@ -132,14 +133,14 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 	if acceptsRest && len(v.affectedBySiblings(client)) == 0 {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 		if v.needsXDS(client, hasErrors) {
-			text = append(text, span{text: " (bare assignments over xDS)"})
+			text = append(text, layout.Span{Text: " (bare assignments over xDS)"})
 		}
 	}
 
 	if end != "" {
 		end = v.notChecked(client) + end
 	}
-	return append(text, span{text: end})
+	return append(text, layout.Span{Text: end})
 }
 
 func (v *Validation) unchecked(client diag.Client) []string {
@@ -156,7 +157,7 @@ func (v *Validation) notChecked(client diag.Client) string {
 	if len(v.unchecked(client)) == 0 {
 		return ""
 	}
-	return "; not checked: " + printable(phrase.List(v.unchecked(client), maxUncheckedNames))
+	return "; not checked: " + layout.Printable(phrase.List(v.unchecked(client), maxUncheckedNames))
 }
 
 // acceptedParts completes "Envoy accepts".

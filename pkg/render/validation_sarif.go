@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -127,7 +128,7 @@ type sarifLogical struct {
 
 // validationSARIF writes a SARIF 2.1.0 log with one run. The rules of the findings are described in it; what each
 // client does is in the result's properties.
-func validationSARIF(w io.Writer, v *Validation, o Options) error {
+func validationSARIF(w io.Writer, v *Validation, o layout.Options) error {
 	findings, otherClients := v.forClients(o)
 	if len(findings) > maxSARIFResults && !o.ShowAll {
 		sortBySeverity(findings)
@@ -142,7 +143,7 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 	}
 
 	var notifications []sarifNotification
-	for _, g := range o.gaps() {
+	for _, g := range o.Gaps() {
 		notifications = append(notifications, sarifNotification{"error", sarifText{incompleteID + ": " + g.Message}})
 	}
 	counts := v.count()
@@ -151,7 +152,7 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 		notifications = append(notifications, sarifNotification{"warning", message})
 	}
 	if len(notifications) > 0 {
-		run.Invocations = []sarifInvocation{{ExecutionSuccessful: !o.isIncomplete(), Notifications: notifications}}
+		run.Invocations = []sarifInvocation{{ExecutionSuccessful: !o.IsIncomplete(), Notifications: notifications}}
 	}
 
 	index := map[string]int{}

@@ -6,10 +6,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // failingSeverity returns the lowest severity that counts as a failure.
-func failingSeverity(o Options) diag.Severity {
+func failingSeverity(o layout.Options) diag.Severity {
 	if least, err := diag.ParseSeverity(o.FailOn); err == nil {
 		return least
 	}
@@ -18,7 +19,7 @@ func failingSeverity(o Options) diag.Severity {
 
 // forClients returns the findings that every format but JSON chooses from, and how many were omitted because they concern only
 // a client that was not selected. A finding that fails the run is always shown.
-func (v *Validation) forClients(o Options) (shown []*diag.Finding, otherClients int) {
+func (v *Validation) forClients(o layout.Options) (shown []*diag.Finding, otherClients int) {
 	failing := failingSeverity(o)
 	for i := range v.Findings {
 		if f := &v.Findings[i]; o.ShowAll || f.Severity >= failing || !coverage.ConcernsOtherClient(f, v.Clients) {
@@ -29,7 +30,7 @@ func (v *Validation) forClients(o Options) (shown []*diag.Finding, otherClients 
 }
 
 // forReview is forClients for the formats that people read as a list: it applies Options.Quiet, and puts causes first.
-func (v *Validation) forReview(o Options) (shown []*diag.Finding, otherClients int) {
+func (v *Validation) forReview(o layout.Options) (shown []*diag.Finding, otherClients int) {
 	shown, otherClients = v.forClients(o)
 	if o.Quiet {
 		failing := failingSeverity(o)
@@ -51,9 +52,9 @@ type omissions struct {
 
 // forPeople is forReview without the findings that the missing cluster may well refute, that only follow from an error or that
 // are minor, unless they fail the run.
-func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
+func (v *Validation) forPeople(o layout.Options) ([]*diag.Finding, omissions) {
 	shown, otherClients := v.forReview(o)
-	omitted := omissions{otherClients: otherClients, namesOthers: o.Verbose, inputs: o.isIncomplete()}
+	omitted := omissions{otherClients: otherClients, namesOthers: o.Verbose, inputs: o.IsIncomplete()}
 	if o.Verbose || o.ShowAll {
 		return shown, omitted
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -32,7 +33,7 @@ func (t *findingWriter) siblings() {
 	culpritOf := func(r *validate.Resource) culprit {
 		return culprit{r.Subjects[diag.Envoy].Sibling, r.Subjects[diag.Envoy].Cause.File}
 	}
-	for _, affected := range groupBy(t.v.affectedBySiblings(diag.Envoy), culpritOf) {
+	for _, affected := range layout.GroupBy(t.v.affectedBySiblings(diag.Envoy), culpritOf) {
 		c := culpritOf(affected[0])
 		var names []string
 		for _, r := range affected {
@@ -42,7 +43,7 @@ func (t *findingWriter) siblings() {
 			}
 			names = append(names, shortened(name, maxName))
 		}
-		t.message("", placeOf(c.file, diag.Position{}), span{text: ": Envoy "}, verdictSpan(c.Effect),
-			span{text: " " + phrase.QuotedList(slices.Compact(names), phrase.Few) + ", because " + c.Reason()})
+		t.message("", placeOf(c.file, diag.Position{}), layout.Span{Text: ": Envoy "}, verdictSpan(c.Effect),
+			layout.Span{Text: " " + phrase.QuotedList(slices.Compact(names), phrase.Few) + ", because " + c.Reason()})
 	}
 }

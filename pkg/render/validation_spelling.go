@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // isAboutSpelling reports whether a finding concerns only a deprecated way to write something that works. In most repositories,
@@ -18,15 +19,15 @@ func (t *findingWriter) spellingLines(findings []*diag.Finding) {
 		field := mistakeOf(f).field
 		return diag.Note{Code: f.Rule + " " + field, Subject: field, Text: f.Message}
 	}
-	for _, same := range fold(findings, asNote) {
+	for _, same := range layout.Fold(findings, asNote) {
 		first := same[0]
 		text := first.Message
-		switch files := len(groupBy(same, func(f *diag.Finding) string { return f.File })); {
+		switch files := len(layout.GroupBy(same, func(f *diag.Finding) string { return f.File })); {
 		case files > 1:
 			text += fmt.Sprintf(" (%d times in %d files)", len(same), files)
 		case len(same) > 1:
 			text += fmt.Sprintf(" (%d times)", len(same))
 		}
-		t.headline(first, joinNonEmpty("; ", text, first.Hint))
+		t.headline(first, layout.JoinNonEmpty("; ", text, first.Hint))
 	}
 }

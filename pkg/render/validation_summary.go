@@ -7,33 +7,34 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // summary ends a report: what was checked, what was found, and what the selected clients do.
-func (v *Validation) summary(omitted omissions) spans {
+func (v *Validation) summary(omitted omissions) layout.Spans {
 	counts := v.count()
 	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info] + omitted.followers[diag.Info]
 	counts[diag.Warning] -= omitted.followers[diag.Warning]
 
-	text := plain(v.checked() + ": " + v.found(counts, omitted.inputs) + ".")
-	text = append(text, span{text: v.validityByAPI(counts[diag.Error] > 0)})
+	text := layout.Plain(v.checked() + ": " + v.found(counts, omitted.inputs) + ".")
+	text = append(text, layout.Span{Text: v.validityByAPI(counts[diag.Error] > 0)})
 	for _, client := range v.Clients {
 		text = append(text, v.forToday().tally(client, counts[diag.Error] > 0)...)
 	}
 
 	if n := v.countFixable(); n > 0 {
-		text = append(text, span{text: " --fix can repair " + escape.Count(n, "finding") + "."})
+		text = append(text, layout.Span{Text: " --fix can repair " + escape.Count(n, "finding") + "."})
 	}
 	return append(text, v.howToShow(omitted)...)
 }
 
 // howToShow names the flags that show the omitted findings.
-func (v *Validation) howToShow(omitted omissions) (text spans) {
+func (v *Validation) howToShow(omitted omissions) (text layout.Spans) {
 	if n := omitted.conditional[diag.Warning]; n > 0 {
-		text = append(text, span{text: " -v shows " + escape.Count(n, "warning") + " that the missing cluster may refute."})
+		text = append(text, layout.Span{Text: " -v shows " + escape.Count(n, "warning") + " that the missing cluster may refute."})
 	}
 	if omitted.minor > 0 {
-		text = append(text, span{text: " -v shows " + escape.Count(omitted.minor, "minor finding") + "."})
+		text = append(text, layout.Span{Text: " -v shows " + escape.Count(omitted.minor, "minor finding") + "."})
 	}
 	if omitted.otherClients > 0 && omitted.namesOthers {
 		other := diag.GRPC
@@ -41,7 +42,7 @@ func (v *Validation) howToShow(omitted omissions) (text spans) {
 			other = diag.Envoy
 		}
 		hidden := escape.Count(omitted.otherClients, "finding") + " about " + clientTitle(other.String())
-		text = append(text, span{text: " --client all shows " + hidden + "."})
+		text = append(text, layout.Span{Text: " --client all shows " + hidden + "."})
 	}
 	return text
 }
@@ -69,7 +70,7 @@ func (v *Validation) checked() string {
 		what = escape.Count(others, "resource")
 	}
 	if v.Files+v.Skipped > 0 { // none: the assignments came from a control plane
-		what = joinNonEmpty(" in ", what, escape.Count(v.Files, "file"))
+		what = layout.JoinNonEmpty(" in ", what, escape.Count(v.Files, "file"))
 	}
 	if v.AssumedDirectory && what != "" {
 		what += " of the current directory"
@@ -130,7 +131,7 @@ func (v *Validation) countVerdicts(client diag.Client, kind diag.VerdictKind) (n
 }
 
 // tally says in a sentence or two what a client does with the resources.
-func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
+func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Spans) {
 	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < len(v.Resources) {
 		return v.tallyParts(client, hasErrors)
 	}
@@ -149,22 +150,22 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 		if kind == diag.Accept && n == total && hasErrors {
 			lead += "still "
 		}
-		text = append(text, span{text: lead}, verdictSpan(kind), span{text: " " + someOf(n, total)})
+		text = append(text, layout.Span{Text: lead}, verdictSpan(kind), layout.Span{Text: " " + someOf(n, total)})
 		if kind == diag.Accept && v.needsXDS(client, hasErrors) {
-			text = append(text, span{text: " over xDS"})
+			text = append(text, layout.Span{Text: " over xDS"})
 		}
 	}
 	if len(text) > 0 {
-		text = append(text, span{text: v.notChecked(client) + "."})
+		text = append(text, layout.Span{Text: v.notChecked(client) + "."})
 	}
 
 	switch n := v.countVerdicts(client, diag.NotApplicable); {
 	case n > 0 && n == total:
-		text = append(text, span{text: " There is no result for " + title + "."})
+		text = append(text, layout.Span{Text: " There is no result for " + title + "."})
 	case n == 1:
-		text = append(text, span{text: " The other one was not checked for " + title + "."})
+		text = append(text, layout.Span{Text: " The other one was not checked for " + title + "."})
 	case n > 1:
-		text = append(text, span{text: fmt.Sprintf(" The other %d were not checked for %s.", n, title)})
+		text = append(text, layout.Span{Text: fmt.Sprintf(" The other %d were not checked for %s.", n, title)})
 	}
 	return text
 }

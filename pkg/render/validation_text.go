@@ -9,19 +9,20 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // validationText writes for people: each finding with its source line, then the verdicts that no finding explains, then a
 // summary.
-func validationText(w io.Writer, v *Validation, o Options) error {
-	t := findingWriter{textWriter: newTextWriter(w, o), v: v}
+func validationText(w io.Writer, v *Validation, o layout.Options) error {
+	t := findingWriter{TextWriter: layout.NewTextWriter(w, o), v: v}
 	findings, omitted := v.forPeople(o)
 	var folded map[*diag.Finding][]*diag.Finding
 	var spellings []*diag.Finding
-	if !o.showsEverything() {
-		spellings, findings = partition(findings, isAboutSpelling)
+	if !o.ShowsEverything() {
+		spellings, findings = layout.Partition(findings, isAboutSpelling)
 		findings, t.consequences = splitConsequences(findings)
 		findings, folded = foldFindings(findings)
 	}
@@ -36,16 +37,16 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 	t.spellingLines(spellings)
 	t.verdicts(advice)
 	if !o.Quiet {
-		t.paragraph(paragraph{text: v.summary(omitted), wrap: wrapOnTerminal})
+		t.Paragraph(layout.Paragraph{Text: v.summary(omitted), Wrap: layout.WrapOnTerminal})
 	}
-	return t.out.Flush()
+	return t.Out.Flush()
 }
 
 // Findings writes the findings of a command that has no report, such as an edit, and folds repeated ones. line is as in
 // Validation.
-func Findings(w io.Writer, findings []diag.Finding, line func(file string, line int) (string, bool), o Options) error {
+func Findings(w io.Writer, findings []diag.Finding, line func(file string, line int) (string, bool), o layout.Options) error {
 	findings = redact.Report(findings)
-	t := findingWriter{textWriter: newTextWriter(w, o), v: &Validation{Line: line}, brief: true}
+	t := findingWriter{TextWriter: layout.NewTextWriter(w, o), v: &Validation{Line: line}, brief: true}
 	all := make([]*diag.Finding, len(findings))
 	for i := range findings {
 		all[i] = &findings[i]
@@ -56,12 +57,12 @@ func Findings(w io.Writer, findings []diag.Finding, line func(file string, line 
 		t.finding(f)
 		t.foldedLine(folded[f], "")
 	}
-	return t.out.Flush()
+	return t.Out.Flush()
 }
 
 // findingWriter writes each block as soon as it is built, because there may be very many findings.
 type findingWriter struct {
-	*textWriter
+	*layout.TextWriter
 	v     *Validation
 	brief bool // leave out what the clients do
 
@@ -72,9 +73,9 @@ type findingWriter struct {
 }
 
 // message writes a paragraph. The later lines of a text of several lines are indented below it.
-func (t *findingWriter) message(indent string, text ...span) {
+func (t *findingWriter) message(indent string, text ...layout.Span) {
 	const laterIndent = 6
-	t.paragraph(paragraph{prefix: indent, text: text, hang: laterIndent - len(indent), multiline: true, wrap: wrapOnTerminal})
+	t.Paragraph(layout.Paragraph{Prefix: indent, Text: text, Hang: laterIndent - len(indent), Multiline: true, Wrap: layout.WrapOnTerminal})
 }
 
 // logged prepares the message that a client logs.
@@ -86,8 +87,8 @@ func (t *findingWriter) logged(message string) string {
 }
 
 func (t *findingWriter) headline(f *diag.Finding, text string) {
-	t.message("", placeOf(f.File, f.Span.Start), span{text: ": "}, severitySpan(f.Severity),
-		span{text: ": " + bounded(text) + " "}, ruleSpan(f.Rule))
+	t.message("", placeOf(f.File, f.Span.Start), layout.Span{Text: ": "}, layout.SeveritySpan(f.Severity),
+		layout.Span{Text: ": " + bounded(text) + " "}, layout.RuleSpan(f.Rule))
 }
 
 func (t *findingWriter) finding(f *diag.Finding) {
@@ -96,27 +97,29 @@ func (t *findingWriter) finding(f *diag.Finding) {
 	t.snippet(f)
 	if !f.Span.IsKnown() && f.Resource != "" {
 		resource := strings.TrimSpace(fmt.Sprintf("%q %s", shortened(f.Resource, maxName), f.Path))
-		t.message(indent, span{text: "in " + printable(resource)})
+		t.message(indent, layout.Span{Text: "in " + layout.Printable(resource)})
 	}
 	if f.Hint != "" {
-		t.message(indent, span{text: "hint:", style: bold | green}, span{text: " " + bounded(f.Hint)})
+		t.message(indent, layout.Span{Text: "hint:", Style: layout.Bold | layout.Green}, layout.Span{Text: " " + bounded(f.Hint)})
 	}
 	for _, client := range diag.Clients {
 		outcome := f.Clients[client]
 		if outcome.Effect == diag.None || t.brief {
 			continue
 		}
-		words := joinNonEmpty(": ", lint.Consequence(f.Rule, client, outcome.Effect), t.logged(outcome.Message))
-		t.message(indent, strong(client.String()+":"), span{text: " " + words})
+		words := layout.JoinNonEmpty(": ", lint.Consequence(f.Rule, client, outcome.Effect), t.logged(outcome.Message))
+		t.message(indent, layout.Strong(client.String()+":"), layout.Span{Text: " " + words})
 	}
 	for _, c := range t.consequences[f] {
-		t.message(indent, span{text: "resulting "}, severitySpan(c.Severity),
-			span{text: ": " + bounded(c.Message) + " "}, ruleSpan(c.Rule))
+		t.message(indent, layout.Span{Text: "resulting "}, layout.SeveritySpan(c.Severity),
+			layout.Span{Text: ": " + bounded(c.Message) + " "}, layout.RuleSpan(c.Rule))
 	}
 }
 
 // placeOf starts a message. It escapes the line breaks in the name of a file, which a message would keep.
-func placeOf(file string, p diag.Position) span { return strong(place(printable(file), p)) }
+func placeOf(file string, p diag.Position) layout.Span {
+	return layout.Strong(place(layout.Printable(file), p))
+}
 
 // bounded prepares a text of a file or a client for a message.
 func bounded(text string) string { return shortened(strings.TrimRight(text, "\n"), maxText) }
@@ -132,8 +135,8 @@ func (t *findingWriter) snippet(f *diag.Finding) {
 		return
 	}
 	number := strconv.Itoa(f.Span.Start.Line)
-	paint := palette(t.Color).paint
-	bar := paint("|", blue)
+	paint := layout.Palette(t.Color).Paint
+	bar := paint("|", layout.Blue)
 	if line != t.last {
 		t.last, t.lastRunes = line, lineRunes(line)
 	}
@@ -142,8 +145,8 @@ func (t *findingWriter) snippet(f *diag.Finding) {
 		width = t.Width - len(indent+number+" | ")
 	}
 	text, marks := markedLine(t.lastRunes, f.Span, width)
-	t.line(fmt.Sprintf("  %s %s%s", paint(number, blue), bar, strings.TrimRight(" "+text, " ")))
-	t.line(fmt.Sprintf("  %s %s %s", strings.Repeat(" ", len(number)), bar, paint(marks, bold|green)))
+	t.Line(fmt.Sprintf("  %s %s%s", paint(number, layout.Blue), bar, strings.TrimRight(" "+text, " ")))
+	t.Line(fmt.Sprintf("  %s %s %s", strings.Repeat(" ", len(number)), bar, paint(marks, layout.Bold|layout.Green)))
 }
 
 // label names a resource in text.

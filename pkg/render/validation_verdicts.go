@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -78,18 +79,18 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 func (t *findingWriter) verdicts(advice string) {
 	refusals := t.v.unexplainedRefusals(t.Quiet)
 	var folded []refusal
-	if len(refusals) > manyItems && !t.showsEverything() {
-		refusals, folded = shortlist(refusals, fewItems, func(r refusal) string { return fmt.Sprint(r.client, r.Kind, r.Rule) })
+	if len(refusals) > layout.ManyItems && !t.ShowsEverything() {
+		refusals, folded = layout.Shortlist(refusals, layout.FewItems, func(r refusal) string { return fmt.Sprint(r.client, r.Kind, r.Rule) })
 	}
 	for _, r := range refusals {
-		t.message("", placeOf(r.resource.File, r.resource.Start), span{text: ": " + clientTitle(r.client.String()) + " "}, verdictSpan(r.Kind),
-			span{text: " " + r.object() + " "}, ruleSpan(r.Rule))
+		t.message("", placeOf(r.resource.File, r.resource.Start), layout.Span{Text: ": " + clientTitle(r.client.String()) + " "}, verdictSpan(r.Kind),
+			layout.Span{Text: " " + r.object() + " "}, layout.RuleSpan(r.Rule))
 		if r.Message != "" {
-			t.message("  ", span{text: t.logged(r.Message)})
+			t.message("  ", layout.Span{Text: t.logged(r.Message)})
 		}
 	}
 	if len(folded) > 0 {
-		t.message("", span{text: fmt.Sprintf("... and %d more for the same reasons%s", len(folded), advice)})
+		t.message("", layout.Span{Text: fmt.Sprintf("... and %d more for the same reasons%s", len(folded), advice)})
 	}
 	t.siblings()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // How many items of each list are shown by default.
@@ -25,13 +26,13 @@ const (
 )
 
 type whyPage struct {
-	blocks
+	layout.Blocks
 	showAll bool
 	verbose bool
 }
 
 // Why writes the report of the why command as "json" or as text.
-func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
+func Why(w io.Writer, format string, r *diagnose.Report, o layout.Options) error {
 	if err := writeGaps(w, format, o); err != nil {
 		return err
 	}
@@ -42,62 +43,62 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 			FormatVersion string        `json:"format_version"`
 			Incomplete    []outcome.Gap `json:"incomplete,omitempty"` // what was not read or answered
 			*diagnose.Report
-		}{formatVersion, o.gaps(), r})
+		}{formatVersion, o.Gaps(), r})
 	}
 
 	p := &whyPage{showAll: o.ShowAll, verbose: o.Verbose}
-	own, parts := partition(r.Causes, func(c *diagnose.Cause) bool { return c.PartOf == "" })
+	own, parts := layout.Partition(r.Causes, func(c *diagnose.Cause) bool { return c.PartOf == "" })
 	if o.ShowAll {
 		p.causes(r.Causes)
 	} else {
 		p.causes(own)
 	}
 	p.traffic(r.Traffic)
-	if cluster := clusterDescription(r, o.showsEverything()); len(own) > 0 {
-		p.add(cluster)
+	if cluster := clusterDescription(r, o.ShowsEverything()); len(own) > 0 {
+		p.Add(cluster)
 		p.summary(r, len(own))
 	} else { // the summary is then the answer
 		p.summary(r, 0)
-		p.add(cluster)
+		p.Add(cluster)
 	}
 	if len(parts) > 0 && !o.ShowAll {
-		p.prose("", plain("--show-all lists a locality's failures cluster by cluster"))
+		p.prose("", layout.Plain("--show-all lists a locality's failures cluster by cluster"))
 	}
 	p.caveats(r)
 
 	if len(own) > 0 {
-		p.add(closing(func() paragraph {
-			return paragraph{text: append(plain("The first cause again: "), causeHeadline(own[0])...), hang: 4, wrap: wrapOnTerminal}
+		p.Add(layout.Closing(func() layout.Paragraph {
+			return layout.Paragraph{Text: append(layout.Plain("The first cause again: "), causeHeadline(own[0])...), Hang: 4, Wrap: layout.WrapOnTerminal}
 		}))
 	}
-	return writeText(w, o, p.blocks)
+	return layout.WriteText(w, o, p.Blocks)
 }
 
 // caveats lists what was not checked, and the notes.
 func (p *whyPage) caveats(r *diagnose.Report) {
 	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
-		p.prose("", plain("not checked: "+oneLine(g.What)))
+		p.prose("", layout.Plain("not checked: "+layout.OneLine(g.What)))
 		if g.Command != "" {
-			p.add(line("  ", "collect it with: %s", oneLine(g.Command)))
+			p.Add(layout.Line("  ", "collect it with: %s", layout.OneLine(g.Command)))
 		}
 	}
 
-	shown, _ := partition(r.TypedNotes(), func(n diag.Note) bool { return p.verbose || !n.Routine })
+	shown, _ := layout.Partition(r.TypedNotes(), func(n diag.Note) bool { return p.verbose || !n.Routine })
 	remarks := foldNotes(shown, p.showAll)
 	for _, note := range firstOf(p, remarks, whyNotes) {
-		p.add(notes{texts: []string{oneLine(note)}, wrap: wrapOnTerminal})
+		p.Add(layout.Notes{Texts: []string{layout.OneLine(note)}, Wrap: layout.WrapOnTerminal})
 	}
 
 	hidden := max(0, len(r.Unchecked)-whyNotes) + max(0, len(remarks)-whyNotes)
 	if hidden > 0 && !p.showAll {
-		p.add(line("", "... and %d more (--show-all)", hidden))
+		p.Add(layout.Line("", "... and %d more (--show-all)", hidden))
 	}
 }
 
 // prose adds a paragraph whose later lines are indented beyond the evidence of a cause.
-func (p *whyPage) prose(indent string, text spans) {
+func (p *whyPage) prose(indent string, text layout.Spans) {
 	const laterIndent = 4
-	p.add(paragraph{prefix: indent, text: text, hang: laterIndent - len(indent), wrap: wrapOnTerminal})
+	p.Add(layout.Paragraph{Prefix: indent, Text: text, Hang: laterIndent - len(indent), Wrap: layout.WrapOnTerminal})
 }
 
 func firstOf[T any](p *whyPage, items []T, limit int) []T {
@@ -114,9 +115,9 @@ func (p *whyPage) causes(causes []*diagnose.Cause) {
 	}
 	isHidden := map[*diagnose.Cause]bool{}
 	counts := map[*diagnose.Cause]int{} // by the last cause that is shown of a kind
-	for _, same := range groupBy(causes, func(c *diagnose.Cause) kind { return kind{c.Code, c.Effect} }) {
-		limit := shownOf(len(same), whyCausesPerCode, p.showAll)
-		shown, rest := samples(same, limit, func(c *diagnose.Cause) string { return c.Fix })
+	for _, same := range layout.GroupBy(causes, func(c *diagnose.Cause) kind { return kind{c.Code, c.Effect} }) {
+		limit := layout.ShownOf(len(same), whyCausesPerCode, p.showAll)
+		shown, rest := layout.Samples(same, limit, func(c *diagnose.Cause) string { return c.Fix })
 		counts[shown[len(shown)-1]] = len(rest)
 		for _, c := range rest {
 			isHidden[c] = true
@@ -127,40 +128,40 @@ func (p *whyPage) causes(causes []*diagnose.Cause) {
 			p.cause(c)
 		}
 		if counts[c] > 0 {
-			p.add(line("", "%s", andMore(counts[c], "of ["+string(c.Code)+"]")), gap{})
+			p.Add(layout.Line("", "%s", layout.AndMore(counts[c], "of ["+string(c.Code)+"]")), layout.Gap{})
 		}
 	}
 }
 
-var effectColours = map[diagnose.Effect]style{
-	diagnose.Failing: red, diagnose.NotApplied: red, diagnose.Possible: yellow, diagnose.Share: cyan, diagnose.Warning: yellow,
+var effectColours = map[diagnose.Effect]layout.Style{
+	diagnose.Failing: layout.Red, diagnose.NotApplied: layout.Red, diagnose.Possible: layout.Yellow, diagnose.Share: layout.Cyan, diagnose.Warning: layout.Yellow,
 }
 
-func causeHeadline(c *diagnose.Cause) spans {
-	effect := span{text: spaced(c.Effect), style: bold | effectColours[c.Effect], markup: asStrong}
-	return spans{effect, {text: ": " + oneLine(c.Message) + " "}, ruleSpan(string(c.Code))}
+func causeHeadline(c *diagnose.Cause) layout.Spans {
+	effect := layout.Span{Text: spaced(c.Effect), Style: layout.Bold | effectColours[c.Effect], Markup: layout.AsStrong}
+	return layout.Spans{effect, {Text: ": " + layout.OneLine(c.Message) + " "}, layout.RuleSpan(string(c.Code))}
 }
 
 func (p *whyPage) cause(c *diagnose.Cause) {
 	p.prose("", causeHeadline(c))
 	shown := firstOf(p, c.Evidence, whyEvidence)
 	for _, e := range shown {
-		p.prose("  ", plain("evidence: "+oneLine(joinNonEmpty(": ", location(e.File, e.Line, false), e.Name, e.Value))))
+		p.prose("  ", layout.Plain("evidence: "+layout.OneLine(layout.JoinNonEmpty(": ", location(e.File, e.Line, false), e.Name, e.Value))))
 	}
 	if len(shown) < len(c.Evidence) {
-		p.add(line("  ", "... and more (--show-all)"))
+		p.Add(layout.Line("  ", "... and more (--show-all)"))
 	}
-	p.prose("  ", spans{{text: "fix:", style: green}, {text: " " + oneLine(c.Fix)}})
-	p.add(gap{})
+	p.prose("  ", layout.Spans{{Text: "fix:", Style: layout.Green}, {Text: " " + layout.OneLine(c.Fix)}})
+	p.Add(layout.Gap{})
 }
 
 func (p *whyPage) traffic(rows []*diagnose.Traffic) {
 	if len(rows) == 0 {
 		return
 	}
-	g := grid{
-		header:   []string{"cluster", "host", "requests", "share", "predicted", "flags"},
-		overflow: groupsAbove, limit: whyRows, unit: "hosts",
+	g := layout.Grid{
+		Header:   []string{"cluster", "host", "requests", "share", "predicted", "flags"},
+		Overflow: layout.GroupsAbove, Limit: whyRows, Unit: "hosts",
 	}
 	for _, t := range rows {
 		observed, predicted := "-", "-"
@@ -174,10 +175,10 @@ func (p *whyPage) traffic(rows []*diagnose.Traffic) {
 		for _, flag := range slices.Sorted(maps.Keys(t.Flags)) {
 			flags = append(flags, fmt.Sprint(flag, " ", t.Flags[flag]))
 		}
-		g.rows = append(g.rows, textCells(cmp.Or(t.Cluster, "-"), cmp.Or(t.Host, "-"), fmt.Sprint(t.Requests),
+		g.Rows = append(g.Rows, layout.TextCells(cmp.Or(t.Cluster, "-"), cmp.Or(t.Host, "-"), fmt.Sprint(t.Requests),
 			observed, predicted, cmp.Or(strings.Join(flags, ", "), "-")))
 	}
-	p.add(g, gap{})
+	p.Add(g, layout.Gap{})
 }
 
 func (p *whyPage) summary(r *diagnose.Report, causes int) {
@@ -204,7 +205,7 @@ func (p *whyPage) summary(r *diagnose.Report, causes int) {
 	}
 	list := "the input"
 	if last := len(checked) - 1; last >= 0 {
-		list = joinNonEmpty(" and ", strings.Join(checked[:last], ", "), checked[last])
+		list = layout.JoinNonEmpty(" and ", strings.Join(checked[:last], ", "), checked[last])
 	}
-	p.prose("", plain(found+" found after checking "+list))
+	p.prose("", layout.Plain(found+" found after checking "+list))
 }

@@ -8,28 +8,29 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // clusterDescription shows the state of the one cluster that a diagnosis describes, if there is one.
-func clusterDescription(r *diagnose.Report, showAll bool) blocks {
+func clusterDescription(r *diagnose.Report, showAll bool) layout.Blocks {
 	d := r.Cluster
 	if d == nil {
 		return nil
 	}
 
-	var list facts
-	list.add("cluster", describedName(d))
+	var list layout.Facts
+	list.Add("cluster", describedName(d))
 	if r.Checked.Proxies > 1 {
-		list.add("proxy", d.Proxy)
+		list.Add("proxy", d.Proxy)
 	}
 	if s := d.Settings; s != nil {
 		list = append(list, settingFacts(s)...)
 	}
-	list.add("counters", grouping.Map(d.Counters, counterText)...)
+	list.Add("counters", grouping.Map(d.Counters, counterText)...)
 
-	page := blocks{gap{}, list, gap{}}
+	page := layout.Blocks{layout.Gap{}, list, layout.Gap{}}
 	if len(d.Hosts) > 0 {
-		page.add(stateGrid(d, showAll), gap{})
+		page.Add(stateGrid(d, showAll), layout.Gap{})
 	}
 	return page
 }
@@ -48,29 +49,29 @@ func describedName(d *diagnose.Description) string {
 	return text
 }
 
-func settingFacts(s *diagnose.Settings) (list facts) {
-	list.add("source", settingTexts(s.Source)...)
+func settingFacts(s *diagnose.Settings) (list layout.Facts) {
+	list.Add("source", settingTexts(s.Source)...)
 	if len(s.Balancing) == 0 { // an aggregate cluster
 		return list
 	}
-	list.add("balancing", settingTexts(s.Balancing)...)
+	list.Add("balancing", settingTexts(s.Balancing)...)
 
 	checks, ejection := []string{"none"}, []string{"none"}
 	if len(s.Checks) > 0 {
 		checks = settingTexts(s.Checks)
 	}
 	if len(s.Ejection) > 0 {
-		rules := cmp.Or(labelled("by", strings.Join(settingTexts(s.Rules), " or ")), "no rule is enforced")
+		rules := cmp.Or(layout.Labelled("by", strings.Join(settingTexts(s.Rules), " or ")), "no rule is enforced")
 		ejection = append([]string{rules}, settingTexts(s.Ejection)...)
 	}
-	list.add("checks", checks...)
-	list.add("ejection", ejection...)
+	list.Add("checks", checks...)
+	list.Add("ejection", ejection...)
 	return list
 }
 
 func settingTexts(settings []diagnose.Setting) []string {
 	return grouping.Map(settings, func(s diagnose.Setting) string {
-		text := joinNonEmpty(" ", s.Name, s.Value)
+		text := layout.JoinNonEmpty(" ", s.Name, s.Value)
 		if s.IsDefault {
 			text += "*"
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -25,33 +26,33 @@ type stateRow struct {
 }
 
 // stateGrid lists the endpoints of a described cluster.
-func stateGrid(d *diagnose.Description, showAll bool) grid {
+func stateGrid(d *diagnose.Description, showAll bool) layout.Grid {
 	rows := stateRows(d.Hosts, showAll)
-	g := grid{overflow: namesAbove, unit: "rows"}
+	g := layout.Grid{Overflow: layout.NamesAbove, Unit: "rows"}
 	if !showAll {
-		g.limit = maxStateRows
+		g.Limit = maxStateRows
 	}
-	g.ends = grouping.Map(rows, func(r stateRow) rowEnd { return rowEnd{remark: r.remark} })
+	g.Ends = grouping.Map(rows, func(r stateRow) layout.RowEnd { return layout.RowEnd{Remark: r.remark} })
 
-	column := columnsOf(&g, rows)
-	column("endpoint", func(r *stateRow) gridCell { return gridCell{span: span{text: r.name}, depth: r.depth} })
-	column("health", func(r *stateRow) gridCell { return textCell(r.health) })
+	column := layout.ColumnsOf(&g, rows)
+	column("endpoint", func(r *stateRow) layout.Cell { return layout.Cell{Span: layout.Span{Text: r.name}, Depth: r.depth} })
+	column("health", func(r *stateRow) layout.Cell { return layout.TextCell(r.health) })
 	if d.HasWeights && slices.ContainsFunc(rows, func(r stateRow) bool { return r.weight != "" }) {
-		column("weight", func(r *stateRow) gridCell { return figureCell(r.weight) })
+		column("weight", func(r *stateRow) layout.Cell { return layout.FigureCell(r.weight) })
 	}
 	if d.HasShares {
-		column("share", func(r *stateRow) gridCell { return figureCell(r.share) })
+		column("share", func(r *stateRow) layout.Cell { return layout.FigureCell(r.share) })
 	}
 	if d.HasCounts {
-		column("requests", func(r *stateRow) gridCell { return figureCell(r.requests) })
-		column("errors", func(r *stateRow) gridCell { return figureCell(r.errors) })
+		column("requests", func(r *stateRow) layout.Cell { return layout.FigureCell(r.requests) })
+		column("errors", func(r *stateRow) layout.Cell { return layout.FigureCell(r.errors) })
 	}
 	return g
 }
 
 // stateRows merges equal endpoints. If too many rows remain, it merges those in the same state, and then those of a locality.
 func stateRows(hosts hostStates, showAll bool) []stateRow {
-	places := groupBy(hosts, func(h diagnose.HostState) string { return localityName(h.Priority, h.Locality) })
+	places := layout.GroupBy(hosts, func(h diagnose.HostState) string { return localityName(h.Priority, h.Locality) })
 	slices.SortStableFunc(places, func(a, b hostStates) int { return cmp.Compare(a[0].Priority, b[0].Priority) })
 	if showAll {
 		return stateTree(places, eachHostAlone)
@@ -65,7 +66,7 @@ func stateRows(hosts hostStates, showAll bool) []stateRow {
 
 	rows := grouping.Map(places, localityState)
 	if len(rows) > maxStateRows {
-		rows = worstFirst(rows, func(r stateRow) float64 { return r.trouble })
+		rows = layout.WorstFirst(rows, func(r stateRow) float64 { return r.trouble })
 	}
 	return rows
 }
@@ -95,8 +96,8 @@ func hostsWithEqualFigures(hosts hostStates) (groups []hostStates) {
 		row.name = ""
 		return row
 	}
-	for _, equal := range groupBy(hosts, figures) {
-		if len(equal) < fewItems {
+	for _, equal := range layout.GroupBy(hosts, figures) {
+		if len(equal) < layout.FewItems {
 			groups = append(groups, eachHostAlone(equal)...)
 		} else {
 			groups = append(groups, equal)
@@ -106,14 +107,14 @@ func hostsWithEqualFigures(hosts hostStates) (groups []hostStates) {
 }
 
 func hostsInEqualState(hosts hostStates) []hostStates {
-	return groupBy(hosts, func(h diagnose.HostState) string { return fmt.Sprintln(h.Health, stateRemark(h), h.Errors > 0) })
+	return layout.GroupBy(hosts, func(h diagnose.HostState) string { return fmt.Sprintln(h.Health, stateRemark(h), h.Errors > 0) })
 }
 
 // endpointState describes each of some endpoints with the same health and remark.
 func endpointState(hosts hostStates) stateRow {
 	whole := func(n int64) string { return fmt.Sprint(n) }
 	return stateRow{
-		name:     equalHostsName(hosts[0].Address, len(hosts)-1),
+		name:     layout.EqualHostsName(hosts[0].Address, len(hosts)-1),
 		health:   hosts[0].Health,
 		weight:   stateRange(hosts, whole, func(h diagnose.HostState) int64 { return int64(h.Weight) }),
 		share:    stateRange(hosts, phrase.PercentColumn, func(h diagnose.HostState) float64 { return h.Share }),

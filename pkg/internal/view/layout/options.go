@@ -1,16 +1,16 @@
-package render
+package layout
 
 import "github.com/edsctl/edsctl/pkg/internal/base/outcome"
 
-// gaps returns what the run did not read or was not sent.
-func (o Options) gaps() []outcome.Gap {
+// Gaps returns what the run did not read or was not sent.
+func (o Options) Gaps() []outcome.Gap {
 	if o.Outcome == nil {
 		return nil
 	}
 	return o.Outcome.Gaps
 }
 
-func (o Options) isIncomplete() bool { return len(o.gaps()) > 0 }
+func (o Options) IsIncomplete() bool { return len(o.Gaps()) > 0 }
 
 // Options say how a format is written.
 type Options struct {

@@ -1,4 +1,4 @@
-package render
+package layout
 
 import (
 	"fmt"
@@ -10,27 +10,27 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 )
 
-func samplePage() blocks {
-	hosts := grid{title: "Hosts", header: []string{"host", "share"}, limit: 1, unit: "hosts"}
+func samplePage() Blocks {
+	hosts := Grid{Title: "Hosts", Header: []string{"host", "share"}, Limit: 1, Unit: "hosts"}
 	for i, name := range []string{"a|b", "c", "d"} {
-		hosts.rows = append(hosts.rows, []gridCell{textCell(name), shareCell(0.5 / float64(i+1))})
+		hosts.Rows = append(hosts.Rows, []Cell{TextCell(name), ShareCell(0.5 / float64(i+1))})
 	}
-	return blocks{
-		heading{title: "web\x1b", detail: "2 changes", place: "web.yaml:1"},
-		paragraph{prefix: "  - ", marker: "- ", text: spans{{text: "one"}, placeSpan("a_b.yaml")}},
-		paragraph{prefix: "  - ", marker: "- ", text: plain("two")},
-		gap{}, gap{},
-		paragraph{text: spans{{text: "<rejected> "}, ruleSpan("some_rule")}, problem: true},
+	return Blocks{
+		Heading{Title: "web\x1b", Detail: "2 changes", place: "web.yaml:1"},
+		Paragraph{Prefix: "  - ", Marker: "- ", Text: Spans{{Text: "one"}, PlaceSpan("a_b.yaml")}},
+		Paragraph{Prefix: "  - ", Marker: "- ", Text: Plain("two")},
+		Gap{}, Gap{},
+		Paragraph{Text: Spans{{Text: "<rejected> "}, RuleSpan("some_rule")}, Problem: true},
 		hosts,
-		notes{texts: []string{"a limit"}},
-		gap{},
+		Notes{Texts: []string{"a limit"}},
+		Gap{},
 	}
 }
 
-func checkLayout(t *testing.T, o Options, page block, want string) {
+func checkLayout(t *testing.T, o Options, page Block, want string) {
 	t.Helper()
 	var out strings.Builder
-	if err := writeText(&out, o, page); err != nil {
+	if err := WriteText(&out, o, page); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(strings.TrimPrefix(want, "\n"), out.String()); diff != "" {
@@ -72,14 +72,14 @@ func TestPageAsMarkdown(t *testing.T) {
 
 Note: a limit
 `
-	if diff := cmp.Diff(want, markdownWriter{}.render(samplePage()...)); diff != "" {
+	if diff := cmp.Diff(want, MarkdownWriter{}.Render(samplePage()...)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
 func TestPageAsHTML(t *testing.T) {
 	var got htmlreport.Section
-	addToHTML(&got, samplePage())
+	AddToHTML(&got, samplePage())
 	if len(got.Tables) != 1 || len(got.Tables[0].Rows) != 3 {
 		t.Errorf("tables = %+v, want one with all 3 rows", got.Tables)
 	}
@@ -93,33 +93,33 @@ func TestPageAsHTML(t *testing.T) {
 }
 
 func TestMarkdownCountsWhatDoesNotFit(t *testing.T) {
-	var items blocks
+	var items Blocks
 	for i := range 4 {
-		items.add(paragraph{marker: "- ", text: plain(fmt.Sprint(i))})
+		items.Add(Paragraph{Marker: "- ", Text: Plain(fmt.Sprint(i))})
 	}
 	for showAll, want := range map[bool]string{
 		false: "- 0\n- 1\n\n2 more items not shown (`--show-all`).\n",
 		true:  "- 0\n- 1\n- 2\n- 3\n",
 	} {
-		if got := (markdownWriter{showAll}).fit(items, 10, "item"); got != want {
+		if got := (MarkdownWriter{showAll}).Fit(items, 10, "item"); got != want {
 			t.Errorf("with showAll %t: got %q, want %q", showAll, got, want)
 		}
 	}
 }
 
 func TestParagraphWrapping(t *testing.T) {
-	p := paragraph{prefix: "> ", text: plain("one two three four"), hang: 2, wrap: wrapOnTerminal}
+	p := Paragraph{Prefix: "> ", Text: Plain("one two three four"), Hang: 2, Wrap: WrapOnTerminal}
 	checkLayout(t, Options{}, p, "> one two three four\n")
 	checkLayout(t, Options{Width: 14}, p, "> one two\n    three four\n")
-	p.wrap = wrapNever
+	p.Wrap = wrapNever
 	checkLayout(t, Options{Width: 14}, p, "> one two three four\n")
-	p = paragraph{text: plain(strings.Repeat("x", pageWidth) + " y"), wrap: wrapAlways}
+	p = Paragraph{Text: Plain(strings.Repeat("x", pageWidth) + " y"), Wrap: WrapAlways}
 	checkLayout(t, Options{}, p, strings.Repeat("x", pageWidth)+"\ny\n")
 }
 
 func TestColourDoesNotMoveColumns(t *testing.T) {
-	g := grid{header: []string{"state", "name"}}
-	g.rows = [][]gridCell{{textCell("bad").alertIf(true), textCell("a")}, textCells("東京", "b")}
+	g := Grid{Header: []string{"state", "name"}}
+	g.Rows = [][]Cell{{TextCell("bad").AlertIf(true), TextCell("a")}, TextCells("東京", "b")}
 	checkLayout(t, Options{Color: true}, g, "state  name\n\x1b[31mbad\x1b[0m    a\n東京   b\n")
 }
 
@@ -137,29 +137,29 @@ a-long-name.example:80
 a-long-name.example:80
   state fine, detail -
 `,
-		namesAbove: `
+		NamesAbove: `
 name  state  detail
 a-long-name.example:80
       stale  has not received its routes
 a-long-name.example:80
       fine   -
 `,
-		groupsAbove: `
+		GroupsAbove: `
   state  detail
 a-long-name.example:80
   stale  has not received its routes
   fine   -
 `,
-		wrapLastColumn: `
+		WrapLastColumn: `
 name                    state  detail
 a-long-name.example:80  stale
     has not received its routes
 a-long-name.example:80  fine   -
 `,
 	} {
-		g := grid{header: []string{"name", "state", "detail"}, overflow: overflow, rows: [][]gridCell{
-			textCells("a-long-name.example:80", "stale", "has not received its routes"),
-			textCells("a-long-name.example:80", "fine", "-"),
+		g := Grid{Header: []string{"name", "state", "detail"}, Overflow: overflow, Rows: [][]Cell{
+			TextCells("a-long-name.example:80", "stale", "has not received its routes"),
+			TextCells("a-long-name.example:80", "fine", "-"),
 		}}
 		checkLayout(t, Options{}, g, inPipe)
 		checkLayout(t, Options{Width: 44}, g, want)
@@ -167,11 +167,11 @@ a-long-name.example:80  fine   -
 }
 
 func TestFacts(t *testing.T) {
-	var list facts
-	list.add("source", "a_b\x1b.yaml")
-	list.add("left out", "")
-	list.add("checks", "interval 1s", "", "timeout 2s", "path /")
-	list.add("because", "a long reason wraps at any space")
+	var list Facts
+	list.Add("source", "a_b\x1b.yaml")
+	list.Add("left out", "")
+	list.Add("checks", "interval 1s", "", "timeout 2s", "path /")
+	list.Add("because", "a long reason wraps at any space")
 
 	checkLayout(t, Options{Width: 32}, list, `
   source   a_b\x1b.yaml
@@ -182,12 +182,12 @@ func TestFacts(t *testing.T) {
 `)
 	checkLayout(t, Options{}, list[1:2], "  checks  interval 1s, timeout 2s, path /\n")
 
-	if got, want := (markdownWriter{}).render(list[:1]), `- **source:** a\_b\\x1b.yaml`+"\n"; got != want {
+	if got, want := (MarkdownWriter{}).Render(list[:1]), `- **source:** a\_b\\x1b.yaml`+"\n"; got != want {
 		t.Errorf("Markdown is %q, want %q", got, want)
 	}
 
 	var section htmlreport.Section
-	addToHTML(&section, list[1:2])
+	AddToHTML(&section, list[1:2])
 	if diff := cmp.Diff([]htmlreport.Fact{{Label: "checks", Text: "interval 1s, timeout 2s, path /"}}, section.Lead.Facts); diff != "" {
 		t.Errorf("HTML (-want +got):\n%s", diff)
 	}

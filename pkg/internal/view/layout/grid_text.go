@@ -1,4 +1,4 @@
-package render
+package layout
 
 import (
 	"slices"
@@ -10,40 +10,40 @@ import (
 const columnGap = 2
 
 // grid writes a table. In a pipe a row stays on one line, so that a search finds a name together with its figures.
-func (t *textWriter) grid(g grid) {
-	if g.title != "" {
-		t.write(caption(g.title))
+func (t *TextWriter) grid(g Grid) {
+	if g.Title != "" {
+		t.Write(Caption(g.Title))
 	}
 	g = g.folded(t.ShowAll)
-	switch g.overflow {
+	switch g.Overflow {
 	case splitColumns:
 		t.splitGrid(g)
-	case namesAbove:
+	case NamesAbove:
 		t.gridWithNamesAbove(g)
-	case groupsAbove:
+	case GroupsAbove:
 		t.gridWithGroupsAbove(g)
-	case fewerColumns:
+	case FewerColumns:
 		t.gridWithFewerColumns(g)
-	case wrapLastColumn:
+	case WrapLastColumn:
 		t.gridWithWrappedColumn(g)
 	}
-	if g.footer != "" {
-		t.paragraph(paragraph{prefix: g.indent, text: plain(g.footer), wrap: wrapOnTerminal})
+	if g.Footer != "" {
+		t.Paragraph(Paragraph{Prefix: g.Indent, Text: Plain(g.Footer), Wrap: WrapOnTerminal})
 	}
 }
 
 // textTable aligns the cells of a grid.
 type textTable struct {
-	*textWriter
-	g       *grid
+	*TextWriter
+	g       *Grid
 	columns []int // those that are written
 	widths  []int
 	numeric []bool
 }
 
-func (t *textWriter) table(g *grid, widths []int) *textTable {
-	table := &textTable{textWriter: t, g: g, widths: widths}
-	for i := range g.header {
+func (t *TextWriter) table(g *Grid, widths []int) *textTable {
+	table := &textTable{TextWriter: t, g: g, widths: widths}
+	for i := range g.Header {
 		table.columns = append(table.columns, i)
 		table.numeric = append(table.numeric, g.isNumeric(i))
 	}
@@ -51,75 +51,75 @@ func (t *textWriter) table(g *grid, widths []int) *textTable {
 }
 
 // cell escapes and paints a cell.
-func (t *textWriter) cell(c gridCell) string {
+func (t *TextWriter) cell(c Cell) string {
 	if c.alert {
-		c.style = red
+		c.Style = Red
 	}
-	return spaces(c.indent()) + t.span(c.span)
+	return Spaces(c.indent()) + t.span(c.Span)
 }
 
-func (c gridCell) indent() int {
-	if c.indented {
+func (c Cell) indent() int {
+	if c.Indented {
 		return 2
 	}
-	return 2 * int(c.depth)
+	return 2 * int(c.Depth)
 }
 
-func (c gridCell) width() int { return c.indent() + textwrap.Width(printable(c.text)) }
+func (c Cell) width() int { return c.indent() + textwrap.Width(Printable(c.Text)) }
 
 // padded returns the cells of a row, each filled to its width and followed by the gap.
-func (t *textTable) padded(row []gridCell) string {
-	b := append(t.scratch[:0], t.g.indent...)
+func (t *textTable) padded(row []Cell) string {
+	b := append(t.scratch[:0], t.g.Indent...)
 	for _, i := range t.columns {
 		text := t.cell(row[i])
 		padding := max(t.widths[i]-textwrap.Width(text), 0)
 		if t.numeric[i] {
-			b = append(b, spaces(padding)...)
+			b = append(b, Spaces(padding)...)
 			padding = 0
 		}
 		b = append(b, text...)
-		b = append(b, spaces(padding+columnGap)...)
+		b = append(b, Spaces(padding+columnGap)...)
 	}
 	t.scratch = b
 	return string(b)
 }
 
-func (t *textTable) aligned(row []gridCell) string { return strings.TrimRight(t.padded(row), " ") }
+func (t *textTable) aligned(row []Cell) string { return strings.TrimRight(t.padded(row), " ") }
 
 // writeHeader writes the titles of the columns. One that is wider than its column takes several lines.
 func (t *textTable) writeHeader() {
-	if t.g.hideHeader {
+	if t.g.HideHeader {
 		return
 	}
-	titles := make([][]string, len(t.g.header))
+	titles := make([][]string, len(t.g.Header))
 	height := 0
 	for _, i := range t.columns {
-		titles[i] = textwrap.Lines(printable(t.g.header[i]), t.widths[i])
+		titles[i] = textwrap.Lines(Printable(t.g.Header[i]), t.widths[i])
 		height = max(height, len(titles[i]))
 	}
 	for remaining := height; remaining > 0; remaining-- {
-		row := make([]gridCell, len(titles))
+		row := make([]Cell, len(titles))
 		for i, lines := range titles {
 			if remaining <= len(lines) {
-				row[i].text = lines[len(lines)-remaining]
+				row[i].Text = lines[len(lines)-remaining]
 			}
 		}
-		t.line(t.aligned(row))
+		t.Line(t.aligned(row))
 	}
 }
 
 func (t *textTable) writeAll() {
 	t.writeHeader()
-	for _, row := range t.g.rows {
-		t.line(t.aligned(row))
+	for _, row := range t.g.Rows {
+		t.Line(t.aligned(row))
 	}
 }
 
 // cellWidths returns the width of the widest cell in each column.
-func (g *grid) cellWidths() []int {
-	widths := make([]int, len(g.header))
-	copy(widths, g.minWidths)
-	for _, row := range g.rows {
+func (g *Grid) cellWidths() []int {
+	widths := make([]int, len(g.Header))
+	copy(widths, g.MinWidths)
+	for _, row := range g.Rows {
 		for i := range row {
 			widths[i] = max(widths[i], row[i].width())
 		}
@@ -128,13 +128,13 @@ func (g *grid) cellWidths() []int {
 }
 
 // widenedForHeader returns widths that also have room for the titles, or for their longest words if they may be wrapped.
-func (g *grid) widenedForHeader(widths []int, wrap bool) []int {
-	if g.hideHeader {
+func (g *Grid) widenedForHeader(widths []int, wrap bool) []int {
+	if g.HideHeader {
 		return widths
 	}
 	widths = slices.Clone(widths)
-	for i, title := range g.header {
-		parts := []string{printable(title)}
+	for i, title := range g.Header {
+		parts := []string{Printable(title)}
 		if wrap {
 			parts = strings.Fields(parts[0])
 		}
@@ -145,19 +145,19 @@ func (g *grid) widenedForHeader(widths []int, wrap bool) []int {
 	return widths
 }
 
-func (g *grid) naturalWidths() []int { return g.widenedForHeader(g.cellWidths(), false) }
+func (g *Grid) NaturalWidths() []int { return g.widenedForHeader(g.cellWidths(), false) }
 
 // columnWidths returns the width of each column, with titles on several lines if the table would exceed the limit.
-func (g *grid) columnWidths(limit int) []int {
+func (g *Grid) columnWidths(limit int) []int {
 	cells := g.cellWidths()
-	if wide := g.widenedForHeader(cells, false); g.totalWidth(wide) <= limit {
+	if wide := g.widenedForHeader(cells, false); g.TotalWidth(wide) <= limit {
 		return wide
 	}
 	return g.widenedForHeader(cells, true)
 }
 
-func (g *grid) totalWidth(columns []int) int {
-	total := len(g.indent) - columnGap
+func (g *Grid) TotalWidth(columns []int) int {
+	total := len(g.Indent) - columnGap
 	for _, width := range columns {
 		total += columnGap + width
 	}
