@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // What the gate's report shows by default.
@@ -137,9 +138,9 @@ func (b brief) whyItPasses() string {
 	text := escape.Count(len(b.others.list), "edit") + "; no new failures"
 	load := b.HighestLoad
 	switch {
-	case b.MaxShift != nil && b.LargestShift > roundingError:
+	case b.MaxShift != nil && b.LargestShift > report.RoundingError:
 		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.Share(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
-	case !slices.ContainsFunc(b.Subjects, func(s impact.Subject) bool { return largestMoveOf(&s) > roundingError }):
+	case !slices.ContainsFunc(b.Subjects, func(s impact.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
 		return text + ", and no existing traffic moves"
 	case load != nil && !load.Exceeds(1):
 		return text + ", and no endpoint gets more than its usual load"
@@ -349,7 +350,7 @@ func (e *entry) advice(withChecks bool) (texts []string) {
 // scriptLine shows a line that starts with "+ " or "- ".
 func scriptLine(line string) layout.Spans {
 	mark, code, _ := strings.Cut(line, " ")
-	return layout.Spans{{Text: mark, Style: markColours[mark], Markup: layout.AsCode}, {Text: " " + code}}
+	return layout.Spans{{Text: mark, Style: report.MarkColours[mark], Markup: layout.AsCode}, {Text: " " + code}}
 }
 
 // words returns the first line of an entry, which ends in its places, and the changed lines of its script. It leaves out a

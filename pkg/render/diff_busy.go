@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 func (row *shiftRow) busyCell() layout.Cell {
@@ -37,6 +38,6 @@ func idleCaveat(subjects []impact.Subject) string {
 // movesOnlyUnderLoad reports whether a change, such as one of the bias, moves traffic between busy hosts but not idle ones.
 func movesOnlyUnderLoad(t *diff.Traffic) bool {
 	return slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool {
-		return math.Abs(e.Delta) < roundingError && busyshare.Differ(e.Busy.Before, e.Busy.After)
+		return math.Abs(e.Delta) < report.RoundingError && busyshare.Differ(e.Busy.Before, e.Busy.After)
 	})
 }

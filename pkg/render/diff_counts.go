@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -50,7 +51,7 @@ func countedLine(same []*diff.Change) changeLine {
 	case len(same) == 1:
 		return l
 	case slices.ContainsFunc(same, func(c *diff.Change) bool { return changeWords(c) != l.words }):
-		l.words = spaced(cmp.Or(first.Field, string(first.Kind)))
+		l.words = report.Spaced(cmp.Or(first.Field, string(first.Kind)))
 		if first.Kind != diff.Moved {
 			l.words += " changed"
 		}
@@ -75,7 +76,7 @@ func countedWords(changes []*diff.Change) string {
 		if len(same) > 1 && !addsOrRemovesHost(same[0]) && same[0].Summary == "" {
 			l.words = "(" + l.words + ")"
 		}
-		return l.subject + " " + shortened(l.words, maxName)
+		return l.subject + " " + report.Shortened(l.words, report.MaxName)
 	})
 	if len(rest) > 0 {
 		parts = append(parts, escape.Count(len(slices.Concat(rest...)), "more change"))

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // maxTables bounds how many subjects have a table in the gate's report.
@@ -37,8 +38,8 @@ func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
 
 // movesInPart reports whether some but not all of the traffic moves, or only hash keys do.
 func movesInPart(t *diff.Traffic) bool {
-	if moved := movedTraffic(t); moved > roundingError {
-		return moved < 1-roundingError
+	if moved := movedTraffic(t); moved > report.RoundingError {
+		return moved < 1-report.RoundingError
 	}
 	return t.KeysMoved != nil && *t.KeysMoved > 0
 }
@@ -48,8 +49,8 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 	remarks := d.inputNotes.Behind(d.InputNotes)
 	isStated := b.reasonKinds()
 
-	var parts []noted
-	var findings []DiffFinding
+	var parts []report.NotedPart
+	var findings []report.UpdateFinding
 	var moving []*impact.Subject
 	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
 		if b.Subjects[i].Untouched && !b.verbose {
@@ -74,10 +75,10 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 			if !b.hasTable(s, &t) {
 				notes = slices.Concat(verdictNotes(&t), notes)
 			}
-			parts = append(parts, noted{name: s.Label, notes: partNotes(notes)})
+			parts = append(parts, report.NotedPart{Name: s.Label, Notes: report.PartNotes(notes)})
 		}
 
-		own, _ := layout.Partition(a.Findings, func(f DiffFinding) bool { return !isStated[f.Rule] })
+		own, _ := layout.Partition(a.Findings, func(f report.UpdateFinding) bool { return !isStated[f.Rule] })
 		if len(b.Subjects) > layout.ManyItems {
 			own = namedFindings(s.Label, own)
 		}
@@ -86,7 +87,7 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 
 	page = append(b.findings(findings), b.tables(moving))
 	remarks = append(remarks, sharedNotes(parts, b.showAll)...)
-	return page, foldNotes(distinctNotes(remarks), b.showsEverything())
+	return page, report.FoldNotes(report.DistinctNotes(remarks), b.showsEverything())
 }
 
 // reasonKinds returns the kinds of all reasons, including approved and related ones.
@@ -153,19 +154,19 @@ func (b brief) tables(moving []*impact.Subject) (page layout.Blocks) {
 func verdictNotes(t *diff.Traffic) diag.Notes {
 	switch accept := string(diag.Accept); {
 	case t.Kept:
-		return diag.Notes{{Code: "update-refused", Text: verdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", "")}}
+		return diag.Notes{{Code: "update-refused", Text: report.VerdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", "")}}
 	case t.NewVerdict == string(diag.NotApplicable):
-		return diag.Notes{{Code: "not-applicable", Text: verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}}
+		return diag.Notes{{Code: "not-applicable", Text: report.VerdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}}
 	case t.NewVerdict == accept && t.OldVerdict != accept:
-		return diag.Notes{{Code: "old-refused", Text: verdictSentence(t.Client, t.OldVerdict, "the old version", "") + " for an error that the change removes"}}
+		return diag.Notes{{Code: "old-refused", Text: report.VerdictSentence(t.Client, t.OldVerdict, "the old version", "") + " for an error that the change removes"}}
 	}
 	return nil
 }
 
 // sharedNotes states each note once. It names the subjects of a note unless all have it.
-func sharedNotes(parts []noted, showAll bool) (notes diag.Notes) {
-	for _, equal := range layout.GroupBy(remarksOf(parts), remark.line) {
-		names := grouping.Map(equal, func(r remark) string { return r.part })
+func sharedNotes(parts []report.NotedPart, showAll bool) (notes diag.Notes) {
+	for _, equal := range layout.GroupBy(report.RemarksOf(parts), report.Remark.Line) {
+		names := grouping.Map(equal, func(r report.Remark) string { return r.Part })
 		slices.Sort(names)
 		n := equal[0].Note
 		n.Text += layout.Affixes{Before: " (", After: ")"}.Around(listOf(names, showAll))

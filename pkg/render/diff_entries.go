@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // entry is one edit in the gate's report, with every place that has it.
@@ -280,7 +281,7 @@ func placesOf(sites []site, showAll bool) string {
 		switch {
 		case s.file == "":
 		case startsFile || s.line == 0:
-			places = append(places, withoutHash(location(s.file, s.line, s.inOld)))
+			places = append(places, withoutHash(report.Location(s.file, s.line, s.inOld)))
 		case s.line != previous.line:
 			places = append(places, strconv.Itoa(s.line))
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // Diff is what a run of diff found.
@@ -44,7 +45,7 @@ func (d *Diff) AddInputNotes(notes ...diag.Note) {
 // DiffAssignment is one assignment of a Diff, with what the update will not do.
 type DiffAssignment struct {
 	*diff.Result
-	Findings []DiffFinding
+	Findings []report.UpdateFinding
 }
 
 // Same tells whether the sides do not differ.
@@ -62,7 +63,7 @@ func DiffFormats() []string { return []string{"text", "json", "markdown", "html"
 
 // Write writes the difference in one of DiffFormats.
 func (d *Diff) Write(w io.Writer, format string, o layout.Options) error {
-	if err := writeGaps(w, format, o); err != nil {
+	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
 	}
 
@@ -157,8 +158,8 @@ func orUnset(s string) string {
 
 // verdictShift describes the client's verdicts. It is empty if the client accepts both versions.
 func verdictShift(t *diff.Traffic) string {
-	was := verdictSentence(t.Client, t.OldVerdict, "the old version", t.OldMessage)
-	now := verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
+	was := report.VerdictSentence(t.Client, t.OldVerdict, "the old version", t.OldMessage)
+	now := report.VerdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
 	isUpgraded := t.After != nil && slices.Contains([]eds.APIVersion{eds.V2, eds.V3Alpha}, eds.APIVersion(t.After.APIVersion))
 	isOldAPI := isUpgraded || t.AsDocumented
 	if isOldAPI && t.NewVerdict == string(diag.Accept) { // today's client may still reject it
@@ -169,9 +170,9 @@ func verdictShift(t *diff.Traffic) string {
 	case t.OldVerdict == accept && t.NewVerdict == accept:
 		return ""
 	case t.OldVerdict == t.NewVerdict:
-		return verdictSentence(t.Client, t.NewVerdict, "both versions", t.NewMessage)
+		return report.VerdictSentence(t.Client, t.NewVerdict, "both versions", t.NewMessage)
 	case t.Kept:
-		return verdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", t.NewMessage)
+		return report.VerdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", t.NewMessage)
 	case t.OldVerdict == accept:
 		return now
 	}
@@ -184,7 +185,7 @@ type changeLine struct {
 }
 
 func lineOf(c *diff.Change) changeLine {
-	return changeLine{mark: changeMark(c), subject: changeSubject(c), words: changeWords(c), place: location(c.File, c.Line, c.InOld)}
+	return changeLine{mark: changeMark(c), subject: changeSubject(c), words: changeWords(c), place: report.Location(c.File, c.Line, c.InOld)}
 }
 
 // changeLines describes changes. It counts those that do the same to many hosts.
@@ -216,5 +217,5 @@ func (d *Diff) typedNotes() diag.Notes {
 	for _, a := range d.Assignments {
 		notes = append(notes, a.TypedNotes()...)
 	}
-	return distinctNotes(notes)
+	return report.DistinctNotes(notes)
 }

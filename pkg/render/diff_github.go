@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // annotationLevels has GitHub's name for the level of an entry.
@@ -97,16 +98,16 @@ func (a annotator) log(text string) { _, _ = fmt.Fprintln(a.out, escape.Line(tex
 
 func (a annotator) annotate(level impact.Level, at site, title, message string) {
 	a.counts[level]++
-	if a.counts[level] > maxAnnotations && !a.showAll {
-		a.log(layout.JoinNonEmpty(": ", annotationLevels[level], location(at.file, at.line, at.inOld), message))
+	if a.counts[level] > report.MaxAnnotations && !a.showAll {
+		a.log(layout.JoinNonEmpty(": ", annotationLevels[level], report.Location(at.file, at.line, at.inOld), message))
 		return
 	}
-	properties := "title=" + escapeProperty(escape.Text(title))
+	properties := "title=" + report.EscapeProperty(escape.Text(title))
 	if at.line > 0 && !at.inOld { // a line of the old version would point at something else
 		properties = fmt.Sprintf("line=%d,%s", at.line, properties)
 	}
 	if at.file != "" {
-		properties = "file=" + escapeProperty(escape.Text(inRepository(a.diff.RepositoryPath, at.file))) + "," + properties
+		properties = "file=" + report.EscapeProperty(escape.Text(report.InRepository(a.diff.RepositoryPath, at.file))) + "," + properties
 	}
-	_, _ = fmt.Fprintf(a.out, "::%s %s::%s\n", annotationLevels[level], properties, escapeData(escape.Text(message)))
+	_, _ = fmt.Fprintf(a.out, "::%s %s::%s\n", annotationLevels[level], properties, report.EscapeData(escape.Text(message)))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.
@@ -47,7 +48,7 @@ func diffHTML(w io.Writer, d *Diff, o layout.Options) error {
 	if d.Gate == nil {
 		page.Lead = firstAlert(page.Sections)
 	}
-	return withGaps(page, o).Write(w)
+	return report.WithGaps(page, o).Write(w)
 }
 
 // firstAlert makes a lead of the first section with an alert. It is empty if there is none.
@@ -95,7 +96,7 @@ func changeSection(a *DiffAssignment) htmlreport.Section {
 // trafficSection emphasises what the change makes worse, and what the gate objects to. The gate may be nil.
 func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) htmlreport.Section {
 	s := changeSection(a)
-	s.Subtitle = layout.JoinNonEmpty(" · ", clientTitle(t.Client), policies(t))
+	s.Subtitle = layout.JoinNonEmpty(" · ", report.ClientTitle(t.Client), policies(t))
 	layout.AddToHTML(&s, htmlParts.traffic(t))
 	s.Status.Alert = len(s.Problems) > 0
 	if t.Before != nil && t.After != nil {
@@ -120,7 +121,7 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) ht
 // losesMore reports whether any kind of loss grows.
 func losesMore(t *diff.Traffic) bool {
 	growth := max(t.After.Dropped-t.Before.Dropped, t.After.Unavailable-t.Before.Unavailable, deadShare(t.After)-deadShare(t.Before))
-	return growth > roundingError
+	return growth > report.RoundingError
 }
 
 // comparedFrame shows the traffic before and after in one set of tiles and one diagram.
@@ -128,8 +129,8 @@ func comparedFrame(t *diff.Traffic, moved htmlreport.Figure) htmlreport.Frame {
 	loss := func(label string, before, after float64, detail string) htmlreport.Figure {
 		f := shareFigure(label, after, detail)
 		delta := after - before
-		f.Alert = delta > roundingError
-		if math.Abs(delta) > roundingError {
+		f.Alert = delta > report.RoundingError
+		if math.Abs(delta) > report.RoundingError {
 			f.Text = phrase.PercentColumn(before) + " → " + f.Text
 			f.Detail = layout.Signed(delta) + " points, " + detail
 		} else if after > 0 {

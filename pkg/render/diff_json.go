@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 type jsonDiff struct {
@@ -42,7 +43,7 @@ type jsonDiffFinding struct {
 
 // diffJSON writes the difference for machines: assignments without changes are left out.
 func diffJSON(w io.Writer, d *Diff, o layout.Options) error {
-	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Incomplete: o.Gaps(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
+	doc := jsonDiff{FormatVersion: report.FormatVersion, Old: d.Old, New: d.New, Incomplete: o.Gaps(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
 	doc.Same = d.Same() && !o.IsIncomplete()
 	doc.Gate, doc.OtherChanges = d.Gate, []jsonOtherChange{}
 	for _, a := range d.Other {
@@ -60,5 +61,5 @@ func diffJSON(w io.Writer, d *Diff, o layout.Options) error {
 		}
 		doc.Assignments = append(doc.Assignments, out)
 	}
-	return writeJSON(w, doc)
+	return report.WriteJSON(w, doc)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // The most bytes that each part of a comment may take. The changes with a computed effect get what the others leave.
@@ -46,7 +47,7 @@ func diffMarkdown(w io.Writer, d *Diff, o layout.Options) error {
 		group(notComputedHeading, groups.notComputed, true, notComputedBytes))
 
 	var eachNote layout.Blocks
-	for _, note := range foldNotes(d.typedNotes(), o.ShowsEverything()) {
+	for _, note := range report.FoldNotes(d.typedNotes(), o.ShowsEverything()) {
 		eachNote.Add(layout.Notes{Texts: []string{note}})
 	}
 	tail := layout.JoinNonEmpty("\n", group(noEffectHeading, groups.noEffect, false, noEffectBytes),

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // withNotesOnce returns a copy of the diff in which the notes that several subjects share are among InputNotes.
@@ -14,7 +15,7 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 	}
 	out := *d
 	out.Assignments = slices.Clone(d.Assignments)
-	var parts []noted
+	var parts []report.NotedPart
 	var traffic []*diff.Traffic
 	for i := range out.Assignments {
 		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups(layout.Options{}).computed) == 0 {
@@ -24,10 +25,10 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 		a.Result = new(*a.Result)
 		a.Traffic = slices.Clone(a.Traffic)
 		for j := range a.Traffic {
-			parts, traffic = append(parts, noted{name: a.Name, notes: partNotes(a.Traffic[j].TypedNotes())}), append(traffic, &a.Traffic[j])
+			parts, traffic = append(parts, report.NotedPart{Name: a.Name, Notes: report.PartNotes(a.Traffic[j].TypedNotes())}), append(traffic, &a.Traffic[j])
 		}
 	}
-	own, shared := notesOnce(parts, showAll)
+	own, shared := report.NotesOnce(parts, showAll)
 	for i, t := range traffic {
 		t.Notes = nil
 		t.AddNotes(own[i]...)

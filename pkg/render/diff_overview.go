@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -83,13 +84,13 @@ func rankedSubjects(group []DiffAssignment) []changedSubject {
 // needsOverview reports whether the subjects with a computed effect are too many to describe one by one.
 func (p diffParts) needsOverview(group []DiffAssignment) bool {
 	p.Medium = layout.InText
-	return !p.showsEverything() && isLarge(len(group), countChanges(group)) && isTooLong(group, p.details)
+	return !p.showsEverything() && report.IsLarge(len(group), countChanges(group)) && report.IsTooLong(group, p.details)
 }
 
 // diffOverview has a row for each subject, and then their findings and notes.
 func diffOverview(group []DiffAssignment) layout.Blocks {
 	all := rankedSubjects(group)
-	shown, rest := layout.Shortlist(all, overviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(layout.PointersTo(s.Changes))) })
+	shown, rest := layout.Shortlist(all, report.OverviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(layout.PointersTo(s.Changes))) })
 	g := layout.Grid{Title: "Overview, worst first", Overflow: layout.WrapLastColumn}
 	column := layout.ColumnsOf(&g, shown)
 	column("name", func(s *changedSubject) layout.Cell { return layout.TextCell(s.Name) })
@@ -100,23 +101,23 @@ func diffOverview(group []DiffAssignment) layout.Blocks {
 		return layout.TextCell(layout.JoinNonEmpty("; ", s.status, words, callers)).AlertIf(s.hasProblem())
 	})
 	troubled, _ := layout.Partition(rest, changedSubject.hasProblem)
-	g.Footer = overviewFooter(len(rest), len(troubled), "resource", "--name NAME")
-	var findings []DiffFinding
-	var remarks []remark
+	g.Footer = report.OverviewFooter(len(rest), len(troubled), "resource", "--name NAME")
+	var findings []report.UpdateFinding
+	var remarks []report.Remark
 	for _, s := range all {
 		findings = append(findings, namedFindings(s.Name, s.Findings)...)
 		if s.kind == isRefused {
-			remarks = append(remarks, remark{Note: diag.Note{Code: s.status, Text: s.details}, part: s.Name})
+			remarks = append(remarks, report.Remark{Note: diag.Note{Code: s.status, Text: s.details}, Part: s.Name})
 		}
 		for _, t := range s.Traffic {
-			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) remark { return remark{Note: n, part: s.Name} })...)
+			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) report.Remark { return report.Remark{Note: n, Part: s.Name} })...)
 		}
 	}
-	return layout.Blocks{g, diffParts{}.findings(findings), layout.Gap{}, layout.Notes{Texts: foldRemarks(remarks), Wrap: layout.WrapOnTerminal}}
+	return layout.Blocks{g, diffParts{}.findings(findings), layout.Gap{}, layout.Notes{Texts: report.FoldRemarks(remarks), Wrap: layout.WrapOnTerminal}}
 }
 
-func namedFindings(name string, findings []DiffFinding) []DiffFinding {
-	return grouping.Map(findings, func(f DiffFinding) DiffFinding {
+func namedFindings(name string, findings []report.UpdateFinding) []report.UpdateFinding {
+	return grouping.Map(findings, func(f report.UpdateFinding) report.UpdateFinding {
 		f.Message = fmt.Sprintf("in %q, %s", name, f.Message)
 		return f
 	})
@@ -125,7 +126,7 @@ func namedFindings(name string, findings []DiffFinding) []DiffFinding {
 // verdict counts the changes, and names the worst problem that they cause.
 func (g diffGroups) verdict() layout.Paragraph {
 	text := layout.Plain(g.summary())
-	if isLarge(len(g.computed), countChanges(g.computed)) {
+	if report.IsLarge(len(g.computed), countChanges(g.computed)) {
 		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a DiffAssignment) []*diff.Change { return layout.PointersTo(a.Changes) })...))
 		summary := layout.JoinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
 		if len(g.notComputed) > 0 {

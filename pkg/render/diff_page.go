@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
@@ -34,7 +35,7 @@ func diffText(w io.Writer, d *Diff, o layout.Options) error {
 		page.Add(layout.Heading{Title: noEffectHeading + ":"}, parts.group(groups.noEffect))
 	}
 	if !d.Same() {
-		page.Add(layout.Notes{Texts: foldNotes(d.typedNotes(), o.ShowsEverything()), Wrap: layout.WrapAlways})
+		page.Add(layout.Notes{Texts: report.FoldNotes(d.typedNotes(), o.ShowsEverything()), Wrap: layout.WrapAlways})
 	}
 	return layout.WriteText(w, o, page, end)
 }
@@ -108,7 +109,7 @@ func (p diffParts) group(group []DiffAssignment) (page layout.Blocks) {
 // paragraph describes a change, after the name of its owner unless that is empty.
 func (c changeLine) paragraph(indent, owner string) layout.Paragraph {
 	text := layout.Spans{
-		{Text: c.mark, Style: markColours[c.mark], Markup: layout.AsCode}, {Text: " "},
+		{Text: c.mark, Style: report.MarkColours[c.mark], Markup: layout.AsCode}, {Text: " "},
 		{Text: c.subject, Markup: layout.AsSubject}, {Text: c.words}, layout.PlaceSpan(c.place),
 	}
 	if owner != "" {
@@ -118,14 +119,14 @@ func (c changeLine) paragraph(indent, owner string) layout.Paragraph {
 }
 
 // findings has one block for each finding. Many that say the same about different hosts share one.
-func (p diffParts) findings(findings []DiffFinding) (page layout.Blocks) {
+func (p diffParts) findings(findings []report.UpdateFinding) (page layout.Blocks) {
 	if !p.showsEverything() {
-		similar := layout.Fold(findings, func(f DiffFinding) diag.Note {
+		similar := layout.Fold(findings, func(f report.UpdateFinding) diag.Note {
 			return diag.Note{Code: f.Rule + " " + f.Severity.String(), Text: f.Message}
 		})
-		findings = grouping.Map(similar, func(same []DiffFinding) DiffFinding {
+		findings = grouping.Map(similar, func(same []report.UpdateFinding) report.UpdateFinding {
 			f := same[0]
-			f.Message += andSimilar(len(same)-1, "--show-all")
+			f.Message += report.AndSimilar(len(same)-1, "--show-all")
 			return f
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -49,9 +50,9 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	if t.Unit == simulate.UnitConnections {
 		detail = layout.JoinNonEmpty(", ", "new connections", detail)
 	}
-	client := clientTitle(t.Client)
+	client := report.ClientTitle(t.Client)
 	if t.AsDocumented {
-		client = documentedTitle(client)
+		client = report.DocumentedTitle(client)
 	}
 	client = layout.JoinNonEmpty(", ", client, policies(t), detail)
 
@@ -108,7 +109,7 @@ func shiftGrid(rows []shiftRow, t *diff.Traffic) layout.Grid {
 	}
 	if t.LocalityWeighted != nil {
 		column(weightedColumn, func(r *shiftRow) layout.Cell {
-			if math.Abs(r.weighted.Delta) < roundingError {
+			if math.Abs(r.weighted.Delta) < report.RoundingError {
 				return layout.FigureCell("stays " + phrase.PercentColumn(r.weighted.After))
 			}
 			return layout.FigureCell(beforeAndAfter(r.weighted))
@@ -120,7 +121,7 @@ func shiftGrid(rows []shiftRow, t *diff.Traffic) layout.Grid {
 // colour is red if more requests are lost, and otherwise tells a gain from a loss of traffic.
 func (r *shiftRow) colour() layout.Style {
 	switch {
-	case math.Abs(r.Delta) < roundingError:
+	case math.Abs(r.Delta) < report.RoundingError:
 		return layout.Dim
 	case r.kind == lossShift && r.Delta > 0:
 		return layout.Bold | layout.Red

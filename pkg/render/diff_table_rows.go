@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -54,10 +55,10 @@ func shiftRows(t *diff.Traffic) (rows []shiftRow) {
 		add(destinationShift, "cluster "+c.Name, c.Shift)
 	}
 	for _, p := range t.Priorities {
-		add(priorityShift, priorityName(p.Priority), p.Shift)
+		add(priorityShift, report.PriorityName(p.Priority), p.Shift)
 	}
 	for _, l := range t.Localities {
-		add(localityShift, localityName(l.Priority, l.LocalityID), l.Shift)
+		add(localityShift, report.LocalityName(l.Priority, l.LocalityID), l.Shift)
 	}
 	for _, e := range t.Endpoints {
 		rows = append(rows, shiftRow{kind: hostShift, name: e.Address, Shift: e.Shift, busy: e.UnderLoad()})
@@ -99,9 +100,9 @@ func shiftsByName(t *diff.Traffic) (shifts map[string]diff.Shift, ok bool) {
 			shifts[name] = s
 		}
 		for _, p := range r.Priorities {
-			add(priorityName(p.Priority), p.Share)
+			add(report.PriorityName(p.Priority), p.Share)
 			for _, l := range p.Localities {
-				add(localityName(p.Priority, l.LocalityID), l.Share)
+				add(report.LocalityName(p.Priority, l.LocalityID), l.Share)
 			}
 		}
 		addresses := map[string]bool{}

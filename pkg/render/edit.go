@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -23,7 +24,7 @@ const maxEditItems = 20
 func Edit(w io.Writer, r *rewrite.Report, o layout.Options) error {
 	r = redact.Report(r)
 	var page layout.Blocks
-	var allNotes []noted
+	var allNotes []report.NotedPart
 	if len(r.Files) == 0 {
 		page, allNotes = editDetails(r, o.Verbose), editNotes(r)
 	} else {
@@ -38,11 +39,11 @@ func Edit(w io.Writer, r *rewrite.Report, o layout.Options) error {
 	page.Add(editRemarks(r.Remarks, o)...)
 
 	if !o.Verbose {
-		omitExpectedSources(allNotes)
+		report.OmitExpectedSources(allNotes)
 	}
 	var lines []string
 	for _, part := range allNotes {
-		for _, n := range part.notes {
+		for _, n := range part.Notes {
 			lines = append(lines, n.Format(nil))
 		}
 	}
@@ -61,7 +62,7 @@ func editRemarks(all []rewrite.Remark, o layout.Options) (page layout.Blocks) {
 		if same[0].IsWarning {
 			label = layout.SeveritySpan(diag.Warning)
 		}
-		page.Add(layout.Paragraph{Text: layout.Spans{label, {Text: ": " + same[0].Format(nil) + andSimilar(len(same)-1, "-v")}}, Hang: 2, Wrap: layout.WrapOnTerminal})
+		page.Add(layout.Paragraph{Text: layout.Spans{label, {Text: ": " + same[0].Format(nil) + report.AndSimilar(len(same)-1, "-v")}}, Hang: 2, Wrap: layout.WrapOnTerminal})
 	}
 	return page
 }
@@ -90,17 +91,17 @@ func movesTraffic(e *rewrite.Effect) bool {
 }
 
 // editNotes returns the notes of one file and of its effects.
-func editNotes(r *rewrite.Report) []noted {
-	all := []noted{{file: r.File, notes: partNotes(r.Notes)}}
+func editNotes(r *rewrite.Report) []report.NotedPart {
+	all := []report.NotedPart{{File: r.File, Notes: report.PartNotes(r.Notes)}}
 	for _, e := range layout.PointersTo(r.Effects) {
 		if e.NewVerdict != string(diag.Accept) {
 			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
-			all = append(all, noted{notes: []partNote{{Note: unknown}}})
+			all = append(all, report.NotedPart{Notes: []report.PartNote{{Note: unknown}}})
 		} else if movesTraffic(e) {
-			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(e.TypedNotes())})
+			all = append(all, report.NotedPart{Name: e.Assignment, File: r.File, Notes: report.PartNotes(e.TypedNotes())})
 		} else if e.Unit == simulate.UnitConnections { // say why a new drop moves nothing
 			skipped, _ := layout.Partition(e.TypedNotes(), func(n diag.Note) bool { return n.Code == "drops-skipped" })
-			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(skipped)})
+			all = append(all, report.NotedPart{Name: e.Assignment, File: r.File, Notes: report.PartNotes(skipped)})
 		}
 	}
 	return all
@@ -159,7 +160,7 @@ func unappliedBlocks(all []diag.Finding, verbose bool) (page layout.Blocks) {
 		})
 		shown = grouping.Map(similar, func(same []diag.Finding) diag.Finding {
 			f := same[0]
-			f.Message += andSimilar(len(same)-1, "-v")
+			f.Message += report.AndSimilar(len(same)-1, "-v")
 			return f
 		})
 	}

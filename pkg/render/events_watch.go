@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -45,7 +46,7 @@ type Change struct {
 	// Moved is the fraction of all requests that goes elsewhere; Dropped and Unavailable are fractions now.
 	Moved, Dropped, Unavailable float64
 	// Rules are findings that need both versions.
-	Rules []DiffFinding
+	Rules []report.UpdateFinding
 	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
 	NoCluster bool
 }
@@ -85,7 +86,7 @@ func (c *Change) lines(p layout.Palette) (lines []string) {
 	add := func(mark, verb string, items []string) {
 		shown := layout.ShownOf(len(items), maxWatchItems, false)
 		for _, item := range items[:shown] {
-			lines = append(lines, p.Paint(mark, markColours[mark])+layout.OneLine(item))
+			lines = append(lines, p.Paint(mark, report.MarkColours[mark])+layout.OneLine(item))
 		}
 		if shown < len(items) {
 			lines = append(lines, fmt.Sprintf("... and %d more %s", len(items)-shown, verb))

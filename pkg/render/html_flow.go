@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -70,7 +71,7 @@ func (n *flowNode) priority(cluster string, priority uint32, panics bool, share 
 }
 
 func (n *flowNode) locality(id simulate.LocalityID, share float64) *flowNode {
-	n = n.send("localities", localityLabel(id), share)
+	n = n.send("localities", report.LocalityLabel(id), share)
 	n.unnamed = id == simulate.LocalityID{}
 	return n
 }

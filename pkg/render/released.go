@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -25,3 +26,6 @@ func OneLine(text string) string { return layout.OneLine(text) }
 
 // Options say how a format is written.
 type Options = layout.Options
+
+// DiffFinding is what a rule about updates reports.
+type DiffFinding = report.UpdateFinding

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -16,13 +17,13 @@ type jsonRules struct {
 }
 
 type jsonRule struct {
-	ID       string                   `json:"id"`
-	Summary  string                   `json:"summary"`
-	Severity string                   `json:"severity"`
-	Producer string                   `json:"producer"`
-	Needs    string                   `json:"needs"`
-	Since    string                   `json:"since,omitempty"`
-	Clients  byClient[jsonRuleEffect] `json:"clients"`
+	ID       string                          `json:"id"`
+	Summary  string                          `json:"summary"`
+	Severity string                          `json:"severity"`
+	Producer string                          `json:"producer"`
+	Needs    string                          `json:"needs"`
+	Since    string                          `json:"since,omitempty"`
+	Clients  report.ByClient[jsonRuleEffect] `json:"clients"`
 }
 
 type jsonRuleEffect struct {
@@ -40,15 +41,15 @@ type jsonClause struct {
 // RulesJSON writes the rules for machines. The effects of a client are tried in order: the first whose "when" holds one
 // of the facts applies, one without "when" is the rest, and when nothing fits there is none.
 func RulesJSON(w io.Writer, rules []lint.Rule) error {
-	doc := jsonRules{FormatVersion: formatVersion, Rules: make([]jsonRule, len(rules))}
+	doc := jsonRules{FormatVersion: report.FormatVersion, Rules: make([]jsonRule, len(rules))}
 	for i := range rules {
 		r := &rules[i]
 		doc.Rules[i] = jsonRule{
 			ID: r.ID, Summary: r.Summary, Severity: r.Severity.String(), Producer: string(r.Producer), Needs: r.Needs, Since: r.Since,
-			Clients: byClient[jsonRuleEffect]{Envoy: ruleEffect(r, diag.Envoy), GRPC: ruleEffect(r, diag.GRPC)},
+			Clients: report.ByClient[jsonRuleEffect]{Envoy: ruleEffect(r, diag.Envoy), GRPC: ruleEffect(r, diag.GRPC)},
 		}
 	}
-	return writeJSON(w, doc)
+	return report.WriteJSON(w, doc)
 }
 
 func ruleEffect(r *lint.Rule, client diag.Client) jsonRuleEffect {
@@ -96,7 +97,7 @@ func ruleGrid(r *lint.Rule) layout.Grid {
 	if r.Since != "" {
 		add("since", "Envoy "+r.Since)
 	}
-	add("page", rulePage(r.ID))
+	add("page", report.RulePage(r.ID))
 	return g
 }
 

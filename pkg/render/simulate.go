@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -48,7 +49,7 @@ func SimulationFormats() []string {
 
 // Write writes the results in one of SimulationFormats.
 func (s *Simulation) Write(w io.Writer, format string, o layout.Options) error {
-	if err := writeGaps(w, format, o); err != nil {
+	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
 	}
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -31,7 +32,7 @@ func fleetBlocks(m layout.Medium, f *simulate.Fleet, client string, o layout.Opt
 func callerGrid(f *simulate.Fleet) layout.Grid {
 	g := layout.Grid{Title: "Callers", Overflow: layout.FewerColumns}
 	column := layout.ColumnsOf(&g, f.Callers)
-	column("locality", func(c *simulate.Caller) layout.Cell { return layout.TextCell(localityLabel(c.Locality)) })
+	column("locality", func(c *simulate.Caller) layout.Cell { return layout.TextCell(report.LocalityLabel(c.Locality)) })
 	column("sends", func(c *simulate.Caller) layout.Cell { return layout.ShareCell(c.Share) })
 	column("cross-zone", func(c *simulate.Caller) layout.Cell { return layout.ShareCell(c.CrossZone) })
 	if slices.ContainsFunc(f.Callers, func(c simulate.Caller) bool { return c.ZoneAware.Mode != "off" }) {
@@ -46,7 +47,7 @@ func callerGrid(f *simulate.Fleet) layout.Grid {
 func zonesCalled(f *simulate.Fleet) []string {
 	zones := make([]string, len(f.Matrix))
 	for i, flow := range f.Matrix {
-		zones[i] = localityLabel(flow.To)
+		zones[i] = report.LocalityLabel(flow.To)
 	}
 	slices.Sort(zones)
 	return slices.Compact(zones)
@@ -60,9 +61,9 @@ func matrixGrid(f *simulate.Fleet) layout.Grid {
 	}
 	for i, flow := range f.Matrix { // sorted by source
 		if i == 0 || flow.From != f.Matrix[i-1].From {
-			g.Rows = append(g.Rows, append([]layout.Cell{layout.TextCell(localityLabel(flow.From))}, slices.Repeat([]layout.Cell{layout.ShareCell(0)}, len(zones))...))
+			g.Rows = append(g.Rows, append([]layout.Cell{layout.TextCell(report.LocalityLabel(flow.From))}, slices.Repeat([]layout.Cell{layout.ShareCell(0)}, len(zones))...))
 		}
-		column, _ := slices.BinarySearch(zones, localityLabel(flow.To))
+		column, _ := slices.BinarySearch(zones, report.LocalityLabel(flow.To))
 		g.Rows[len(g.Rows)-1][1+column] = layout.ShareCell(flow.Share)
 	}
 	return g
@@ -71,7 +72,7 @@ func matrixGrid(f *simulate.Fleet) layout.Grid {
 func zoneFlowGrid(f *simulate.Fleet) layout.Grid {
 	g := layout.Grid{Title: "Traffic between zones, largest first", Header: []string{"from", "to", "share"}}
 	for _, flow := range slices.SortedStableFunc(slices.Values(f.Matrix), func(a, b simulate.ZoneFlow) int { return cmp.Compare(b.Share, a.Share) }) {
-		g.Rows = append(g.Rows, []layout.Cell{layout.TextCell(localityLabel(flow.From)), layout.TextCell(localityLabel(flow.To)), layout.ShareCell(flow.Share)})
+		g.Rows = append(g.Rows, []layout.Cell{layout.TextCell(report.LocalityLabel(flow.From)), layout.TextCell(report.LocalityLabel(flow.To)), layout.ShareCell(flow.Share)})
 	}
 	return g
 }

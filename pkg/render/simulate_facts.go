@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -26,7 +27,7 @@ func (s subject) facts(stated *objection) (list layout.Facts) {
 	return list
 }
 
-func (a *answer) withClient() string { return "with " + clientTitle(a.Client) }
+func (a *answer) withClient() string { return "with " + report.ClientTitle(a.Client) }
 
 // contrast returns the figure of the claim for the other client and weighting where it differs, and the words that then end
 // the claim.

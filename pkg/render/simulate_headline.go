@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // headline is the first line of a report or of one of its parts, and the facts below it.
@@ -29,7 +30,7 @@ func (s subject) headline(stated *objection) headline {
 	switch f := lead.refusal; {
 	case f != nil && !f.is(stated):
 		h.claim = f.statement
-		h.keepsCase = strings.HasPrefix(f.statement, clientTitle(lead.Client))
+		h.keepsCase = strings.HasPrefix(f.statement, report.ClientTitle(lead.Client))
 		h.place = cmp.Or(obstacle.Place(f.cause), h.place)
 	case !hasShares(lead.Result):
 		h.claim = lead.status()

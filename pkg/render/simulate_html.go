@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -22,7 +23,7 @@ func simulationHTML(w io.Writer, s *Simulation, o layout.Options) error {
 	v := s.screen(o)
 	changed, unchanged := layout.Partition(v.all, subject.isAffected)
 	answers := slices.Concat(append(changed, unchanged...)...)
-	own, shared := notesOnce(notedAnswers(answers, o), o.ShowAll)
+	own, shared := report.NotesOnce(notedAnswers(answers, o), o.ShowAll)
 	for i, a := range answers {
 		a.notes = own[i]
 	}
@@ -58,7 +59,7 @@ func simulationHTML(w io.Writer, s *Simulation, o layout.Options) error {
 		page.Notes = append(page.Notes, fmt.Sprintf("to keep this page small, it has no details for the last %s of the overview; "+
 			"select one with --name or --route, or use --show-all", escape.Count(omitted, "result")))
 	}
-	return withGaps(page, o).Write(w)
+	return report.WithGaps(page, o).Write(w)
 }
 
 // heightInRows estimates the size of a section in rows of a table.
@@ -74,7 +75,7 @@ func heightInRows(section *htmlreport.Section) int {
 func (a *answer) section() htmlreport.Section {
 	r := a.Result
 	s := htmlreport.Section{
-		Title: a.name(), Subtitle: layout.JoinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, filePlace(r)),
+		Title: a.name(), Subtitle: layout.JoinNonEmpty(" · ", routeMatch(r), report.ClientTitle(r.Client), r.Policy, filePlace(r)),
 		Status: a.statusCell(), Lead: subject{a}.headline(nil).html(), Assumptions: a.notes.Format(nil),
 	}
 	table := newShareTable(subject{a})
@@ -164,7 +165,7 @@ func (t shareTable) endpointGrid() layout.Grid {
 		column("priority", func(e endpoint) layout.Cell { return layout.CountCell(int(e.Priority)) })
 	}
 	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Locality != simulate.LocalityID{} }) {
-		column("locality", func(e endpoint) layout.Cell { return layout.TextCell(localityLabel(e.Locality)) })
+		column("locality", func(e endpoint) layout.Cell { return layout.TextCell(report.LocalityLabel(e.Locality)) })
 	}
 	column("health", func(e endpoint) layout.Cell { return layout.TextCell(e.Health).AlertIf(isDead(e)) })
 	column("weight", func(e endpoint) layout.Cell { return layout.NumberCell(fmt.Sprint(e.Weight), float64(e.Weight)) })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -19,7 +20,7 @@ type jsonSimulation struct {
 
 // simulationJSON writes the document described in docs/reference/json.md.
 func simulationJSON(w io.Writer, s *Simulation, o layout.Options) error {
-	return writeJSON(w, jsonSimulation{formatVersion, o.Gaps(), s.Results, s.Before, withUnread(s.Notes, o)})
+	return report.WriteJSON(w, jsonSimulation{report.FormatVersion, o.Gaps(), s.Results, s.Before, withUnread(s.Notes, o)})
 }
 
 // withUnread adds the unread inputs to the notes, for the programs that look for them there.
@@ -35,5 +36,5 @@ func withUnread(notes []string, o layout.Options) []string {
 
 // simulationYAML is the same document in YAML.
 func simulationYAML(w io.Writer, s *Simulation, o layout.Options) error {
-	return writeYAML(w, func(w io.Writer) error { return simulationJSON(w, s, o) })
+	return report.WriteYAML(w, func(w io.Writer) error { return simulationJSON(w, s, o) })
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -97,7 +98,7 @@ func extremes(r *simulate.Result) string {
 			least = e
 		}
 	}
-	if most == nil || most.Share-least.Share < roundingError {
+	if most == nil || most.Share-least.Share < report.RoundingError {
 		return ""
 	}
 	largest := layout.JoinNonEmpty(", ", most.Address, phrase.Share(most.Share), meansOf(r).compared(most))

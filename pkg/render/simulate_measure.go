@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -87,7 +88,7 @@ func (a *answer) measureIn(r *simulate.Result) (share float64, isKnown bool) {
 // untilDetected is the share that fails until Envoy detects unreachable endpoints, or 0 if no fewer fail afterwards.
 func (a *answer) untilDetected() float64 {
 	at := a.context.BeforeDetection
-	if at == nil || at.Outcome.Failed <= failedShare(a.Result)+roundingError {
+	if at == nil || at.Outcome.Failed <= failedShare(a.Result)+report.RoundingError {
 		return 0
 	}
 	return at.Outcome.Failed
@@ -96,13 +97,13 @@ func (a *answer) untilDetected() float64 {
 // untilMarked returns the largest loss that marking the failed endpoints unhealthy reduces. Its share is 0 if there is none.
 func (a *answer) untilMarked() claim {
 	worst := claim{kind: failUntilMarked}
-	if a.context.FailUndetected > 0 && a.context.FailUndetected > failedShare(a.Result)+roundingError {
+	if a.context.FailUndetected > 0 && a.context.FailUndetected > failedShare(a.Result)+report.RoundingError {
 		worst.share = a.context.FailUndetected
 	}
 
 	for _, f := range a.Failures {
-		isRelieved := f.FailUnreported > f.FailReported+roundingError
-		if isRelieved && f.FailUnreported > worst.share+roundingError {
+		isRelieved := f.FailUnreported > f.FailReported+report.RoundingError
+		if isRelieved && f.FailUnreported > worst.share+report.RoundingError {
 			worst.failure, worst.share = f.Name, f.FailUnreported
 		}
 	}
@@ -173,7 +174,7 @@ func measureFailure(f *simulate.Failure, kind claimKind) float64 {
 func worstFailure(r *simulate.Result, kind claimKind) (name string) {
 	largest := -1.0
 	for i := range r.Failures {
-		if share := measureFailure(&r.Failures[i], kind); share > largest+roundingError {
+		if share := measureFailure(&r.Failures[i], kind); share > largest+report.RoundingError {
 			largest, name = share, r.Failures[i].Name
 		}
 	}
@@ -187,4 +188,4 @@ func (a *answer) peak() claim {
 	return c
 }
 
-func isSameShare(a, b float64) bool { return math.Abs(a-b) <= roundingError }
+func isSameShare(a, b float64) bool { return math.Abs(a-b) <= report.RoundingError }

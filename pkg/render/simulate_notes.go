@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -139,7 +140,7 @@ func panicReason(r *simulate.Result) string {
 	p := &r.Priorities[i]
 	where := layout.Labelled("cluster", p.Cluster)
 	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Cluster == p.Cluster && other.Priority != p.Priority }) {
-		where = layout.JoinNonEmpty(" of ", priorityName(p.Priority), where)
+		where = layout.JoinNonEmpty(" of ", report.PriorityName(p.Priority), where)
 	}
 	effect, state := "ignores health", "healthy"
 	if p.Share == 0 {
@@ -181,32 +182,32 @@ func undetectedReasons(r *simulate.Result) (reasons []string) {
 	return reasons
 }
 
-func notedAnswers(answers []*answer, o layout.Options) []noted {
-	parts := grouping.Map(answers, func(a *answer) noted {
-		notes := grouping.Map(a.notes, func(n diag.Note) partNote {
-			own := partNote{Note: n, subject: n.Subject, ofCluster: a.IsAboutCluster(n)}
+func notedAnswers(answers []*answer, o layout.Options) []report.NotedPart {
+	parts := grouping.Map(answers, func(a *answer) report.NotedPart {
+		notes := grouping.Map(a.notes, func(n diag.Note) report.PartNote {
+			own := report.PartNote{Note: n, Subject: n.Subject, OfCluster: a.IsAboutCluster(n)}
 			own.Subject = ""
 			return own
 		})
-		return noted{name: a.name(), place: filePlace(a.Result), file: a.File, notes: notes}
+		return report.NotedPart{Name: a.name(), Place: filePlace(a.Result), File: a.File, Notes: notes}
 	})
 	if !o.Verbose {
-		omitExpectedSources(parts)
+		report.OmitExpectedSources(parts)
 	}
 	return parts
 }
 
 // withNotesOnce returns a copy of the sweeps for people, and the notes that several share.
 func (s *Sweeps) withNotesOnce(o layout.Options) (*Sweeps, []string) {
-	parts := make([]noted, len(s.Sweeps))
+	parts := make([]report.NotedPart, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
 		_, notes := splitSweepNotes(sweep)
-		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: partNotes(notes)}
+		parts[i] = report.NotedPart{Name: sweep.Name, Place: sweep.File, File: sweep.File, Notes: report.PartNotes(notes)}
 	}
 	if !o.Verbose {
-		omitExpectedSources(parts)
+		report.OmitExpectedSources(parts)
 	}
-	own, shared := notesOnce(parts, o.ShowAll)
+	own, shared := report.NotesOnce(parts, o.ShowAll)
 	out := *s
 	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // rowKind is equal for the rows of an overview of which one can stand for the others.
@@ -55,7 +56,7 @@ func overviewGrid(m layout.Medium, answers []*answer) layout.Grid {
 			break
 		}
 	}
-	t.addText("client", false, func(a *answer) string { return clientTitle(a.Client) })
+	t.addText("client", false, func(a *answer) string { return report.ClientTitle(a.Client) })
 
 	if answers[0].Route != nil {
 		t.addText("match", m == layout.InHTML, func(a *answer) string { return routeMatch(a.Result) })
@@ -113,34 +114,34 @@ func (t *overviewTable) addLoadColumns() {
 // nil, is not repeated.
 func overviewBlocks(m layout.Medium, subjects []subject, stated *objection) layout.Blocks {
 	rows := slices.Concat(subjects...)
-	limit := overviewRows
+	limit := report.OverviewRows
 	if withShares := len(rows.withShares()); len(rows)-withShares > limit { // the other rows say nothing but that
 		limit = min(limit, layout.FewItems+withShares)
 	}
 	shown, rest := layout.Shortlist(rows, limit, (*answer).rowKind)
-	if len(shown) > overviewRows {
-		shown, rest = shown[:overviewRows], append(rest, shown[overviewRows:]...)
+	if len(shown) > report.OverviewRows {
+		shown, rest = shown[:report.OverviewRows], append(rest, shown[report.OverviewRows:]...)
 	}
 
 	table := overviewGrid(m, shown)
 	if len(rest) > 0 || rows.isSplit() {
 		noun, flag := unitOfAnswers(rows)
 		troubled, _ := layout.Partition(rest, (*answer).hasProblem)
-		table.Footer = overviewFooter(len(rest), len(troubled), noun, flag)
+		table.Footer = report.OverviewFooter(len(rest), len(troubled), noun, flag)
 	}
 	return append(layout.Blocks{layout.Gap{}, table, layout.Gap{}}, refusalBlocks(rows, stated)...)
 }
 
 // refusalBlocks lists the refusals of some answers, except stated, which may be nil.
 func refusalBlocks(rows []*answer, stated *objection) (page layout.Blocks) {
-	var refusals []remark
+	var refusals []report.Remark
 	for _, a := range rows {
 		if f := a.refusal; f != nil && !f.is(stated) && !f.readsLike(stated) {
-			refusals = append(refusals, remark{Note: diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, part: a.name()})
+			refusals = append(refusals, report.Remark{Note: diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, Part: a.name()})
 		}
 	}
 
-	for _, text := range foldRemarks(refusals) {
+	for _, text := range report.FoldRemarks(refusals) {
 		page.Add(layout.Paragraph{Text: layout.Plain(text), Hang: 2, Wrap: layout.WrapOnTerminal, Problem: true})
 	}
 	return page

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -53,7 +54,7 @@ func (s subject) blocks(m layout.Medium, o layout.Options) (page layout.Blocks) 
 		if len(s) == 1 {
 			return ""
 		}
-		return form.Around(clientTitle(a.Client))
+		return form.Around(report.ClientTitle(a.Client))
 	}
 
 	others, _ := layout.Partition(s, func(a *answer) bool { return a != first })

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -28,7 +29,7 @@ type objection struct {
 func refusalOf(r *simulate.Result, context scenario.ResultContext, o layout.Options) *objection {
 	switch {
 	case r.Verdict == string(diag.NotApplicable):
-		statement := verdictSentence(r.Client, r.Verdict, "this configuration", "")
+		statement := report.VerdictSentence(r.Client, r.Verdict, "this configuration", "")
 		return &objection{kind: notSimulated, statement: statement, status: "not simulated", reasons: []string{r.Message}}
 	case !r.Accepted():
 		return rejection(r, context, o)
@@ -48,8 +49,8 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o layout.Opti
 		object = "this configuration"
 	}
 	f := &objection{
-		kind: clientRejects, statement: verdictSentence(r.Client, r.Verdict, object, ""), status: refusalStatus(r.Verdict), client: r.Client, cause: r.Cause,
-		premise: "if " + clientTitle(r.Client) + " accepted it", reasons: []string{phrase.ClientMessage(causeText(r))}, notes: hintNotes(r.Cause),
+		kind: clientRejects, statement: report.VerdictSentence(r.Client, r.Verdict, object, ""), status: refusalStatus(r.Verdict), client: r.Client, cause: r.Cause,
+		premise: "if " + report.ClientTitle(r.Client) + " accepted it", reasons: []string{phrase.ClientMessage(causeText(r))}, notes: hintNotes(r.Cause),
 	}
 
 	grpcDiffers := ""
@@ -59,7 +60,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o layout.Opti
 		f.notes, grpcDiffers = nil, "gRPC supports several categories"
 	}
 	if o.Verbose && r.Message != causeText(r) {
-		f.reasons = append(f.reasons, clientTitle(r.Client)+" reports: "+r.Message)
+		f.reasons = append(f.reasons, report.ClientTitle(r.Client)+" reports: "+r.Message)
 	}
 
 	way := ""
@@ -106,7 +107,7 @@ func causeText(r *simulate.Result) string {
 }
 
 func afterRejection(r *simulate.Result, context scenario.ResultContext) string {
-	client := clientTitle(r.Client)
+	client := report.ClientTitle(r.Client)
 	switch {
 	case r.Verdict != string(diag.Rejected):
 		return ""

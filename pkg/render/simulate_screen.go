@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // screenWidth is assumed where a simulation's layout must not depend on the terminal, or there is none.
@@ -153,10 +154,10 @@ func (v *screen) page(m layout.Medium) (body layout.Blocks, notes []string) {
 			body.Add(v.firstHeadline().blocks()...)
 		}
 		body.Add(overviewBlocks(m, v.shown, v.shown[0].leader().refusal)...)
-		return body, foldRemarks(slices.Concat(v.caveatsOfRows(), remarksOf(parts)))
+		return body, report.FoldRemarks(slices.Concat(v.caveatsOfRows(), report.RemarksOf(parts)))
 	}
 
-	own, shared := notesOnce(parts, v.ShowAll)
+	own, shared := report.NotesOnce(parts, v.ShowAll)
 	for i, s := range v.shown {
 		h := s.headline(v.stated)
 		if i == 0 {
@@ -175,7 +176,7 @@ func (v *screen) page(m layout.Medium) (body layout.Blocks, notes []string) {
 }
 
 // caveatsOfRows returns the caveats of the subjects that have only a row of the overview.
-func (v *screen) caveatsOfRows() (remarks []remark) {
+func (v *screen) caveatsOfRows() (remarks []report.Remark) {
 	rows := v.shown
 	if !v.isSummarized() {
 		rows = rows[1:]
@@ -183,7 +184,7 @@ func (v *screen) caveatsOfRows() (remarks []remark) {
 
 	for _, a := range slices.Concat(rows...) {
 		for _, text := range a.caveats {
-			remarks = append(remarks, remark{Note: diag.Note{Code: "caveat", Text: text}, part: a.name()})
+			remarks = append(remarks, report.Remark{Note: diag.Note{Code: "caveat", Text: text}, Part: a.name()})
 		}
 	}
 	return remarks

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -20,7 +21,7 @@ func unitOf(r *simulate.Result) string {
 
 // failsAtHosts reports whether requests fail even after retries, beyond those that reach no endpoint.
 func failsAtHosts(r *simulate.Result) bool {
-	return r.Outcome != nil && r.Outcome.Failed > r.Dropped+r.Unavailable+roundingError
+	return r.Outcome != nil && r.Outcome.Failed > r.Dropped+r.Unavailable+report.RoundingError
 }
 
 func deadShare(r *simulate.Result) float64 { return shareOf(r, isDead) }

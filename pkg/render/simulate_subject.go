@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -96,9 +97,9 @@ func (s subject) asksForDetails() bool {
 // place names the file, the clients, their policies, and what stands in for the cluster.
 func (s subject) place() string {
 	first := s[0]
-	clients := joinWithAnd(grouping.Map(s, func(a *answer) string { return clientTitle(a.Client) }))
+	clients := joinWithAnd(grouping.Map(s, func(a *answer) string { return report.ClientTitle(a.Client) }))
 	if first.question.AsDocumented || oldapi.WasFollowed(first.TypedNotes()) {
-		clients = documentedTitle(clients)
+		clients = report.DocumentedTitle(clients)
 	}
 
 	policies := distinct(grouping.Map(s, func(a *answer) string { return a.Policy }))

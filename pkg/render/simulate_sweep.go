@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -38,17 +39,17 @@ type jsonSweeps struct {
 
 // Write writes the curves in one of SimulationFormats.
 func (s *Sweeps) Write(w io.Writer, format string, o layout.Options) error {
-	if err := writeGaps(w, format, o); err != nil {
+	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
 	}
 
 	s = redact.Report(s)
 	asJSON := func(w io.Writer) error {
-		doc := jsonSweeps{formatVersion, o.Gaps(), s.Sweeps, s.Rejected, withUnread(s.Notes, o)}
+		doc := jsonSweeps{report.FormatVersion, o.Gaps(), s.Sweeps, s.Rejected, withUnread(s.Notes, o)}
 		if doc.Sweeps == nil {
 			doc.Sweeps = []*simulate.Sweep{}
 		}
-		return writeJSON(w, doc)
+		return report.WriteJSON(w, doc)
 	}
 	switch format {
 	case "table":
@@ -56,7 +57,7 @@ func (s *Sweeps) Write(w io.Writer, format string, o layout.Options) error {
 	case "json":
 		return asJSON(w)
 	case "yaml":
-		return writeYAML(w, asJSON)
+		return report.WriteYAML(w, asJSON)
 	case "csv":
 		return s.csv(w)
 	case "markdown":
@@ -212,7 +213,7 @@ const axisTitle = "      share of all requests as the selected endpoints fail"
 
 // levelName names the i-th priority of a sweep.
 func levelName(s *simulate.Sweep, i int) string {
-	name := priorityName(s.Priorities[i])
+	name := report.PriorityName(s.Priorities[i])
 	if len(s.Clusters) > 0 {
 		return s.Clusters[i] + " " + name
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -33,10 +34,10 @@ func turningPointOf(s *simulate.Sweep) turningPoint {
 		earlierLevelLoses := false // without that, requests only return from a standby
 		for i, share := range p.Shares {
 			gain := share - s.Points[0].Shares[i]
-			if earlierLevelLoses && gain > roundingError {
+			if earlierLevelLoses && gain > report.RoundingError {
 				return turningPoint{claim{kind: spillOver, share: share, name: levelName(s, i)}, p}
 			}
-			earlierLevelLoses = earlierLevelLoses || gain < -roundingError
+			earlierLevelLoses = earlierLevelLoses || gain < -report.RoundingError
 		}
 	}
 	return turningPoint{claim{kind: endpointsShare}, &simulate.SweepPoint{}}

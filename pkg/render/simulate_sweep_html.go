@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -42,12 +43,12 @@ func (s *Sweeps) html(w io.Writer, o layout.Options) error {
 	} else {
 		page.Lead = sweeps[0].html()
 	}
-	return withGaps(page, o).Write(w)
+	return report.WithGaps(page, o).Write(w)
 }
 
 func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 	section := htmlreport.Section{
-		Title: s.Name, Subtitle: layout.JoinNonEmpty(" · ", clientTitle(s.Client), "failing "+s.Selector, s.File),
+		Title: s.Name, Subtitle: layout.JoinNonEmpty(" · ", report.ClientTitle(s.Client), "failing "+s.Selector, s.File),
 		Status: htmlreport.Cell{Text: "no panic"}, Chart: sweepChart(s),
 	}
 	layout.AddToHTML(&section, sweepBlocks(s, "Steps"))

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -48,7 +49,7 @@ type alternative struct {
 // alternatives returns those of the subject's clients that have shares. Without the cluster, Envoy may have two.
 func (s subject) alternatives() (all []alternative) {
 	for _, a := range s.withShares() {
-		own := alternative{clientTitle(a.Client), a.before, a.Result}
+		own := alternative{report.ClientTitle(a.Client), a.before, a.Result}
 		weighted := alternative{own.title + " weighted", a.before, cmp.Or(a.LocalityWeighted, a.Result)}
 		if len(s) == 1 {
 			own.title, weighted.title = "by default", "locality-weighted"

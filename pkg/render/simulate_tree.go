@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -108,7 +109,7 @@ func (t shareTable) priorityRows(hosts []shareRow) (rows []shareRow) {
 		if len(priorities) == 1 && first.Priority == 0 {
 			return below
 		}
-		row := levelRow(priorityName(first.Priority), below)
+		row := levelRow(report.PriorityName(first.Priority), below)
 		if len(levels) > 0 {
 			row.reason = priorityReason(levels[0], hasSubsetPanic(t.main().result))
 		}
@@ -158,7 +159,7 @@ func localityRows(hosts []shareRow, levels []*simulate.Priority) (rows []shareRo
 	}
 	for _, members := range localities {
 		id := members[0].endpoint.Locality
-		row := levelRow(localityLabel(id), members)
+		row := levelRow(report.LocalityLabel(id), members)
 		row.weight = weights[id]
 		rows = append(rows, row)
 	}

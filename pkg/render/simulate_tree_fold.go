@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // The rows of a table with exact figures. A large service gets fewer, because its localities matter more than its hosts.
@@ -23,7 +24,7 @@ func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) 
 	}
 	hosts := len(t.main().result.Endpoints)
 	limit := maxTreeRows
-	if hosts > largeInput {
+	if hosts > report.LargeInput {
 		limit = maxLargeTreeRows
 	}
 	rows = flatten(mergeEqualRows(tree), 0)

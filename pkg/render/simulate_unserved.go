@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -65,7 +66,7 @@ func (t shareTable) unservedRows(of func(*simulate.Result) unserved) (rows []sha
 		row := shareRow{name: name, figures: make([]figures, len(t))}
 		occurs := false
 		for i, c := range t {
-			if share := of(c.result)[kind]; share > roundingError && hasShares(c.result) {
+			if share := of(c.result)[kind]; share > report.RoundingError && hasShares(c.result) {
 				row.figures[i] = figures{share: share, busy: share}
 				occurs = true
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // How many items of each list are shown by default.
@@ -34,10 +35,10 @@ type statusPage struct {
 func Status(w io.Writer, format string, r *drift.Report, o layout.Options) error {
 	r = redact.Report(r)
 	if format == "json" {
-		return writeJSON(w, struct {
+		return report.WriteJSON(w, struct {
 			FormatVersion string `json:"format_version"`
 			*drift.Report
-		}{formatVersion, r})
+		}{report.FormatVersion, r})
 	}
 	p := &statusPage{showAll: o.ShowAll, report: r}
 	p.proxies()
@@ -88,7 +89,7 @@ func (p *statusPage) proxies() {
 	colours := map[drift.State]layout.Style{drift.InSync: layout.Green, drift.Stale: layout.Yellow, drift.Unknown: layout.Yellow, notCompared: layout.Yellow}
 	g := layout.Grid{Header: []string{"PROXY", "NODE", "STATE", "CLUSTERS", "DETAIL"}, Overflow: layout.WrapLastColumn}
 	for _, proxy := range p.report.Proxies {
-		state := layout.TextCell(spaced(shownState(proxy)))
+		state := layout.TextCell(report.Spaced(shownState(proxy)))
 		state.Style = cmp.Or(colours[shownState(proxy)], layout.Red)
 		g.Rows = append(g.Rows, []layout.Cell{
 			layout.TextCell(proxy.Source), layout.TextCell(cmp.Or(proxy.NodeID, "-")), state,
@@ -287,9 +288,9 @@ func describeAspects(aspects []drift.Aspect) string {
 	var compared, others []string
 	for _, aspect := range []drift.Aspect{drift.Endpoints, drift.ClusterSettings, drift.Routes, drift.Listeners} {
 		if slices.Contains(aspects, aspect) {
-			compared = append(compared, spaced(aspect))
+			compared = append(compared, report.Spaced(aspect))
 		} else {
-			others = append(others, spaced(aspect))
+			others = append(others, report.Spaced(aspect))
 		}
 	}
 
@@ -308,7 +309,7 @@ func (p *statusPage) summary() {
 	var counts []string
 	for _, state := range []drift.State{drift.InSync, notCompared, drift.Stale, drift.Rejected, drift.Disconnected, drift.Unreachable, drift.Unknown} {
 		if n := byState[state]; n > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, spaced(state)))
+			counts = append(counts, fmt.Sprintf("%d %s", n, report.Spaced(state)))
 		}
 	}
 	text := countProxies(len(p.report.Proxies)) + ": " + strings.Join(counts, ", ")

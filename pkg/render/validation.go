@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -35,7 +36,9 @@ type Validation struct {
 	Identities []string
 }
 
-func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }
+func (v *Validation) repositoryPath(file string) string {
+	return report.InRepository(v.RepositoryPath, file)
+}
 
 // count tells how many findings have each severity.
 func (v *Validation) count() (counts [diag.Error + 1]int) {
@@ -72,7 +75,7 @@ func ValidationFormats() []string {
 
 // Write writes what validate found in one of ValidationFormats.
 func (v *Validation) Write(w io.Writer, format string, o layout.Options) error {
-	if err := writeGaps(w, format, o); err != nil {
+	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
 	}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -22,12 +23,12 @@ func validationGitHub(w io.Writer, v *Validation, o layout.Options) error {
 	counts[diag.Error] = len(o.Gaps())
 	logged := 0
 	for _, f := range findings {
-		if counts[f.Severity]++; counts[f.Severity] > maxAnnotations && !o.ShowAll {
+		if counts[f.Severity]++; counts[f.Severity] > report.MaxAnnotations && !o.ShowAll {
 			fmt.Fprintln(out, escape.Line(fmt.Sprintf("%s: %s: %s [%s]", place(f.File, f.Span.Start), f.Severity, messageWithHint(f), f.Rule)))
 			logged++
 			continue
 		}
-		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), escapeProperty(escape.Text(v.repositoryPath(f.File))))
+		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), report.EscapeProperty(escape.Text(v.repositoryPath(f.File))))
 		if s := f.Span; s.IsKnown() {
 			fmt.Fprintf(out, ",line=%d", s.Start.Line)
 			if s.End.IsKnown() {
@@ -38,10 +39,10 @@ func validationGitHub(w io.Writer, v *Validation, o layout.Options) error {
 				fmt.Fprintf(out, ",endColumn=%d", s.End.Column)
 			}
 		}
-		fmt.Fprintf(out, ",title=%s::%s\n", escapeProperty(f.Rule), escapeData(escape.Text(details(f))))
+		fmt.Fprintf(out, ",title=%s::%s\n", report.EscapeProperty(f.Rule), report.EscapeData(escape.Text(details(f))))
 	}
 	if logged > 0 {
-		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), maxAnnotations)
+		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), report.MaxAnnotations)
 	}
 	if logged > 0 || !o.Quiet {
 		_, _ = fmt.Fprintln(out, v.summary(omissions{otherClients: otherClients, namesOthers: true, inputs: o.IsIncomplete()}))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 type gitlabIssue struct {
@@ -43,7 +44,7 @@ func validationGitLab(w io.Writer, v *Validation, o layout.Options) error {
 	}
 
 	for _, g := range o.Gaps() {
-		add(gitlabIssue{Description: g.Message, CheckName: incompleteID, Severity: "blocker"}, ".", 1, gitlabFingerprint(".", g.Message))
+		add(gitlabIssue{Description: g.Message, CheckName: report.IncompleteID, Severity: "blocker"}, ".", 1, gitlabFingerprint(".", g.Message))
 	}
 	fingerprints := v.gitlabFingerprints()
 	findings, _ := v.forReview(o)
@@ -51,7 +52,7 @@ func validationGitLab(w io.Writer, v *Validation, o layout.Options) error {
 		issue := gitlabIssue{Description: messageWithHint(f), CheckName: f.Rule, Severity: gitlabSeverities[f.Severity]}
 		add(issue, v.repositoryPath(f.File), f.Span.Start.Line, cmp.Or(fingerprints[f], f.Fingerprint))
 	}
-	return writeJSON(w, issues)
+	return report.WriteJSON(w, issues)
 }
 
 // gitlabFingerprints has those of the findings with Identities. They use the path in the repository, because GitLab compares
@@ -72,7 +73,7 @@ func gitlabFingerprint(path, identity string) string {
 
 func messageWithHint(f *diag.Finding) string {
 	if f.Hint == "" {
-		return shortened(f.Message, maxText)
+		return report.Shortened(f.Message, report.MaxText)
 	}
-	return shortened(f.Message, maxText) + "; " + f.Hint
+	return report.Shortened(f.Message, report.MaxText) + "; " + f.Hint
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -48,19 +49,19 @@ type jsonVerdict struct {
 }
 
 type jsonFinding struct {
-	Rule          string                `json:"rule"`
-	Severity      string                `json:"severity"`
-	File          string                `json:"file"` // <stdin> for standard input
-	Line          int                   `json:"line,omitempty"`
-	Column        int                   `json:"column,omitempty"` // from 1, in code points
-	EndLine       int                   `json:"end_line,omitempty"`
-	EndColumn     int                   `json:"end_column,omitempty"`     // exclusive
-	ResourceIndex *int                  `json:"resource_index,omitempty"` // an index into resources
-	Resource      string                `json:"resource,omitempty"`
-	Path          string                `json:"path,omitempty"`
-	Message       string                `json:"message"`
-	Hint          string                `json:"hint,omitempty"`
-	Clients       byClient[jsonOutcome] `json:"clients"`
+	Rule          string                       `json:"rule"`
+	Severity      string                       `json:"severity"`
+	File          string                       `json:"file"` // <stdin> for standard input
+	Line          int                          `json:"line,omitempty"`
+	Column        int                          `json:"column,omitempty"` // from 1, in code points
+	EndLine       int                          `json:"end_line,omitempty"`
+	EndColumn     int                          `json:"end_column,omitempty"`     // exclusive
+	ResourceIndex *int                         `json:"resource_index,omitempty"` // an index into resources
+	Resource      string                       `json:"resource,omitempty"`
+	Path          string                       `json:"path,omitempty"`
+	Message       string                       `json:"message"`
+	Hint          string                       `json:"hint,omitempty"`
+	Clients       report.ByClient[jsonOutcome] `json:"clients"`
 	// Fingerprint depends on the file, resource name, rule and path, so it does not change when lines move.
 	Fingerprint string   `json:"fingerprint"`
 	Fix         *jsonFix `json:"fix,omitempty"` // set if --fix repairs it
@@ -106,7 +107,7 @@ type jsonSummary struct {
 // validationJSON writes the document that docs/reference/json.md describes.
 func validationJSON(w io.Writer, v *Validation, o layout.Options) error {
 	doc := jsonValidation{
-		FormatVersion: formatVersion,
+		FormatVersion: report.FormatVersion,
 		Incomplete:    o.Gaps(),
 		Resources:     make([]jsonResource, len(v.Resources)),
 		Findings:      make([]jsonFinding, len(v.Findings)),
@@ -126,7 +127,7 @@ func validationJSON(w io.Writer, v *Validation, o layout.Options) error {
 	for _, o := range v.Omitted {
 		doc.Summary.Omitted += len(o.Lines)
 	}
-	return writeJSON(w, doc)
+	return report.WriteJSON(w, doc)
 }
 
 func (v *Validation) resourceJSON(r *validate.Resource) jsonResource {
@@ -152,7 +153,7 @@ func findingJSON(f *diag.Finding) jsonFinding {
 		Rule: f.Rule, Severity: f.Severity.String(), File: f.File,
 		Line: f.Span.Start.Line, Column: f.Span.Start.Column, EndLine: f.Span.End.Line, EndColumn: f.Span.End.Column,
 		Resource: f.Resource, Path: f.Path.String(), Message: f.Message, Hint: f.Hint,
-		Clients:     byClient[jsonOutcome]{Envoy: outcomeJSON(f.Clients[diag.Envoy]), GRPC: outcomeJSON(f.Clients[diag.GRPC])},
+		Clients:     report.ByClient[jsonOutcome]{Envoy: outcomeJSON(f.Clients[diag.Envoy]), GRPC: outcomeJSON(f.Clients[diag.GRPC])},
 		Fingerprint: f.Fingerprint,
 	}
 	if f.ResourceIndex >= 0 {

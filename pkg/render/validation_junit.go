@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 type junitSuites struct {
@@ -118,7 +119,7 @@ func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Sev
 
 func (s *junitSuite) addGap(g outcome.Gap) {
 	text := xmlText(g.Message)
-	s.addCase(junitCase{Name: incompleteID, Error: &junitFailure{Message: text, Type: string(g.Kind), Text: text}})
+	s.addCase(junitCase{Name: report.IncompleteID, Error: &junitFailure{Message: text, Type: string(g.Kind), Text: text}})
 	s.Errors++
 }
 

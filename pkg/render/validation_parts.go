@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -109,7 +110,7 @@ func (v *Validation) repeatsCluster(r *validate.Resource, client diag.Client) bo
 
 // tallyParts is tally for input that hasParts.
 func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout.Spans) {
-	title := clientTitle(client.String())
+	title := report.ClientTitle(client.String())
 	byVerdict, acceptsRest := v.unaccepted(client)
 	if counts, found := byVerdict[diag.NotApplicable]; found {
 		text = layout.Plain(" There is no " + title + " result for " + joinParts(countParts(counts, v.Coverage.Checked)) + ".")
@@ -120,7 +121,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 		lead += "still "
 	}
 	say := func(verdict diag.VerdictKind, object string) {
-		text = append(text, layout.Span{Text: lead}, verdictSpan(verdict), layout.Span{Text: " " + object})
+		text = append(text, layout.Span{Text: lead}, report.VerdictSpan(verdict), layout.Span{Text: " " + object})
 		lead, end = ", and ", "."
 	}
 	for _, verdict := range []diag.VerdictKind{diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -136,7 +137,7 @@ func validationSARIF(w io.Writer, v *Validation, o layout.Options) error {
 	}
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
-			Name: "edsctl", Version: o.Version, InformationURI: homepage, Rules: []sarifRule{},
+			Name: "edsctl", Version: o.Version, InformationURI: report.Homepage, Rules: []sarifRule{},
 		}},
 		ColumnKind: "unicodeCodePoints",
 		Results:    make([]sarifResult, len(findings)),
@@ -144,7 +145,7 @@ func validationSARIF(w io.Writer, v *Validation, o layout.Options) error {
 
 	var notifications []sarifNotification
 	for _, g := range o.Gaps() {
-		notifications = append(notifications, sarifNotification{"error", sarifText{incompleteID + ": " + g.Message}})
+		notifications = append(notifications, sarifNotification{"error", sarifText{report.IncompleteID + ": " + g.Message}})
 	}
 	counts := v.count()
 	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - otherClients - len(findings); omitted > 0 {
@@ -165,7 +166,7 @@ func validationSARIF(w io.Writer, v *Validation, o layout.Options) error {
 		}
 		run.Results[i] = findingSARIF(f, v.repositoryPath(f.File), at)
 	}
-	return writeJSON(w, sarifLog{
+	return report.WriteJSON(w, sarifLog{
 		Schema:  "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json",
 		Version: "2.1.0", Runs: []sarifRun{run},
 	})
@@ -177,9 +178,9 @@ func ruleSARIF(id string) sarifRule {
 		rule.ShortDescription = &sarifText{registered.Summary}
 		help := cmp.Or(strings.TrimSpace(lint.Explanation(id)), registered.Summary)
 		plain := strings.NewReplacer("**", "", "`", "").Replace(help)
-		rule.FullDescription = &sarifText{shortened(strings.Join(strings.Fields(plain), " "), maxSARIFDescription)}
+		rule.FullDescription = &sarifText{report.Shortened(strings.Join(strings.Fields(plain), " "), maxSARIFDescription)}
 		rule.Help = &sarifHelp{plain, help}
-		rule.HelpURI = rulePage(id)
+		rule.HelpURI = report.RulePage(id)
 		rule.DefaultConfiguration = &sarifSettings{levelSARIF(registered.Severity)}
 	}
 	return rule

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -41,9 +42,9 @@ func (t *findingWriter) siblings() {
 			if c.Kind == coverage.Cluster && r.Cluster != nil {
 				name = r.Cluster.Name
 			}
-			names = append(names, shortened(name, maxName))
+			names = append(names, report.Shortened(name, report.MaxName))
 		}
-		t.message("", placeOf(c.file, diag.Position{}), layout.Span{Text: ": Envoy "}, verdictSpan(c.Effect),
+		t.message("", placeOf(c.file, diag.Position{}), layout.Span{Text: ": Envoy "}, report.VerdictSpan(c.Effect),
 			layout.Span{Text: " " + phrase.QuotedList(slices.Compact(names), phrase.Few) + ", because " + c.Reason()})
 	}
 }

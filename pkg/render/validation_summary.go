@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // summary ends a report: what was checked, what was found, and what the selected clients do.
@@ -41,7 +42,7 @@ func (v *Validation) howToShow(omitted omissions) (text layout.Spans) {
 		if v.Clients[0] == diag.GRPC {
 			other = diag.Envoy
 		}
-		hidden := escape.Count(omitted.otherClients, "finding") + " about " + clientTitle(other.String())
+		hidden := escape.Count(omitted.otherClients, "finding") + " about " + report.ClientTitle(other.String())
 		text = append(text, layout.Span{Text: " --client all shows " + hidden + "."})
 	}
 	return text
@@ -136,7 +137,7 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Span
 		return v.tallyParts(client, hasErrors)
 	}
 
-	title := clientTitle(client.String())
+	title := report.ClientTitle(client.String())
 	total := len(v.Resources)
 	for _, kind := range []diag.VerdictKind{diag.Accept, diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {
 		n := v.countVerdicts(client, kind)
@@ -150,7 +151,7 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Span
 		if kind == diag.Accept && n == total && hasErrors {
 			lead += "still "
 		}
-		text = append(text, layout.Span{Text: lead}, verdictSpan(kind), layout.Span{Text: " " + someOf(n, total)})
+		text = append(text, layout.Span{Text: lead}, report.VerdictSpan(kind), layout.Span{Text: " " + someOf(n, total)})
 		if kind == diag.Accept && v.needsXDS(client, hasErrors) {
 			text = append(text, layout.Span{Text: " over xDS"})
 		}

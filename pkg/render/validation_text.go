@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -96,7 +97,7 @@ func (t *findingWriter) finding(f *diag.Finding) {
 	t.headline(f, f.Message)
 	t.snippet(f)
 	if !f.Span.IsKnown() && f.Resource != "" {
-		resource := strings.TrimSpace(fmt.Sprintf("%q %s", shortened(f.Resource, maxName), f.Path))
+		resource := strings.TrimSpace(fmt.Sprintf("%q %s", report.Shortened(f.Resource, report.MaxName), f.Path))
 		t.message(indent, layout.Span{Text: "in " + layout.Printable(resource)})
 	}
 	if f.Hint != "" {
@@ -122,7 +123,9 @@ func placeOf(file string, p diag.Position) layout.Span {
 }
 
 // bounded prepares a text of a file or a client for a message.
-func bounded(text string) string { return shortened(strings.TrimRight(text, "\n"), maxText) }
+func bounded(text string) string {
+	return report.Shortened(strings.TrimRight(text, "\n"), report.MaxText)
+}
 
 // snippet writes the source line of a finding with a caret under its span.
 func (t *findingWriter) snippet(f *diag.Finding) {
@@ -155,11 +158,11 @@ func label(r *validate.Resource) string {
 	case r.Kind != "" && r.Name == "":
 		return r.Kind
 	case r.Kind != "":
-		return r.Kind + " " + strconv.Quote(shortened(r.Name, maxName))
+		return r.Kind + " " + strconv.Quote(report.Shortened(r.Name, report.MaxName))
 	case r.Name == "" && r.Absent:
 		return "no assignment"
 	case r.Name == "":
 		return "assignment without a name"
 	}
-	return "assignment " + strconv.Quote(shortened(r.Name, maxName))
+	return "assignment " + strconv.Quote(report.Shortened(r.Name, report.MaxName))
 }

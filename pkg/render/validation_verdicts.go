@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -83,7 +84,7 @@ func (t *findingWriter) verdicts(advice string) {
 		refusals, folded = layout.Shortlist(refusals, layout.FewItems, func(r refusal) string { return fmt.Sprint(r.client, r.Kind, r.Rule) })
 	}
 	for _, r := range refusals {
-		t.message("", placeOf(r.resource.File, r.resource.Start), layout.Span{Text: ": " + clientTitle(r.client.String()) + " "}, verdictSpan(r.Kind),
+		t.message("", placeOf(r.resource.File, r.resource.Start), layout.Span{Text: ": " + report.ClientTitle(r.client.String()) + " "}, report.VerdictSpan(r.Kind),
 			layout.Span{Text: " " + r.object() + " "}, layout.RuleSpan(r.Rule))
 		if r.Message != "" {
 			t.message("  ", layout.Span{Text: t.logged(r.Message)})
@@ -105,7 +106,7 @@ func (f refusal) object() string {
 	case r.Kind != "" && r.Name == "":
 		return "the " + r.Kind
 	case r.Cluster != nil && isCluster:
-		return "cluster " + strconv.Quote(shortened(r.Cluster.Name, maxName))
+		return "cluster " + strconv.Quote(report.Shortened(r.Cluster.Name, report.MaxName))
 	case r.Name == "" && r.Absent:
 		return "this input"
 	case r.Name == "":

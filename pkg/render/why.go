@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // How many items of each list are shown by default.
@@ -33,17 +34,17 @@ type whyPage struct {
 
 // Why writes the report of the why command as "json" or as text.
 func Why(w io.Writer, format string, r *diagnose.Report, o layout.Options) error {
-	if err := writeGaps(w, format, o); err != nil {
+	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
 	}
 
 	r = redact.Report(r)
 	if format == "json" {
-		return writeJSON(w, struct {
+		return report.WriteJSON(w, struct {
 			FormatVersion string        `json:"format_version"`
 			Incomplete    []outcome.Gap `json:"incomplete,omitempty"` // what was not read or answered
 			*diagnose.Report
-		}{formatVersion, o.Gaps(), r})
+		}{report.FormatVersion, o.Gaps(), r})
 	}
 
 	p := &whyPage{showAll: o.ShowAll, verbose: o.Verbose}
@@ -84,7 +85,7 @@ func (p *whyPage) caveats(r *diagnose.Report) {
 	}
 
 	shown, _ := layout.Partition(r.TypedNotes(), func(n diag.Note) bool { return p.verbose || !n.Routine })
-	remarks := foldNotes(shown, p.showAll)
+	remarks := report.FoldNotes(shown, p.showAll)
 	for _, note := range firstOf(p, remarks, whyNotes) {
 		p.Add(layout.Notes{Texts: []string{layout.OneLine(note)}, Wrap: layout.WrapOnTerminal})
 	}
@@ -138,7 +139,7 @@ var effectColours = map[diagnose.Effect]layout.Style{
 }
 
 func causeHeadline(c *diagnose.Cause) layout.Spans {
-	effect := layout.Span{Text: spaced(c.Effect), Style: layout.Bold | effectColours[c.Effect], Markup: layout.AsStrong}
+	effect := layout.Span{Text: report.Spaced(c.Effect), Style: layout.Bold | effectColours[c.Effect], Markup: layout.AsStrong}
 	return layout.Spans{effect, {Text: ": " + layout.OneLine(c.Message) + " "}, layout.RuleSpan(string(c.Code))}
 }
 
@@ -146,7 +147,7 @@ func (p *whyPage) cause(c *diagnose.Cause) {
 	p.prose("", causeHeadline(c))
 	shown := firstOf(p, c.Evidence, whyEvidence)
 	for _, e := range shown {
-		p.prose("  ", layout.Plain("evidence: "+layout.OneLine(layout.JoinNonEmpty(": ", location(e.File, e.Line, false), e.Name, e.Value))))
+		p.prose("  ", layout.Plain("evidence: "+layout.OneLine(layout.JoinNonEmpty(": ", report.Location(e.File, e.Line, false), e.Name, e.Value))))
 	}
 	if len(shown) < len(c.Evidence) {
 		p.Add(layout.Line("  ", "... and more (--show-all)"))

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -52,7 +53,7 @@ func stateGrid(d *diagnose.Description, showAll bool) layout.Grid {
 
 // stateRows merges equal endpoints. If too many rows remain, it merges those in the same state, and then those of a locality.
 func stateRows(hosts hostStates, showAll bool) []stateRow {
-	places := layout.GroupBy(hosts, func(h diagnose.HostState) string { return localityName(h.Priority, h.Locality) })
+	places := layout.GroupBy(hosts, func(h diagnose.HostState) string { return report.LocalityName(h.Priority, h.Locality) })
 	slices.SortStableFunc(places, func(a, b hostStates) int { return cmp.Compare(a[0].Priority, b[0].Priority) })
 	if showAll {
 		return stateTree(places, eachHostAlone)
@@ -151,7 +152,7 @@ func localityState(hosts hostStates) stateRow {
 	}
 
 	return stateRow{
-		name: localityName(hosts[0].Priority, hosts[0].Locality), health: fmt.Sprintf("%d of %d", healthy, len(hosts)),
+		name: report.LocalityName(hosts[0].Priority, hosts[0].Locality), health: fmt.Sprintf("%d of %d", healthy, len(hosts)),
 		share: phrase.PercentColumn(share), requests: fmt.Sprint(requests), errors: fmt.Sprint(errors),
 		trouble: float64(troubled) / float64(len(hosts)),
 	}

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ import (
 func TestWriteYAMLKeepsStrings(t *testing.T) {
 	want := []string{"no", "1", "a: b # c", "two\nlines", "\x1b\x7f\u0085\u2028\uffff", "18446744073709551615"}
 	var out bytes.Buffer
-	if err := writeYAML(&out, func(w io.Writer) error { return writeJSON(w, want) }); err != nil {
+	if err := WriteYAML(&out, func(w io.Writer) error { return WriteJSON(w, want) }); err != nil {
 		t.Fatal(err)
 	}
 	var got []string
@@ -24,7 +24,7 @@ func TestWriteYAMLKeepsStrings(t *testing.T) {
 func TestWriteYAMLEscapesBidirectionalControls(t *testing.T) {
 	const want = "a\u202eb"
 	var out bytes.Buffer
-	if err := writeYAML(&out, func(w io.Writer) error { return writeJSON(w, want) }); err != nil {
+	if err := WriteYAML(&out, func(w io.Writer) error { return WriteJSON(w, want) }); err != nil {
 		t.Fatal(err)
 	}
 	var got string

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"io"
@@ -10,8 +10,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
-// incompleteID stands for a rule id where a format reports a gap as it does a finding.
-const incompleteID = "incomplete"
+// IncompleteID stands for a rule id where a format reports a gap as it does a finding.
+const IncompleteID = "incomplete"
 
 // These bound the list of gaps, so that it fits in a comment beside layout.MaxMarkdownBytes.
 const maxGaps, maxGapBytes = 7, 500
@@ -44,7 +44,7 @@ func gapBlocks(o layout.Options) layout.Blocks {
 	page := layout.Blocks{layout.Paragraph{Text: layout.Spans{{Text: gapsHeadline(gaps), Style: layout.Bold | layout.Red, Markup: layout.AsStrong}}}}
 	shown := layout.ShownOf(len(gaps), maxGaps, o.ShowsEverything())
 	for _, g := range gaps[:shown] {
-		page.Add(item(shortened(g.Message, maxGapBytes)))
+		page.Add(item(Shortened(g.Message, maxGapBytes)))
 	}
 	if shown < len(gaps) {
 		page.Add(item(layout.AndMore(len(gaps)-shown, "inputs")))
@@ -52,9 +52,9 @@ func gapBlocks(o layout.Options) layout.Blocks {
 	return page
 }
 
-// writeGaps begins the report of an incomplete run, in the formats that are read from the top. The others have a place for the
+// WriteGaps begins the report of an incomplete run, in the formats that are read from the top. The others have a place for the
 // gaps in their document.
-func writeGaps(w io.Writer, format string, o layout.Options) error {
+func WriteGaps(w io.Writer, format string, o layout.Options) error {
 	if !o.IsIncomplete() {
 		return nil
 	}
@@ -70,15 +70,15 @@ func writeGaps(w io.Writer, format string, o layout.Options) error {
 		text.WriteString(layout.MarkdownWriter{}.Render(gapBlocks(o)...) + "\n")
 	case "github":
 		for _, g := range o.Gaps() {
-			text.WriteString("::error title=" + incompleteID + "::" + escapeData(escape.Text(g.Message)) + "\n")
+			text.WriteString("::error title=" + IncompleteID + "::" + EscapeData(escape.Text(g.Message)) + "\n")
 		}
 	}
 	_, err := io.WriteString(w, text.String())
 	return err
 }
 
-// withGaps puts the gaps of a run at the top of a page.
-func withGaps(page htmlreport.Page, o layout.Options) *htmlreport.Page {
+// WithGaps puts the gaps of a run at the top of a page.
+func WithGaps(page htmlreport.Page, o layout.Options) *htmlreport.Page {
 	if !o.IsIncomplete() {
 		return &page
 	}

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"path/filepath"
@@ -6,18 +6,18 @@ import (
 	"strings"
 )
 
-// omitExpectedSources removes the routine notes. It also removes those about the files that were used, unless the choice could
+// OmitExpectedSources removes the routine notes. It also removes those about the files that were used, unless the choice could
 // surprise: the file is in another part of the tree than the assignment, or the same assignment is also shown with another file.
-func omitExpectedSources(parts []noted) {
+func OmitExpectedSources(parts []NotedPart) {
 	type choice struct{ name, place, subject, code string }
-	choiceIn := func(part *noted, n partNote) (c choice, file string) {
-		return choice{part.name, part.place, n.subject + n.Subject, n.Code}, n.Source
+	choiceIn := func(part *NotedPart, n PartNote) (c choice, file string) {
+		return choice{part.Name, part.Place, n.Subject + n.Subject, n.Code}, n.Source
 	}
 
 	chosen := map[choice]string{}
 	varies := map[choice]bool{}
 	for i := range parts {
-		for _, n := range parts[i].notes {
+		for _, n := range parts[i].Notes {
 			c, file := choiceIn(&parts[i], n)
 			if file == "" {
 				continue
@@ -31,12 +31,12 @@ func omitExpectedSources(parts []noted) {
 
 	for i := range parts {
 		part := &parts[i]
-		part.notes = slices.DeleteFunc(part.notes, func(n partNote) bool {
+		part.Notes = slices.DeleteFunc(part.Notes, func(n PartNote) bool {
 			c, file := choiceIn(part, n)
 			if file == "" || varies[c] {
 				return n.Routine
 			}
-			return isAtOrAbove(file, part.file) || isAtOrAbove(part.file, file)
+			return isAtOrAbove(file, part.File) || isAtOrAbove(part.File, file)
 		})
 	}
 }

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"fmt"
@@ -10,20 +10,20 @@ import (
 
 const (
 	maxPageLines = 90  // of the details of a large input; longer ones give way to an overview
-	largeInput   = 100 // hosts
-	overviewRows = 15
+	LargeInput   = 100 // hosts
+	OverviewRows = 15
 )
 
-// isLarge reports whether an input has so many subjects or hosts that a long report on it should be an overview.
-func isLarge(subjects, hosts int) bool {
+// IsLarge reports whether an input has so many subjects or hosts that a long report on it should be an overview.
+func IsLarge(subjects, hosts int) bool {
 	if subjects <= 1 {
 		return false
 	}
-	return subjects > layout.ManyItems || hosts > largeInput
+	return subjects > layout.ManyItems || hosts > LargeInput
 }
 
-// isTooLong reports whether the details of some items exceed maxPageLines. It builds only as many as it takes to know.
-func isTooLong[T any](items []T, details func(T) layout.Blocks) bool {
+// IsTooLong reports whether the details of some items exceed maxPageLines. It builds only as many as it takes to know.
+func IsTooLong[T any](items []T, details func(T) layout.Blocks) bool {
 	t := layout.NewTextWriter(io.Discard, layout.Options{})
 	for _, item := range items {
 		t.Write(details(item))
@@ -34,8 +34,8 @@ func isTooLong[T any](items []T, details func(T) layout.Blocks) bool {
 	return false
 }
 
-// overviewFooter counts the rows that an overview leaves out, and names the flag that selects one subject.
-func overviewFooter(hidden, troubled int, unit, flag string) string {
+// OverviewFooter counts the rows that an overview leaves out, and names the flag that selects one subject.
+func OverviewFooter(hidden, troubled int, unit, flag string) string {
 	advice := flag + " shows one in detail, and --show-all shows all"
 	more := "... and " + escape.Count(hidden, "more "+unit)
 	switch {

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"fmt"
@@ -8,8 +8,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
-// verdictSpan is the verb between a client and a resource.
-func verdictSpan(v diag.VerdictKind) layout.Span {
+// VerdictSpan is the verb between a client and a resource.
+func VerdictSpan(v diag.VerdictKind) layout.Span {
 	switch v {
 	case diag.Accept:
 		return layout.Span{Text: "accepts", Style: layout.Green}
@@ -23,11 +23,11 @@ func verdictSpan(v diag.VerdictKind) layout.Span {
 	return layout.Span{Text: "may or may not accept", Style: layout.Bold | layout.Red}
 }
 
-// clientTitle returns the name of a client as it is written in a sentence.
-func clientTitle(client string) string { return phrase.Client(client) }
+// ClientTitle returns the name of a client as it is written in a sentence.
+func ClientTitle(client string) string { return phrase.Client(client) }
 
-// verdictSentence says what a client does with an object such as "this assignment".
-func verdictSentence(client, verdict, object, message string) string {
+// VerdictSentence says what a client does with an object such as "this assignment".
+func VerdictSentence(client, verdict, object, message string) string {
 	format := "%s accepts %s"
 	switch diag.VerdictKind(verdict) {
 	case diag.Accept:
@@ -42,5 +42,5 @@ func verdictSentence(client, verdict, object, message string) string {
 	default:
 		format = "%s crashes on %s"
 	}
-	return layout.JoinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), phrase.ClientMessage(message))
+	return layout.JoinNonEmpty(": ", fmt.Sprintf(format, ClientTitle(client), object), phrase.ClientMessage(message))
 }

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"cmp"
@@ -9,18 +9,18 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
-// noted is a part of the output that has notes. Consecutive parts with the same name and place are shown together.
-type noted struct {
-	name, place string
-	file        string // of the assignment or route
-	notes       []partNote
+// NotedPart is a part of the output that has notes. Consecutive parts with the same name and place are shown together.
+type NotedPart struct {
+	Name, Place string
+	File        string // of the assignment or route
+	Notes       []PartNote
 }
 
-// partNote is a note with its advice. Its subject is kept aside, so that equal notes about several can be stated once.
-type partNote struct {
+// PartNote is a note with its advice. Its subject is kept aside, so that equal notes about several can be stated once.
+type PartNote struct {
 	diag.Note
-	subject   string
-	ofCluster bool // the subject means the same in every part
+	Subject   string
+	OfCluster bool // the subject means the same in every part
 }
 
 // repeatedNote is a note together with everything that it is about.
@@ -33,12 +33,12 @@ type repeatedNote struct {
 	qualified   bool // about a part of a result, such as one of a route's clusters
 }
 
-// notesOnce states each note once: with its part if only that one has it, and otherwise among the shared notes.
-func notesOnce(parts []noted, showAll bool) (own []diag.Notes, shared diag.Notes) {
+// NotesOnce states each note once: with its part if only that one has it, and otherwise among the shared notes.
+func NotesOnce(parts []NotedPart, showAll bool) (own []diag.Notes, shared diag.Notes) {
 	own = make([]diag.Notes, len(parts))
 	for _, r := range collectRepeats(parts) {
 		switch first, last := parts[r.first], parts[r.last]; {
-		case first.name != last.name || first.place != last.place:
+		case first.Name != last.Name || first.Place != last.Place:
 			shared = append(shared, r.listed(showAll))
 		case len(r.subjects) > 1:
 			own[r.first] = append(own[r.first], r.listed(showAll))
@@ -52,29 +52,29 @@ func notesOnce(parts []noted, showAll bool) (own []diag.Notes, shared diag.Notes
 }
 
 // collectRepeats returns the distinct notes of the parts in order, each with the subjects that have it.
-func collectRepeats(parts []noted) []*repeatedNote {
+func collectRepeats(parts []NotedPart) []*repeatedNote {
 	var order []*repeatedNote
 	byText := map[string]*repeatedNote{}
 	for i, part := range parts {
-		for _, n := range part.notes {
+		for _, n := range part.Notes {
 			line := n.Format(nil)
 			r := byText[line]
 			if r == nil {
-				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.subject, part.name), isSubject: map[string]bool{}}
+				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.Subject, part.Name), isSubject: map[string]bool{}}
 				byText[line] = r
 				order = append(order, r)
 			}
 
-			subject := cmp.Or(n.subject, part.name)
-			if n.subject != "" && len(parts) > 1 && !n.ofCluster {
-				subject = n.subject + " of " + part.name
+			subject := cmp.Or(n.Subject, part.Name)
+			if n.Subject != "" && len(parts) > 1 && !n.OfCluster {
+				subject = n.Subject + " of " + part.Name
 			}
 			if !r.isSubject[subject] {
 				r.isSubject[subject] = true
 				r.subjects = append(r.subjects, subject)
 			}
 			r.last = i
-			r.qualified = r.qualified || n.subject != ""
+			r.qualified = r.qualified || n.Subject != ""
 		}
 	}
 	return order
@@ -92,6 +92,6 @@ func (r *repeatedNote) listed(showAll bool) diag.Note {
 	return n
 }
 
-func partNotes(notes diag.Notes) []partNote {
-	return grouping.Map(notes, func(n diag.Note) partNote { return partNote{Note: n} })
+func PartNotes(notes diag.Notes) []PartNote {
+	return grouping.Map(notes, func(n diag.Note) PartNote { return PartNote{Note: n} })
 }

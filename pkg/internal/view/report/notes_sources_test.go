@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"testing"
@@ -19,15 +19,15 @@ func TestOnlySurprisingSourcesAreNoted(t *testing.T) {
 		{"another environment", []string{"staging/cds.yaml"}, 1},
 		{"two candidates", []string{"prod/a.yaml", "prod/b.yaml"}, 2},
 	} {
-		var parts []noted
+		var parts []NotedPart
 		for _, file := range tt.clusters {
 			notes := diag.Notes{{Code: "cluster-source", Source: file}, {Text: "a limit"}}
-			parts = append(parts, noted{name: "web", file: "prod/xds/eds.yaml", notes: partNotes(notes)})
+			parts = append(parts, NotedPart{Name: "web", File: "prod/xds/eds.yaml", Notes: PartNotes(notes)})
 		}
-		omitExpectedSources(parts)
+		OmitExpectedSources(parts)
 		got := 0
 		for _, part := range parts {
-			got += len(part.notes) - 1
+			got += len(part.Notes) - 1
 		}
 		if got != tt.want {
 			t.Errorf("%s: %d sources are noted, want %d", tt.name, got, tt.want)

@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"fmt"
@@ -28,7 +28,7 @@ func TestFoldNotes(t *testing.T) {
 		"no code 0", "no code 1", "no code 2", "no code 3",
 		"another statement with the same code",
 	}
-	if got := foldNotes(notes, false); !slices.Equal(got, want) {
+	if got := FoldNotes(notes, false); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

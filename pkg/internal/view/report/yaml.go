@@ -1,4 +1,4 @@
-package render
+package report
 
 import (
 	"bytes"
@@ -13,8 +13,8 @@ import (
 // unsafeInYAML matches the characters that JSON allows unescaped but a YAML parser rejects or folds.
 var unsafeInYAML = regexp.MustCompile(`[\x{7f}-\x{9f}\x{feff}\x{fffe}\x{ffff}]`)
 
-// writeYAML converts the JSON that write produces to YAML. Keys are sorted, as in kubectl's output.
-func writeYAML(w io.Writer, write func(io.Writer) error) error {
+// WriteYAML converts the JSON that write produces to YAML. Keys are sorted, as in kubectl's output.
+func WriteYAML(w io.Writer, write func(io.Writer) error) error {
 	var b bytes.Buffer
 	if err := write(&b); err != nil {
 		return err
