@@ -3,9 +3,11 @@ package render
 import (
 	"io"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
+	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -29,3 +31,30 @@ type Options = layout.Options
 
 // DiffFinding is what a rule about updates reports.
 type DiffFinding = report.UpdateFinding
+
+// RulesJSON writes the rules for machines. The effects of a client are tried in order: the first whose "when" holds one
+// of the facts applies, one without "when" is the rest, and when nothing fits there is none.
+func RulesJSON(w io.Writer, rules []lint.Rule) error {
+	return rulesview.WriteJSON(w, rules)
+}
+
+// ListRules writes one line for each rule.
+func ListRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
+	return rulesview.List(w, rules, o)
+}
+
+// ExplainRules writes all that the registry says about each rule, with an example that fires it and one that does
+// not.
+func ExplainRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
+	return rulesview.Explain(w, rules, o)
+}
+
+// NeedsInWords is the least context with which a rule can speak.
+func NeedsInWords(needs string) string {
+	return rulesview.NeedsInWords(needs)
+}
+
+// EffectInWords says what a client does with what a rule is about, such as "in a bootstrap, rejects this; otherwise logs a warning".
+func EffectInWords(r *lint.Rule, client diag.Client) string {
+	return rulesview.EffectInWords(r, client)
+}

@@ -1,4 +1,4 @@
-package render
+package rulesview
 
 import (
 	"cmp"
@@ -38,9 +38,9 @@ type jsonClause struct {
 	When   []string `json:"when,omitempty"` // sources, cluster types, policies or versions
 }
 
-// RulesJSON writes the rules for machines. The effects of a client are tried in order: the first whose "when" holds one
+// WriteJSON writes the rules for machines. The effects of a client are tried in order: the first whose "when" holds one
 // of the facts applies, one without "when" is the rest, and when nothing fits there is none.
-func RulesJSON(w io.Writer, rules []lint.Rule) error {
+func WriteJSON(w io.Writer, rules []lint.Rule) error {
 	doc := jsonRules{FormatVersion: report.FormatVersion, Rules: make([]jsonRule, len(rules))}
 	for i := range rules {
 		r := &rules[i]
@@ -65,8 +65,8 @@ func ruleEffect(r *lint.Rule, client diag.Client) jsonRuleEffect {
 	return out
 }
 
-// ListRules writes one line for each rule.
-func ListRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
+// List writes one line for each rule.
+func List(w io.Writer, rules []lint.Rule, o layout.Options) error {
 	g := layout.Grid{Header: []string{"rule", "severity", "summary"}, HideHeader: true, Overflow: layout.WrapLastColumn}
 	for i := range rules {
 		g.Rows = append(g.Rows, layout.TextCells(rules[i].ID, rules[i].Severity.String(), rules[i].Summary))
@@ -74,9 +74,9 @@ func ListRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
 	return layout.WriteText(w, layout.Options{Width: o.Width}, g)
 }
 
-// ExplainRules writes all that the registry says about each rule, with an example that fires it and one that does
+// Explain writes all that the registry says about each rule, with an example that fires it and one that does
 // not.
-func ExplainRules(w io.Writer, rules []lint.Rule, o layout.Options) error {
+func Explain(w io.Writer, rules []lint.Rule, o layout.Options) error {
 	var page layout.Blocks
 	for i := range rules {
 		r := &rules[i]

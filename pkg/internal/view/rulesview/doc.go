@@ -1,0 +1,2 @@
+// Package rulesview writes the list of rules and their explanations.
+package rulesview
