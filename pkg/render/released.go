@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -57,4 +58,18 @@ func NeedsInWords(needs string) string {
 // EffectInWords says what a client does with what a rule is about, such as "in a bootstrap, rejects this; otherwise logs a warning".
 func EffectInWords(r *lint.Rule, client diag.Client) string {
 	return rulesview.EffectInWords(r, client)
+}
+
+// Validation is what a run of validate found.
+type Validation = validateview.Validation
+
+// ValidationFormats names the formats of Write, the default first.
+func ValidationFormats() []string {
+	return validateview.Formats()
+}
+
+// Findings writes the findings of a command that has no report, such as an edit, and folds repeated ones. line is as in
+// Validation.
+func Findings(w io.Writer, findings []diag.Finding, line func(file string, line int) (string, bool), o layout.Options) error {
+	return validateview.Findings(w, findings, line, o)
 }

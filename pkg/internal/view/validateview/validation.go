@@ -1,4 +1,4 @@
-package render
+package validateview
 
 import (
 	"fmt"
@@ -64,8 +64,8 @@ var validationFormats = [...]validationFormat{
 	{"markdown", validationMarkdown},
 }
 
-// ValidationFormats names the formats of Write, the default first.
-func ValidationFormats() []string {
+// Formats names the formats of Write, the default first.
+func Formats() []string {
 	names := make([]string, len(validationFormats))
 	for i, f := range validationFormats {
 		names[i] = f.name
@@ -73,7 +73,7 @@ func ValidationFormats() []string {
 	return names
 }
 
-// Write writes what validate found in one of ValidationFormats.
+// Write writes what validate found in one of Formats.
 func (v *Validation) Write(w io.Writer, format string, o layout.Options) error {
 	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
@@ -85,7 +85,7 @@ func (v *Validation) Write(w io.Writer, format string, o layout.Options) error {
 			return f.write(w, v, o)
 		}
 	}
-	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(ValidationFormats(), ", "))
+	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(Formats(), ", "))
 }
 
 // place is "file:line:column", as far as it is known.
