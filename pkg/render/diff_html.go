@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
 
 // diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.
@@ -104,14 +105,14 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) ht
 		if largest == t.LocalityWeighted {
 			s.Subtitle += " · figures if the cluster is locality-weighted"
 		}
-		moved := shareFigure("Requests that go elsewhere", movedTraffic(largest), "share of all requests")
+		moved := simulateview.ShareFigure("Requests that go elsewhere", movedTraffic(largest), "share of all requests")
 		if gate != nil && gate.LimitsShiftOf(a.Name) {
 			moved.Alert = true
 			moved.Detail = "the gate does not allow this shift"
 		}
 		s.Frames = []htmlreport.Frame{comparedFrame(largest, moved)}
 		s.Status.Alert = s.Status.Alert || moved.Alert
-		if status := resultStatus(t.After); status.Alert && (!t.After.Accepted() || losesMore(largest)) {
+		if status := simulateview.ResultStatus(t.After); status.Alert && (!t.After.Accepted() || losesMore(largest)) {
 			s.Status = htmlreport.Cell{Text: s.Status.Text + ", " + status.Text, Alert: true}
 		}
 	}
@@ -120,14 +121,14 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) ht
 
 // losesMore reports whether any kind of loss grows.
 func losesMore(t *diff.Traffic) bool {
-	growth := max(t.After.Dropped-t.Before.Dropped, t.After.Unavailable-t.Before.Unavailable, deadShare(t.After)-deadShare(t.Before))
+	growth := max(t.After.Dropped-t.Before.Dropped, t.After.Unavailable-t.Before.Unavailable, simulateview.DeadShare(t.After)-simulateview.DeadShare(t.Before))
 	return growth > report.RoundingError
 }
 
 // comparedFrame shows the traffic before and after in one set of tiles and one diagram.
 func comparedFrame(t *diff.Traffic, moved htmlreport.Figure) htmlreport.Frame {
 	loss := func(label string, before, after float64, detail string) htmlreport.Figure {
-		f := shareFigure(label, after, detail)
+		f := simulateview.ShareFigure(label, after, detail)
 		delta := after - before
 		f.Alert = delta > report.RoundingError
 		if math.Abs(delta) > report.RoundingError {
@@ -142,14 +143,14 @@ func comparedFrame(t *diff.Traffic, moved htmlreport.Figure) htmlreport.Frame {
 		moved,
 		loss("Dropped", t.Before.Dropped, t.After.Dropped, "shed by drop_overloads"),
 		loss("Unavailable", t.Before.Unavailable, t.After.Unavailable, "no endpoint is found"),
-		loss("To unhealthy endpoints", deadShare(t.Before), deadShare(t.After), "sent there by panic mode"),
+		loss("To unhealthy endpoints", simulateview.DeadShare(t.Before), simulateview.DeadShare(t.After), "sent there by panic mode"),
 	}}
 	if t.KeysMoved != nil {
-		f.Figures = append(f.Figures, shareFigure("Hash keys moved", *t.KeysMoved, "to another endpoint"))
+		f.Figures = append(f.Figures, simulateview.ShareFigure("Hash keys moved", *t.KeysMoved, "to another endpoint"))
 	}
-	tree := resultTree(t.After)
-	tree.addBefore(resultTree(t.Before))
-	f.Flow = tree.diagram()
+	tree := simulateview.ResultTree(t.After)
+	tree.AddBefore(simulateview.ResultTree(t.Before))
+	f.Flow = tree.Diagram()
 	emphasiseMoves(f.Flow)
 	return f
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -38,12 +39,12 @@ func (p problem) score() float64 { return 3*float64(p.kind) + p.share }
 
 // lossIn describes the requests that fail in a result, or else those that are dropped.
 func lossIn(r *simulate.Result) problem {
-	loss := describeLoss(r)
+	loss := simulateview.DescribeLoss(r)
 	kind := failsRequests
-	if loss.isDrop {
+	if loss.IsDrop {
 		kind = dropsRequests
 	}
-	return problem{kind, loss.share, loss.status, loss.details}
+	return problem{kind, loss.Share, loss.Status, loss.Details}
 }
 
 // changeProblem returns the worst thing that a change does to a subject: a client refuses it, or more requests are lost.
@@ -53,7 +54,7 @@ func changeProblem(r *diff.Result) (worst problem) {
 			var p problem
 			switch verdict := diag.VerdictKind(t.NewVerdict); {
 			case verdict != diag.Accept && verdict != diag.NotApplicable:
-				p = problem{kind: isRefused, status: refusalStatus(t.NewVerdict), details: layout.OneLine(verdictShift(t))}
+				p = problem{kind: isRefused, status: simulateview.RefusalStatus(t.NewVerdict), details: layout.OneLine(verdictShift(t))}
 			case t.Before != nil && t.After != nil && losesMore(t):
 				p = lossIn(t.After)
 			}
@@ -136,7 +137,7 @@ func (g diffGroups) verdict() layout.Paragraph {
 	}
 	if troubled, _ := layout.Partition(rankedSubjects(g.computed), changedSubject.hasProblem); len(troubled) > 0 {
 		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s", escape.Count(len(troubled), "resource"), troubled[0].Name, troubled[0].details)
-		text = append(text, layout.Span{Text: sentence(worst), Style: layout.Red})
+		text = append(text, layout.Span{Text: simulateview.Sentence(worst), Style: layout.Red})
 	}
 	return layout.Paragraph{Text: text, Hang: 2, Wrap: layout.WrapOnTerminal}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -105,7 +106,7 @@ func shiftGrid(rows []shiftRow, t *diff.Traffic) layout.Grid {
 		return c
 	})
 	if dependsOnLoad(t) {
-		column(busyTitle, (*shiftRow).busyCell)
+		column(simulateview.BusyTitle, (*shiftRow).busyCell)
 	}
 	if t.LocalityWeighted != nil {
 		column(weightedColumn, func(r *shiftRow) layout.Cell {

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -73,3 +74,19 @@ func ValidationFormats() []string {
 func Findings(w io.Writer, findings []diag.Finding, line func(file string, line int) (string, bool), o layout.Options) error {
 	return validateview.Findings(w, findings, line, o)
 }
+
+// Simulation is what a run of simulate computed.
+type Simulation = simulateview.Simulation
+
+// SimulationFormats names the formats of Simulation.Write and Sweeps.Write, the default first.
+func SimulationFormats() []string {
+	return simulateview.Formats()
+}
+
+// PlotFormats are the formats of Plot, which are also the suffixes of files.
+func PlotFormats() []string {
+	return simulateview.PlotFormats()
+}
+
+// Sweeps are the spillover curves of a run of simulate --sweep.
+type Sweeps = simulateview.Sweeps
