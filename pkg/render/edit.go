@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -72,7 +73,7 @@ func editDetails(r *rewrite.Report, verbose bool) (page layout.Blocks) {
 	for _, c := range r.Changes {
 		page.Add(editChanges(c, verbose))
 	}
-	parts := diffParts{Medium: layout.InText, verbose: verbose}
+	parts := diffview.Parts{Medium: layout.InText, Verbose: verbose}
 	several := slices.ContainsFunc(r.Changes, func(c rewrite.Changes) bool { return c.Name != r.Changes[0].Name })
 	for _, e := range layout.PointersTo(r.Effects) {
 		if !movesTraffic(e) {
@@ -81,13 +82,13 @@ func editDetails(r *rewrite.Report, verbose bool) (page layout.Blocks) {
 		if several {
 			page.Add(layout.Heading{Title: e.Assignment})
 		}
-		page.Add(parts.shareTables(&e.Traffic, layout.JoinNonEmpty(", ", layout.Labelled("cluster", e.Cluster), layout.Labelled("subset", e.Subset))))
+		page.Add(parts.ShareTables(&e.Traffic, layout.JoinNonEmpty(", ", layout.Labelled("cluster", e.Cluster), layout.Labelled("subset", e.Subset))))
 	}
 	return page
 }
 
 func movesTraffic(e *rewrite.Effect) bool {
-	return e.NewVerdict == string(diag.Accept) && slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return showsEffect(*t) })
+	return e.NewVerdict == string(diag.Accept) && slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return diffview.ShowsEffect(*t) })
 }
 
 // editNotes returns the notes of one file and of its effects.

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -32,7 +33,7 @@ func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
 			continue
 		}
 		for _, t := range e.Modes() {
-			moved = max(moved, movedTraffic(t))
+			moved = max(moved, diffview.MovedTraffic(t))
 			if t.Before != nil && t.After != nil && hostload.CompareFailures(t.Before, t.After).Rise() {
 				failing = max(failing, hostload.FailingShare(t.After))
 			}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
@@ -90,3 +91,14 @@ func PlotFormats() []string {
 
 // Sweeps are the spillover curves of a run of simulate --sweep.
 type Sweeps = simulateview.Sweeps
+
+// Diff is what a run of diff found.
+type Diff = diffview.Diff
+
+// DiffAssignment is one assignment of a Diff, with what the update will not do.
+type DiffAssignment = diffview.Assignment
+
+// DiffFormats names the formats of Diff.Write, the default first.
+func DiffFormats() []string {
+	return diffview.Formats()
+}

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -19,12 +19,12 @@ import (
 const weightedColumn = "if locality-weighted"
 
 // traffic describes how one client's requests move.
-func (p diffParts) traffic(t *diff.Traffic) layout.Blocks {
-	return layout.Blocks{layout.Gap{}, p.shareTables(t, ""), layout.Notes{Texts: t.Notes, Indent: "  ", Wrap: layout.WrapAlways}}
+func (p Parts) traffic(t *diff.Traffic) layout.Blocks {
+	return layout.Blocks{layout.Gap{}, p.ShareTables(t, ""), layout.Notes{Texts: t.Notes, Indent: "  ", Wrap: layout.WrapAlways}}
 }
 
-// shareTables shows both locality modes, if the cluster is unknown and they differ. detail is added to the title.
-func (p diffParts) shareTables(t *diff.Traffic, detail string) layout.Blocks {
+// ShareTables shows both locality modes, if the cluster is unknown and they differ. detail is added to the title.
+func (p Parts) ShareTables(t *diff.Traffic, detail string) layout.Blocks {
 	if t.LocalityWeighted == nil {
 		return p.shareTable(t, detail, shiftRows(t))
 	}
@@ -40,7 +40,7 @@ func (p diffParts) shareTables(t *diff.Traffic, detail string) layout.Blocks {
 	}
 }
 
-func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page layout.Blocks) {
+func (p Parts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page layout.Blocks) {
 	const longestInHeader = 36 // a longer title would widen the table
 	omitted := 0
 	if !p.showsEverything() {

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"bufio"
@@ -79,7 +79,7 @@ func (a annotator) changes(groups diffGroups) {
 }
 
 // computed annotates a subject with its changes, its rejections, and what an update will not do.
-func (a annotator) computed(subject DiffAssignment) {
+func (a annotator) computed(subject Assignment) {
 	var at site
 	if len(subject.Changes) > 0 {
 		at = siteOf("", &subject.Changes[0])

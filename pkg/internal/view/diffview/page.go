@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"io"
@@ -19,7 +19,7 @@ func diffText(w io.Writer, d *Diff, o layout.Options) error {
 	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups(o)
-	parts := diffParts{Medium: layout.InText, showAll: o.ShowAll, verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
+	parts := Parts{Medium: layout.InText, showAll: o.ShowAll, Verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
 	var page layout.Blocks
 	var end layout.Block = layout.Closing(groups.verdict)
 	if parts.needsOverview(groups.computed) {
@@ -40,18 +40,18 @@ func diffText(w io.Writer, d *Diff, o layout.Options) error {
 	return layout.WriteText(w, o, page, end)
 }
 
-// diffParts builds the parts of a diff, which each format puts in its own order. Lists are tables in HTML.
-type diffParts struct {
+// Parts builds the parts of a diff, which each format puts in its own order. Lists are tables in HTML.
+type Parts struct {
 	layout.Medium
 	showAll     bool
-	verbose     bool
+	Verbose     bool
 	notComputed bool // there are changes that the shares do not show
 }
 
-func (p diffParts) showsEverything() bool { return p.showAll || p.verbose }
+func (p Parts) showsEverything() bool { return p.showAll || p.Verbose }
 
 // details describes one subject in text.
-func (p diffParts) details(a DiffAssignment) layout.Blocks {
+func (p Parts) details(a Assignment) layout.Blocks {
 	page := layout.Blocks{layout.Heading{Title: a.Name, Detail: a.heading()}, p.changes("  ", a.Changes)}
 	for i := range a.Traffic {
 		page.Add(p.traffic(&a.Traffic[i]))
@@ -60,7 +60,7 @@ func (p diffParts) details(a DiffAssignment) layout.Blocks {
 }
 
 // changes has one block for each change of a subject.
-func (p diffParts) changes(indent string, changes []diff.Change) (page layout.Blocks) {
+func (p Parts) changes(indent string, changes []diff.Change) (page layout.Blocks) {
 	lines := p.changeLines(changes)
 	if p.Medium == layout.InHTML {
 		g := layout.Grid{Title: "Changes", Header: []string{"subject", "place", "change"}}
@@ -76,7 +76,7 @@ func (p diffParts) changes(indent string, changes []diff.Change) (page layout.Bl
 }
 
 // group lists the changes of several subjects that have no traffic.
-func (p diffParts) group(group []DiffAssignment) (page layout.Blocks) {
+func (p Parts) group(group []Assignment) (page layout.Blocks) {
 	table := layout.Grid{Title: "Changes", Header: []string{"name", "place", "subject", "change"}}
 	hidden := 0
 	if len(group) > layout.ManyItems && !p.showsEverything() {
@@ -119,7 +119,7 @@ func (c changeLine) paragraph(indent, owner string) layout.Paragraph {
 }
 
 // findings has one block for each finding. Many that say the same about different hosts share one.
-func (p diffParts) findings(findings []report.UpdateFinding) (page layout.Blocks) {
+func (p Parts) findings(findings []report.UpdateFinding) (page layout.Blocks) {
 	if !p.showsEverything() {
 		similar := layout.Fold(findings, func(f report.UpdateFinding) diag.Note {
 			return diag.Note{Code: f.Rule + " " + f.Severity.String(), Text: f.Message}

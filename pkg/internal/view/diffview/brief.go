@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -61,13 +61,13 @@ func briefMarkdown(d *Diff, o layout.Options) string {
 
 // brief words the headline and the entries of a verdict for every format but JSON.
 type brief struct {
-	diffParts
+	Parts
 	*outline
 	isIncomplete bool // the run did not get all of its input
 }
 
 func newBrief(v *impact.Verdict, m layout.Medium, o layout.Options) brief {
-	return brief{diffParts{Medium: m, showAll: o.ShowAll, verbose: o.Verbose}, newOutline(v), o.IsIncomplete()}
+	return brief{Parts{Medium: m, showAll: o.ShowAll, Verbose: o.Verbose}, newOutline(v), o.IsIncomplete()}
 }
 
 // shown returns how many of n entries, lines or tables the report has.
@@ -259,7 +259,7 @@ func (e *entry) isCounted() bool { return e.merged > 0 }
 
 // approval returns the arguments that approve an entry. Without -v it is empty unless the entry blocks.
 func (b brief) approval(s section, e *entry) string {
-	if wanted := b.verbose || e.blocks(); !wanted || !s.open {
+	if wanted := b.Verbose || e.blocks(); !wanted || !s.open {
 		return ""
 	}
 	return "--accept " + strings.Join(b.Approvals(e.reasons), " --accept ")
@@ -324,7 +324,7 @@ func (b brief) lines(in section, e *entry) (lines []layout.Spans) {
 	if len(others) > 0 {
 		below(layout.Span{Text: "the same for " + labelsOf(others, b.showAll)}, layout.PlaceSpan(placesOf(others, b.showAll)))
 	}
-	for _, advice := range e.advice(b.verbose) {
+	for _, advice := range e.advice(b.Verbose) {
 		below(layout.Span{Text: advice})
 	}
 	return lines

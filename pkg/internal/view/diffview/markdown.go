@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"io"
@@ -27,8 +27,8 @@ func diffMarkdown(w io.Writer, d *Diff, o layout.Options) error {
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups(o)
 	m := layout.MarkdownWriter{ShowAll: o.ShowAll}
-	parts := diffParts{Medium: layout.InMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
-	group := func(title string, group []DiffAssignment, open bool, room int) string {
+	parts := Parts{Medium: layout.InMarkdown, showAll: o.ShowAll, Verbose: o.Verbose}
+	group := func(title string, group []Assignment, open bool, room int) string {
 		changes := parts.group(group)
 		if len(changes) == 0 {
 			return ""

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -23,11 +23,11 @@ import (
 type Diff struct {
 	// Old and New are the sides as the user named them.
 	Old, New    string
-	Assignments []DiffAssignment
+	Assignments []Assignment
 	// InputNotes name what the sides lack, such as a referenced file that was not found.
 	InputNotes []string
 	// Other has the changes that cannot affect requests. They do not count for Same.
-	Other []DiffAssignment
+	Other []Assignment
 	// Gate is the verdict of --gate, --max-load or --max-shift, or nil.
 	Gate *impact.Verdict
 	// RepositoryPath is as in Validation.
@@ -42,8 +42,8 @@ func (d *Diff) AddInputNotes(notes ...diag.Note) {
 	d.InputNotes = d.inputNotes.Format(nil)
 }
 
-// DiffAssignment is one assignment of a Diff, with what the update will not do.
-type DiffAssignment struct {
+// Assignment is one assignment of a Diff, with what the update will not do.
+type Assignment struct {
 	*diff.Result
 	Findings []report.UpdateFinding
 }
@@ -58,10 +58,10 @@ func (d *Diff) Same() bool {
 	return true
 }
 
-// DiffFormats names the formats of Diff.Write, the default first.
-func DiffFormats() []string { return []string{"text", "json", "markdown", "html", "github"} }
+// Formats names the formats of Diff.Write, the default first.
+func Formats() []string { return []string{"text", "json", "markdown", "html", "github"} }
 
-// Write writes the difference in one of DiffFormats.
+// Write writes the difference in one of Formats.
 func (d *Diff) Write(w io.Writer, format string, o layout.Options) error {
 	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
@@ -83,7 +83,7 @@ func (d *Diff) Write(w io.Writer, format string, o layout.Options) error {
 	case "github":
 		return diffGitHub(w, d, o)
 	}
-	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(DiffFormats(), ", "))
+	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(Formats(), ", "))
 }
 
 // changeMark is the sign of a change, as in a diff.
@@ -189,7 +189,7 @@ func lineOf(c *diff.Change) changeLine {
 }
 
 // changeLines describes changes. It counts those that do the same to many hosts.
-func (p diffParts) changeLines(changes []diff.Change) (lines []changeLine) {
+func (p Parts) changeLines(changes []diff.Change) (lines []changeLine) {
 	all := layout.PointersTo(changes)
 	groups := groupChanges(all)
 	isLong := func(same []*diff.Change) bool { return len(same) > layout.ManyItems }

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -68,7 +68,7 @@ func firstAlert(sections []htmlreport.Section) htmlreport.Lead {
 }
 
 // htmlParts has every row, because the browser folds long tables.
-var htmlParts = diffParts{Medium: layout.InHTML, showAll: true}
+var htmlParts = Parts{Medium: layout.InHTML, showAll: true}
 
 func (b brief) addTo(page *htmlreport.Page) {
 	page.Lead = htmlreport.Lead{Text: b.headline(), Detail: b.highestLoad(), Alert: !b.Passed}
@@ -81,31 +81,31 @@ func (b brief) addTo(page *htmlreport.Page) {
 	}
 }
 
-func groupSection(title string, group []DiffAssignment, alert bool) htmlreport.Section {
+func groupSection(title string, group []Assignment, alert bool) htmlreport.Section {
 	s := htmlreport.Section{Title: title}
 	s.Status = htmlreport.Cell{Text: escape.Count(countChanges(group), "change"), Alert: alert}
 	layout.AddToHTML(&s, htmlParts.group(group))
 	return s
 }
 
-func changeSection(a *DiffAssignment) htmlreport.Section {
+func changeSection(a *Assignment) htmlreport.Section {
 	s := htmlreport.Section{Title: a.Name, Status: htmlreport.Cell{Text: a.heading(), Alert: len(a.Findings) > 0}}
 	layout.AddToHTML(&s, htmlParts.changes("", a.Changes), htmlParts.findings(a.Findings))
 	return s
 }
 
 // trafficSection emphasises what the change makes worse, and what the gate objects to. The gate may be nil.
-func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) htmlreport.Section {
+func trafficSection(a *Assignment, t *diff.Traffic, gate *impact.Verdict) htmlreport.Section {
 	s := changeSection(a)
 	s.Subtitle = layout.JoinNonEmpty(" · ", report.ClientTitle(t.Client), policies(t))
 	layout.AddToHTML(&s, htmlParts.traffic(t))
 	s.Status.Alert = len(s.Problems) > 0
 	if t.Before != nil && t.After != nil {
-		largest := slices.MaxFunc(t.Modes(), func(a, b *diff.Traffic) int { return cmp.Compare(movedTraffic(a), movedTraffic(b)) })
+		largest := slices.MaxFunc(t.Modes(), func(a, b *diff.Traffic) int { return cmp.Compare(MovedTraffic(a), MovedTraffic(b)) })
 		if largest == t.LocalityWeighted {
 			s.Subtitle += " · figures if the cluster is locality-weighted"
 		}
-		moved := simulateview.ShareFigure("Requests that go elsewhere", movedTraffic(largest), "share of all requests")
+		moved := simulateview.ShareFigure("Requests that go elsewhere", MovedTraffic(largest), "share of all requests")
 		if gate != nil && gate.LimitsShiftOf(a.Name) {
 			moved.Alert = true
 			moved.Detail = "the gate does not allow this shift"

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -68,28 +68,28 @@ func changeProblem(r *diff.Result) (worst problem) {
 
 // changedSubject is a row in the overview of a diff.
 type changedSubject struct {
-	DiffAssignment
+	Assignment
 	problem
 	moved float64
 }
 
 func (s changedSubject) hasProblem() bool { return s.kind != noHarm }
 
-func rankedSubjects(group []DiffAssignment) []changedSubject {
-	rows := grouping.Map(group, func(a DiffAssignment) changedSubject {
+func rankedSubjects(group []Assignment) []changedSubject {
+	rows := grouping.Map(group, func(a Assignment) changedSubject {
 		return changedSubject{a, changeProblem(a.Result), a.largestMove()}
 	})
 	return layout.WorstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.score(), s.moved)) })
 }
 
 // needsOverview reports whether the subjects with a computed effect are too many to describe one by one.
-func (p diffParts) needsOverview(group []DiffAssignment) bool {
+func (p Parts) needsOverview(group []Assignment) bool {
 	p.Medium = layout.InText
 	return !p.showsEverything() && report.IsLarge(len(group), countChanges(group)) && report.IsTooLong(group, p.details)
 }
 
 // diffOverview has a row for each subject, and then their findings and notes.
-func diffOverview(group []DiffAssignment) layout.Blocks {
+func diffOverview(group []Assignment) layout.Blocks {
 	all := rankedSubjects(group)
 	shown, rest := layout.Shortlist(all, report.OverviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(layout.PointersTo(s.Changes))) })
 	g := layout.Grid{Title: "Overview, worst first", Overflow: layout.WrapLastColumn}
@@ -114,7 +114,7 @@ func diffOverview(group []DiffAssignment) layout.Blocks {
 			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) report.Remark { return report.Remark{Note: n, Part: s.Name} })...)
 		}
 	}
-	return layout.Blocks{g, diffParts{}.findings(findings), layout.Gap{}, layout.Notes{Texts: report.FoldRemarks(remarks), Wrap: layout.WrapOnTerminal}}
+	return layout.Blocks{g, Parts{}.findings(findings), layout.Gap{}, layout.Notes{Texts: report.FoldRemarks(remarks), Wrap: layout.WrapOnTerminal}}
 }
 
 func namedFindings(name string, findings []report.UpdateFinding) []report.UpdateFinding {
@@ -128,7 +128,7 @@ func namedFindings(name string, findings []report.UpdateFinding) []report.Update
 func (g diffGroups) verdict() layout.Paragraph {
 	text := layout.Plain(g.summary())
 	if report.IsLarge(len(g.computed), countChanges(g.computed)) {
-		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a DiffAssignment) []*diff.Change { return layout.PointersTo(a.Changes) })...))
+		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a Assignment) []*diff.Change { return layout.PointersTo(a.Changes) })...))
 		summary := layout.JoinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
 		if len(g.notComputed) > 0 {
 			summary += " The effect of " + escape.Count(countChanges(g.notComputed), "more change") + " is not computed."
@@ -143,18 +143,18 @@ func (g diffGroups) verdict() layout.Paragraph {
 }
 
 // withEqualSubjectsMerged names the subjects that have the same changes together, and keeps some with each kind of change.
-func withEqualSubjectsMerged(group []DiffAssignment) (shown []DiffAssignment, hidden int) {
-	equal := layout.GroupBy(group, func(a DiffAssignment) string {
+func withEqualSubjectsMerged(group []Assignment) (shown []Assignment, hidden int) {
+	equal := layout.GroupBy(group, func(a Assignment) string {
 		return fmt.Sprint(grouping.Map(layout.PointersTo(a.Changes), func(c *diff.Change) string { return changeSubject(c) + changeWords(c) }))
 	})
-	equal, rest := layout.Shortlist(equal, layout.ManyItems, func(same []DiffAssignment) string { return changeKinds(layout.PointersTo(same[0].Changes)) })
+	equal, rest := layout.Shortlist(equal, layout.ManyItems, func(same []Assignment) string { return changeKinds(layout.PointersTo(same[0].Changes)) })
 	for _, same := range equal {
 		merged := *same[0].Result
-		merged.Name = phrase.List(grouping.Map(same, func(a DiffAssignment) string { return a.Name }), phrase.Few)
+		merged.Name = phrase.List(grouping.Map(same, func(a Assignment) string { return a.Name }), phrase.Few)
 		if len(same) > phrase.Few {
 			merged.Name += " (--show-all)"
 		}
-		shown = append(shown, DiffAssignment{Result: &merged})
+		shown = append(shown, Assignment{Result: &merged})
 	}
 	return shown, len(slices.Concat(rest...))
 }

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ const (
 
 // diffGroups are the changes of a Diff by their effect. A subject can be in several groups.
 type diffGroups struct {
-	computed, notComputed, noEffect []DiffAssignment
+	computed, notComputed, noEffect []Assignment
 
 	isIncomplete bool // the run did not get all of its input
 }
@@ -37,30 +37,30 @@ func (d *Diff) groups(o layout.Options) diffGroups {
 				computed.Changes = append(computed.Changes, c)
 			}
 		}
-		if len(computed.Changes)+len(a.Findings) > 0 || slices.ContainsFunc(a.Traffic, showsEffect) {
-			g.computed = append(g.computed, DiffAssignment{&computed, a.Findings})
+		if len(computed.Changes)+len(a.Findings) > 0 || slices.ContainsFunc(a.Traffic, ShowsEffect) {
+			g.computed = append(g.computed, Assignment{&computed, a.Findings})
 		}
 		if len(rest.Changes) > 0 {
-			g.notComputed = append(g.notComputed, DiffAssignment{Result: &rest})
+			g.notComputed = append(g.notComputed, Assignment{Result: &rest})
 		}
 	}
 	return g
 }
 
-func showsEffect(t diff.Traffic) bool {
+func ShowsEffect(t diff.Traffic) bool {
 	neverHasShares := t.OldVerdict == string(diag.NotApplicable) && t.NewVerdict == t.OldVerdict
 	hasVerdict := verdictShift(&t) != "" && !neverHasShares
-	return hasVerdict || movedTraffic(&t) > 0 || movesOnlyUnderLoad(&t)
+	return hasVerdict || MovedTraffic(&t) > 0 || movesOnlyUnderLoad(&t)
 }
 
-func movedTraffic(t *diff.Traffic) float64 {
+func MovedTraffic(t *diff.Traffic) float64 {
 	if t.Before == nil || t.After == nil {
 		return 0
 	}
 	return diff.MovedTraffic(t.Before, t.After)
 }
 
-func countChanges(group []DiffAssignment) (n int) {
+func countChanges(group []Assignment) (n int) {
 	for _, a := range group {
 		n += len(a.Changes)
 	}
@@ -70,7 +70,7 @@ func countChanges(group []DiffAssignment) (n int) {
 // summary counts the changes in each group.
 func (g diffGroups) summary() string {
 	var parts []string
-	add := func(group []DiffAssignment, what string) {
+	add := func(group []Assignment, what string) {
 		if n := countChanges(group); n > 0 {
 			parts = append(parts, escape.Count(n, "change")+" "+what)
 		}
@@ -85,7 +85,7 @@ func (g diffGroups) summary() string {
 }
 
 // heading counts the changes of a subject.
-func (a *DiffAssignment) heading() string {
+func (a *Assignment) heading() string {
 	text := "the traffic changes"
 	if len(a.Changes) > 0 {
 		text = escape.Count(len(a.Changes), "change")
@@ -96,17 +96,17 @@ func (a *DiffAssignment) heading() string {
 	return text
 }
 
-func (a *DiffAssignment) largestMove() (moved float64) {
+func (a *Assignment) largestMove() (moved float64) {
 	for i := range a.Traffic {
 		for _, t := range a.Traffic[i].Modes() {
-			moved = max(moved, movedTraffic(t))
+			moved = max(moved, MovedTraffic(t))
 		}
 	}
 	return moved
 }
 
 // summary counts the changes of a subject and says how much traffic they move.
-func (a *DiffAssignment) summary() string {
+func (a *Assignment) summary() string {
 	if moved := a.largestMove(); moved > 0 {
 		return a.heading() + ", " + phrase.PercentColumn(moved) + " of the requests go elsewhere"
 	}
@@ -114,6 +114,6 @@ func (a *DiffAssignment) summary() string {
 }
 
 // byLargestMove returns a group with the largest moves first.
-func byLargestMove(group []DiffAssignment) []DiffAssignment {
-	return layout.WorstFirst(group, func(a DiffAssignment) float64 { return a.largestMove() })
+func byLargestMove(group []Assignment) []Assignment {
+	return layout.WorstFirst(group, func(a Assignment) float64 { return a.largestMove() })
 }

@@ -1,4 +1,4 @@
-package render
+package diffview
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ import (
 const maxTables = 3
 
 func largestMoveOf(s *impact.Subject) float64 {
-	return (&DiffAssignment{Result: s.Result}).largestMove()
+	return (&Assignment{Result: s.Result}).largestMove()
 }
 
 // harmTo ranks subjects by their new problems, and then by the traffic that moves.
@@ -27,7 +27,7 @@ func harmTo(s *impact.Subject) float64 { return changeProblem(s.Result).score() 
 // hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
 // -v shows them anyway.
 func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
-	if asked := b.verbose && showsEffect(*t); asked || movesOnlyUnderLoad(t) {
+	if asked := b.Verbose && ShowsEffect(*t); asked || movesOnlyUnderLoad(t) {
 		return true
 	}
 	if s.Rerouted && !s.HasReason {
@@ -38,7 +38,7 @@ func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
 
 // movesInPart reports whether some but not all of the traffic moves, or only hash keys do.
 func movesInPart(t *diff.Traffic) bool {
-	if moved := movedTraffic(t); moved > report.RoundingError {
+	if moved := MovedTraffic(t); moved > report.RoundingError {
 		return moved < 1-report.RoundingError
 	}
 	return t.KeysMoved != nil && *t.KeysMoved > 0
@@ -53,7 +53,7 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 	var findings []report.UpdateFinding
 	var moving []*impact.Subject
 	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
-		if b.Subjects[i].Untouched && !b.verbose {
+		if b.Subjects[i].Untouched && !b.Verbose {
 			continue
 		}
 
