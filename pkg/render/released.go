@@ -5,7 +5,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
+	"github.com/edsctl/edsctl/pkg/internal/view/editview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
@@ -101,4 +103,14 @@ type DiffAssignment = diffview.Assignment
 // DiffFormats names the formats of Diff.Write, the default first.
 func DiffFormats() []string {
 	return diffview.Formats()
+}
+
+// Edit writes what an edit changes, how the traffic moves, and what a running Envoy will not apply.
+func Edit(w io.Writer, r *rewrite.Report, o layout.Options) error {
+	return editview.Write(w, r, o)
+}
+
+// ColorPatch escapes a unified diff of one file and paints it as git does.
+func ColorPatch(patch string) string {
+	return editview.ColorPatch(patch)
 }

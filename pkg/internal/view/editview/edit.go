@@ -1,4 +1,4 @@
-package render
+package editview
 
 import (
 	"fmt"
@@ -21,8 +21,8 @@ import (
 // maxEditItems is how many changes of an assignment an edit names without -v.
 const maxEditItems = 20
 
-// Edit writes what an edit changes, how the traffic moves, and what a running Envoy will not apply.
-func Edit(w io.Writer, r *rewrite.Report, o layout.Options) error {
+// Write writes what an edit changes, how the traffic moves, and what a running Envoy will not apply.
+func Write(w io.Writer, r *rewrite.Report, o layout.Options) error {
 	r = redact.Report(r)
 	var page layout.Blocks
 	var allNotes []report.NotedPart
