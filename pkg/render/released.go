@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
@@ -13,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
+	"github.com/edsctl/edsctl/pkg/internal/view/whyview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -113,4 +115,9 @@ func Edit(w io.Writer, r *rewrite.Report, o layout.Options) error {
 // ColorPatch escapes a unified diff of one file and paints it as git does.
 func ColorPatch(patch string) string {
 	return editview.ColorPatch(patch)
+}
+
+// Why writes the report of the why command as "json" or as text.
+func Why(w io.Writer, format string, r *diagnose.Report, o layout.Options) error {
+	return whyview.Write(w, format, r, o)
 }

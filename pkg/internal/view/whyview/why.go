@@ -1,4 +1,4 @@
-package render
+package whyview
 
 import (
 	"cmp"
@@ -32,8 +32,8 @@ type whyPage struct {
 	verbose bool
 }
 
-// Why writes the report of the why command as "json" or as text.
-func Why(w io.Writer, format string, r *diagnose.Report, o layout.Options) error {
+// Write writes the report of the why command as "json" or as text.
+func Write(w io.Writer, format string, r *diagnose.Report, o layout.Options) error {
 	if err := report.WriteGaps(w, format, o); err != nil {
 		return err
 	}
