@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
@@ -13,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
+	"github.com/edsctl/edsctl/pkg/internal/view/statusview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/internal/view/whyview"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -120,4 +122,9 @@ func ColorPatch(patch string) string {
 // Why writes the report of the why command as "json" or as text.
 func Why(w io.Writer, format string, r *diagnose.Report, o layout.Options) error {
 	return whyview.Write(w, format, r, o)
+}
+
+// Status writes the report of the status command as "json", or as a table of proxies followed by problems and notes.
+func Status(w io.Writer, format string, r *drift.Report, o layout.Options) error {
+	return statusview.Write(w, format, r, o)
 }

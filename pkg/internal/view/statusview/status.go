@@ -1,4 +1,4 @@
-package render
+package statusview
 
 import (
 	"cmp"
@@ -31,8 +31,8 @@ type statusPage struct {
 	report  *drift.Report
 }
 
-// Status writes the report of the status command as "json", or as a table of proxies followed by problems and notes.
-func Status(w io.Writer, format string, r *drift.Report, o layout.Options) error {
+// Write writes the report of the status command as "json", or as a table of proxies followed by problems and notes.
+func Write(w io.Writer, format string, r *drift.Report, o layout.Options) error {
 	r = redact.Report(r)
 	if format == "json" {
 		return report.WriteJSON(w, struct {
