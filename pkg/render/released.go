@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
@@ -18,6 +19,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/internal/view/whyview"
 	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/xds"
+	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
 // RuleList writes one line a rule.
@@ -127,4 +130,77 @@ func Why(w io.Writer, format string, r *diagnose.Report, o layout.Options) error
 // Status writes the report of the status command as "json", or as a table of proxies followed by problems and notes.
 func Status(w io.Writer, format string, r *drift.Report, o layout.Options) error {
 	return statusview.Write(w, format, r, o)
+}
+
+// Assignment is one assignment that a server sent.
+type Assignment = eventview.Assignment
+
+// AssignmentFormats names the formats of Assignments, the default first.
+func AssignmentFormats() []string {
+	return eventview.AssignmentFormats()
+}
+
+// Assignments writes assignments so that every command can read them: YAML documents, a JSON list, one message in
+// binary or text (a DeltaDiscoveryResponse when there are several), or a table for people. Those of an older API
+// version are written as an Any, which tells theirs.
+func Assignments(w io.Writer, format string, list []Assignment, o layout.Options) error {
+	return eventview.Assignments(w, format, list, o)
+}
+
+// ClientConfigs writes what xDS clients hold as a table: every resource with its status and, when it was refused, why.
+// With names only those resources are shown.
+func ClientConfigs(w io.Writer, configs []xds.ClientConfig, names []string, o layout.Options) error {
+	return eventview.ClientConfigs(w, configs, names, o)
+}
+
+// EventLine writes one event of a stream in a line for people; whole adds the message as JSON.
+func EventLine(w io.Writer, ev *xds.Event, whole bool) {
+	eventview.EventLine(w, ev, whole)
+}
+
+// Reason is the line of a client's refusal that tells why, without the messages that C++ prints into it: Envoy's text about
+// a constraint begins with a message and ends with the reason, others begin with the reason.
+func Reason(text string) string {
+	return eventview.Reason(text)
+}
+
+// ServeFormats names the formats of ServeEvent and ServeChange, the default first.
+func ServeFormats() []string {
+	return eventview.ServeFormats()
+}
+
+// ServeState is what a management server serves, and what changed.
+type ServeState = eventview.ServeState
+
+// ServeFinding is a part of an update that a connected Envoy does not apply.
+type ServeFinding = eventview.ServeFinding
+
+// KeptBack is an assignment that is not pushed, with the reason.
+type KeptBack = eventview.KeptBack
+
+// ServeChange writes a change of what is served.
+func ServeChange(w io.Writer, format string, s *ServeState, o layout.Options) error {
+	return eventview.ServeChange(w, format, s, o)
+}
+
+// ServeEvent writes what happened between the server and a client.
+func ServeEvent(w io.Writer, format string, ev *serve.Event, o layout.Options) error {
+	return eventview.ServeEvent(w, format, ev, o)
+}
+
+// WatchFormats names the formats of Watch, the default first.
+func WatchFormats() []string {
+	return eventview.WatchFormats()
+}
+
+// WatchLine is one line of a watch. Event is update, removed, error, expired, stalled, warning, clusters, connecting,
+// connected, disconnected or timeout.
+type WatchLine = eventview.WatchLine
+
+// Change is what a new version of an assignment changes.
+type Change = eventview.Change
+
+// Watch writes one event. In a table, the changes of an update follow its effect, unless there is just one.
+func Watch(w io.Writer, format string, l *WatchLine, o layout.Options) error {
+	return eventview.Watch(w, format, l, o)
 }

@@ -1,4 +1,4 @@
-package render
+package eventview
 
 import (
 	"encoding/json"
