@@ -31,9 +31,6 @@ type Question struct {
 	MaxFailed  *float64 // may be nil
 }
 
-// IsTooMany reports whether a share of failing requests exceeds MaxFailed.
-func (q Question) IsTooMany(failed float64) bool { return exceeds(failed, q.MaxFailed) }
-
 // ResultContext belongs to one result.
 type ResultContext struct {
 	// Before is the result without the what-ifs. It is nil if there are none.

@@ -96,7 +96,7 @@ func (a *answer) brokenLimit() (c claim, isBroken bool) {
 		c.kind = assertionIsFalse
 	case a.context.ExceedsMaxFailed:
 		c.kind = overMaxFailed
-		if !a.question.IsTooMany(a.measure(c)) {
+		if !a.context.ExceedsAsSimulated {
 			c.failure = worstFailure(a.Result, c.kind)
 		}
 	case a.exceedsCapacity():
