@@ -16,7 +16,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -110,7 +112,7 @@ than doubles the load of a host.`,
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,
 		"whether Envoy uses locality weights where the cluster is not in the input (default: compare both ways)")
 	completeFlag(cmd, "name", completeNames(env))
-	targetsVar(cmd, &o.outputs, render.DiffFormats())
+	targetsVar(cmd, &o.outputs, diffview.Formats())
 	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
 	return cmd
 }
@@ -122,7 +124,7 @@ type diffRun struct {
 	acceptances acceptances
 	outcome     *runOutcome
 	shared      *simulate.Options
-	render      func(target) render.Options
+	render      func(target) layout.Options
 	// localityMode is the value of --locality-weighted, or nil.
 	localityMode *bool
 }
@@ -258,7 +260,7 @@ func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) di
 }
 
 // diffFailure says why a comparison fails, or returns "". A mere difference is an ordinary answer, and therefore quiet.
-func diffFailure(d *render.Diff) (failure string, isQuiet bool) {
+func diffFailure(d *diffview.Diff) (failure string, isQuiet bool) {
 	switch {
 	case d.Gate != nil && !d.Gate.Passed:
 		return "the change failed the gate with the verdict " + strings.ToUpper(string(d.Gate.Level)), false
@@ -299,16 +301,16 @@ func (o *diffOptions) checkName(all []workspace.Assignment) error {
 	return noSuchName(o.name, names)
 }
 
-func diffOutput(oldName, newName string, report *impact.Report, advice diag.Advice) *render.Diff {
-	out := &render.Diff{Old: oldName, New: newName}
-	out.AddInputNotes(report.Notes.WithAdvice(advice)...)
-	for _, r := range report.Other {
-		out.Other = append(out.Other, render.DiffAssignment{Result: r.Result})
+func diffOutput(oldName, newName string, compared *impact.Report, advice diag.Advice) *diffview.Diff {
+	out := &diffview.Diff{Old: oldName, New: newName}
+	out.AddInputNotes(compared.Notes.WithAdvice(advice)...)
+	for _, r := range compared.Other {
+		out.Other = append(out.Other, diffview.Assignment{Result: r.Result})
 	}
-	for _, r := range report.Results {
-		a := render.DiffAssignment{Result: r.Result}
+	for _, r := range compared.Results {
+		a := diffview.Assignment{Result: r.Result}
 		for _, f := range r.Findings {
-			a.Findings = append(a.Findings, render.DiffFinding{
+			a.Findings = append(a.Findings, report.UpdateFinding{
 				Rule: f.Rule, Severity: f.Severity, Path: f.Path.String(), Message: f.Message, Hint: f.Hint,
 			})
 		}

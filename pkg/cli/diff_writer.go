@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // withFullJSON writes JSON from the diff that has every note, and leaves the other formats to write.
-func withFullJSON(full *render.Diff, write func(io.Writer, string, render.Options) error) func(io.Writer, string, render.Options) error {
-	return func(w io.Writer, format string, o render.Options) error {
+func withFullJSON(full *diffview.Diff, write func(io.Writer, string, layout.Options) error) func(io.Writer, string, layout.Options) error {
+	return func(w io.Writer, format string, o layout.Options) error {
 		if format == "json" {
 			return full.Write(w, format, o)
 		}
@@ -19,7 +20,7 @@ func withFullJSON(full *render.Diff, write func(io.Writer, string, render.Option
 }
 
 // diffWithOrigins is withOrigins for the reasons and changes of a comparison.
-func diffWithOrigins(d *render.Diff, before, after rendering.Outputs) func(io.Writer, string, render.Options) error {
+func diffWithOrigins(d *diffview.Diff, before, after rendering.Outputs) func(io.Writer, string, layout.Options) error {
 	move := func(file *string, line *int, inOld bool) {
 		outputs := after
 		if inOld {
@@ -31,7 +32,7 @@ func diffWithOrigins(d *render.Diff, before, after rendering.Outputs) func(io.Wr
 		}
 	}
 
-	return func(w io.Writer, format string, o render.Options) error {
+	return func(w io.Writer, format string, o layout.Options) error {
 		if !annotatesFiles(format) || len(before)+len(after) == 0 {
 			return d.Write(w, format, o)
 		}

@@ -11,7 +11,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/editview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
 // editedFile is a file that edit, format or validate --fix is working on.
@@ -73,15 +75,15 @@ func warnOfLink(env *Env, name string) {
 // printReport prints to standard error, because standard output may carry the edited file or its patch.
 func (t *editedFile) printReport(r *rewrite.Report, verbose bool) {
 	env := t.env
-	options := render.Options{Color: env.colors(env.Stderr), Width: env.width(env.Stderr), Verbose: verbose}
-	_ = render.Edit(env.rawStderr(), r, options) // as for any other message
+	options := layout.Options{Color: env.colors(env.Stderr), Width: env.width(env.Stderr), Verbose: verbose}
+	_ = editview.Write(env.rawStderr(), r, options) // as for any other message
 }
 
 // printFindings prints findings in the new contents of the file, each with its source line.
 func (t *editedFile) printFindings(w io.Writer, findings []diag.Finding, data []byte) {
 	var lines workspace.Lines
 	lines.Add(t.Name, data)
-	_ = render.Findings(w, t.InSource(findings, data), lines.Line, render.Options{Width: t.env.width(w)}) // as for any other message
+	_ = validateview.Findings(w, t.InSource(findings, data), lines.Line, layout.Options{Width: t.env.width(w)}) // as for any other message
 }
 
 // printLine prints exactly one line, even if the arguments contain line breaks.

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // The exit codes. The texts are those of "edsctl help exit-codes" and docs/reference/settings.md.
@@ -135,9 +135,9 @@ func printError(w io.Writer, err error) {
 		if isReported(leaf) || errors.Is(leaf, context.Canceled) {
 			continue
 		}
-		fmt.Fprintf(w, "edsctl: %s\n", render.Printable(leaf.Error()))
+		fmt.Fprintf(w, "edsctl: %s\n", escape.Text(leaf.Error()))
 		for _, line := range hint.Of(leaf) {
-			fmt.Fprintf(w, "hint: %s\n", render.Printable(line))
+			fmt.Fprintf(w, "hint: %s\n", escape.Text(line))
 		}
 	}
 }

@@ -5,14 +5,14 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
 // failNever is the value of --fail-on with which findings never make the exit code 1.
 const failNever = "never"
 
 // failOn is validationFailure for a command that prints its findings on standard error.
-func failOn(v *render.Validation, threshold string) error {
+func failOn(v *validateview.Validation, threshold string) error {
 	if validationFailure(v, threshold) != "" {
 		return errFindings()
 	}
@@ -21,7 +21,7 @@ func failOn(v *render.Validation, threshold string) error {
 
 // validationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
 // because each follows from a finding, which the user may have turned off or put in a baseline.
-func validationFailure(v *render.Validation, threshold string) string {
+func validationFailure(v *validateview.Validation, threshold string) string {
 	if threshold == failNever {
 		return ""
 	}

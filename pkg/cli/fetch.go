@@ -19,7 +19,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -73,7 +74,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	noEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
 	cmd.Flags().BoolVar(&o.withListeners, "with-listeners", false, "print a redacted config dump with the listeners, routes, clusters and assignments")
-	(&redirect{format: &o.output, formats: render.AssignmentFormats(), review: reviewFetched}).bind(cmd)
+	(&redirect{format: &o.output, formats: eventview.AssignmentFormats(), review: reviewFetched}).bind(cmd)
 	return cmd
 }
 
@@ -233,9 +234,9 @@ func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {
 }
 
 func printAssignments(env *Env, format string, s *source.Snapshot) error {
-	list := make([]render.Assignment, 0, len(s.Assignments))
+	list := make([]eventview.Assignment, 0, len(s.Assignments))
 	for _, held := range s.Assignments {
-		a := render.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
+		a := eventview.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
 		if held.Admin != nil {
 			a.Cluster, a.Hosts = held.Admin.Cluster, held.Admin.Hosts
 		}
@@ -243,7 +244,7 @@ func printAssignments(env *Env, format string, s *source.Snapshot) error {
 			list = append(list, a)
 		}
 	}
-	return render.Assignments(env.documentOutput(), format, list, render.Options{Width: env.width(env.Stdout)})
+	return eventview.Assignments(env.documentOutput(), format, list, layout.Options{Width: env.width(env.Stdout)})
 }
 
 func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) error {

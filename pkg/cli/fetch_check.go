@@ -9,7 +9,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -42,10 +43,10 @@ func (c *xdsCheck) checker(env *Env, o *xds.Options) *monitor.Checker {
 // report prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
 // for those that reach --fail-on.
 func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
-	v := &render.Validation{Report: check.Report(), Clients: check.Options.Clients}
+	v := &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients}
 	failed := failOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != failNever {
-		failed = &codeError{code: exitFindings, err: fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, render.Reason(reason.Error()))}
+		failed = &codeError{code: exitFindings, err: fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error()))}
 	}
 	if threshold, err := diag.ParseSeverity(c.failOn); err == nil {
 		least = min(least, threshold)

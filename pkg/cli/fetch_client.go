@@ -9,7 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -113,7 +114,7 @@ func (o *fetchOptions) printClientStatus(ctx context.Context, env *Env, say *rem
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if err := render.ClientConfigs(env.Stdout, configs, c.Names, render.Options{Color: useColor(say.cmd, env, env.Stdout)}); err != nil {
+	if err := eventview.ClientConfigs(env.Stdout, configs, c.Names, layout.Options{Color: useColor(say.cmd, env, env.Stdout)}); err != nil {
 		return err
 	}
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // warnOfPlaintext warns if headers or a token go without TLS to addresses that have no scheme, unless the user has asked for that.
@@ -28,5 +28,5 @@ func (f *xdsFlags) warnOfPlaintext(w io.Writer, sources []*source.Source) {
 
 	slices.Sort(addresses)
 	fmt.Fprintf(w, "warning: the headers or token go to %s in plaintext; write https://HOST:PORT to use TLS, or add --plaintext if that is intended\n",
-		render.OneLine(phrase.List(addresses, phrase.Few)))
+		layout.OneLine(phrase.List(addresses, phrase.Few)))
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -214,7 +214,7 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 	}
 
 	if err == nil && in.snapshot.IsEmpty() {
-		return fmt.Errorf("%s: no assignment found", render.OneLine(in.Name))
+		return fmt.Errorf("%s: no assignment found", layout.OneLine(in.Name))
 	}
 	return err
 }
@@ -263,7 +263,7 @@ func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef
 		return check.Event(ev)
 	})
 
-	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched, set.options.live.timeout, err)
+	silences, err := sub.Outcome(layout.OneLine(in.Name), in.fetched, set.options.live.timeout, err)
 	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
 		err = hint.With(err, append([]string{"likely cause: " + in.fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
 	}
@@ -308,5 +308,5 @@ func (set *inputSet) readClient(ctx context.Context, say *remarks, in *liveInput
 		served.Missing = nil // the client's state has the same facts, with their evidence
 	}
 	say.clientState(in.snapshot)
-	return c.MissingError(render.OneLine(in.Name), in.snapshot.Missing(c.Names))
+	return c.MissingError(layout.OneLine(in.Name), in.snapshot.Missing(c.Names))
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // runOutcome collects how a run ends. A command completes it before writeReports, and returns what exit makes of it.
@@ -49,10 +49,10 @@ func (r *runOutcome) addGap(kind outcome.Kind, err error) {
 func (r *runOutcome) isComplete() bool { return len(r.errs) == 0 }
 
 // writeReports gives the outcome to the writer of every target. If they are all files, it names a failure on standard error.
-func (r *runOutcome) writeReports(ctx context.Context, env *Env, targets []target, write func(io.Writer, string, render.Options) error, options func(target) render.Options) error {
+func (r *runOutcome) writeReports(ctx context.Context, env *Env, targets []target, write func(io.Writer, string, layout.Options) error, options func(target) layout.Options) error {
 	shown := redact.HideConfidential(&r.Run, env.confidential)
 	shown = redact.Report(shown)
-	err := writeTargets(ctx, env, targets, write, func(t target) render.Options {
+	err := writeTargets(ctx, env, targets, write, func(t target) layout.Options {
 		o := options(t)
 		o.Outcome = shown
 		return o

@@ -20,7 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/editview"
 )
 
 // outputFile holds the flags of a command whose -o names a file.
@@ -138,7 +138,7 @@ func printDiff(env *Env, name string, before, after []byte) error {
 	before, after = redact.Text(before), redact.Text(after)
 	out, patch := env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
 	if env.colors(env.Stdout) {
-		out, patch = env.Stdout, render.ColorPatch(patch)
+		out, patch = env.Stdout, editview.ColorPatch(patch)
 	}
 	_, err := io.WriteString(out, patch)
 	return err

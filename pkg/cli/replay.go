@@ -18,7 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -53,7 +53,7 @@ version of each assignment instead, or the version at the time of --at.`,
 	fs.StringVar(&o.at, "at", "", "ignore events after this time (RFC 3339)")
 	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.BoolVar(&o.withClusters, "with-clusters", false, "with -o yaml or json, print a config dump that also has the clusters")
-	outputVar(cmd, &o.output, append(render.WatchFormats(), "yaml", "json", "textpb", "pb"))
+	outputVar(cmd, &o.output, append(eventview.WatchFormats(), "yaml", "json", "textpb", "pb"))
 	return cmd
 }
 
@@ -76,7 +76,7 @@ func runReplay(cmd *cobra.Command, env *Env, o *replayOptions, path string) erro
 	w := &monitor.Watcher{Checker: o.checker(env, &xds.Options{}), Replayed: true, Emit: func(monitor.Event) {}}
 	w.Checker.Only = o.names
 	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
-	asLines := slices.Contains(render.WatchFormats(), o.output)
+	asLines := slices.Contains(eventview.WatchFormats(), o.output)
 	if asLines {
 		w.Emit = out.write
 	}

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -40,7 +40,7 @@ func TestReplayNames(t *testing.T) {
 		{[]string{"--at", "2020-01-01T00:00:00Z"}, exitFailure, "edsctl: replay: no assignment had arrived by 2020-01-01T00:00:00Z: the recording begins at "},
 	}
 	for _, tt := range tests {
-		for _, format := range append(render.WatchFormats(), "yaml") {
+		for _, format := range append(eventview.WatchFormats(), "yaml") {
 			args := append([]string{"replay", file, "-o", format}, tt.args...)
 			if _, stderr, code := runMain(t, args...); code != tt.code || !strings.Contains(stderr, tt.want) {
 				t.Errorf("%q: exit code %d, want %d, and %q:\n%s", args, code, tt.code, tt.want, stderr)
@@ -65,9 +65,9 @@ func TestFullStandardOutput(t *testing.T) {
 		args    []string
 		formats []string
 	}{
-		{[]string{"replay", file}, append(render.WatchFormats(), "yaml", "json", "textpb", "pb")},
-		{append([]string{"fetch"}, live...), render.AssignmentFormats()},
-		{append([]string{"watch"}, live...), render.WatchFormats()},
+		{[]string{"replay", file}, append(eventview.WatchFormats(), "yaml", "json", "textpb", "pb")},
+		{append([]string{"fetch"}, live...), eventview.AssignmentFormats()},
+		{append([]string{"watch"}, live...), eventview.WatchFormats()},
 	}
 	for _, tt := range tests {
 		for _, format := range tt.formats {

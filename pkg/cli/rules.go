@@ -8,8 +8,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // severityNames lists the levels of a rule.
@@ -72,14 +73,14 @@ func runRules(cmd *cobra.Command, env *Env, outputs []target, ids []string) erro
 			rules = append(rules, *rule)
 		}
 	}
-	write := func(w io.Writer, format string, o render.Options) error {
+	write := func(w io.Writer, format string, o layout.Options) error {
 		switch {
 		case format == "json":
-			return render.RulesJSON(w, rules)
+			return rulesview.WriteJSON(w, rules)
 		case len(ids) > 0:
-			return render.ExplainRules(w, rules, o)
+			return rulesview.Explain(w, rules, o)
 		default:
-			return render.ListRules(w, rules, o)
+			return rulesview.List(w, rules, o)
 		}
 	}
 	return writeTargets(cmd.Context(), env, outputs, write, renderOptions(cmd, env))

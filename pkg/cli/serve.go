@@ -19,7 +19,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -64,7 +65,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	fs.BoolVar(&o.force, "force", false, "also push assignments that a client would reject")
 	fs.BoolVar(&o.noWatch, "no-watch", false, "do not reload files when they change")
 	noProject(fs, "listen", "cert", "key", "client-ca")
-	eventOutputVar(cmd, &o.output, render.ServeFormats())
+	eventOutputVar(cmd, &o.output, eventview.ServeFormats())
 	return cmd
 }
 
@@ -73,7 +74,7 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	if err != nil {
 		return err
 	}
-	show := &serveLog{env: env, format: o.output, options: render.Options{Color: useColor(cmd, env, env.Stdout)}}
+	show := &serveLog{env: env, format: o.output, options: layout.Options{Color: useColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
 	config := reload.Config{Workspace: o.openFiles(cmd, env).flagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
@@ -135,25 +136,25 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	return errors.Join(err, watchErr, show.failed())
 }
 
-func serveState(s reload.State) render.ServeState {
-	out := render.ServeState{
+func serveState(s reload.State) eventview.ServeState {
+	out := eventview.ServeState{
 		Served: s.Served, Added: s.Added, Updated: s.Updated, Removed: s.Removed, Emptied: s.Emptied, Held: s.Held,
 		KeptOver: s.KeptOver, Problem: s.Problem, ProblemOver: s.ProblemOver, WeightsIgnored: s.WeightsIgnored,
 	}
 	for _, u := range s.Unapplied {
-		out.Findings = append(out.Findings, render.ServeFinding{
+		out.Findings = append(out.Findings, eventview.ServeFinding{
 			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: remedy(&u.Finding, u.Assignment, plainEdit),
 		})
 	}
 	for _, k := range s.Kept {
-		out.Kept = append(out.Kept, render.KeptBack(k))
+		out.Kept = append(out.Kept, eventview.KeptBack(k))
 	}
 	return out
 }
 
 // nothingToServe is the error at the start for files without an assignment, and where there is no file whose change could
 // bring a good one.
-func nothingToServe(args []string, kept []render.KeptBack, nothing bool) error {
+func nothingToServe(args []string, kept []eventview.KeptBack, nothing bool) error {
 	errs := []error{fmt.Errorf("serve: no assignment found in %s", phrase.QuotedList(args, phrase.Many))}
 	if !nothing {
 		errs[0] = fmt.Errorf("serve: nothing in %s can be served, and no file is watched", phrase.QuotedList(args, phrase.Many))
@@ -215,17 +216,17 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 type serveLog struct {
 	env     *Env
 	format  string
-	options render.Options
+	options layout.Options
 	mu      sync.Mutex
 	err     error // the first of writing
 }
 
 func (l *serveLog) event(ev serve.Event) {
-	l.write(func() error { return render.ServeEvent(l.env.Stdout, l.format, &ev, l.options) })
+	l.write(func() error { return eventview.ServeEvent(l.env.Stdout, l.format, &ev, l.options) })
 }
 
-func (l *serveLog) state(s render.ServeState) {
-	l.write(func() error { return render.ServeChange(l.env.Stdout, l.format, &s, l.options) })
+func (l *serveLog) state(s eventview.ServeState) {
+	l.write(func() error { return eventview.ServeChange(l.env.Stdout, l.format, &s, l.options) })
 }
 
 func (l *serveLog) write(f func() error) {

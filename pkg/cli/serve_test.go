@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -17,7 +17,7 @@ func TestServeFullStandardOutput(t *testing.T) {
 	t.Parallel()
 	var stderr strings.Builder
 	log := &serveLog{env: &Env{Stdout: full{}, Stderr: &stderr}, format: "ndjson"}
-	log.state(render.ServeState{Served: []string{"a"}})
+	log.state(eventview.ServeState{Served: []string{"a"}})
 	log.event(serve.Event{})
 	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("ends with %v", err)

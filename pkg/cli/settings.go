@@ -11,7 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/config"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
 // originAnnotation tells where the value of a flag came from.
@@ -181,6 +182,6 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 func isOtherCommandsFormat(f *pflag.Flag, value string) bool {
 	t, _ := splitTarget(value)
 	_, here := oneOf(t.format, f.Annotations[valuesAnnotation])
-	_, anywhere := oneOf(t.format, slices.Concat(render.ValidationFormats(), render.SimulationFormats(), []string{"ndjson", "pb", "textpb"}))
+	_, anywhere := oneOf(t.format, slices.Concat(validateview.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
 	return here != nil && anywhere == nil
 }

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
 
 type simulateOptions struct {
@@ -90,7 +90,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
 	completeFlag(cmd, "name", completeNames(env))
-	targetsVar(cmd, &o.outputs, render.SimulationFormats())
+	targetsVar(cmd, &o.outputs, simulateview.Formats())
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
 	o.bindVerbose(cmd)
 	bindNodeFlags(flags)

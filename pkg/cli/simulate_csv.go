@@ -8,7 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -30,7 +30,7 @@ func (o *simulateOptions) noteBesideCSV(env *Env, results []*simulate.Result) {
 // csvNotes accounts for the requests that are in no endpoint's row, and adds the result's own notes.
 func csvNotes(r *simulate.Result) (notes []string) {
 	if !r.Accepted() {
-		verdict := r.Verdict + ": " + render.Reason(obstacle.Describe(r))
+		verdict := r.Verdict + ": " + eventview.Reason(obstacle.Describe(r))
 		return append([]string{strings.TrimSuffix(verdict, ": ")}, r.Notes...)
 	}
 

@@ -8,14 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
 
 // plotFormat is the format that the suffix of a file asks for.
 func plotFormat(file string) (string, error) {
 	format := strings.TrimPrefix(strings.ToLower(filepath.Ext(file)), ".")
-	if !slices.Contains(render.PlotFormats(), format) {
-		return "", usagef("--plot: %q must end in .%s", file, strings.Join(render.PlotFormats(), " or ."))
+	if !slices.Contains(simulateview.PlotFormats(), format) {
+		return "", usagef("--plot: %q must end in .%s", file, strings.Join(simulateview.PlotFormats(), " or ."))
 	}
 	return format, nil
 }
@@ -24,17 +25,17 @@ func plotFormat(file string) (string, error) {
 const maxPNGPanels = 50
 
 // writePlot writes the picture of a sweep to a file.
-func writePlot(ctx context.Context, env *Env, file string, sweeps *render.Sweeps) error {
+func writePlot(ctx context.Context, env *Env, file string, sweeps *simulateview.Sweeps) error {
 	format, err := plotFormat(file)
 	if err != nil {
 		return err
 	}
 	if total := len(sweeps.Sweeps); format == "png" && total > maxPNGPanels {
 		fmt.Fprintf(env.Stderr, "warning: --plot: the PNG shows the first %d of %d sweeps; use an .svg file or -o html for all\n", maxPNGPanels, total)
-		sweeps = &render.Sweeps{Sweeps: sweeps.Sweeps[:maxPNGPanels]}
+		sweeps = &simulateview.Sweeps{Sweeps: sweeps.Sweeps[:maxPNGPanels]}
 	}
-	draw := func(w io.Writer, format string, _ render.Options) error { return sweeps.Plot(w, format) }
-	if err := writeTargets(ctx, env, []target{{format, file}}, draw, func(target) render.Options { return render.Options{} }); err != nil {
+	draw := func(w io.Writer, format string, _ layout.Options) error { return sweeps.Plot(w, format) }
+	if err := writeTargets(ctx, env, []target{{format, file}}, draw, func(target) layout.Options { return layout.Options{} }); err != nil {
 		return fmt.Errorf("--plot: %w", err)
 	}
 	return nil

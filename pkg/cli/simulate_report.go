@@ -9,7 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
 
 func isForPrograms(format string) bool {
@@ -48,19 +49,19 @@ func (o *simulateOptions) printsTable() bool {
 // writeResults gives people an obstacle in the first line, and programs in each verdict and in a note.
 func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
 	advice := adviceFor(r.cmd)
-	forPeople := &render.Simulation{
+	forPeople := &simulateview.Simulation{
 		Results: outcome.Results,
 		Before:  outcome.Before,
 		Notes:   append(notes.ForPeople.Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
 		Context: outcome.Context(notes.ForPeople),
 	}
-	forPrograms := &render.Simulation{
+	forPrograms := &simulateview.Simulation{
 		Results: outcome.WithObstacles(outcome.Results),
 		Before:  outcome.WithObstacles(outcome.Before),
 		Notes:   append(notes.All.Format(advice), violationNotes(outcome, scenario.Violation.String)...),
 	}
 
-	write := func(w io.Writer, format string, options render.Options) error {
+	write := func(w io.Writer, format string, options layout.Options) error {
 		shown := forPeople
 		if isForPrograms(format) {
 			shown = forPrograms
@@ -71,7 +72,7 @@ func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome
 }
 
 func (r *simulateRun) writeSweeps(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
-	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(adviceFor(r.cmd))}
+	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(adviceFor(r.cmd))}
 	out.Context = outcome.Context(notes.All)
 	out = redact.HideConfidential(out, r.env.confidential)
 

@@ -14,7 +14,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/statusview"
 )
 
 type statusOptions struct {
@@ -35,7 +36,7 @@ type statusRun struct {
 	assignments []string        // those that --name and --against ask for
 	proxies     []drift.Source
 	skipped     []*drift.Note // about pods
-	render      func(target) render.Options
+	render      func(target) layout.Options
 	outcome     runOutcome
 }
 
@@ -138,8 +139,8 @@ func runStatus(ctx context.Context, env *Env, r *statusRun) error {
 	r.outcome.addGaps(statusGaps(report))
 	r.outcome.Failure = statusFailure(report)
 
-	write := func(w io.Writer, format string, options render.Options) error {
-		return render.Status(w, format, report, options)
+	write := func(w io.Writer, format string, options layout.Options) error {
+		return statusview.Write(w, format, report, options)
 	}
 	return r.outcome.writeReports(ctx, env, r.outputs, write, r.render)
 }

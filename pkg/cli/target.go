@@ -12,7 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // target is one --output: a format and where it goes; no file is standard output.
@@ -95,7 +95,7 @@ func (l *targetList) Replace(texts []string) error {
 
 // writeTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
-func writeTargets(ctx context.Context, env *Env, targets []target, write func(w io.Writer, format string, o render.Options) error, options func(target) render.Options) error {
+func writeTargets(ctx context.Context, env *Env, targets []target, write func(w io.Writer, format string, o layout.Options) error, options func(target) layout.Options) error {
 	var pending pendingFiles
 	defer pending.cleanup()
 	for _, t := range targets {
@@ -163,11 +163,11 @@ func writeWhole(ctx context.Context, env *Env, file string, data []byte) error {
 	if file == stdoutName {
 		file = ""
 	}
-	write := func(w io.Writer, _ string, _ render.Options) error {
+	write := func(w io.Writer, _ string, _ layout.Options) error {
 		_, err := w.Write(data)
 		return err
 	}
-	return writeTargets(ctx, env, []target{{file: file}}, write, func(target) render.Options { return render.Options{} })
+	return writeTargets(ctx, env, []target{{file: file}}, write, func(target) layout.Options { return layout.Options{} })
 }
 
 // annotatesFiles reports whether a format is shown beside the files of a pull request, where a rendering has no place.
@@ -176,11 +176,11 @@ func annotatesFiles(format string) bool {
 }
 
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.
-func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
+func renderOptions(cmd *cobra.Command, env *Env) func(target) layout.Options {
 	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
 	verbose, _ := cmd.Flags().GetCount("verbose")
-	return func(t target) render.Options {
-		return render.Options{
+	return func(t target) layout.Options {
+		return layout.Options{
 			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
 			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: env.widthOf(t),
 		}

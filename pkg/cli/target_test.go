@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 func TestTargetKeepsOwner(t *testing.T) {
@@ -26,12 +26,12 @@ func TestTargetKeepsOwner(t *testing.T) {
 	if err := os.Chown(path, 1234, 2345); err != nil {
 		t.Skip(err)
 	}
-	write := func(w io.Writer, _ string, _ render.Options) error {
+	write := func(w io.Writer, _ string, _ layout.Options) error {
 		_, err := io.WriteString(w, "new")
 		return err
 	}
 	env := &Env{Stdout: io.Discard, scope: &checkout.Scope{}}
-	if err := writeTargets(t.Context(), env, []target{{"json", path}}, write, func(target) render.Options { return render.Options{} }); err != nil {
+	if err := writeTargets(t.Context(), env, []target{{"json", path}}, write, func(target) layout.Options { return layout.Options{} }); err != nil {
 		t.Fatal(err)
 	}
 	info, err := os.Stat(path)

@@ -19,7 +19,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -79,7 +80,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.profile.bind(cmd)
 	bindNodeFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
-	targetsVar(cmd, &o.outputs, render.ValidationFormats())
+	targetsVar(cmd, &o.outputs, validateview.Formats())
 	enumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "exit 1 for findings of this severity or higher")
 	o.maxFindings = cmd.Flags().Uint("max-findings", defaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
 	listVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
@@ -195,7 +196,7 @@ func runValidate(ctx context.Context, env *Env, r *validateRun) error {
 	if !r.fix && len(r.inputs.live) == 0 {
 		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(paths), rendering.IsName), checked.Findings)
 	}
-	result := &render.Validation{
+	result := &validateview.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: r.inputs.profile().clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
 		AssumedDirectory: env.assumedDirectory && len(r.commands) == 0, HasBareFile: checked.HasBareFile,
@@ -242,7 +243,7 @@ func runValidate(ctx context.Context, env *Env, r *validateRun) error {
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
-func (r *validateRun) reportGaps(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation) error {
+func (r *validateRun) reportGaps(ctx context.Context, env *Env, result *validateview.Validation, checked *workspace.Validation) error {
 	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool {
 		return t.format == "text" || t.format == "json" || isRegularFile(t.file)
 	})
@@ -250,15 +251,15 @@ func (r *validateRun) reportGaps(ctx context.Context, env *Env, result *render.V
 }
 
 // report writes the result to the targets.
-func (r *validateRun) report(ctx context.Context, env *Env, targets []target, result *render.Validation, checked *workspace.Validation) error {
+func (r *validateRun) report(ctx context.Context, env *Env, targets []target, result *validateview.Validation, checked *workspace.Validation) error {
 	if slices.ContainsFunc(targets, func(t target) bool { return t.format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	result = redact.HideConfidential(result, env.confidential)
 
-	err := r.outcome.writeReports(ctx, env, targets, r.reportWriter(result), func(t target) render.Options {
-		return render.Options{
+	err := r.outcome.writeReports(ctx, env, targets, r.reportWriter(result), func(t target) layout.Options {
+		return layout.Options{
 			Color: t.file == "" && r.color, Width: env.widthOf(t), Version: env.Version.Number,
 			FailOn: r.failOn, ShowAll: r.showAll, Quiet: r.quiet, Verbose: r.verbose > 0,
 		}
@@ -275,7 +276,7 @@ func (r *validateRun) report(ctx context.Context, env *Env, targets []target, re
 
 // foundNone is the error of a run that found no assignment: it must not look like success. Findings that say why there
 // is none are enough.
-func foundNone(v *render.Validation) error {
+func foundNone(v *validateview.Validation) error {
 	for i := range v.Resources {
 		if !v.Resources[i].Absent || v.Resources[i].Cluster != nil || v.Resources[i].Kind != "" {
 			return nil

@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
 type baselineOptions struct {
@@ -25,7 +25,7 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 }
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
-func (o *baselineOptions) apply(ctx context.Context, env *Env, result *render.Validation, source baseline.Source, complete, quiet bool) error {
+func (o *baselineOptions) apply(ctx context.Context, env *Env, result *validateview.Validation, source baseline.Source, complete, quiet bool) error {
 	if o.writeTo != "" && !complete {
 		printLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)
 	}

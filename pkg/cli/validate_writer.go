@@ -7,12 +7,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
 // reportWriter returns the writer of a validation. Its summary advises --fix only if the run could have that flag.
-func (r *validateRun) reportWriter(v *render.Validation) func(io.Writer, string, render.Options) error {
-	return func(w io.Writer, format string, options render.Options) error {
+func (r *validateRun) reportWriter(v *validateview.Validation) func(io.Writer, string, layout.Options) error {
+	return func(w io.Writer, format string, options layout.Options) error {
 		shown := *v
 		if hasFixesAsData := format == "json" || format == "sarif"; !r.canFix && !hasFixesAsData {
 			shown.Findings = slices.Clone(v.Findings)
@@ -25,8 +26,8 @@ func (r *validateRun) reportWriter(v *render.Validation) func(io.Writer, string,
 }
 
 // withOrigins returns the writer of a validation. For annotations, it moves the findings in renderings to their sources.
-func withOrigins(v *render.Validation, outputs rendering.Outputs) func(io.Writer, string, render.Options) error {
-	return func(w io.Writer, format string, o render.Options) error {
+func withOrigins(v *validateview.Validation, outputs rendering.Outputs) func(io.Writer, string, layout.Options) error {
+	return func(w io.Writer, format string, o layout.Options) error {
 		if !annotatesFiles(format) || len(outputs) == 0 {
 			return v.Write(w, format, o)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // grpcVersion is the release of grpc-go that the rules describe.
@@ -34,8 +34,8 @@ func newVersionCmd(env *Env) *cobra.Command {
 		Args:        noArgs(),
 		Annotations: plain(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			write := func(w io.Writer, format string, _ render.Options) error { return printVersion(w, format, env.Version) }
-			return writeTargets(cmd.Context(), env, outputs, write, func(target) render.Options { return render.Options{} })
+			write := func(w io.Writer, format string, _ layout.Options) error { return printVersion(w, format, env.Version) }
+			return writeTargets(cmd.Context(), env, outputs, write, func(target) layout.Options { return layout.Options{} })
 		},
 	}
 	textOrJSONVar(cmd, &outputs, "text")

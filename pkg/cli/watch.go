@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -65,7 +65,7 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 	fs.DurationVar(&o.timeout, "timeout", 0, "exit 4 if --until or --max-updates is not reached in this time; 0: no limit")
 	limitFlag(fs, "timeout", "a duration like 60s, or 0 for no limit", func() bool { return o.timeout >= 0 })
 	noEnv(fs, "timeout") // a timeout that is configured for fetch must not end every watch
-	eventOutputVar(cmd, &o.output, render.WatchFormats())
+	eventOutputVar(cmd, &o.output, eventview.WatchFormats())
 	return cmd
 }
 

@@ -8,8 +8,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/lint"
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // watchOutput prints the events of watch and replay.
@@ -18,7 +20,7 @@ type watchOutput struct {
 	say     *remarks
 	watcher *monitor.Watcher
 	format  string
-	options render.Options
+	options layout.Options
 	noted   diag.Notes // each is printed once
 	err     error      // of the first failed write
 
@@ -28,7 +30,7 @@ type watchOutput struct {
 func newWatchOutput(cmd *cobra.Command, env *Env, w *monitor.Watcher, format string, verbose int) *watchOutput {
 	return &watchOutput{
 		stdout: env.Stdout, say: newRemarks(env, cmd, verbose), watcher: w, format: format,
-		options: render.Options{Color: useColor(cmd, env, env.Stdout), Width: env.width(env.Stdout)},
+		options: layout.Options{Color: useColor(cmd, env, env.Stdout), Width: env.width(env.Stdout)},
 	}
 }
 
@@ -40,7 +42,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 		return
 	}
 
-	line := &render.WatchLine{
+	line := &eventview.WatchLine{
 		Event: string(ev.Kind), Code: string(ev.Code), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
 		InDoubt: ev.InDoubt,
 	}
@@ -62,9 +64,9 @@ func (o *watchOutput) write(ev monitor.Event) {
 	}
 
 	if c := ev.Change; c != nil {
-		line.Change = &render.Change{Endpoints: c.Endpoints, Changes: c.Changes, Moved: c.Moved, Dropped: c.Dropped, Unavailable: c.Unavailable, NoCluster: c.NoCluster}
+		line.Change = &eventview.Change{Endpoints: c.Endpoints, Changes: c.Changes, Moved: c.Moved, Dropped: c.Dropped, Unavailable: c.Unavailable, NoCluster: c.NoCluster}
 		for _, p := range c.Problems {
-			line.Change.Rules = append(line.Change.Rules, render.DiffFinding{Rule: p.Rule, Severity: lint.Lookup(p.Rule).Severity, Path: p.Path.String(), Message: p.Message})
+			line.Change.Rules = append(line.Change.Rules, report.UpdateFinding{Rule: p.Rule, Severity: lint.Lookup(p.Rule).Severity, Path: p.Path.String(), Message: p.Message})
 		}
 
 		l := o.watcher.Subscriptions
@@ -74,5 +76,5 @@ func (o *watchOutput) write(ev monitor.Event) {
 		}
 	}
 
-	o.err = render.Watch(o.stdout, o.format, line, o.options)
+	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
 }

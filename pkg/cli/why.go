@@ -20,7 +20,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/whyview"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -40,7 +41,7 @@ type whyRun struct {
 	outcome  *runOutcome
 	question diagnose.Question
 	config   workspace.Config
-	render   func(target) render.Options
+	render   func(target) layout.Options
 }
 
 func newWhyCmd(env *Env) *cobra.Command {
@@ -177,8 +178,8 @@ func runWhy(ctx context.Context, env *Env, r *whyRun) error {
 	nameEvidence(report, r.inputs.rendered)
 	addAccessFlags(report.Unchecked, r.inputs)
 	report = redact.HideConfidential(report, env.confidential)
-	write := func(w io.Writer, format string, options render.Options) error {
-		return render.Why(w, format, report, options)
+	write := func(w io.Writer, format string, options layout.Options) error {
+		return whyview.Write(w, format, report, options)
 	}
 	return r.outcome.writeReports(ctx, env, r.outputs, write, r.render)
 }

@@ -8,10 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -20,13 +23,13 @@ type remarks struct {
 	cmd      *cobra.Command
 	w        io.Writer
 	verbose  int
-	options  render.Options
+	options  layout.Options
 	progress *progress // may be nil; a note clears its bar
 	address  string    // of the source, if it was given without a scheme
 }
 
 func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
-	return &remarks{cmd: cmd, w: env.rawStderr(), verbose: verbose, options: render.Options{Color: useColor(cmd, env, env.Stderr)}}
+	return &remarks{cmd: cmd, w: env.rawStderr(), verbose: verbose, options: layout.Options{Color: useColor(cmd, env, env.Stderr)}}
 }
 
 // note says something that the user should know, in one line.
@@ -46,7 +49,7 @@ func (r *remarks) line(label, text string) {
 	if r.progress != nil {
 		r.progress.finish()
 	}
-	fmt.Fprintf(r.w, "%s: %s\n", label, render.OneLine(text))
+	fmt.Fprintf(r.w, "%s: %s\n", label, layout.OneLine(text))
 }
 
 func (r *remarks) notes(texts []string) {
@@ -62,10 +65,10 @@ func (r *remarks) event(ev *xds.Event) {
 	case ev.Kind == xds.Note && r.verbose == 0:
 		r.note(ev.Text)
 	case r.verbose > 0:
-		render.EventLine(r.w, ev, r.verbose > 1)
+		eventview.EventLine(r.w, ev, r.verbose > 1)
 	}
 	if ev.Kind == xds.Received && ev.Refused != nil && r.verbose == 0 {
-		r.note(fmt.Sprintf("the client rejects response %q: %s", ev.Version, render.Reason(ev.Refused.Error())))
+		r.note(fmt.Sprintf("the client rejects response %q: %s", ev.Version, eventview.Reason(ev.Refused.Error())))
 	}
 }
 
@@ -75,13 +78,13 @@ func (r *remarks) silence(s xds.Silence, names []string) {
 	if s.Name != "" {
 		name = fmt.Sprintf("%q", s.Name)
 	}
-	fmt.Fprintf(r.w, "%s: requested %s; received %s\n", render.OneLine(name), render.OneLine(s.Asked), render.Printable(s.Came))
-	fmt.Fprintf(r.w, "  likely cause: %s\n", render.Printable(s.Cause))
+	fmt.Fprintf(r.w, "%s: requested %s; received %s\n", layout.OneLine(name), layout.OneLine(s.Asked), escape.Text(s.Came))
+	fmt.Fprintf(r.w, "  likely cause: %s\n", escape.Text(s.Cause))
 	for _, a := range s.Try {
 		if isCurrent(r.cmd, a) {
 			continue
 		}
-		fmt.Fprintf(r.w, "  try: %s\n", render.Printable(commandWith(r.cmd, r.address, names, a)))
+		fmt.Fprintf(r.w, "  try: %s\n", escape.Text(commandWith(r.cmd, r.address, names, a)))
 	}
 }
 
@@ -116,11 +119,11 @@ func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attem
 	return rerun(cmd, append(args, names...)...).without("name").with(a.Flag, a.Value).String()
 }
 
-func (r *remarks) findings(v *render.Validation, failOn string) {
+func (r *remarks) findings(v *validateview.Validation, failOn string) {
 	options := r.options
 	options.FailOn = failOn
 	options.Verbose = r.verbose > 0
-	if err := v.Write(r.w, render.ValidationFormats()[0], options); err != nil {
+	if err := v.Write(r.w, validateview.Formats()[0], options); err != nil {
 		r.note(err.Error())
 	}
 }
@@ -162,6 +165,6 @@ func (r *remarks) clientState(s *source.Snapshot) {
 		r.notes(similar)
 	}
 	for _, rejected := range s.Rejections {
-		r.note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, render.Reason(rejected.Reason)))
+		r.note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, eventview.Reason(rejected.Reason)))
 	}
 }

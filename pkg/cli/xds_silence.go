@@ -3,7 +3,7 @@ package cli
 import (
 	"fmt"
 
-	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // hintAtSilence tells a person at a terminal what a server has not answered, so that they need not wait for the timeout.
@@ -18,5 +18,5 @@ func (p *progress) note(text string) {
 	p.finish()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	_, _ = fmt.Fprintf(p.w, "note: %s\n", render.OneLine(text))
+	_, _ = fmt.Fprintf(p.w, "note: %s\n", layout.OneLine(text))
 }
