@@ -9,7 +9,7 @@ import (
 )
 
 // compileAssertions compiles the expressions of a flag, and warns of comparisons whose result is always the same.
-func compileAssertions(env *Env, flag string, texts []string) ([]*assertion.Assertion, error) {
+func compileAssertions(env *process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
 		return nil, usagef("%s: %w", flag, err)
@@ -23,6 +23,6 @@ func compileAssertions(env *Env, flag string, texts []string) ([]*assertion.Asse
 	return assertions, nil
 }
 
-func warnOfAssertion(env *Env, flag, text, warning string) {
+func warnOfAssertion(env *process, flag, text, warning string) {
 	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(shellQuoted(text)), warning)
 }

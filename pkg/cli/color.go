@@ -11,16 +11,9 @@ const (
 	colorNever  = "never"
 )
 
-func addColorFlag(root *cobra.Command) {
-	value := colorAuto
-	modes := []string{colorAuto, colorAlways, colorNever}
-	root.PersistentFlags().Var(enum{&value, modes}, "color", "when to colour the output: auto, always, never")
-	completeFlag(root, "color", cobra.FixedCompletions(words(modes), cobra.ShellCompDirectiveNoFileComp))
-}
-
 // useColor decides whether a stream gets colour: --color, then NO_COLOR and CLICOLOR_FORCE, then whether it is a
 // terminal that can show it (TERM, CLICOLOR). See no-color.org and bixense.com/clicolors.
-func useColor(cmd *cobra.Command, env *Env, stream any) bool {
+func useColor(cmd *cobra.Command, env *process, stream any) bool {
 	switch cmd.Flag("color").Value.String() {
 	case colorAlways:
 		return true
@@ -37,4 +30,4 @@ func useColor(cmd *cobra.Command, env *Env, stream any) bool {
 }
 
 // colors is useColor for code that has no command at hand.
-func (e *Env) colors(stream any) bool { return e.root != nil && useColor(e.root, e, stream) }
+func (e *process) colors(stream any) bool { return e.root != nil && useColor(e.root, e, stream) }

@@ -12,16 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/config"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // loadConfigs gives the environment the two configuration files, read once, when they are first asked for. They may
 // set the flags of any command of the whole tree.
-func (env *Env) loadConfigs(root *cobra.Command) {
-	env.scope, env.sweeper = &checkout.Scope{}, &atomicfile.Sweeper{}
-	env.confidential = &redact.Confidential{}
+func loadConfigs(env *process, root *cobra.Command) {
 	env.projectConfig = sync.OnceValues(func() (*config.File, error) {
 		name, err := config.FindProject(".")
 		if name == "" || err != nil {

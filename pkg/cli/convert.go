@@ -28,7 +28,7 @@ type convertOptions struct {
 	name  string
 }
 
-func newConvertCmd(env *Env) *cobra.Command {
+func newConvertCmd(env *process) *cobra.Command {
 	var o convertOptions
 	cmd := &cobra.Command{
 		Use:   "convert PATH...",
@@ -93,7 +93,7 @@ func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 	return byDefault
 }
 
-func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) error {
+func runConvert(cmd *cobra.Command, env *process, o *convertOptions, args []string) error {
 	if o.split != "" && o.file != "" {
 		return usagef("convert: --split and --output-file cannot be combined")
 	}
@@ -136,7 +136,7 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 }
 
 // readConversion reads the files of the arguments.
-func readConversion(cmd *cobra.Command, env *Env, o *convertOptions, args []string) ([]convert.Input, error) {
+func readConversion(cmd *cobra.Command, env *process, o *convertOptions, args []string) ([]convert.Input, error) {
 	ctx := cmd.Context()
 	ws, err := workspace.Open(ctx, o.openFiles(cmd, env).flagConfig())
 	if err != nil {
@@ -187,7 +187,7 @@ func (o *convertOptions) checkName(in []convert.Input) error {
 }
 
 // noteIgnoredWeights names the assignments that get a new cluster in which Envoy ignores their locality weights.
-func (o *convertOptions) noteIgnoredWeights(env *Env, in []convert.Input) {
+func (o *convertOptions) noteIgnoredWeights(env *process, in []convert.Input) {
 	if !slices.Contains([]eds.Shape{eds.ShapeCluster, eds.ShapeCDS, eds.ShapeBootstrap}, eds.Shape(o.shape)) {
 		return
 	}
@@ -238,13 +238,13 @@ func (o *convertOptions) conversionError(err error) error {
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
 	case errors.As(err, &shape) && o.name != "":
 		err = fmt.Errorf("convert: --name selects only a part of the %s, so the output needs another shape", shape.Shape)
-		return &codeError{code: exitFindings, err: hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints")}
+		return withCode(exitFindings, hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints"))
 	case errors.As(err, &shape):
-		return &codeError{code: exitFindings, err: hint.With(fmt.Errorf("convert: %w", err), toShape)}
+		return withCode(exitFindings, hint.With(fmt.Errorf("convert: %w", err), toShape))
 	case errors.As(err, &several):
-		return &codeError{code: exitFindings, err: hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)")}
+		return withCode(exitFindings, hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)"))
 	case errors.As(err, &target):
-		return &codeError{code: exitFindings, err: fmt.Errorf("convert: %w", err)}
+		return withCode(exitFindings, fmt.Errorf("convert: %w", err))
 	case errors.As(err, &none) && none.Format == eds.Binary && o.inputShape == "":
 		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
@@ -258,7 +258,7 @@ func (o *convertOptions) conversionError(err error) error {
 }
 
 // report lists what is lost, which is refused unless it was allowed, and what breaks a constraint.
-func (o *convertOptions) report(env *Env, out *convert.Result) error {
+func (o *convertOptions) report(env *process, out *convert.Result) error {
 	for _, b := range out.Broken {
 		printLine(env.Stderr, "edsctl: converted, but not valid: %s", b)
 	}
@@ -278,7 +278,7 @@ func (o *convertOptions) report(env *Env, out *convert.Result) error {
 const shapeHint = "binary input does not state its type; try --input-shape cluster, any or resource"
 
 // printLosses names what the target does not support, and tells whether that is a reason not to write.
-func printLosses(env *Env, losses []convert.Loss, drop bool) (refused bool) {
+func printLosses(env *process, losses []convert.Loss, drop bool) (refused bool) {
 	word := "cannot be converted"
 	if drop {
 		word = "dropped"
@@ -305,7 +305,7 @@ func printLosses(env *Env, losses []convert.Loss, drop bool) (refused bool) {
 }
 
 // splitInto writes one file for each assignment. Nothing is written unless all of it can be.
-func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conversion, in []convert.Input) error {
+func (o *convertOptions) splitInto(ctx context.Context, env *process, c convert.Conversion, in []convert.Input) error {
 	parts, err := c.Split(in)
 	if err != nil {
 		return o.conversionError(err)
@@ -325,7 +325,7 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 		}
 		outputs = append(outputs, out)
 	}
-	if _, err := env.destination(filepath.Join(o.split, "*")); err != nil {
+	if _, err := destination(env, filepath.Join(o.split, "*")); err != nil {
 		return fmt.Errorf("%s: %w", o.split, err)
 	}
 	if !o.dryRun {

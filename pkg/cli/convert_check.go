@@ -10,7 +10,7 @@ import (
 )
 
 // warnOfRejections names the first finding of each rule for which Envoy would reject the result of a conversion.
-func warnOfRejections(env *Env, c convert.Conversion, out *convert.Result) {
+func warnOfRejections(env *process, c convert.Conversion, out *convert.Result) {
 	options := eds.Options{Format: c.Format, APIVersion: c.Version, ShareMetadata: true}
 	if c.Format == eds.Binary { // it does not state its type
 		options.Shape = c.Shape

@@ -39,7 +39,7 @@ type createOptions struct {
 	allowInvalid    bool
 }
 
-func newCreateCmd(env *Env) *cobra.Command {
+func newCreateCmd(env *process) *cobra.Command {
 	var o createOptions
 	cmd := &cobra.Command{
 		Use:   "create [NAME [HOST...]]",
@@ -128,7 +128,7 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Hos
 	return nil
 }
 
-func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) error {
+func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string) error {
 	hosts, err := o.readHosts(args)
 	if err != nil {
 		return usageError(fmt.Errorf("create: %w", err))
@@ -169,7 +169,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	rewrite.WriteHosts(c.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
 		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
-		return &codeError{code: exitFindings, err: hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String())}
+		return withCode(exitFindings, hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String()))
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
@@ -197,7 +197,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	}
 	data, err := t.Write([]convert.Item{item})
 	if err != nil { // the target does not support it
-		return &codeError{code: exitFindings, err: fmt.Errorf("create: %w", err)}
+		return withCode(exitFindings, fmt.Errorf("create: %w", err))
 	}
 	err = o.write(cmd.Context(), env, t.Format, data)
 	if err == nil && replaced != nil && !o.dryRun {
@@ -208,7 +208,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 }
 
 // report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.
-func (o *createOptions) report(env *Env, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
+func (o *createOptions) report(env *process, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
 	failed := false
 	for _, f := range findings {
 		failed = failed || f.Severity == diag.Error
@@ -222,7 +222,7 @@ func (o *createOptions) report(env *Env, c *gathered, assignment *endpointv3.Clu
 		}
 	}
 	if failed && !o.allowInvalid {
-		return &codeError{code: exitFindings, err: hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway")}
+		return withCode(exitFindings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway"))
 	}
 	return nil
 }

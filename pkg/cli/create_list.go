@@ -31,7 +31,7 @@ func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
 }
 
 // readSource returns the contents of a file, standard input or a k8s:// source.
-func (o *listOptions) readSource(ctx context.Context, env *Env, name string, maxBytes int64) ([]byte, error) {
+func (o *listOptions) readSource(ctx context.Context, env *process, name string, maxBytes int64) ([]byte, error) {
 	if source.IsKubernetes(name) {
 		return o.kube.session(env).EndpointSlices(ctx, name)
 	}
@@ -39,7 +39,7 @@ func (o *listOptions) readSource(ctx context.Context, env *Env, name string, max
 }
 
 // readList reads a list in any of its formats.
-func (o *listOptions) readList(ctx context.Context, env *Env, name string, maxBytes int64) (list *hostlist.List, isSlices bool, err error) {
+func (o *listOptions) readList(ctx context.Context, env *process, name string, maxBytes int64) (list *hostlist.List, isSlices bool, err error) {
 	data, err := o.readSource(ctx, env, name, maxBytes)
 	if err != nil {
 		return nil, false, err

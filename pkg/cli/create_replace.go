@@ -49,7 +49,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, err
 
 // fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
 // or else shape. It warns if Envoy could not use the assignment with a name, and also returns the clusters that would use it.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string, shape eds.Shape) (eds.Shape, []*workspace.Assignment, error) {
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *process, name string, shape eds.Shape) (eds.Shape, []*workspace.Assignment, error) {
 	pathMap, err := configuredPathMap(cmd.Context(), env)
 	if err != nil {
 		return shape, nil, err
@@ -73,7 +73,7 @@ func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string, s
 	return shape, r.clusters, nil
 }
 
-func warnOfShape(env *Env, r *referrer, output string) {
+func warnOfShape(env *process, r *referrer, output string) {
 	printLine(env.Stderr, "warning: %s loads %s, which Envoy can read only with --to-shape %s", r.file, output, r.shape)
 }
 
@@ -85,7 +85,7 @@ func hasHosts(f *eds.File) bool {
 }
 
 // reportReplaced says that a file was replaced, and names the other assignments that it held.
-func (o *createOptions) reportReplaced(env *Env, old *eds.File, name string, shape eds.Shape) {
+func (o *createOptions) reportReplaced(env *process, old *eds.File, name string, shape eds.Shape) {
 	printLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, shape)
 	warnOfLostAssignments(env, old, []string{name})
 }

@@ -57,7 +57,7 @@ func (c *gathered) addHost(h *hostlist.Host) {
 }
 
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
-func (o *createOptions) gather(cmd *cobra.Command, env *Env, args []string, hosts []*hostlist.Host) (*gathered, error) {
+func (o *createOptions) gather(cmd *cobra.Command, env *process, args []string, hosts []*hostlist.Host) (*gathered, error) {
 	c := &gathered{
 		Creation: author.Creation{Drops: o.drops, LocalityWeights: o.weights},
 		origins:  map[*endpointv3.LbEndpoint]string{},
@@ -83,7 +83,7 @@ func (o *createOptions) gather(cmd *cobra.Command, env *Env, args []string, host
 	return c, o.gatherDNS(cmd.Context(), c)
 }
 
-func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *gathered, name string) error {
+func (o *createOptions) gatherList(cmd *cobra.Command, env *process, c *gathered, name string) error {
 	list, isSlices, err := o.readList(cmd.Context(), env, name, o.maxBytes)
 	if err != nil {
 		return err
@@ -122,7 +122,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *gathered, na
 	return nil
 }
 
-func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *gathered) error {
+func (o *createOptions) gatherSlices(cmd *cobra.Command, env *process, c *gathered) error {
 	if len(o.slices) == 0 {
 		return nil
 	}

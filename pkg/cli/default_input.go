@@ -8,14 +8,14 @@ import (
 
 // assumeDirectory returns the input of a command that was given none. It is not standard input, on which hooks and CI jobs have
 // other things.
-func (e *Env) assumeDirectory() []string {
+func (e *process) assumeDirectory() []string {
 	e.assumedDirectory = true
 	return []string{"."}
 }
 
 // warnOfUnreadStdin says so if the current directory was read while data is on standard input. It neither reads nor waits, so it
 // comes last, to give a slow writer time.
-func (e *Env) warnOfUnreadStdin() {
+func (e *process) warnOfUnreadStdin() {
 	if e.assumedDirectory && hasWaitingData(e.Stdin) {
 		printLine(e.Stderr, `warning: standard input was not read; pass "-" to read it instead of the current directory`)
 	}

@@ -38,7 +38,7 @@ type diffOptions struct {
 	base                string
 }
 
-func newDiffCmd(env *Env) *cobra.Command {
+func newDiffCmd(env *process) *cobra.Command {
 	var o diffOptions
 	var base *gittree.Tree // nil without --base
 	cmd := &cobra.Command{
@@ -129,7 +129,7 @@ type diffRun struct {
 	localityMode *bool
 }
 
-func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, base *gittree.Tree, args []string) (*diffRun, error) {
+func (o *diffOptions) resolveRun(cmd *cobra.Command, env *process, base *gittree.Tree, args []string) (*diffRun, error) {
 	accepted, err := o.resolveAcceptances(cmd, env)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, base *gittree.Tre
 }
 
 // resolveSides opens the inputs and divides them into the two sides.
-func (o *diffOptions) resolveSides(cmd *cobra.Command, env *Env, base *gittree.Tree, args []string) (*comparison, error) {
+func (o *diffOptions) resolveSides(cmd *cobra.Command, env *process, base *gittree.Tree, args []string) (*comparison, error) {
 	mesh, err := o.resolveWorkload(cmd, istio.AllZones)
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func (r *diffRun) assignmentOptions(a *workspace.Assignment) *simulate.Options {
 	return o
 }
 
-func runDiff(ctx context.Context, env *Env, r *diffRun) error {
+func runDiff(ctx context.Context, env *process, r *diffRun) error {
 	before, after, err := r.loadSides(ctx, env)
 	if err != nil {
 		return err
@@ -326,7 +326,7 @@ func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assig
 }
 
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
-func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, set *inputSet) (*simulate.Options, error) {
+func (o *diffOptions) simulation(cmd *cobra.Command, env *process, set *inputSet) (*simulate.Options, error) {
 	for _, r := range o.runtime {
 		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)

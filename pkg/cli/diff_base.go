@@ -49,7 +49,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gi
 
 // openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or
 // exclude its own files.
-func (o *diffOptions) openRevision(cmd *cobra.Command, env *Env) (*gittree.Tree, error) {
+func (o *diffOptions) openRevision(cmd *cobra.Command, env *process) (*gittree.Tree, error) {
 	base, err := gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin))
 	if err != nil {
 		return nil, fmt.Errorf("--base: %w", err)

@@ -44,7 +44,7 @@ type acceptances struct {
 }
 
 // resolveAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
-func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *Env) (acceptances, error) {
+func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *process) (acceptances, error) {
 	if !o.gated() {
 		return acceptances{}, refuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
 	}
@@ -69,7 +69,7 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *Env) (acceptan
 }
 
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *Env, report *impact.Report, accepted acceptances, isComplete bool) *impact.Verdict {
+func (o *gateOptions) judge(env *process, report *impact.Report, accepted acceptances, isComplete bool) *impact.Verdict {
 	if !o.gated() {
 		return nil
 	}

@@ -19,7 +19,7 @@ type editOptions struct {
 	dryRun bool
 }
 
-func newEditCmd(env *Env) *cobra.Command {
+func newEditCmd(env *process) *cobra.Command {
 	var o editOptions
 	cmd := &cobra.Command{
 		Use:   "edit PATH... [VERB ARG...]",
@@ -150,7 +150,7 @@ func editVerbsHelp() string {
 	return b.String()
 }
 
-func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error {
+func runEdit(cmd *cobra.Command, env *process, o *editOptions, args []string) error {
 	paths, verb := splitEditArgs(args)
 	if err := o.verb.check(cmd.Flags(), paths, verb); err != nil {
 		return err
@@ -169,7 +169,7 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 }
 
 // newEditRequest finds the files at the paths, and reads those that describe the client.
-func newEditRequest(cmd *cobra.Command, env *Env, o *editOptions, paths []string) (*editRequest, error) {
+func newEditRequest(cmd *cobra.Command, env *process, o *editOptions, paths []string) (*editRequest, error) {
 	set := o.openFiles(cmd, env)
 	ws, err := set.openWorkspace()
 	if err != nil {

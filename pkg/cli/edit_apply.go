@@ -104,11 +104,11 @@ func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 	}
 	t.printFindings(t.env.Stderr, findings, e.Data)
 	if _, tolerable := t.Review(e.File, true); !tolerable {
-		return &codeError{exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name)}
+		return withCode(exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name))
 	}
 	hints := []string{"the file already had these errors; to edit it anyway, use --allow-invalid"}
 	if slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
 		hints = append(hints, "to edit a template and keep its placeholders, give their values with --var or --env-file")
 	}
-	return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name), hints...)}
+	return withCode(exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name), hints...))
 }

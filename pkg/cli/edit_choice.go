@@ -58,7 +58,7 @@ func (r *editRequest) checkUnparsed(choice rewrite.Choice) error {
 	return errors.Join(errs...)
 }
 
-func warnOfUnparsed(env *Env, files []*workspace.File) {
+func warnOfUnparsed(env *process, files []*workspace.File) {
 	for _, cause := range rewrite.Unparsed(files) {
 		printLine(env.Stderr, "warning: skipped a file that cannot be parsed: %v", cause)
 	}

@@ -30,7 +30,7 @@ func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.Shell
 }
 
 // completeSetting completes the FIELD=VALUE of set: fields of the API from its descriptors, and labels from the files at a path.
-func completeSetting(cmd *cobra.Command, env *Env, path, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func completeSetting(cmd *cobra.Command, env *process, path, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if strings.HasPrefix(prefix, "metadata.") {
 		return selectorCompletions(cmd, env, []string{path}, prefix)
 	}

@@ -45,7 +45,7 @@ func runEditor(ctx context.Context, r *editRequest) error {
 	if kept {
 		notChanged := hint.With(fmt.Errorf("%s: not changed", t.Name), "your edits are kept in "+copyPath)
 		if err == nil { // given up
-			return &codeError{exitFindings, notChanged}
+			return withCode(exitFindings, notChanged)
 		}
 		return errors.Join(err, notChanged)
 	}
@@ -124,7 +124,7 @@ func copyDiffers(path string, data []byte) bool {
 }
 
 // openEditor runs the user's editor on a file.
-func openEditor(ctx context.Context, env *Env, path string) error {
+func openEditor(ctx context.Context, env *process, path string) error {
 	editor := cmp.Or(env.Getenv("VISUAL"), env.Getenv("EDITOR"), defaultEditor(runtime.GOOS))
 	words, err := editorCommand(editor, path, runtime.GOOS)
 	if err == nil {

@@ -2,13 +2,11 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
@@ -19,7 +17,7 @@ import (
 // editedFile is a file that edit, format or validate --fix is working on.
 type editedFile struct {
 	*rewrite.File
-	env          *Env
+	env          *process
 	unlock       func()
 	contextNotes diag.Notes
 	isImplied    bool // the command line does not show that the edit goes to this file
@@ -30,7 +28,7 @@ type editedFile struct {
 }
 
 // readEdited reads a file, after locking it if lock is set. The caller must call unlock.
-func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *input.File, lock bool) (t *editedFile, err error) {
+func readEdited(ctx context.Context, env *process, ws *workspace.Workspace, file *input.File, lock bool) (t *editedFile, err error) {
 	t = &editedFile{env: env, unlock: func() {}}
 	if to, outside := ws.Destination(file); lock && file.Name != input.Stdin && outside == nil {
 		if t.unlock, err = lockFile(ctx, env, file.Name, to); err != nil {
@@ -65,7 +63,7 @@ func (t *editedFile) write(ctx context.Context, data []byte, preview bool) error
 }
 
 // warnOfLink says that Envoy misses a write through a symbolic link, because it waits for a move to the path that it reads.
-func warnOfLink(env *Env, name string) {
+func warnOfLink(env *process, name string) {
 	if target, err := os.Readlink(name); err == nil {
 		printLine(env.Stderr, "warning: %s is a link to %s, and Envoy does not reload a link whose target is replaced; "+
 			"give Envoy the target's path, or move a new link into place", name, target)
@@ -84,9 +82,4 @@ func (t *editedFile) printFindings(w io.Writer, findings []diag.Finding, data []
 	var lines workspace.Lines
 	lines.Add(t.Name, data)
 	_ = validateview.Findings(w, t.InSource(findings, data), lines.Line, layout.Options{Width: t.env.width(w)}) // as for any other message
-}
-
-// printLine prints exactly one line, even if the arguments contain line breaks.
-func printLine(w io.Writer, format string, args ...any) {
-	fmt.Fprintln(w, escape.Line(fmt.Sprintf(format, args...)))
 }

@@ -17,7 +17,7 @@ import (
 // editRequest is what a verb needs besides its arguments.
 type editRequest struct {
 	cmd   *cobra.Command // declares the flags; hints repeat its name and those that were typed
-	env   *Env
+	env   *process
 	flags *verbOptions
 	scope *rewrite.Scope
 

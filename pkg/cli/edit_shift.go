@@ -66,7 +66,7 @@ func (r *editRequest) shiftError(err error, selection, share string) error {
 		if rejected := unreachable.Rejected; rejected != nil && r.verbose {
 			hints = []string{rejected.Client + " reports: " + phrase.ClientMessage(rejected.Message)}
 		}
-		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...)}
+		return withCode(exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...))
 	}
 	return err
 }

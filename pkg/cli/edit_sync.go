@@ -63,7 +63,7 @@ func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, er
 	name = listName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
-		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint+r.commandLine("remove", "all"))}
+		return nil, withCode(exitFindings, hint.With(empty, emptyListHint+r.commandLine("remove", "all")))
 	}
 
 	return func(t editTarget) (*plannedEdit, error) {
@@ -124,5 +124,5 @@ func syncError(err error, outcome string) error {
 	if refused.DependsOnMode {
 		hints = append(hints, localityModeHint)
 	}
-	return &codeError{exitFindings, hint.With(fmt.Errorf("%w; %s", err, outcome), hints...)}
+	return withCode(exitFindings, hint.With(fmt.Errorf("%w; %s", err, outcome), hints...))
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -27,6 +28,11 @@ type Env struct {
 	// Exit ends the process when a run goes on for a second after the context has ended, in the midst of a long computation;
 	// nil: nothing does. Files are replaced as a whole, so nothing is left half written.
 	Exit func(code int)
+}
+
+// process is an Env with the state that the parts of one run share.
+type process struct {
+	*Env
 
 	projectConfig, userConfig func() (*config.File, error)
 	root                      *cobra.Command  // has the flag --color
@@ -35,6 +41,11 @@ type Env struct {
 	confidential              *redact.Confidential // what the inputs hold inside Kubernetes Secrets
 	assumedDirectory          bool                 // see assumeDirectory
 	replaced                  []string             // the files of --output that this run has written
+}
+
+// newProcess returns the state of a run that has read and written nothing.
+func newProcess(env *Env) *process {
+	return &process{Env: env, scope: &checkout.Scope{}, sweeper: &atomicfile.Sweeper{}, confidential: &redact.Confidential{}}
 }
 
 // Version of the program, as the linker or the module's build information tells it.
@@ -65,7 +76,7 @@ func isTerminal(stream any) bool {
 }
 
 // rawStderr returns standard error without the escaping that Main adds, for colour and progress bars. It still redacts.
-func (e *Env) rawStderr() io.Writer {
+func (e *process) rawStderr() io.Writer {
 	if w, ok := e.Stderr.(escape.Writer); ok {
 		return w.Raw
 	}
@@ -73,9 +84,14 @@ func (e *Env) rawStderr() io.Writer {
 }
 
 // documentOutput returns standard output for a document or a patch: exact in a pipe or file, escaped on a terminal.
-func (e *Env) documentOutput() io.Writer {
+func (e *process) documentOutput() io.Writer {
 	if isTerminal(e.Stdout) {
 		return escape.Writer{Raw: e.Stdout}
 	}
 	return e.Stdout
+}
+
+// printLine prints exactly one line, even if the arguments contain line breaks.
+func printLine(w io.Writer, format string, args ...any) {
+	fmt.Fprintln(w, escape.Line(fmt.Sprintf(format, args...)))
 }

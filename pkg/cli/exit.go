@@ -53,6 +53,9 @@ func (e *codeError) Error() string {
 }
 func (e *codeError) Unwrap() error { return e.err }
 
+// withCode gives an error its exit code. err is nil if the output has already said what is wrong.
+func withCode(code int, err error) error { return &codeError{code, err} }
+
 // errFindings ends a run that has printed findings, a difference or a rejected assignment: exit 1, nothing more said.
 func errFindings() error { return &codeError{code: exitFindings} }
 
@@ -141,3 +144,6 @@ func printError(w io.Writer, err error) {
 		}
 	}
 }
+
+// ErrTerminated is the cause with which the context of Main should end for SIGTERM. Any other cause counts as Ctrl-C.
+var ErrTerminated = fmt.Errorf("terminated: %w", context.Canceled)

@@ -37,7 +37,7 @@ type fetchOptions struct {
 	retry         bool
 }
 
-func newFetchCmd(env *Env) *cobra.Command {
+func newFetchCmd(env *process) *cobra.Command {
 	var o fetchOptions
 	cmd := &cobra.Command{
 		Use:   "fetch [SOURCE] [NAME...]",
@@ -78,7 +78,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	return cmd
 }
 
-func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) error {
+func runFetch(cmd *cobra.Command, env *process, o *fetchOptions, args []string) error {
 	given, err := o.chooseSource(cmd.Context(), env, &o.xdsFlags, args)
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (c
 	return context.WithCancel(ctx)
 }
 
-func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remarks, via connector, server xdsServer, names []string) error {
+func (o *fetchOptions) fetchFromServer(ctx context.Context, env *process, say *remarks, via connector, server xdsServer, names []string) error {
 	sub, err := via.subscription(ctx, env, say, server, names, o.withListeners)
 	if err != nil {
 		return err
@@ -215,7 +215,7 @@ func noteUnseenClusters(say *remarks, s *source.Snapshot, canRequest bool) {
 func (o *fetchOptions) printsDump() bool { return o.withClusters || o.withListeners }
 
 // showWait shows progress until its result is called. With -v, the log of messages is the progress.
-func (o *fetchOptions) showWait(env *Env, say *remarks) (done func()) {
+func (o *fetchOptions) showWait(env *process, say *remarks) (done func()) {
 	if o.verbose > 0 {
 		return func() {}
 	}
@@ -223,7 +223,7 @@ func (o *fetchOptions) showWait(env *Env, say *remarks) (done func()) {
 	return say.progress.countdown(o.timeout)
 }
 
-func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {
+func (o *fetchOptions) print(env *process, say *remarks, s *source.Snapshot) error {
 	switch {
 	case o.withListeners:
 		return printFullDump(env, say, o.output, s)
@@ -233,7 +233,7 @@ func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {
 	return printAssignments(env, o.output, s)
 }
 
-func printAssignments(env *Env, format string, s *source.Snapshot) error {
+func printAssignments(env *process, format string, s *source.Snapshot) error {
 	list := make([]eventview.Assignment, 0, len(s.Assignments))
 	for _, held := range s.Assignments {
 		a := eventview.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
@@ -247,7 +247,7 @@ func printAssignments(env *Env, format string, s *source.Snapshot) error {
 	return eventview.Assignments(env.documentOutput(), format, list, layout.Options{Width: env.width(env.Stdout)})
 }
 
-func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) error {
+func printConfigDump(env *process, say *remarks, format string, s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
@@ -259,7 +259,7 @@ func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) 
 	return printMessage(env, format, dump)
 }
 
-func printFullDump(env *Env, say *remarks, format string, s *source.Snapshot) error {
+func printFullDump(env *process, say *remarks, format string, s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
@@ -277,7 +277,7 @@ func printFullDump(env *Env, say *remarks, format string, s *source.Snapshot) er
 	return printMessage(env, format, dump)
 }
 
-func printMessage(env *Env, format string, m proto.Message) error {
+func printMessage(env *process, format string, m proto.Message) error {
 	data, err := convert.EncodeMessages(eds.Format(format), m)
 	if err != nil {
 		return err

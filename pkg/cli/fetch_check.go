@@ -34,7 +34,7 @@ func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
 }
 
 // checker returns the checker that the flags describe, and updates o to match.
-func (c *xdsCheck) checker(env *Env, o *xds.Options) *monitor.Checker {
+func (c *xdsCheck) checker(env *process, o *xds.Options) *monitor.Checker {
 	check := newChecker(c.resolve(env.clientGetenv()).Validation, c.clientFlag.Changed, o)
 	check.Off = c.validate == "off"
 	return check
@@ -46,7 +46,7 @@ func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Sever
 	v := &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients}
 	failed := failOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != failNever {
-		failed = &codeError{code: exitFindings, err: fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error()))}
+		failed = withCode(exitFindings, fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error())))
 	}
 	if threshold, err := diag.ParseSeverity(c.failOn); err == nil {
 		least = min(least, threshold)

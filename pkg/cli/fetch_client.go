@@ -20,21 +20,6 @@ type clientFlags struct {
 	names       []string // of --name
 }
 
-// countedString is a string flag that knows how often it was given.
-type countedString struct {
-	value string
-	count int
-}
-
-func (s *countedString) String() string { return s.value }
-func (s *countedString) Type() string   { return "string" }
-
-func (s *countedString) Set(value string) error {
-	s.value = value
-	s.count++
-	return nil
-}
-
 func (c *clientFlags) bind(cmd *cobra.Command) {
 	cmd.Flags().Var(&c.admin, "admin", "read a running Envoy through its admin interface: URL, HOST:PORT or k8s://NAMESPACE/POD")
 	cmd.Flags().Var(&c.csds, "csds", "read a gRPC client through its client status service: HOST:PORT")
@@ -51,7 +36,7 @@ type locatedSource struct {
 }
 
 // locate finds out what kind of source was given. record is the value of --record.
-func (c *clientFlags) locate(ctx context.Context, env *Env, say *remarks, via connector, given givenSource, record string) (*locatedSource, error) {
+func (c *clientFlags) locate(ctx context.Context, env *process, say *remarks, via connector, given givenSource, record string) (*locatedSource, error) {
 	url := given.url
 	if url != nil && url.Bare {
 		ref, err := via.identify(ctx, env, say, *url)
@@ -83,7 +68,7 @@ func (c *clientFlags) locate(ctx context.Context, env *Env, say *remarks, via co
 }
 
 // fetchFromClient prints the assignments of a running client.
-func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remarks, c *source.Client) error {
+func (o *fetchOptions) fetchFromClient(ctx context.Context, env *process, say *remarks, c *source.Client) error {
 	if c.Kind == diag.GRPC && !o.printsDump() && (o.output == "table" || !o.flags.Changed("output")) {
 		return o.printClientStatus(ctx, env, say, c)
 	}
@@ -109,7 +94,7 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remar
 }
 
 // printClientStatus prints a table of all resource types of a gRPC process.
-func (o *fetchOptions) printClientStatus(ctx context.Context, env *Env, say *remarks, c *source.Client) error {
+func (o *fetchOptions) printClientStatus(ctx context.Context, env *process, say *remarks, c *source.Client) error {
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
 		return c.Explain(ctx, err)
@@ -135,7 +120,7 @@ func clientVerdict(s *source.Snapshot) string {
 // rejectionError makes a NACK by the client count like a finding.
 func (o *fetchOptions) rejectionError(s *source.Snapshot) error {
 	if len(s.Rejections) > 0 && o.failOn != failNever {
-		return &codeError{code: exitFindings, err: errors.New("fetch: the client has rejected an update")}
+		return withCode(exitFindings, errors.New("fetch: the client has rejected an update"))
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // reviewFetched warns of what may go wrong if fetch writes a document to a file.
-func reviewFetched(ctx context.Context, env *Env, file string, document []byte) error {
+func reviewFetched(ctx context.Context, env *process, file string, document []byte) error {
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
 		old, _ := os.ReadFile(file) // a file that cannot be read can still be replaced
 		loader := eds.NewLoader(eds.Options{})
@@ -18,7 +18,7 @@ func reviewFetched(ctx context.Context, env *Env, file string, document []byte) 
 }
 
 // warnIfUnloadable warns if a bootstrap nearby references the output file, and cannot load the shape that fetch writes.
-func warnIfUnloadable(ctx context.Context, env *Env, file string, document []byte) error {
+func warnIfUnloadable(ctx context.Context, env *process, file string, document []byte) error {
 	pathMap, err := configuredPathMap(ctx, env)
 	if err != nil {
 		return err

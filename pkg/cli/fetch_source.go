@@ -27,7 +27,7 @@ type givenSource struct {
 }
 
 // chooseSource separates the source from the names. A source among the arguments overrides --server, --admin and --csds.
-func (c *clientFlags) chooseSource(ctx context.Context, env *Env, f *xdsFlags, args []string) (givenSource, error) {
+func (c *clientFlags) chooseSource(ctx context.Context, env *process, f *xdsFlags, args []string) (givenSource, error) {
 	url, names, err := takeURL(f.flags, args)
 	if err != nil {
 		return givenSource{}, err
@@ -77,7 +77,7 @@ func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []stri
 
 // takeBareAddress removes HOST:PORT from the names if the bootstrap names no server, or names that one. If several
 // look like an address, a local one is the likeliest.
-func takeBareAddress(ctx context.Context, env *Env, server xdsServer, args []string) givenSource {
+func takeBareAddress(ctx context.Context, env *process, server xdsServer, args []string) givenSource {
 	isAddress := func(arg string) bool {
 		_, ok := source.ParseBare(arg)
 		return ok

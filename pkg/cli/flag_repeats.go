@@ -23,7 +23,7 @@ func (v *watchedValue) Set(s string) error {
 }
 
 // reportRepeats makes each flag that keeps only its last value warn of a value that it drops, which could let a check pass unnoticed.
-func reportRepeats(flags *pflag.FlagSet, env *Env) {
+func reportRepeats(flags *pflag.FlagSet, env *process) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		onRepeat := func(previous string) error {
 			if f.Name == "route" || f.Name == "failures" {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -178,3 +179,29 @@ func splitPair(s, form string) (key, value string, err error) {
 	}
 	return key, value, nil
 }
+
+func addColorFlag(root *cobra.Command) {
+	value := colorAuto
+	modes := []string{colorAuto, colorAlways, colorNever}
+	root.PersistentFlags().Var(enum{&value, modes}, "color", "when to colour the output: auto, always, never")
+	completeFlag(root, "color", cobra.FixedCompletions(words(modes), cobra.ShellCompDirectiveNoFileComp))
+}
+
+// flagValueError says that a value does not fit the flag (or the variable) called name.
+func flagValueError(name, value string, why error) error {
+	var number *strconv.NumError
+	switch {
+	case errors.Is(why, strconv.ErrSyntax):
+		why = errors.New("not a valid value")
+	case errors.As(why, &number):
+		why = number.Err
+	}
+	err := fmt.Errorf("%s: value %q: %w", name, value, why)
+	if errors.Is(why, errHeaderForm) { // it may be a secret
+		err = fmt.Errorf("%s: %w", name, why)
+	}
+	return usageError(err)
+}
+
+// errHeaderForm is about a value that is not printed.
+var errHeaderForm = errors.New("must have the form 'name: value'")

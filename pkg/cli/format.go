@@ -21,7 +21,7 @@ type formatOptions struct {
 func (o *formatOptions) showsDiff() bool { return o.diff || o.dryRun }
 func (o *formatOptions) rewrites() bool  { return o.write && !o.dryRun }
 
-func newFormatCmd(env *Env) *cobra.Command {
+func newFormatCmd(env *process) *cobra.Command {
 	var o formatOptions
 	cmd := &cobra.Command{
 		Use:     "format PATH...",
@@ -53,7 +53,7 @@ several files and directories.`,
 	return cmd
 }
 
-func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) error {
+func runFormat(cmd *cobra.Command, env *process, o *formatOptions, args []string) error {
 	if o.rewrites() && (o.check || o.showsDiff()) {
 		return usagef("--write: cannot be combined with --check or --diff")
 	}
@@ -93,7 +93,7 @@ func hasAssignment(t *editedFile) bool {
 }
 
 // formatFile writes, shows or compares the formatted text, and tells whether it differs.
-func (o *formatOptions) formatFile(ctx context.Context, env *Env, t *editedFile) (changed bool, err error) {
+func (o *formatOptions) formatFile(ctx context.Context, env *process, t *editedFile) (changed bool, err error) {
 	if err := ctx.Err(); err != nil {
 		return false, err
 	}

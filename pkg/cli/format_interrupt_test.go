@@ -7,11 +7,11 @@ import (
 
 func TestInterruptedFormat(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *Env, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
 		_, err := (&formatOptions{write: true}).formatFile(ctx, env, f)
 		return err
 	})
-	checkInterrupted(t, func(ctx context.Context, env *Env, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
 		_, err := (&formatOptions{}).formatFile(ctx, env, f)
 		return err
 	})

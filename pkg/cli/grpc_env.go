@@ -9,7 +9,7 @@ import (
 
 // clientGetenv is the environment of the clients that are predicted: in it GRPC_XDS_BOOTSTRAP_CONFIG has the text of the
 // bootstrap that gRPC would read, where the file named by GRPC_XDS_BOOTSTRAP wins.
-func (env *Env) clientGetenv() func(string) string {
+func (env *process) clientGetenv() func(string) string {
 	bootstrap := sync.OnceValue(func() string {
 		file := env.Getenv("GRPC_XDS_BOOTSTRAP")
 		if file == "" {

@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 )
 
-const helpWidth = 80
+const helpWidth = defaultWidth
 
 // wrapDescription reflows prose to the help width. An indented line is a row of a table, whose last column is wrapped.
 func wrapDescription(description string) string {

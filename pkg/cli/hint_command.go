@@ -118,3 +118,8 @@ func shellQuoted(w string) string {
 	}
 	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }
+
+// readingFlags are those that decide how a file is read.
+func readingFlags() []string {
+	return []string{"input-format", "input-shape", "api-version", "envoy-version", "custom-type", "var", "env-file", "path-map", "max-bytes"}
+}

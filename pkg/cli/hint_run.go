@@ -41,11 +41,6 @@ func runHints(cmd *cobra.Command, args []string, err error) []string {
 	return nil
 }
 
-// readingFlags are those that decide how a file is read.
-func readingFlags() []string {
-	return []string{"input-format", "input-shape", "api-version", "envoy-version", "custom-type", "var", "env-file", "path-map", "max-bytes"}
-}
-
 // unparsedValue returns the value of a flag at which parsing stopped, or "".
 func unparsedValue(args []string, flag string) string {
 	for i, arg := range args {

@@ -33,7 +33,7 @@ type inputRequest struct {
 // inputSet is the opened inputs of a run. Commands only read it: a method that adds inputs returns another set.
 type inputSet struct {
 	cmd     *cobra.Command
-	env     *Env
+	env     *process
 	options *sourceOptions
 	request inputRequest
 
@@ -51,7 +51,7 @@ type inputSet struct {
 }
 
 // openInputs resolves the sources and reads the live ones. A failure counts as that of a file, so a workspace reports it.
-func (o *sourceOptions) openInputs(cmd *cobra.Command, env *Env, request inputRequest) *inputSet {
+func (o *sourceOptions) openInputs(cmd *cobra.Command, env *process, request inputRequest) *inputSet {
 	set := &inputSet{
 		cmd: cmd, env: env, options: o, request: request,
 		disk: input.Disk(env.Stdin), istio: request.istio,
@@ -74,7 +74,7 @@ func (o *sourceOptions) openInputs(cmd *cobra.Command, env *Env, request inputRe
 }
 
 // openFiles is openInputs for a command without live sources.
-func (o *sourceOptions) openFiles(cmd *cobra.Command, env *Env) *inputSet {
+func (o *sourceOptions) openFiles(cmd *cobra.Command, env *process) *inputSet {
 	return o.openInputs(cmd, env, inputRequest{filesOnly: true})
 }
 

@@ -77,7 +77,7 @@ func (o *inputOptions) bindPathMap(cmd *cobra.Command) {
 }
 
 // configuredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
-func configuredPathMap(ctx context.Context, env *Env) ([]workspace.PathMapping, error) {
+func configuredPathMap(ctx context.Context, env *process) ([]workspace.PathMapping, error) {
 	var o inputOptions
 	holder := &cobra.Command{}
 	holder.SetContext(ctx)

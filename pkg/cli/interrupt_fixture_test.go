@@ -7,13 +7,12 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // checkInterrupted ends the context of a run that has read its file: nothing is written or printed, and the exit code is that
 // of an interrupt.
-func checkInterrupted(t *testing.T, write func(context.Context, *Env, *editedFile) error) {
+func checkInterrupted(t *testing.T, write func(context.Context, *process, *editedFile) error) {
 	t.Helper()
 	const text = "cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, health_status: healthy}]}]\n"
 	path := filepath.Join(t.TempDir(), "a.yaml")
@@ -22,8 +21,7 @@ func checkInterrupted(t *testing.T, write func(context.Context, *Env, *editedFil
 	}
 
 	var stdout, stderr bytes.Buffer
-	env := &Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
-	env.sweeper = &atomicfile.Sweeper{}
+	env := newProcess(&Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }})
 	ws, err := workspace.Open(t.Context(), workspace.Config{})
 	if err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func bindKubeFlags(fs *pflag.FlagSet) *kubeFlags {
 }
 
 // session returns the session of the run, so that the user logs in only once.
-func (k *kubeFlags) session(env *Env) *kube.Session {
+func (k *kubeFlags) session(env *process) *kube.Session {
 	k.once.Do(func() {
 		timeout, _ := k.flags.GetDuration("timeout") // that of watch is 0 by default
 		config := k.config

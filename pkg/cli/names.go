@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -21,4 +22,25 @@ func noSuchName(name string, names []string) error {
 		hints = []string{"available names: " + phrase.Names(names)}
 	}
 	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
+}
+
+// didYouMean returns the hint that names the candidate nearest to a word, as prefix+candidate, and no hint when none
+// is near.
+func didYouMean(word string, candidates []string, prefix string) []string {
+	best, ok := diag.Nearest(word, candidates)
+	if !ok {
+		best, ok = diag.Nearest(strings.ToLower(word), candidates) // ROUND_ROBIN as the API writes it
+	}
+	if ok {
+		return []string{fmt.Sprintf("did you mean '%s%s'?", prefix, best)}
+	}
+	return nil
+}
+
+// suggestAny returns the hint that offers the spellings, and no hint if there are none.
+func suggestAny(prefix string, spellings []string) []string {
+	if len(spellings) == 0 {
+		return nil
+	}
+	return []string{"did you mean '" + prefix + strings.Join(spellings, "' or '"+prefix) + "'?"}
 }

@@ -27,7 +27,7 @@ type runOutcome struct {
 func (r *runOutcome) addGaps(err error) {
 	for _, leaf := range leaves(err) {
 		kind := outcome.Unread
-		if codeOf(leaf) == exitUnanswered {
+		if exitCodeOf(leaf) == exitUnanswered {
 			kind = outcome.Unanswered
 		}
 		r.addGap(kind, leaf)
@@ -49,7 +49,7 @@ func (r *runOutcome) addGap(kind outcome.Kind, err error) {
 func (r *runOutcome) isComplete() bool { return len(r.errs) == 0 }
 
 // writeReports gives the outcome to the writer of every target. If they are all files, it names a failure on standard error.
-func (r *runOutcome) writeReports(ctx context.Context, env *Env, targets []target, write func(io.Writer, string, layout.Options) error, options func(target) layout.Options) error {
+func (r *runOutcome) writeReports(ctx context.Context, env *process, targets []target, write func(io.Writer, string, layout.Options) error, options func(target) layout.Options) error {
 	shown := redact.HideConfidential(&r.Run, env.confidential)
 	shown = redact.Report(shown)
 	err := writeTargets(ctx, env, targets, write, func(t target) layout.Options {
@@ -81,7 +81,7 @@ func (r *runOutcome) exit(stopped error) error {
 }
 
 // noteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
-func noteKeptReports(env *Env, cmd *cobra.Command, code int) {
+func noteKeptReports(env *process, cmd *cobra.Command, code int) {
 	if cmd == nil || code != exitFailure && code != exitUnanswered {
 		return
 	}
@@ -97,7 +97,7 @@ func noteKeptReports(env *Env, cmd *cobra.Command, code int) {
 	}
 }
 
-func noteIfKept(env *Env, file string) {
+func noteIfKept(env *process, file string) {
 	if isRegularFile(file) && !slices.Contains(env.replaced, file) {
 		printLine(env.Stderr, "note: %s was not replaced, because this run is incomplete", file)
 	}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -44,7 +43,7 @@ func (o *outputFile) path() string {
 }
 
 // begin checks the name of the output file and locks it, so that it can safely be an input too.
-func (o *outputFile) begin(cmd *cobra.Command, env *Env) (unlock func(), err error) {
+func (o *outputFile) begin(cmd *cobra.Command, env *process) (unlock func(), err error) {
 	if format := eds.Format(strings.ToLower(o.file)); slices.Contains(convert.Formats(), format) {
 		advice := "this command always writes JSON"
 		if cmd.Flags().Lookup("to-format") != nil {
@@ -55,12 +54,12 @@ func (o *outputFile) begin(cmd *cobra.Command, env *Env) (unlock func(), err err
 	return o.lock(cmd.Context(), env)
 }
 
-func (o *outputFile) lock(ctx context.Context, env *Env) (unlock func(), err error) {
+func (o *outputFile) lock(ctx context.Context, env *process) (unlock func(), err error) {
 	file := o.path()
 	if file == "" {
 		return func() {}, nil
 	}
-	to, err := env.destination(file) // a dry run would show the file
+	to, err := destination(env, file) // a dry run would show the file
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
@@ -77,7 +76,7 @@ func (o *outputFile) isOneOf(files []fs.FileInfo) bool {
 }
 
 // statInputs identifies the regular files among the inputs, including one that standard input is redirected from.
-func statInputs(env *Env, names []string) []fs.FileInfo {
+func statInputs(env *process, names []string) []fs.FileInfo {
 	var files []fs.FileInfo
 	for _, name := range names {
 		info, err := os.Stat(name)
@@ -92,7 +91,7 @@ func statInputs(env *Env, names []string) []fs.FileInfo {
 }
 
 // write writes the output or, with --dry-run, shows how the file would change.
-func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, data []byte) error {
+func (o *outputFile) write(ctx context.Context, env *process, format eds.Format, data []byte) error {
 	file := o.path()
 	if file == "" && format != eds.Binary && ctx.Err() == nil {
 		if _, err := env.documentOutput().Write(data); err != nil {
@@ -116,25 +115,8 @@ func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, dat
 	return printDiff(env, file, old, data)
 }
 
-// formatByExtension is the format that the extension of a file stands for, empty when it tells nothing.
-func formatByExtension(file string) eds.Format {
-	switch strings.ToLower(filepath.Ext(file)) {
-	case ".yaml", ".yml":
-		return eds.YAML
-	case ".json":
-		return eds.JSON
-	case ".jsonl", ".ndjson":
-		return eds.JSONLines
-	case ".pb":
-		return eds.Binary
-	case ".pb_text", ".textproto", ".txtpb", ".textpb", ".prototxt", ".pbtxt":
-		return eds.TextProto
-	}
-	return ""
-}
-
 // printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
-func printDiff(env *Env, name string, before, after []byte) error {
+func printDiff(env *process, name string, before, after []byte) error {
 	before, after = redact.Text(before), redact.Text(after)
 	out, patch := env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
 	if env.colors(env.Stdout) {

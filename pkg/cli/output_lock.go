@@ -9,7 +9,7 @@ import (
 )
 
 // lockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.
-func lockFile(ctx context.Context, env *Env, name string, to checkout.Destination) (unlock func(), err error) {
+func lockFile(ctx context.Context, env *process, name string, to checkout.Destination) (unlock func(), err error) {
 	unlock, err = atomicfile.Lock(ctx, name, func() {
 		fmt.Fprintf(env.Stderr, "%s: waiting for another process to unlock the file\n", name)
 	})

@@ -21,7 +21,7 @@ type referrer struct {
 }
 
 // findReferrer returns a file nearby that would load an output file if that had some content, or nil.
-func findReferrer(ctx context.Context, env *Env, file string, pathMap []workspace.PathMapping, content []byte) (*referrer, error) {
+func findReferrer(ctx context.Context, env *process, file string, pathMap []workspace.PathMapping, content []byte) (*referrer, error) {
 	if file == "" || file == "-" {
 		return nil, nil
 	}

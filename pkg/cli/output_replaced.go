@@ -8,7 +8,7 @@ import (
 )
 
 // warnOfLostAssignments names the assignments of a replaced file that are not among the written ones.
-func warnOfLostAssignments(env *Env, old *eds.File, written []string) {
+func warnOfLostAssignments(env *process, old *eds.File, written []string) {
 	lost := slices.DeleteFunc(assignmentNamesIn(old), func(name string) bool { return slices.Contains(written, name) })
 	if len(lost) > 0 {
 		printLine(env.Stderr, "warning: %s no longer contains %s", old.Name, phrase.Names(lost))

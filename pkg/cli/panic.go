@@ -12,7 +12,7 @@ import (
 const debugVariable = "EDSCTL_DEBUG"
 
 // reportingPanics calls run and turns a panic into an error of one line. The stack trace is printed only on request.
-func reportingPanics(env *Env, root *cobra.Command, args []string, run func() error) error {
+func reportingPanics(env *process, root *cobra.Command, args []string, run func() error) error {
 	var err error
 	caught := parallel.Catch(func() { err = run() })
 	if caught == nil {

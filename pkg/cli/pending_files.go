@@ -12,7 +12,7 @@ import (
 )
 
 // destination returns the place of an output file. A link that came with a repository must not redirect it.
-func (env *Env) destination(name string) (checkout.Destination, error) {
+func destination(env *process, name string) (checkout.Destination, error) {
 	to, err := env.scope.Destination(name)
 	if err != nil {
 		return to, hint.With(err, "to write there, give that path instead")
@@ -28,8 +28,8 @@ type pendingFiles struct {
 }
 
 // write adds a file. A device or a pipe is written at once.
-func (p *pendingFiles) write(env *Env, name string, write func(io.Writer) error) error {
-	to, err := env.destination(name)
+func (p *pendingFiles) write(env *process, name string, write func(io.Writer) error) error {
+	to, err := destination(env, name)
 	if err != nil {
 		return err
 	}

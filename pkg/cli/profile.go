@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -166,7 +168,7 @@ func canOverride(flags *pflag.FlagSet, name string) bool {
 }
 
 // documentedFiles returns the value of --as-documented for each file, for the commands that take no other override.
-func (p *profile) documentedFiles(cmd *cobra.Command, env *Env) (func(file string) bool, error) {
+func (p *profile) documentedFiles(cmd *cobra.Command, env *process) (func(file string) bool, error) {
 	project, err := env.projectConfig()
 	if err != nil {
 		return nil, usageError(err)
@@ -216,4 +218,13 @@ func (p *profile) resolve(getenv func(string) string) workspace.Profile {
 			AssignmentsOnly: p.scope == "assignments",
 		},
 	}
+}
+
+// envoyVersions lists the values of --envoy-version, newest first.
+func envoyVersions() []string {
+	var out []string
+	for minor := envoyapi.NewestEnvoy; minor >= envoyapi.OldestEnvoy; minor-- {
+		out = append(out, fmt.Sprintf("1.%d", minor))
+	}
+	return out
 }

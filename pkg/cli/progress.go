@@ -29,7 +29,7 @@ type progress struct {
 	spinning bool
 }
 
-func newProgress(env *Env, activity string) *progress {
+func newProgress(env *process, activity string) *progress {
 	p := &progress{w: env.rawStderr(), terminal: isTerminal(env.rawStderr()), activity: activity, next: time.Now().Add(logInterval)}
 	if p.terminal {
 		p.next = time.Now().Add(barDelay)

@@ -12,7 +12,7 @@ func TestProgressInLog(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		step := newProgress(&Env{Stderr: &out}, "simulating").counter(4)
+		step := newProgress(newProcess(&Env{Stderr: &out}), "simulating").counter(4)
 		step()
 		time.Sleep(logInterval)
 		step()

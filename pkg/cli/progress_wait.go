@@ -33,7 +33,7 @@ func (p *progress) showElapsed() (done func()) {
 }
 
 // readingProgress is showElapsed for running proxies. A control plane says for itself what it is waiting for.
-func readingProgress(env *Env, sources []*source.Source) (done func()) {
+func readingProgress(env *process, sources []*source.Source) (done func()) {
 	has := func(kind source.Kind) bool {
 		return slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind == kind })
 	}

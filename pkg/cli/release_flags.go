@@ -7,7 +7,7 @@ import (
 
 // release lets a finished command tree be collected. Cobra keeps each flag that has a completion, and that function, in a global
 // map, so a program that calls Main repeatedly would otherwise keep the options and inputs of every run.
-func (env *Env) release(root *cobra.Command) {
+func (env *process) release(root *cobra.Command) {
 	env.root = nil
 	env.projectConfig = nil
 	env.userConfig = nil

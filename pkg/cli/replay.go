@@ -31,7 +31,7 @@ type replayOptions struct {
 	withClusters bool
 }
 
-func newReplayCmd(env *Env) *cobra.Command {
+func newReplayCmd(env *process) *cobra.Command {
 	var o replayOptions
 	cmd := &cobra.Command{
 		Use:   "replay FILE",
@@ -57,7 +57,7 @@ version of each assignment instead, or the version at the time of --at.`,
 	return cmd
 }
 
-func runReplay(cmd *cobra.Command, env *Env, o *replayOptions, path string) error {
+func runReplay(cmd *cobra.Command, env *process, o *replayOptions, path string) error {
 	if o.withClusters && o.output != "yaml" && o.output != "json" {
 		return usagef("--with-clusters needs --output yaml or json")
 	}
@@ -130,7 +130,7 @@ func replayEvents(in io.Reader, out *watchOutput, until time.Time) (history moni
 }
 
 // openInput opens a recording. Pipes and devices are read as a whole, within the limit of a document.
-func openInput(ctx context.Context, env *Env, path string) (io.Reader, func(), error) {
+func openInput(ctx context.Context, env *process, path string) (io.Reader, func(), error) {
 	if path == "-" {
 		return env.Stdin, func() {}, nil
 	}

@@ -1,16 +1,12 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
-	"strconv"
-	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -19,31 +15,28 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
-// The groups of commands in the help.
-const (
-	groupCheck  = "check"
-	groupLive   = "live"
-	groupAuthor = "author"
-)
-
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, env Env, args []string) int {
 	env.Stderr = messageWriter(env.Stderr)
-	root := NewRoot(&env)
+	return run(ctx, newProcess(&env), args)
+}
+
+func run(ctx context.Context, env *process, args []string) int {
+	root := newTree(env)
 	defer env.release(root)
 	if env.Interruptible != nil {
 		ctx = env.Interruptible(ctx)
 	}
-	ctx = context.WithValue(ctx, cleanupsKey{}, &sync.RWMutex{})
+	ctx = withCleanups(ctx)
 	polite := endsItself(root, args)
 	if !polite {
-		defer exitSoon(ctx, &env)()
+		defer exitSoon(ctx, env)()
 	}
 	root.SetArgs(args)
 	help := &checkedWriter{w: env.Stdout}
 	root.SetOut(help)
 	var cmd *cobra.Command
-	err := reportingPanics(&env, root, args, func() (err error) {
+	err := reportingPanics(env, root, args, func() (err error) {
 		cmd, err = root.ExecuteContextC(ctx)
 		return withRunHints(cmd, args, err)
 	})
@@ -56,7 +49,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	env.warnOfUnreadStdin()
 	printError(env.Stderr, err)
 	code := exitCodeOf(err)
-	noteKeptReports(&env, cmd, code)
+	noteKeptReports(env, cmd, code)
 	return code
 }
 
@@ -74,39 +67,6 @@ func (c *checkedWriter) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// exitSoon ends the process some time after the context has ended; stop calls that off.
-func exitSoon(ctx context.Context, env *Env) (stop func() bool) {
-	return context.AfterFunc(ctx, func() {
-		if env.Exit != nil {
-			time.AfterFunc(interruptGrace, func() {
-				cleanups := cleanupsOf(ctx)
-				cleanups.Lock()
-				defer cleanups.Unlock()
-				env.Exit(exitInterrupted)
-			})
-		}
-	})
-}
-
-type cleanupsKey struct{}
-
-// cleanupsOf returns the lock that is held for reading while a run has temporary files.
-func cleanupsOf(ctx context.Context) *sync.RWMutex {
-	cleanups, _ := ctx.Value(cleanupsKey{}).(*sync.RWMutex) // a program that executes NewRoot itself has none
-	return cmp.Or(cleanups, &sync.RWMutex{})
-}
-
-// delayExit keeps an interrupt from ending the process until done is called, so that temporary files can be removed. A
-// second interrupt still ends it.
-func delayExit(ctx context.Context) (done func()) {
-	cleanups := cleanupsOf(ctx)
-	cleanups.RLock()
-	return cleanups.RUnlock
-}
-
-// interruptGrace is how long a run may go on after an interrupt.
-const interruptGrace = time.Second
-
 // endsItself tells whether the command of a command line has an end of its own for an interrupt: it says good-bye to a server
 // or its clients, or waits for an editor. Flags of the root may stand before the command.
 func endsItself(root *cobra.Command, args []string) bool {
@@ -114,7 +74,7 @@ func endsItself(root *cobra.Command, args []string) bool {
 	return err == nil && slices.Contains([]string{"fetch", "watch", "serve", "edit"}, cmd.Name())
 }
 
-var constructors = []func(*Env) *cobra.Command{
+var constructors = []func(*process) *cobra.Command{
 	newValidateCmd,
 	newSimulateCmd,
 	newWhyCmd,
@@ -135,7 +95,9 @@ var constructors = []func(*Env) *cobra.Command{
 }
 
 // NewRoot returns the command tree.
-func NewRoot(env *Env) *cobra.Command {
+func NewRoot(env *Env) *cobra.Command { return newTree(newProcess(env)) }
+
+func newTree(env *process) *cobra.Command {
 	root := newRoot(env)
 	for _, construct := range constructors {
 		cmd := construct(env)
@@ -152,13 +114,13 @@ func NewRoot(env *Env) *cobra.Command {
 		&cobra.Group{ID: groupLive, Title: "Debug control planes and proxies:"},
 	)
 	root.AddCommand(helpTopics(root)...)
-	env.loadConfigs(root)
+	loadConfigs(env, root)
 	applySettings(root, env)
 	return root
 }
 
 // newRoot returns the root without commands.
-func newRoot(env *Env) *cobra.Command {
+func newRoot(env *process) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   "edsctl",
@@ -212,57 +174,6 @@ func unknownCommand(root *cobra.Command, args []string) error {
 		"run 'edsctl help' for the list of commands")...))
 }
 
-// usage makes the errors of an argument check usage errors that name the command: Cobra's FlagErrorFunc sees flags only.
-func usage(check cobra.PositionalArgs) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if err := check(cmd, args); err != nil {
-			hints := append(slices.Clip(hint.Of(err)), "usage: "+cmd.UseLine())
-			return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), hints...))
-		}
-		return nil
-	}
-}
-
-// noArgs is cobra.NoArgs in words.
-func noArgs() cobra.PositionalArgs {
-	return usage(func(_ *cobra.Command, args []string) error {
-		if len(args) > 0 {
-			return fmt.Errorf("takes no arguments, but got %q", args[0])
-		}
-		return nil
-	})
-}
-
-// atLeastOne is cobra.MinimumNArgs(1) in words.
-func atLeastOne(what string) cobra.PositionalArgs {
-	return usage(func(_ *cobra.Command, args []string) error {
-		if len(args) == 0 {
-			return errors.New("no " + what + " given")
-		}
-		return nil
-	})
-}
-
-// atMostOne is cobra.MaximumNArgs(1) in words.
-func atMostOne(what string) cobra.PositionalArgs {
-	return usage(func(_ *cobra.Command, args []string) error {
-		if len(args) > 1 {
-			return fmt.Errorf("takes one %s, but got %q as well", what, args[1])
-		}
-		return nil
-	})
-}
-
-// exactlyOne is cobra.ExactArgs(1) in words.
-func exactlyOne(what string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if err := atLeastOne(what)(cmd, args); err != nil {
-			return err
-		}
-		return atMostOne(what)(cmd, args)
-	}
-}
-
 // unknownFlagError is the name of a flag that the command does not have.
 type unknownFlagError string
 
@@ -293,22 +204,6 @@ func flagError(cmd *cobra.Command, err error) error {
 		return flagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
 	}
 	return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
-}
-
-// flagValueError says that a value does not fit the flag (or the variable) called name.
-func flagValueError(name, value string, why error) error {
-	var number *strconv.NumError
-	switch {
-	case errors.Is(why, strconv.ErrSyntax):
-		why = errors.New("not a valid value")
-	case errors.As(why, &number):
-		why = number.Err
-	}
-	err := fmt.Errorf("%s: value %q: %w", name, value, why)
-	if errors.Is(why, errHeaderForm) { // it may be a secret
-		err = fmt.Errorf("%s: %w", name, why)
-	}
-	return usageError(err)
 }
 
 func seeHelp(cmd *cobra.Command) string {

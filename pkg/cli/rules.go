@@ -6,41 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// severityNames lists the levels of a rule.
-func severityNames() []string {
-	var out []string
-	for s := diag.Off; s <= diag.Error; s++ {
-		out = append(out, s.String())
-	}
-	return out
-}
-
-// ruleIDs lists the ids of all rules.
-func ruleIDs() []string {
-	var out []string
-	for _, rule := range lint.Rules() {
-		out = append(out, rule.ID)
-	}
-	return out
-}
-
-// lookupRule finds a rule, or says which it might be.
-func lookupRule(id string) (*lint.Rule, error) {
-	if rule := lint.Lookup(id); rule != nil {
-		return rule, nil
-	}
-	return nil, hint.With(fmt.Errorf("unknown rule %q", id),
-		append(didYouMean(id, ruleIDs(), ""), "run 'edsctl rules' for the list of rules")...)
-}
-
-func newRulesCmd(env *Env) *cobra.Command {
+func newRulesCmd(env *process) *cobra.Command {
 	var outputs []target
 	cmd := &cobra.Command{
 		Use:   "rules [ID]...",
@@ -61,7 +32,7 @@ func newRulesCmd(env *Env) *cobra.Command {
 	return cmd
 }
 
-func runRules(cmd *cobra.Command, env *Env, outputs []target, ids []string) error {
+func runRules(cmd *cobra.Command, env *process, outputs []target, ids []string) error {
 	rules := lint.Rules()
 	if len(ids) > 0 {
 		rules = nil

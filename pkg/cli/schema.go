@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-func newSchemaCmd(env *Env) *cobra.Command {
+func newSchemaCmd(env *process) *cobra.Command {
 	var version string
 	var out outputFile
 	var strict bool

@@ -32,7 +32,7 @@ type serveOptions struct {
 	output              string
 }
 
-func newServeCmd(env *Env) *cobra.Command {
+func newServeCmd(env *process) *cobra.Command {
 	var o serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve PATH...",
@@ -69,7 +69,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	return cmd
 }
 
-func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) error {
+func runServe(cmd *cobra.Command, env *process, o *serveOptions, args []string) error {
 	cfg, err := o.tlsConfig(cmd.Context())
 	if err != nil {
 		return err
@@ -214,7 +214,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 
 // serveLog writes what happens to standard output, one line an event.
 type serveLog struct {
-	env     *Env
+	env     *process
 	format  string
 	options layout.Options
 	mu      sync.Mutex

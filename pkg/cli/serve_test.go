@@ -1,31 +1,11 @@
 package cli
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
-
-	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
-	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
-
-// TestServeFullStandardOutput goes on without a log, and says so once.
-func TestServeFullStandardOutput(t *testing.T) {
-	t.Parallel()
-	var stderr strings.Builder
-	log := &serveLog{env: &Env{Stdout: full{}, Stderr: &stderr}, format: "ndjson"}
-	log.state(eventview.ServeState{Served: []string{"a"}})
-	log.event(serve.Event{})
-	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("ends with %v", err)
-	}
-	if want := "note: cannot write the event log, but still serving: no space left on device\n"; stderr.String() != want {
-		t.Errorf("says %q, want %q", stderr.String(), want)
-	}
-}
 
 // TestServeNothing ends at the start where no assignment is found, or none can be served and no change is waited for.
 func TestServeNothing(t *testing.T) {

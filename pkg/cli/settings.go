@@ -28,7 +28,7 @@ const (
 
 // applySettings makes every command fill the flags that its command line leaves unset: from EDSCTL_<FLAG>, then from
 // the project's file, then from the user's. They count as changed afterwards.
-func applySettings(cmd *cobra.Command, env *Env) {
+func applySettings(cmd *cobra.Command, env *process) {
 	if run := cmd.RunE; run != nil && cmd.Annotations[plainAnnotation] == "" {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if err := fillFlags(cmd, env); err != nil {
@@ -51,7 +51,7 @@ const plainAnnotation = "edsctl_plain"
 
 func plain() map[string]string { return map[string]string{plainAnnotation: "true"} }
 
-func fillFlags(cmd *cobra.Command, env *Env) error {
+func fillFlags(cmd *cobra.Command, env *process) error {
 	project, err := env.projectConfig()
 	if err != nil {
 		return usageError(err)
@@ -71,7 +71,7 @@ func fillFlags(cmd *cobra.Command, env *Env) error {
 	return errors.Join(errs...)
 }
 
-func fillFlag(ctx context.Context, f *pflag.Flag, env *Env, project, user *config.File) error {
+func fillFlag(ctx context.Context, f *pflag.Flag, env *process, project, user *config.File) error {
 	if value := env.Getenv(envName(f.Name)); value != "" {
 		setOrigin(f, fromEnv)
 		return setFlag(f, envName(f.Name), splitValue(f, value))
@@ -104,8 +104,8 @@ func fillFlag(ctx context.Context, f *pflag.Flag, env *Env, project, user *confi
 // could name any file of the user.
 func namesFile(flag string, values []string) bool {
 	return flag == "output" && slices.ContainsFunc(values, func(value string) bool {
-		t, _ := splitTarget(value)
-		return t.file != ""
+		_, file, _ := splitTarget(value)
+		return file != ""
 	})
 }
 
@@ -180,8 +180,8 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 }
 
 func isOtherCommandsFormat(f *pflag.Flag, value string) bool {
-	t, _ := splitTarget(value)
-	_, here := oneOf(t.format, f.Annotations[valuesAnnotation])
-	_, anywhere := oneOf(t.format, slices.Concat(validateview.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
+	format, _, _ := splitTarget(value)
+	_, here := oneOf(format, f.Annotations[valuesAnnotation])
+	_, anywhere := oneOf(format, slices.Concat(validateview.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
 	return here != nil && anywhere == nil
 }

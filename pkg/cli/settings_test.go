@@ -29,10 +29,10 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 	write(".edsctl.yaml", project)
 	write("config/edsctl/config.yaml", user)
 	return func(args ...string) (string, error) {
-		env := &Env{
+		env := newProcess(&Env{
 			Getenv:        func(name string) string { return variables[name] },
 			UserConfigDir: func() (string, error) { return "config", nil },
-		}
+		})
 		var client string
 		var ports []string
 		var targets []target
@@ -61,7 +61,7 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 		root := &cobra.Command{Use: "edsctl", SilenceErrors: true, SilenceUsage: true}
 		root.CompletionOptions.DisableDefaultCmd = true
 		root.AddCommand(cmd)
-		env.loadConfigs(root)
+		loadConfigs(env, root)
 		applySettings(root, env)
 		root.SetArgs(append([]string{"probe"}, args...))
 		root.SetErr(new(bytes.Buffer))

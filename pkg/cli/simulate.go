@@ -30,7 +30,7 @@ type simulateOptions struct {
 	assertions   []string
 }
 
-func newSimulateCmd(env *Env) *cobra.Command {
+func newSimulateCmd(env *process) *cobra.Command {
 	var o simulateOptions
 	cmd := &cobra.Command{
 		Use:   "simulate [PATH...]",

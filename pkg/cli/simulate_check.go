@@ -65,7 +65,7 @@ func (o *simulateOptions) onlyCSV() bool {
 }
 
 // warnIneffective reports the flags and runtime keys that made no difference.
-func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects []scenario.Subject, outcome *scenario.Outcome) error {
+func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *process, subjects []scenario.Subject, outcome *scenario.Outcome) error {
 	warnIf := func(condition bool, message string) {
 		if condition {
 			fmt.Fprintf(env.Stderr, "warning: %s\n", message)
@@ -106,7 +106,7 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects
 const assertFailuresExample = `'failures.all(f, f.hottest != null && f.hottest.share <= 0.4)'`
 
 // warnOfUncheckedFailures names the assertions that --failures has no effect on.
-func warnOfUncheckedFailures(env *Env, texts []string) {
+func warnOfUncheckedFailures(env *process, texts []string) {
 	const warning = "this covers only the state before --failures; to check each failure, use a form such as " + assertFailuresExample
 	for _, text := range texts {
 		if !expression.Uses(text, "failures") {

@@ -13,7 +13,7 @@ import (
 )
 
 // noteBesideCSV prints what the rows of CSV cannot show, unless a report on standard output has it.
-func (o *simulateOptions) noteBesideCSV(env *Env, results []*simulate.Result) {
+func (o *simulateOptions) noteBesideCSV(env *process, results []*simulate.Result) {
 	hasCSV := slices.ContainsFunc(o.outputs, func(t target) bool { return t.format == "csv" })
 	isShown := slices.ContainsFunc(o.outputs, func(t target) bool { return t.format != "csv" && t.file == "" })
 	if !hasCSV || isShown {

@@ -25,7 +25,7 @@ func (g *inputGaps) addNotes(notes ...diag.Note) {
 	}
 }
 
-func (g *inputGaps) printNotes(env *Env, advice diag.Advice) {
+func (g *inputGaps) printNotes(env *process, advice diag.Advice) {
 	for _, note := range g.notes.Format(advice) {
 		fmt.Fprintf(env.Stderr, "note: %s\n", escape.Line(note))
 	}

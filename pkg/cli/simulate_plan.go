@@ -14,7 +14,7 @@ import (
 )
 
 // simulationSettings turns the flags into the options that all subjects start from. c says how to read --local-cluster.
-func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *Env, c workspace.Config) (*simulate.Options, error) {
+func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *process, c workspace.Config) (*simulate.Options, error) {
 	out, err := o.withoutCaller(cmd, env)
 	if err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ func plotFormat(file string) (string, error) {
 const maxPNGPanels = 50
 
 // writePlot writes the picture of a sweep to a file.
-func writePlot(ctx context.Context, env *Env, file string, sweeps *simulateview.Sweeps) error {
+func writePlot(ctx context.Context, env *process, file string, sweeps *simulateview.Sweeps) error {
 	format, err := plotFormat(file)
 	if err != nil {
 		return err
@@ -35,7 +35,7 @@ func writePlot(ctx context.Context, env *Env, file string, sweeps *simulateview.
 		sweeps = &simulateview.Sweeps{Sweeps: sweeps.Sweeps[:maxPNGPanels]}
 	}
 	draw := func(w io.Writer, format string, _ layout.Options) error { return sweeps.Plot(w, format) }
-	if err := writeTargets(ctx, env, []target{{format, file}}, draw, func(target) layout.Options { return layout.Options{} }); err != nil {
+	if err := writeTargets(ctx, env, []target{{format: format, file: file}}, draw, func(target) layout.Options { return layout.Options{} }); err != nil {
 		return fmt.Errorf("--plot: %w", err)
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -94,7 +95,7 @@ func violationNotes(outcome *scenario.Outcome, word func(scenario.Violation) str
 }
 
 // reportViolations prints false assertions and overloads.
-func reportViolations(env *Env, outcome *scenario.Outcome) {
+func reportViolations(env *process, outcome *scenario.Outcome) {
 	report := func(label string, list []scenario.Violation) {
 		for _, v := range list {
 			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.Text()))
@@ -105,4 +106,16 @@ func reportViolations(env *Env, outcome *scenario.Outcome) {
 	}
 	report("warning", outcome.Warnings)
 	report("edsctl", outcome.Violations)
+}
+
+// simulatedFiles are the files of what is simulated, and of its clusters.
+func simulatedFiles(all []workspace.Assignment) []string {
+	var files []string
+	for i := range all {
+		files = append(files, all[i].File)
+		if c := all[i].Cluster; c != nil {
+			files = append(files, c.File)
+		}
+	}
+	return files
 }

@@ -15,12 +15,12 @@ import (
 type simulateRun struct {
 	*simulateOptions
 	cmd      *cobra.Command
-	env      *Env
+	env      *process
 	compiled []*assertion.Assertion
 	settings *simulate.Options // what all subjects start from
 }
 
-func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string) error {
+func runSimulate(cmd *cobra.Command, env *process, o *simulateOptions, args []string) error {
 	set, err := o.openArguments(cmd, env, args)
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 }
 
 // openArguments opens the paths, the files of the callers and the renderings.
-func (o *simulateOptions) openArguments(cmd *cobra.Command, env *Env, args []string) (*inputSet, error) {
+func (o *simulateOptions) openArguments(cmd *cobra.Command, env *process, args []string) (*inputSet, error) {
 	args = o.live.withServer(args)
 	if len(args) == 0 && len(o.callerFiles) == 0 {
 		args = env.assumeDirectory()
@@ -63,7 +63,7 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *Env, args []str
 	return set.withRenderings()
 }
 
-func newSimulateRun(cmd *cobra.Command, env *Env, o *simulateOptions, set *inputSet) (*simulateRun, error) {
+func newSimulateRun(cmd *cobra.Command, env *process, o *simulateOptions, set *inputSet) (*simulateRun, error) {
 	if err := o.check(set.names); err != nil {
 		return nil, err
 	}

@@ -327,12 +327,10 @@ func TestOutputsAreAlike(t *testing.T) {
 			case "why": // it prints how long it watched, which varies on a busy machine
 				args = []string{"why", "admin://" + s.admin, "--observe=0"}
 			case "serve": // it does not end, and writes its file with the code of watch
-				if err := f.Value.Set("log" + extension); err != nil {
+				fresh := findSub(NewRoot(&Env{}), "serve")
+				if err := fresh.Flags().Set(f.Name, "log"+extension); err != nil {
 					t.Errorf("serve -o log%s: %v", extension, err)
 				}
-				watched := f.Value.(*watchedValue)
-				watched.isSet = false
-				watched.Value.(*redirect).given = false
 				continue
 			default:
 				args = s.reading(cmd, "admin://"+s.admin)

@@ -40,7 +40,7 @@ type statusRun struct {
 	outcome     runOutcome
 }
 
-func newStatusCmd(env *Env) *cobra.Command {
+func newStatusCmd(env *process) *cobra.Command {
 	var o statusOptions
 	cmd := &cobra.Command{
 		Use:   "status SOURCE...",
@@ -95,7 +95,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 }
 
 // resolveRun resolves the proxies and what they are compared with.
-func (o *statusOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*statusRun, error) {
+func (o *statusOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*statusRun, error) {
 	if slices.Contains(args, "-") && slices.Contains(o.against, "-") {
 		return nil, usagef("standard input cannot be both a source and --against")
 	}
@@ -118,7 +118,7 @@ func (o *statusOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) 
 	}, nil
 }
 
-func runStatus(ctx context.Context, env *Env, r *statusRun) error {
+func runStatus(ctx context.Context, env *process, r *statusRun) error {
 	readings := len(r.proxies)
 	if r.observe > 0 {
 		readings *= 2
@@ -155,7 +155,7 @@ func statusGaps(report *drift.Report) error {
 		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
 			errs = append(errs, errUnanswered(nil))
 		case p.Err != nil || p.State == drift.Unknown:
-			errs = append(errs, &codeError{code: exitFailure})
+			errs = append(errs, withCode(exitFailure, nil))
 		}
 	}
 	return errors.Join(errs...)

@@ -1,28 +1,12 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"github.com/edsctl/edsctl/pkg/diag"
 )
-
-// didYouMean returns the hint that names the candidate nearest to a word, as prefix+candidate, and no hint when none
-// is near.
-func didYouMean(word string, candidates []string, prefix string) []string {
-	best, ok := diag.Nearest(word, candidates)
-	if !ok {
-		best, ok = diag.Nearest(strings.ToLower(word), candidates) // ROUND_ROBIN as the API writes it
-	}
-	if ok {
-		return []string{fmt.Sprintf("did you mean '%s%s'?", prefix, best)}
-	}
-	return nil
-}
 
 // commandGuesses are the names that other tools have for our commands.
 var commandGuesses = map[string][]string{
@@ -120,12 +104,4 @@ func applicable(cmd *cobra.Command, spellings []string) []string {
 		return own
 	}
 	return general
-}
-
-// suggestAny returns the hint that offers the spellings, and no hint if there are none.
-func suggestAny(prefix string, spellings []string) []string {
-	if len(spellings) == 0 {
-		return nil
-	}
-	return []string{"did you mean '" + prefix + strings.Join(spellings, "' or '"+prefix) + "'?"}
 }

@@ -95,7 +95,7 @@ func (l *targetList) Replace(texts []string) error {
 
 // writeTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
-func writeTargets(ctx context.Context, env *Env, targets []target, write func(w io.Writer, format string, o layout.Options) error, options func(target) layout.Options) error {
+func writeTargets(ctx context.Context, env *process, targets []target, write func(w io.Writer, format string, o layout.Options) error, options func(target) layout.Options) error {
 	var pending pendingFiles
 	defer pending.cleanup()
 	for _, t := range targets {
@@ -130,18 +130,6 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 	return nil
 }
 
-// simulatedFiles are the files of what is simulated, and of its clusters.
-func simulatedFiles(all []workspace.Assignment) []string {
-	var files []string
-	for i := range all {
-		files = append(files, all[i].File)
-		if c := all[i].Cluster; c != nil {
-			files = append(files, c.File)
-		}
-	}
-	return files
-}
-
 // overInput refuses a report in the place of a file that it is about. names are files and what else stands for inputs.
 func overInput(targets []target, names []string) error {
 	for _, t := range targets {
@@ -159,7 +147,7 @@ func overInput(targets []target, names []string) error {
 }
 
 // writeWhole writes bytes to a file, atomically, or to standard output when none or "-" is named.
-func writeWhole(ctx context.Context, env *Env, file string, data []byte) error {
+func writeWhole(ctx context.Context, env *process, file string, data []byte) error {
 	if file == stdoutName {
 		file = ""
 	}
@@ -176,13 +164,21 @@ func annotatesFiles(format string) bool {
 }
 
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.
-func renderOptions(cmd *cobra.Command, env *Env) func(target) layout.Options {
+func renderOptions(cmd *cobra.Command, env *process) func(target) layout.Options {
 	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
 	verbose, _ := cmd.Flags().GetCount("verbose")
 	return func(t target) layout.Options {
 		return layout.Options{
 			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
-			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: env.widthOf(t),
+			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: t.width(env),
 		}
 	}
+}
+
+// width returns the width of a target, which is 0 for a file.
+func (t target) width(env *process) int {
+	if t.file != "" {
+		return 0
+	}
+	return env.width(env.Stdout)
 }

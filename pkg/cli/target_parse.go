@@ -1,10 +1,8 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -12,37 +10,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// reportExtensions gives the formats of output files, where formatByExtension does not or has another name for them.
-var reportExtensions = map[string]string{
-	".txt":    "text",
-	".ndjson": "ndjson",
-	".jsonl":  "ndjson",
-	".csv":    "csv",
-	".md":     "markdown",
-	".html":   "html",
-	".htm":    "html",
-	".sarif":  "sarif",
-	".xml":    "junit",
-}
-
-// splitTarget splits FORMAT, FORMAT=FILE or a FILE with a known extension. It does not check the format.
-func splitTarget(s string) (t target, byExtension bool) {
-	if format, file, ok := strings.Cut(s, "="); ok {
-		return target{format, file}, false
-	}
-	name := strings.ToLower(s)
-	if strings.HasSuffix(name, ".sarif.json") { // SARIF's other standard extension
-		return target{"sarif", s}, true
-	}
-	if format := cmp.Or(reportExtensions[filepath.Ext(name)], string(formatByExtension(name))); format != "" {
-		return target{format, s}, true
-	}
-	return target{format: s}, false
-}
-
 // parseTarget parses a value of --output for a command that has the given formats.
 func parseTarget(s string, formats []string) (target, error) {
-	t, byExtension := splitTarget(s)
+	named, file, byExtension := splitTarget(s)
+	t := target{named, file}
 	if normalizeWord(t.format) == "json" && !slices.Contains(formats, "json") {
 		t.format = "ndjson" // the JSON of a command that prints events
 	}
@@ -66,7 +37,7 @@ func parseTarget(s string, formats []string) (target, error) {
 // parseReportTarget is parseTarget for a report, which must not replace an input when the format was forgotten, as in
 // "validate -o *.json".
 func parseReportTarget(s string, formats []string) (target, error) {
-	if t, byExtension := splitTarget(s); byExtension && workspace.IsEnvoyFile(t.file) {
+	if _, file, byExtension := splitTarget(s); byExtension && workspace.IsEnvoyFile(file) {
 		return target{}, hint.With(errors.New("the file holds Envoy configuration, which the report would overwrite"),
 			"to read the file, put a format between -o and its name")
 	}

@@ -22,7 +22,7 @@ type redirect struct {
 	given   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
 	// review, if set, sees the document before it is written to the file.
-	review func(ctx context.Context, env *Env, file string, document []byte) error
+	review func(ctx context.Context, env *process, file string, document []byte) error
 }
 
 func (r *redirect) Type() string { return targetKind }
@@ -69,7 +69,7 @@ func (r *redirect) bind(cmd *cobra.Command) {
 }
 
 // applyRedirect makes a command write to the file of its --output, if that is a redirect.
-func applyRedirect(cmd *cobra.Command, env *Env) {
+func applyRedirect(cmd *cobra.Command, env *process) {
 	f := cmd.Flags().Lookup("output")
 	if f == nil {
 		return
@@ -129,7 +129,7 @@ func namedFiles(cmd *cobra.Command, args []string) []string {
 
 // eventFile is emptied by the first write, so that a command that cannot start leaves what was there.
 type eventFile struct {
-	env  *Env
+	env  *process
 	name string
 	file *os.File
 }
@@ -144,7 +144,7 @@ func (e *eventFile) Write(b []byte) (int, error) {
 }
 
 func (e *eventFile) open() error {
-	to, err := e.env.destination(e.name)
+	to, err := destination(e.env, e.name)
 	if err != nil {
 		return err
 	}

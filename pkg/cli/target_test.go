@@ -10,7 +10,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -30,8 +29,8 @@ func TestTargetKeepsOwner(t *testing.T) {
 		_, err := io.WriteString(w, "new")
 		return err
 	}
-	env := &Env{Stdout: io.Discard, scope: &checkout.Scope{}}
-	if err := writeTargets(t.Context(), env, []target{{"json", path}}, write, func(target) layout.Options { return layout.Options{} }); err != nil {
+	env := newProcess(&Env{Stdout: io.Discard})
+	if err := writeTargets(t.Context(), env, []target{{format: "json", file: path}}, write, func(target) layout.Options { return layout.Options{} }); err != nil {
 		t.Fatal(err)
 	}
 	info, err := os.Stat(path)

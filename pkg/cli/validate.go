@@ -49,7 +49,7 @@ type validateRun struct {
 	canFix bool // no other flag excludes --fix
 }
 
-func newValidateCmd(env *Env) *cobra.Command {
+func newValidateCmd(env *process) *cobra.Command {
 	var o validateOptions
 	cmd := &cobra.Command{
 		Use:     "validate [PATH...]",
@@ -121,7 +121,7 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 }
 
 // checkArgs checks the flags against each other and the arguments, and returns the sources to read.
-func (o *validateOptions) checkArgs(env *Env, args []string) ([]string, error) {
+func (o *validateOptions) checkArgs(env *process, args []string) ([]string, error) {
 	args = o.live.withServer(args)
 	switch {
 	case o.diff && !o.fix:
@@ -143,7 +143,7 @@ func (o *validateOptions) checkArgs(env *Env, args []string) ([]string, error) {
 }
 
 // resolveRun opens the inputs and their workspace.
-func (o *validateOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*validateRun, error) {
+func (o *validateOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*validateRun, error) {
 	args, err := o.checkArgs(env, args)
 	if err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *Env, args []string
 	}, nil
 }
 
-func runValidate(ctx context.Context, env *Env, r *validateRun) error {
+func runValidate(ctx context.Context, env *process, r *validateRun) error {
 	ws, paths := r.workspace, r.inputs.names
 	if r.fix {
 		if err := fixAll(ctx, env, ws, paths, r.diff); err != nil || r.diff {
@@ -243,7 +243,7 @@ func runValidate(ctx context.Context, env *Env, r *validateRun) error {
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
-func (r *validateRun) reportGaps(ctx context.Context, env *Env, result *validateview.Validation, checked *workspace.Validation) error {
+func (r *validateRun) reportGaps(ctx context.Context, env *process, result *validateview.Validation, checked *workspace.Validation) error {
 	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool {
 		return t.format == "text" || t.format == "json" || isRegularFile(t.file)
 	})
@@ -251,7 +251,7 @@ func (r *validateRun) reportGaps(ctx context.Context, env *Env, result *validate
 }
 
 // report writes the result to the targets.
-func (r *validateRun) report(ctx context.Context, env *Env, targets []target, result *validateview.Validation, checked *workspace.Validation) error {
+func (r *validateRun) report(ctx context.Context, env *process, targets []target, result *validateview.Validation, checked *workspace.Validation) error {
 	if slices.ContainsFunc(targets, func(t target) bool { return t.format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
@@ -260,7 +260,7 @@ func (r *validateRun) report(ctx context.Context, env *Env, targets []target, re
 
 	err := r.outcome.writeReports(ctx, env, targets, r.reportWriter(result), func(t target) layout.Options {
 		return layout.Options{
-			Color: t.file == "" && r.color, Width: env.widthOf(t), Version: env.Version.Number,
+			Color: t.file == "" && r.color, Width: t.width(env), Version: env.Version.Number,
 			FailOn: r.failOn, ShowAll: r.showAll, Quiet: r.quiet, Verbose: r.verbose > 0,
 		}
 	})
@@ -294,10 +294,28 @@ func foundNone(v *validateview.Validation) error {
 }
 
 // noteUnmatched names the assignments that no cluster of --cluster asks for, which usually means a misspelt name.
-func noteUnmatched(env *Env, clusterFile string, resources []validate.Resource) {
+func noteUnmatched(env *process, clusterFile string, resources []validate.Resource) {
 	for i := range resources {
 		if r := &resources[i]; clusterFile != "" && r.Cluster == nil && !r.Absent {
 			fmt.Fprintf(env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is checked without one\n", clusterFile, r.Name)
 		}
 	}
+}
+
+// completeRuleLevels completes "rule-id=level".
+func completeRuleLevels(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	id, _, hasLevel := strings.Cut(prefix, "=")
+	if !hasLevel {
+		out, _ := completeRules(cmd, args, prefix)
+		for i, c := range out {
+			id, summary, _ := strings.Cut(c, "\t")
+			out[i] = cobra.CompletionWithDesc(id+"=", summary)
+		}
+		return out, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+	}
+	var out []cobra.Completion
+	for _, level := range severityNames() {
+		out = append(out, id+"="+level)
+	}
+	return slices.DeleteFunc(out, func(c string) bool { return !strings.HasPrefix(c, prefix) }), cobra.ShellCompDirectiveNoFileComp
 }

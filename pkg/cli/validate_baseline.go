@@ -25,7 +25,7 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 }
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
-func (o *baselineOptions) apply(ctx context.Context, env *Env, result *validateview.Validation, source baseline.Source, complete, quiet bool) error {
+func (o *baselineOptions) apply(ctx context.Context, env *process, result *validateview.Validation, source baseline.Source, complete, quiet bool) error {
 	if o.writeTo != "" && !complete {
 		printLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)
 	}
@@ -61,7 +61,7 @@ func (o *baselineOptions) read(ctx context.Context) (known *baseline.Baseline, e
 	return known, nil
 }
 
-func (o *baselineOptions) write(ctx context.Context, env *Env, b *baseline.Baseline) error {
+func (o *baselineOptions) write(ctx context.Context, env *process, b *baseline.Baseline) error {
 	if o.writeTo == stdoutName {
 		return usagef("--write-baseline needs a file, because paths in a baseline are relative to it")
 	}

@@ -13,7 +13,7 @@ import (
 
 // fixAll makes the safe fixes in all files, or previews them and fails if there are any. Files that cannot be read are
 // left to the report, except in a preview, which has none.
-func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []string, preview bool) error {
+func fixAll(ctx context.Context, env *process, ws *workspace.Workspace, args []string, preview bool) error {
 	files, err := ws.Find(ctx, args)
 	if err != nil && len(files) == 0 {
 		return err
@@ -76,7 +76,7 @@ func errFixStdin() error {
 }
 
 // fixFile makes the fixes of one file.
-func fixFile(ctx context.Context, env *Env, t *editedFile, preview bool) (changed bool, err error) {
+func fixFile(ctx context.Context, env *process, t *editedFile, preview bool) (changed bool, err error) {
 	result := t.Fix()
 	if len(result.Fixes) == 0 {
 		return false, nil

@@ -7,7 +7,7 @@ import (
 
 func TestInterruptedFix(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *Env, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
 		_, err := fixFile(ctx, env, f, false)
 		return err
 	})

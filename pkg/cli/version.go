@@ -17,16 +17,7 @@ import (
 // grpcVersion is the release of grpc-go that the rules describe.
 const grpcVersion = "1.86"
 
-// envoyVersions lists the values of --envoy-version, newest first.
-func envoyVersions() []string {
-	var out []string
-	for minor := envoyapi.NewestEnvoy; minor >= envoyapi.OldestEnvoy; minor-- {
-		out = append(out, fmt.Sprintf("1.%d", minor))
-	}
-	return out
-}
-
-func newVersionCmd(env *Env) *cobra.Command {
+func newVersionCmd(env *process) *cobra.Command {
 	var outputs []target
 	cmd := &cobra.Command{
 		Use:         "version",

@@ -29,7 +29,7 @@ type watchOptions struct {
 	timeout    time.Duration
 }
 
-func newWatchCmd(env *Env) *cobra.Command {
+func newWatchCmd(env *process) *cobra.Command {
 	var o watchOptions
 	cmd := &cobra.Command{
 		Use:   "watch [SOURCE] [NAME...]",
@@ -69,7 +69,7 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 	return cmd
 }
 
-func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) error {
+func runWatch(cmd *cobra.Command, env *process, o *watchOptions, args []string) error {
 	until, err := compileUntil(env, o.until)
 	if err != nil {
 		return err
@@ -126,7 +126,7 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 	return context.WithCancel(ctx)
 }
 
-func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *source.Client) error {
+func (o *watchOptions) watchClient(ctx context.Context, env *process, say *remarks, w *monitor.Watcher, c *source.Client) error {
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.refresh == 0 || !o.flags.Changed("refresh-delay")
@@ -136,7 +136,7 @@ func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, 
 	return nil
 }
 
-func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, via connector, server xdsServer) error {
+func (o *watchOptions) watchServer(ctx context.Context, env *process, say *remarks, w *monitor.Watcher, via connector, server xdsServer) error {
 	sub, err := via.subscription(ctx, env, say, server, w.Names, false)
 	if err != nil {
 		return err
@@ -185,7 +185,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 	return errors.Join(recordErr, recorder.Close(), err)
 }
 
-func compileUntil(env *Env, expr string) ([]*assertion.Assertion, error) {
+func compileUntil(env *process, expr string) ([]*assertion.Assertion, error) {
 	if expr == "" {
 		return nil, nil
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -10,11 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 )
 
-// ErrTerminated is the cause with which the context of Main should end for SIGTERM. Any other cause counts as Ctrl-C.
-var ErrTerminated = fmt.Errorf("terminated: %w", context.Canceled)
-
 // end returns the result of a watch that did not break down. cause is why its context has ended, or nil if the watch ended itself.
-func (o *watchOptions) end(env *Env, out *watchOutput, cause error) error {
+func (o *watchOptions) end(env *process, out *watchOutput, cause error) error {
 	var unmet error
 	if o.until != "" {
 		unmet = out.watcher.Unmet()
@@ -28,7 +24,7 @@ func (o *watchOptions) end(env *Env, out *watchOutput, cause error) error {
 		return out.timeOut(fmt.Errorf("--until did not hold within %s: %w", o.timeout, unmet))
 	case unmet != nil && errors.Is(cause, ErrTerminated):
 		printLine(env.Stderr, "edsctl: watch: terminated before the condition of --until was met: %v", unmet)
-		return &codeError{code: exitInterrupted}
+		return withCode(exitInterrupted, nil)
 	case unmet != nil:
 		printLine(env.Stderr, "warning: the condition of --until was not met: %v", unmet)
 	case !out.hasUpdate:

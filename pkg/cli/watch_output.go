@@ -27,7 +27,7 @@ type watchOutput struct {
 	hasUpdate bool
 }
 
-func newWatchOutput(cmd *cobra.Command, env *Env, w *monitor.Watcher, format string, verbose int) *watchOutput {
+func newWatchOutput(cmd *cobra.Command, env *process, w *monitor.Watcher, format string, verbose int) *watchOutput {
 	return &watchOutput{
 		stdout: env.Stdout, say: newRemarks(env, cmd, verbose), watcher: w, format: format,
 		options: layout.Options{Color: useColor(cmd, env, env.Stdout), Width: env.width(env.Stdout)},

@@ -55,7 +55,7 @@ func expandFail(text string) string {
 }
 
 // simulation turns the flags into options, but for the verdicts, which depend on the file. c says how to read --local-cluster.
-func (o *whatIfOptions) simulation(cmd *cobra.Command, env *Env, c workspace.Config) (*simulate.Options, error) {
+func (o *whatIfOptions) simulation(cmd *cobra.Command, env *process, c workspace.Config) (*simulate.Options, error) {
 	out, err := o.withoutCaller(cmd, env)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func (o *whatIfOptions) simulation(cmd *cobra.Command, env *Env, c workspace.Con
 }
 
 // withoutCaller is simulation without what describeCaller sets. It reads no file.
-func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
+func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *process) (*simulate.Options, error) {
 	out := &simulate.Options{
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(), Advice: adviceFor(cmd),
 		Cache: &simulate.Cache{},

@@ -44,7 +44,7 @@ type whyRun struct {
 	render   func(target) layout.Options
 }
 
-func newWhyCmd(env *Env) *cobra.Command {
+func newWhyCmd(env *process) *cobra.Command {
 	var o whyOptions
 	cmd := &cobra.Command{
 		Use:   "why [SOURCE...]",
@@ -102,7 +102,7 @@ only possible.`,
 }
 
 // resolveRun reads the live sources, and completes the question with what they say.
-func (o *whyOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*whyRun, error) {
+func (o *whyOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*whyRun, error) {
 	q, err := o.parseQuestion(cmd)
 	if err != nil {
 		return nil, err
@@ -158,7 +158,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*w
 	}, nil
 }
 
-func runWhy(ctx context.Context, env *Env, r *whyRun) error {
+func runWhy(ctx context.Context, env *process, r *whyRun) error {
 	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.names, r.question)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):

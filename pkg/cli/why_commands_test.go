@@ -3,20 +3,25 @@ package cli
 import (
 	"testing"
 
-	"github.com/spf13/pflag"
+	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
 func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 	t.Parallel()
-	flags := pflag.NewFlagSet("why", pflag.ContinueOnError)
+	cmd := &cobra.Command{}
+	flags := cmd.Flags()
 	flags.String("context", "", "")
 	flags.StringArray("header", nil, "")
 	if err := flags.Parse([]string{"--context", "prod", "--header", "x-token: hunter2x"}); err != nil {
 		t.Fatal(err)
 	}
-	flags.Visit(func(f *pflag.Flag) { setOrigin(f, fromFlag) })
+	noFile := func() (*config.File, error) { return nil, nil }
+	if err := fillFlags(cmd, &process{projectConfig: noFile, userConfig: noFile}); err != nil {
+		t.Fatal(err)
+	}
 
 	for _, tt := range []struct {
 		command            string

@@ -21,7 +21,7 @@ func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.
-func (o *whyOptions) observe(cmd *cobra.Command, env *Env, set *inputSet, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
+func (o *whyOptions) observe(cmd *cobra.Command, env *process, set *inputSet, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
 	envoys := map[string]*source.Client{}
 	for name, in := range set.live {
 		if in.err == nil && in.Client != nil && in.Client.Kind == diag.Envoy {

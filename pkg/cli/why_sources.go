@@ -14,7 +14,7 @@ import (
 
 // readInputs reads the live sources. Beside a proxy, a control plane is read later, because it must be asked as
 // that proxy's node.
-func (o *whyOptions) readInputs(cmd *cobra.Command, env *Env, args []string, mesh *istio.Options) (*inputSet, diagnose.Sources, error) {
+func (o *whyOptions) readInputs(cmd *cobra.Command, env *process, args []string, mesh *istio.Options) (*inputSet, diagnose.Sources, error) {
 	request := inputRequest{args: args, istio: mesh, bareAddresses: true, wantsState: true, holdsServers: true}
 	if o.route == "" {
 		request.focus = o.name

@@ -41,7 +41,7 @@ func (o *sourceOptions) bindVerbose(cmd *cobra.Command) {
 	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list every host, and the files that were used or skipped")
 }
 
-func (o *sourceOptions) listSkipped(env *Env, skipped []*workspace.File) {
+func (o *sourceOptions) listSkipped(env *process, skipped []*workspace.File) {
 	if o.verbose == 0 {
 		return
 	}
@@ -135,6 +135,6 @@ func (set *inputSet) openWorkspace() (*workspace.Workspace, error) {
 }
 
 // openWorkspace returns the workspace of a command that needs nothing else of its inputs.
-func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *Env) (*workspace.Workspace, error) {
+func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *process) (*workspace.Workspace, error) {
 	return o.openFiles(cmd, env).openWorkspace()
 }

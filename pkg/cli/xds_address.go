@@ -22,7 +22,7 @@ import (
 const probeInterval = 500 * time.Millisecond
 
 // identify finds out what is at an address without a scheme, and returns the source with its scheme.
-func (c connector) identify(ctx context.Context, env *Env, say *remarks, ref source.Ref) (probedRef, error) {
+func (c connector) identify(ctx context.Context, env *process, say *remarks, ref source.Ref) (probedRef, error) {
 	d, err := c.resolver(env).Dial(source.Ref{Arg: ref.Address})
 	if err != nil {
 		return probedRef{Ref: ref}, err

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -114,9 +113,6 @@ func texts[T ~string](values []T) []string {
 	}
 	return out
 }
-
-// errHeaderForm is about a value that is not printed.
-var errHeaderForm = errors.New("must have the form 'name: value'")
 
 func parseHeader(s string) (xds.Header, error) {
 	name, value, ok := strings.Cut(s, ":")

@@ -20,7 +20,7 @@ func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 }
 
 // controlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref probedRef, allowLockout bool) (*drift.ControlPlane, error) {
+func (f *xdsFlags) controlPlane(ctx context.Context, env *process, label string, ref probedRef, allowLockout bool) (*drift.ControlPlane, error) {
 	say := &remarks{w: env.Stderr}
 	server, err := f.serverOf(label, ref)
 	if err != nil {

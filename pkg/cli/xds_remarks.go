@@ -28,7 +28,7 @@ type remarks struct {
 	address  string    // of the source, if it was given without a scheme
 }
 
-func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
+func newRemarks(env *process, cmd *cobra.Command, verbose int) *remarks {
 	return &remarks{cmd: cmd, w: env.rawStderr(), verbose: verbose, options: layout.Options{Color: useColor(cmd, env, env.Stderr)}}
 }
 

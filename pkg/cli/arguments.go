@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+)
+
+// usage makes the errors of an argument check usage errors that name the command: Cobra's FlagErrorFunc sees flags only.
+func usage(check cobra.PositionalArgs) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if err := check(cmd, args); err != nil {
+			hints := append(slices.Clip(hint.Of(err)), "usage: "+cmd.UseLine())
+			return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), hints...))
+		}
+		return nil
+	}
+}
+
+// noArgs is cobra.NoArgs in words.
+func noArgs() cobra.PositionalArgs {
+	return usage(func(_ *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return fmt.Errorf("takes no arguments, but got %q", args[0])
+		}
+		return nil
+	})
+}
+
+// atLeastOne is cobra.MinimumNArgs(1) in words.
+func atLeastOne(what string) cobra.PositionalArgs {
+	return usage(func(_ *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return errors.New("no " + what + " given")
+		}
+		return nil
+	})
+}
+
+// atMostOne is cobra.MaximumNArgs(1) in words.
+func atMostOne(what string) cobra.PositionalArgs {
+	return usage(func(_ *cobra.Command, args []string) error {
+		if len(args) > 1 {
+			return fmt.Errorf("takes one %s, but got %q as well", what, args[1])
+		}
+		return nil
+	})
+}
+
+// exactlyOne is cobra.ExactArgs(1) in words.
+func exactlyOne(what string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if err := atLeastOne(what)(cmd, args); err != nil {
+			return err
+		}
+		return atMostOne(what)(cmd, args)
+	}
+}

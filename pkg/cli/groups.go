@@ -1,0 +1,8 @@
+package cli
+
+// The groups of commands in the help.
+const (
+	groupCheck  = "check"
+	groupLive   = "live"
+	groupAuthor = "author"
+)
