@@ -19,6 +19,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func hostsIn(text string) []string {
@@ -126,10 +128,10 @@ func TestCredentialsAreNeverSentInPlaintextUnasked(t *testing.T) {
 		}
 		for _, command := range commands {
 			for _, flag := range []string{"--header=x-api-key:s3cret", "--bearer-token-file=" + token, "--insecure", "--plaintext=false"} {
-				expectRun(t, exitFailure, "does not speak TLS.*--plaintext", append(strings.Fields(command), flag)...)
+				expectRun(t, exit.Failure, "does not speak TLS.*--plaintext", append(strings.Fields(command), flag)...)
 			}
 		}
-		if _, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_HEADER": "x-api-key: s3cret"}, "fetch", address); code != exitFailure {
+		if _, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_HEADER": "x-api-key: s3cret"}, "fetch", address); code != exit.Failure {
 			t.Errorf("%s: exit code %d with a header from the environment:\n%s", name, code, stderr)
 		}
 		if seen.count("s3cret")+seen.count("Discovery")+seen.count("POST")+seen.count("config_dump") > 0 {
@@ -149,7 +151,7 @@ func TestSecretNodeMetadataIsNotSentInPlaintextUnasked(t *testing.T) {
 	const node = `"node": {"id": "edsctl", "cluster": "shop", "metadata": {"api_token": "s3cret"}}`
 	bootstrap := saveIn(t, t.TempDir(), "envoy.json", `{`+node+`, "static_resources": {}}`)
 	for _, flag := range []string{"--node-metadata=api_token=s3cret", `--node-metadata=mesh={"api_token": "s3cret"}`, "--bootstrap=" + bootstrap} {
-		expectRun(t, exitFailure, "does not speak TLS.*--plaintext", "fetch", address, flag)
+		expectRun(t, exit.Failure, "does not speak TLS.*--plaintext", "fetch", address, flag)
 	}
 	dump := saveIn(t, t.TempDir(), "dump.json", `{"configs": [
 		{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {`+node+`}},
@@ -157,7 +159,7 @@ func TestSecretNodeMetadataIsNotSentInPlaintextUnasked(t *testing.T) {
 			"@type": "type.googleapis.com/envoy.config.cluster.v3.Cluster", "name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},
 		{"@type": "type.googleapis.com/envoy.admin.v3.EndpointsConfigDump", "dynamic_endpoint_configs": [{"endpoint_config": {
 			"@type": "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", "cluster_name": "web"}}]}]}`)
-	expectRun(t, exitFailure, "has a credential.*--plaintext", "status", dump, "--against", "xds://"+address)
+	expectRun(t, exit.Failure, "has a credential.*--plaintext", "status", dump, "--against", "xds://"+address)
 	if seen.count("") > 0 {
 		t.Errorf("the server received %q", seen.lines)
 	}
@@ -174,16 +176,16 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 			t.Errorf("%q: got %q", args, hosts)
 		}
 	}
-	expectRun(t, exitFailure, "speaks HTTP/1, not gRPC", "fetch", serveHandler(t, http.NotFound), "--transport=sotw")
-	expectRun(t, exitFailure, "/v3/discovery:endpoints: HTTP status 404.*HOST:PORT/NAME.*--node-id", "fetch", serveHandler(t, http.NotFound))
-	expectRun(t, exitFailure, "not a control plane hint: write admin://", "fetch", "xds://"+serveHandler(t, shopResources(socketListener).asAdmin(t)))
+	expectRun(t, exit.Failure, "speaks HTTP/1, not gRPC", "fetch", serveHandler(t, http.NotFound), "--transport=sotw")
+	expectRun(t, exit.Failure, "/v3/discovery:endpoints: HTTP status 404.*HOST:PORT/NAME.*--node-id", "fetch", serveHandler(t, http.NotFound))
+	expectRun(t, exit.Failure, "not a control plane hint: write admin://", "fetch", "xds://"+serveHandler(t, shopResources(socketListener).asAdmin(t)))
 	for _, other := range []string{"web.invalid:18000", "unix:" + filepath.Join(t.TempDir(), "xds.sock")} {
-		expectRun(t, exitFailure, "no such file or directory.*write xds://", "validate", other)
+		expectRun(t, exit.Failure, "no such file or directory.*write xds://", "validate", other)
 	}
 	expectRun(t, 0, "", "diff", address, "xds://"+address)
 	host, port, _ := net.SplitHostPort(address)
 	file := resourceSet(strings.NewReplacer("192.0.2.1", host, "8080", port).Replace(edsCluster("web", "192.0.2.1"))).asFiles(t)
-	expectRun(t, exitUsage, "is an endpoint of .web., so it was not contacted", "simulate", file, address)
+	expectRun(t, exit.Usage, "is an endpoint of .web., so it was not contacted", "simulate", file, address)
 }
 
 func TestControlPlaneOfTheOtherInputIsContacted(t *testing.T) {
@@ -191,7 +193,7 @@ func TestControlPlaneOfTheOtherInputIsContacted(t *testing.T) {
 	address := shopResources(socketListener).atAddress(t, ordinaryADS)
 	bootstrap := strings.TrimPrefix(bootstrapFor(t, address, ""), "--bootstrap=")
 	expectRun(t, 0, "found a control plane", "validate", bootstrap, address, "-v")
-	expectRun(t, exitUsage, "the proxy's control plane: write xds://", "why", bootstrap, address)
+	expectRun(t, exit.Usage, "the proxy's control plane: write xds://", "why", bootstrap, address)
 }
 
 func TestOneNoteSaysWhatWasFound(t *testing.T) {
@@ -213,12 +215,12 @@ func TestOneNoteSaysWhatWasFound(t *testing.T) {
 func TestRefusalsHaveHints(t *testing.T) {
 	t.Parallel()
 	sotwOnly := shopResources(socketListener).atAddress(t, ordinaryADS, new(traffic).ofStreams("/Delta"))
-	expectRun(t, exitFailure, "hint: try --transport sotw", "fetch", sotwOnly, "--transport=delta")
+	expectRun(t, exit.Failure, "hint: try --transport sotw", "fetch", sotwOnly, "--transport=delta")
 	locked := serveHandler(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })
-	expectRun(t, exitFailure, "401.*hint: .*--bearer-token-file", "fetch", locked)
+	expectRun(t, exit.Failure, "401.*hint: .*--bearer-token-file", "fetch", locked)
 	raising, stop := serveStream(t, func(grpc.ServerStream) error { return status.Error(codes.Unknown, "KeyError: 'edsctl'") })
 	defer stop()
-	expectRun(t, exitFailure, "KeyError.*hint: .*--node-id", "fetch", raising)
+	expectRun(t, exit.Failure, "KeyError.*hint: .*--node-id", "fetch", raising)
 }
 
 func TestGateFailsIfAServerLosesAllListeners(t *testing.T) {
@@ -315,21 +317,21 @@ func TestUnknownName(t *testing.T) {
 	for _, kind := range []serverKind{ordinaryADS, cacheInADSMode, onlyEDS} {
 		address := base.atAddress(t, kind)
 		stdout, stderr, code := runMain(t, "fetch", address+"/wbe", "-o", "table")
-		if code != exitUnanswered || stdout != "" || !strings.Contains(stderr, `no assignment named "wbe" for the node "edsctl"; it has "web"`) {
+		if code != exit.Unanswered || stdout != "" || !strings.Contains(stderr, `no assignment named "wbe" for the node "edsctl"; it has "web"`) {
 			t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
 		}
 	}
 	address := base.atAddress(t, ordinaryADS)
 	expectEventually(t, `but has "web"; waiting for it`, "fetch", address+"/wbe", "--timeout=50s")
 	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", patientWait)
-	expectRun(t, exitUnanswered, "add --as grpc", "fetch", address+"/shop:50051")
+	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
 	renamed := resourceSet(edsCluster("web", "192.0.2.1")).with("cds name: web", "cds name: shop").with("eds_cluster_config: {", "eds_cluster_config: {service_name: web, ")
-	expectRun(t, exitUnanswered, `the cluster of that name has the service_name "web"`, "fetch", renamed.atAddress(t, ordinaryADS)+"/shop", patientWait)
+	expectRun(t, exit.Unanswered, `the cluster of that name has the service_name "web"`, "fetch", renamed.atAddress(t, ordinaryADS)+"/shop", patientWait)
 	for command, limit := range map[string]string{"fetch": "--timeout=50s", "watch": "--for=50s"} {
 		expectEventually(t, `service_name "web"`, command, renamed.atAddress(t, ordinaryADS), "--name=shop", limit, patientWait)
 	}
-	expectRun(t, exitUnanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
-	expectRun(t, exitFailure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
+	expectRun(t, exit.Unanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
+	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
 }
 
 func TestSilenceNamesTheNodeFirst(t *testing.T) {
@@ -340,8 +342,8 @@ func TestSilenceNamesTheNodeFirst(t *testing.T) {
 	for _, arg := range []string{address, address + "/web"} {
 		expectEventually(t, `note: no answer yet; likely cause: the server has nothing for node id "other"`, "fetch", arg, "--node-id=other", "--timeout=50s")
 	}
-	expectRun(t, exitUnanswered, "try: edsctl fetch 127.*"+silent, "fetch", address+"/web", "--node-id=other", "--plaintext", "--timeout=10s")
-	expectRun(t, exitFailure, silent+".*--node-id", "fetch", base.atAddress(t, onlyEDS), "--node-id=other")
+	expectRun(t, exit.Unanswered, "try: edsctl fetch 127.*"+silent, "fetch", address+"/web", "--node-id=other", "--plaintext", "--timeout=10s")
+	expectRun(t, exit.Failure, silent+".*--node-id", "fetch", base.atAddress(t, onlyEDS), "--node-id=other")
 }
 
 func TestFetchAndWatchTakeAGRPCTarget(t *testing.T) {
@@ -420,6 +422,6 @@ func TestStaticRoutesWithoutCDS(t *testing.T) {
 
 func TestWordsOfOtherToolsArePointedOut(t *testing.T) {
 	t.Parallel()
-	expectRun(t, exitUsage, "did you mean 'edsctl watch'", "stream")
-	expectRun(t, exitUsage, "did you mean '--service ads'", "fetch", "--transport", "ads")
+	expectRun(t, exit.Usage, "did you mean 'edsctl watch'", "stream")
+	expectRun(t, exit.Usage, "did you mean '--service ads'", "fetch", "--transport", "ads")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // usage makes the errors of an argument check usage errors that name the command: Cobra's FlagErrorFunc sees flags only.
@@ -15,7 +16,7 @@ func usage(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if err := check(cmd, args); err != nil {
 			hints := append(slices.Clip(hint.Of(err)), "usage: "+cmd.UseLine())
-			return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), hints...))
+			return exit.UsageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), hints...))
 		}
 		return nil
 	}

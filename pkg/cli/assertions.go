@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -12,7 +13,7 @@ import (
 func compileAssertions(env *process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
-		return nil, usagef("%s: %w", flag, err)
+		return nil, exit.Usagef("%s: %w", flag, err)
 	}
 
 	for _, text := range texts {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/internal/testsample"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // canaryRuns are the arguments with which each command is run, in each of its formats, on each file of testdata/canary.
@@ -81,7 +82,7 @@ func TestCanaries(t *testing.T) {
 				for seed, file := range files {
 					for _, format := range testsample.OfNames(formats, 2, uint64(seed)) {
 						output, code := runOnCanary(t, file, strings.ReplaceAll(cmd.Name()+" "+line+" "+format, "SERVER", server))
-						ran = ran || code != exitUsage
+						ran = ran || code != exit.Usage
 						if i := strings.Index(output, "CANARY"); i >= 0 {
 							t.Errorf("%s %s shows a secret: %s", file, format, output[max(0, i-200):min(len(output), i+50)])
 						}

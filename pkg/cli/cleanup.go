@@ -5,6 +5,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // exitSoon ends the process some time after the context has ended; stop calls that off.
@@ -15,7 +17,7 @@ func exitSoon(ctx context.Context, env *process) (stop func() bool) {
 				cleanups := cleanupsOf(ctx)
 				cleanups.Lock()
 				defer cleanups.Unlock()
-				env.Exit(exitInterrupted)
+				env.Exit(exit.Interrupted)
 			})
 		}
 	})

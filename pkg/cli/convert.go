@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -95,7 +96,7 @@ func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 
 func runConvert(cmd *cobra.Command, env *process, o *convertOptions, args []string) error {
 	if o.split != "" && o.file != "" {
-		return usagef("convert: --split and --output-file cannot be combined")
+		return exit.Usagef("convert: --split and --output-file cannot be combined")
 	}
 	unlock, err := o.begin(cmd, env)
 	if err != nil {
@@ -122,7 +123,7 @@ func runConvert(cmd *cobra.Command, env *process, o *convertOptions, args []stri
 		return err
 	}
 	if len(out.Losses)+len(out.Omitted) > 0 && o.isOneOf(statInputs(env, inputNames(in))) {
-		return hint.With(usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
+		return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
 	}
 	warnOfRejections(env, c, out)
 	loader, err := findReferrer(cmd.Context(), env, o.file, o.pathMap, out.Data)
@@ -235,16 +236,16 @@ func (o *convertOptions) conversionError(err error) error {
 	toShape := "choose a shape with --to-shape; for example, list extracts the assignments"
 	switch {
 	case errors.As(err, &shape) && shape.Shape == "":
-		return usageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
+		return exit.UsageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
 	case errors.As(err, &shape) && o.name != "":
 		err = fmt.Errorf("convert: --name selects only a part of the %s, so the output needs another shape", shape.Shape)
-		return withCode(exitFindings, hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints"))
+		return exit.WithCode(exit.Findings, hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints"))
 	case errors.As(err, &shape):
-		return withCode(exitFindings, hint.With(fmt.Errorf("convert: %w", err), toShape))
+		return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("convert: %w", err), toShape))
 	case errors.As(err, &several):
-		return withCode(exitFindings, hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)"))
+		return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)"))
 	case errors.As(err, &target):
-		return withCode(exitFindings, fmt.Errorf("convert: %w", err))
+		return exit.WithCode(exit.Findings, fmt.Errorf("convert: %w", err))
 	case errors.As(err, &none) && none.Format == eds.Binary && o.inputShape == "":
 		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
@@ -252,7 +253,7 @@ func (o *convertOptions) conversionError(err error) error {
 	case errors.As(err, &unreadable):
 		return hint.With(err, "run 'edsctl validate' for details; 'edsctl validate --fix' repairs some values")
 	case errors.Is(err, convert.ErrVersions):
-		return usageError(hint.With(fmt.Errorf("convert: %w", err), "choose one with --to-api-version"))
+		return exit.UsageError(hint.With(fmt.Errorf("convert: %w", err), "choose one with --to-api-version"))
 	}
 	return err
 }
@@ -266,7 +267,7 @@ func (o *convertOptions) report(env *process, out *convert.Result) error {
 		if o.inputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
 			fmt.Fprintln(env.Stderr, "hint: "+shapeHint)
 		}
-		return errFindings()
+		return exit.FindingsError()
 	}
 	for _, l := range out.Omitted {
 		printLine(env.Stderr, "note: %s: not in the output: %s", l.File, l.Message)
@@ -321,7 +322,7 @@ func (o *convertOptions) splitInto(ctx context.Context, env *process, c convert.
 	for _, name := range convert.FileNames(parts, c.Format) {
 		out := outputFile{file: filepath.Join(o.split, name), dryRun: o.dryRun}
 		if out.isOneOf(inputs) {
-			return hint.With(usagef("convert: refusing to overwrite the input file %s", out.file), "split into another directory")
+			return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s", out.file), "split into another directory")
 		}
 		outputs = append(outputs, out)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -123,7 +124,7 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Hos
 		return err
 	}
 	if len(hosts)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
-		return hint.With(usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv, or give hosts after the name")
+		return hint.With(exit.Usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv, or give hosts after the name")
 	}
 	return nil
 }
@@ -131,7 +132,7 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Hos
 func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string) error {
 	hosts, err := o.readHosts(args)
 	if err != nil {
-		return usageError(fmt.Errorf("create: %w", err))
+		return exit.UsageError(fmt.Errorf("create: %w", err))
 	}
 	if err := o.checkSources(cmd.Flags(), hosts); err != nil {
 		return err
@@ -142,21 +143,21 @@ func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string
 	}
 	defer unlock()
 	if o.isOneOf(statInputs(env, slices.Concat(o.tables, o.slices))) {
-		return usagef("create: refusing to overwrite the input file %s", o.file)
+		return exit.Usagef("create: refusing to overwrite the input file %s", o.file)
 	}
 	c, err := o.gather(cmd, env, args, hosts)
 	if err != nil {
 		return err
 	}
 	if c.Name == "" {
-		return usageError(hint.With(errors.New("create: no name given"), "usage: "+cmd.UseLine()))
+		return exit.UsageError(hint.With(errors.New("create: no name given"), "usage: "+cmd.UseLine()))
 	}
 	if err := author.CheckText(c.Name); err != nil {
-		return usageError(fmt.Errorf("create: name %w", err))
+		return exit.UsageError(fmt.Errorf("create: name %w", err))
 	}
 	assignment, err := author.Create(&c.Creation)
 	if err != nil {
-		return usageError(fmt.Errorf("create: %w", err))
+		return exit.UsageError(fmt.Errorf("create: %w", err))
 	}
 	replaced, keptShape, err := o.keepShape(cmd)
 	if err != nil {
@@ -169,7 +170,7 @@ func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string
 	rewrite.WriteHosts(c.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
 		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
-		return withCode(exitFindings, hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String()))
+		return exit.WithCode(exit.Findings, hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String()))
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
@@ -177,7 +178,7 @@ func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string
 		return fmt.Errorf("create: %w", err)
 	}
 	if printLosses(env, losses, o.drop) {
-		return errFindings()
+		return exit.FindingsError()
 	}
 	item := rewrite.NewItem(assignment, made)
 	isDocumented, err := o.documentedFiles(cmd, env)
@@ -197,7 +198,7 @@ func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string
 	}
 	data, err := t.Write([]convert.Item{item})
 	if err != nil { // the target does not support it
-		return withCode(exitFindings, fmt.Errorf("create: %w", err))
+		return exit.WithCode(exit.Findings, fmt.Errorf("create: %w", err))
 	}
 	err = o.write(cmd.Context(), env, t.Format, data)
 	if err == nil && replaced != nil && !o.dryRun {
@@ -222,7 +223,7 @@ func (o *createOptions) report(env *process, c *gathered, assignment *endpointv3
 		}
 	}
 	if failed && !o.allowInvalid {
-		return withCode(exitFindings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway"))
+		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway"))
 	}
 	return nil
 }

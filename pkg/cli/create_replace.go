@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -39,7 +40,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, err
 			shape = eds.ShapeResponse
 		}
 	case r.Embedded, r.Shape != "" && !slices.Contains(convert.Shapes(), r.Shape):
-		return nil, "", hint.With(usagef("create: cannot write the shape that %s has", o.file),
+		return nil, "", hint.With(exit.Usagef("create: cannot write the shape that %s has", o.file),
 			"to replace it, choose a shape with --to-shape", "to change only its hosts, use 'edsctl edit FILE sync LIST'")
 	case r.Shape != "":
 		shape = r.Shape

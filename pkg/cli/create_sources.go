@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -70,7 +71,7 @@ func (o *createOptions) gather(cmd *cobra.Command, env *process, args []string, 
 	}
 
 	if err := o.gatherHosts(c, hosts); err != nil {
-		return nil, usageError(fmt.Errorf("create: %w", err))
+		return nil, exit.UsageError(fmt.Errorf("create: %w", err))
 	}
 	for _, name := range o.tables {
 		if err := o.gatherList(cmd, env, c, name); err != nil {

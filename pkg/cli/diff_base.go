@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
@@ -29,7 +30,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gi
 		Commands: slices.Clone(o.commands), DelayExit: delayExit,
 	})
 	if errors.As(err, new(revision.NotFileError)) {
-		return nil, usageError(err)
+		return nil, exit.UsageError(err)
 	}
 	if err != nil {
 		return nil, err

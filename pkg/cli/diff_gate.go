@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
@@ -54,7 +55,7 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *process) (acce
 
 	project, err := env.projectConfig()
 	if err != nil {
-		return acceptances{}, usageError(err)
+		return acceptances{}, exit.UsageError(err)
 	}
 	all := slices.Clone(o.accepted)
 	setting, _ := project.Flag("accept")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -65,7 +66,7 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputSet, args []s
 		return &comparison{inputs: set, sides: sides}, nil
 	}
 	if !sides[0].whole || !sides[1].whole {
-		return nil, usagef("--render: needs --base, two directories to run in, or fewer than two other sides")
+		return nil, exit.Usagef("--render: needs --base, two directories to run in, or fewer than two other sides")
 	}
 
 	sites := [2]rendering.Site{o.siteIn(args[0]), o.siteIn(args[1])}

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // TestDiffHostileSides prints sides without the control characters that they may hold.
@@ -26,7 +28,7 @@ func TestDiffHostileSides(t *testing.T) {
 		}
 	}
 	_, stderr, code = runMain(t, "diff", "gone\x1b.yaml", "gone\x1b.yaml")
-	if strings.Contains(stderr, "\x1b") || !strings.Contains(stderr, "gone\\x1b.yaml") || code != exitFailure {
+	if strings.Contains(stderr, "\x1b") || !strings.Contains(stderr, "gone\\x1b.yaml") || code != exit.Failure {
 		t.Errorf("exit code %d, %q", code, stderr)
 	}
 }

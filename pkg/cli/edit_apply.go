@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -72,7 +73,7 @@ func (r *editRequest) apply(ctx context.Context, targets []editTarget, plan plan
 	for _, t := range targets {
 		e, err := plan(t)
 		if _, ok := errors.AsType[*selector.NoMatchError](err); ok {
-			noMatch = usageError(err)
+			noMatch = exit.UsageError(err)
 			continue
 		}
 		if err == nil {
@@ -104,11 +105,11 @@ func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 	}
 	t.printFindings(t.env.Stderr, findings, e.Data)
 	if _, tolerable := t.Review(e.File, true); !tolerable {
-		return withCode(exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name))
+		return exit.WithCode(exit.Findings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name))
 	}
 	hints := []string{"the file already had these errors; to edit it anyway, use --allow-invalid"}
 	if slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
 		hints = append(hints, "to edit a template and keep its placeholders, give their values with --var or --env-file")
 	}
-	return withCode(exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name), hints...))
+	return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name), hints...))
 }

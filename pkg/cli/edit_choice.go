@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -25,7 +26,7 @@ func explainChoice(err error) error {
 		return noSuchName(unknown.Name, unknown.Known)
 	}
 	if _, ok := errors.AsType[*rewrite.ChoiceError](err); ok {
-		return usageError(err)
+		return exit.UsageError(err)
 	}
 	return err
 }
@@ -33,7 +34,7 @@ func explainChoice(err error) error {
 // explainLeftOut adds the warnings about files that were left out to an error, because the edit may be meant for one of them.
 // A refusal of the result needs no such explanation.
 func explainLeftOut(err error, warnings diag.Notes) error {
-	if err == nil || len(warnings) == 0 || exitCodeOf(err) == exitFindings {
+	if err == nil || len(warnings) == 0 || exit.CodeOf(err) == exit.Findings {
 		return err
 	}
 

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.
@@ -26,14 +27,14 @@ const remark = "#~ "
 // runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
 func runEditor(ctx context.Context, r *editRequest) error {
 	if !r.scope.IsSingle {
-		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", r.scope.Name())
+		return exit.Usagef("%s: a directory cannot be opened in an editor; give a file or a verb", r.scope.Name())
 	}
 	t, err := r.openSingle(ctx)
 	if err != nil {
 		return err
 	}
 	if t.isStdin() {
-		return usagef("edit: standard input cannot be opened in an editor")
+		return exit.Usagef("edit: standard input cannot be opened in an editor")
 	}
 
 	dir, err := os.MkdirTemp("", "edsctl-edit-")
@@ -45,7 +46,7 @@ func runEditor(ctx context.Context, r *editRequest) error {
 	if kept {
 		notChanged := hint.With(fmt.Errorf("%s: not changed", t.Name), "your edits are kept in "+copyPath)
 		if err == nil { // given up
-			return withCode(exitFindings, notChanged)
+			return exit.WithCode(exit.Findings, notChanged)
 		}
 		return errors.Join(err, notChanged)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -47,7 +48,7 @@ func bindEditClient(cmd *cobra.Command, o *whatIfOptions) {
 // check refuses flags that do not suit each other or the verb, which is empty for an editor.
 func (o *verbOptions) check(flags *pflag.FlagSet, paths, verb []string) error {
 	if o.all && o.name != "" {
-		return usagef("--all: cannot be combined with --name")
+		return exit.Usagef("--all: cannot be combined with --name")
 	}
 	if err := checkEditFlags(flags, verb); err != nil {
 		return err
@@ -64,10 +65,10 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 		return refuseFlags(flags, "has no effect without a verb", slices.Concat([]string{"all", "name", "locality", "prune"}, editClientFlags, syncFlags)...)
 	}
 	if verb[0] == "shift" && isOnCommandLine(flags.Lookup("locality")) {
-		return hint.With(usagef("--locality: has no effect on shift"), suggestAny("", []string{"--locality-weighted"})...)
+		return hint.With(exit.Usagef("--locality: has no effect on shift"), suggestAny("", []string{"--locality-weighted"})...)
 	}
 	if verb[0] == "add" && isOnCommandLine(flags.Lookup("port")) {
-		return hint.With(usagef("--port: has no effect on add"), suggestAny("", []string{"add HOST:PORT"})...)
+		return hint.With(exit.Usagef("--port: has no effect on add"), suggestAny("", []string{"add HOST:PORT"})...)
 	}
 	var unused []string
 	for flag, verbs := range map[string][]string{"locality": {"set", "set-weight", "scale-weights"}, "prune": {"remove", "move", "sync"}} {

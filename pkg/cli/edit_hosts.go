@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -17,7 +18,7 @@ func (r *editRequest) addPlanner(args []string) planner {
 	return func(t editTarget) (*plannedEdit, error) {
 		hosts, err := parseHosts(args, t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(args)); err != nil {
-			return nil, usageError(fmt.Errorf("add: %w", err))
+			return nil, exit.UsageError(fmt.Errorf("add: %w", err))
 		}
 
 		request := &rewrite.Add{Hosts: hosts}
@@ -68,10 +69,10 @@ func (r *editRequest) setPlanner(verb, selection string, fields []string) planne
 	return func(t editTarget) (*plannedEdit, error) {
 		request, err := parseSet(selection, fields, fieldOwner(r.flags.locality && verb != "set-health"), t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(fields)); err != nil {
-			return nil, usageError(fmt.Errorf("%s: %w", verb, err))
+			return nil, exit.UsageError(fmt.Errorf("%s: %w", verb, err))
 		}
 		if verb != "set" && len(request.Settings) > 1 {
-			return nil, usagef("%s: expected one value; to change several fields, use set", verb)
+			return nil, exit.Usagef("%s: expected one value; to change several fields, use set", verb)
 		}
 
 		e, err := r.plan(t, t.SetVerb(request))

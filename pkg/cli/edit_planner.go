@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -72,7 +73,7 @@ func (r *editRequest) planner(ctx context.Context, name string, args []string) (
 		return r.syncPlanner(ctx, args[0])
 	}
 	if _, err := parseVerb(r.flags, name, args); err != nil {
-		return nil, usageError(fmt.Errorf("%s: %w", name, err))
+		return nil, exit.UsageError(fmt.Errorf("%s: %w", name, err))
 	}
 	return func(t editTarget) (*plannedEdit, error) {
 		verb, _ := parseVerb(r.flags, name, args) // for each file, because a verb keeps state between its steps

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 var syncCases = flag.Int("sync-cases", 40, "cases of TestSyncPassesTheGate and TestEditWarnsWhenTheGateObjects")
@@ -204,7 +205,7 @@ func TestSyncPassesTheGate(t *testing.T) {
 			for run := range 20 {
 				report, code := p.edit("sync", list, "--max-load", limit)
 				switch {
-				case code == exitFindings && run == 0:
+				case code == exit.Findings && run == 0:
 					refused++
 					return
 				case code != 0:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -20,7 +21,7 @@ func (r *editRequest) runReplace(ctx context.Context, old, next string, use edit
 	for _, address := range []string{old, next} {
 		isSelector := address == "all" || strings.ContainsAny(address, "=,/*")
 		if isSelector && !strings.HasPrefix(address, "unix:") {
-			return hint.With(usagef("replace: %q is not an address; expected HOST or HOST:PORT", address),
+			return hint.With(exit.Usagef("replace: %q is not an address; expected HOST or HOST:PORT", address),
 				"to change the locality or weight too, use move or set-weight afterwards")
 		}
 	}
@@ -28,7 +29,7 @@ func (r *editRequest) runReplace(ctx context.Context, old, next string, use edit
 	host, hostErr := hostlist.ParseHost(next)
 	selectors, err := parseSelectors([]string{"address=" + strings.TrimPrefix(old, "unix:"), "address=" + strings.TrimPrefix(next, "unix:")})
 	if err := errors.Join(hostErr, err); err != nil {
-		return usageError(fmt.Errorf("replace: %w", err))
+		return exit.UsageError(fmt.Errorf("replace: %w", err))
 	}
 
 	replace := func(t editTarget) (*plannedEdit, error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -58,7 +59,7 @@ func (r *editRequest) runVerb(ctx context.Context, verb string, args []string, u
 	}
 	selectors, err := parseSelectors(selectorArgs(verb, args))
 	if err != nil {
-		return usageError(err)
+		return exit.UsageError(err)
 	}
 	return r.applyTo(ctx, verb, selectors, plan.withClusterNames(selectors, args, newPlanner), use)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -24,7 +25,7 @@ func (r *editRequest) shiftPlanner(args []string) (planner, error) {
 		err = hint.With(err, r.drainHints(args[0], share)...)
 	}
 	if err := cmp.Or(selectorErr, err); err != nil {
-		return nil, usageError(fmt.Errorf("shift: %w", err))
+		return nil, exit.UsageError(fmt.Errorf("shift: %w", err))
 	}
 	return func(t editTarget) (*plannedEdit, error) {
 		request := &rewrite.Shift{Selector: selection, Share: share, Settings: t.PlanningSettings(t.settings)}
@@ -66,7 +67,7 @@ func (r *editRequest) shiftError(err error, selection, share string) error {
 		if rejected := unreachable.Rejected; rejected != nil && r.verbose {
 			hints = []string{rejected.Client + " reports: " + phrase.ClientMessage(rejected.Message)}
 		}
-		return withCode(exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...))
+		return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...))
 	}
 	return err
 }
@@ -84,7 +85,7 @@ func (r *editRequest) runRouteShift(ctx context.Context, cluster, percent string
 	}
 	share, err := rewrite.ParseShare(percent)
 	if err != nil {
-		return usageError(fmt.Errorf("shift: %w", err))
+		return exit.UsageError(fmt.Errorf("shift: %w", err))
 	}
 
 	choice := r.flags.choice("shift")

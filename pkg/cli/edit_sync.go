@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -63,7 +64,7 @@ func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, er
 	name = listName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
-		return nil, withCode(exitFindings, hint.With(empty, emptyListHint+r.commandLine("remove", "all")))
+		return nil, exit.WithCode(exit.Findings, hint.With(empty, emptyListHint+r.commandLine("remove", "all")))
 	}
 
 	return func(t editTarget) (*plannedEdit, error) {
@@ -92,7 +93,7 @@ func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, er
 // checkSyncArgs refuses a command line of sync that cannot work.
 func checkSyncArgs(flags *pflag.FlagSet, path, list string) error {
 	if path == "-" && list == "-" {
-		return usagef("sync: the file and the list cannot both be standard input")
+		return exit.Usagef("sync: the file and the list cannot both be standard input")
 	}
 	return refuseFlags(flags, "cannot be used with sync, because a list describes one assignment; use --name", "all")
 }
@@ -124,5 +125,5 @@ func syncError(err error, outcome string) error {
 	if refused.DependsOnMode {
 		hints = append(hints, localityModeHint)
 	}
-	return withCode(exitFindings, hint.With(fmt.Errorf("%w; %s", err, outcome), hints...))
+	return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("%w; %s", err, outcome), hints...))
 }

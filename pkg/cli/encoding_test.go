@@ -7,6 +7,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func TestWideJSONIsReportedByItsEncoding(t *testing.T) {
@@ -25,7 +27,7 @@ func TestWideJSONIsReportedByItsEncoding(t *testing.T) {
 			t.Fatal(err)
 		}
 		out, _, code := runMain(t, "validate", saveAs(t, "envoy.json", text))
-		if code != exitFindings || !strings.Contains(out, tt.name) || strings.Contains(out, "is YAML") {
+		if code != exit.Findings || !strings.Contains(out, tt.name) || strings.Contains(out, "is YAML") {
 			t.Errorf("%v: exit code %d:\n%s", tt.encoding, code, out)
 		}
 	}

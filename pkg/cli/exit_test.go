@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func TestExitCode(t *testing.T) {
@@ -20,20 +21,20 @@ func TestExitCode(t *testing.T) {
 		want int
 	}{
 		{"nothing", nil, 0},
-		{"findings", errFindings(), 1},
-		{"usage", usagef("validate: no path given"), 2},
-		{"hinted usage", fmt.Errorf("x: %w", hint.With(usagef("y"), "z")), 2},
+		{"findings", exit.FindingsError(), 1},
+		{"usage", exit.Usagef("validate: no path given"), 2},
+		{"hinted usage", fmt.Errorf("x: %w", hint.With(exit.Usagef("y"), "z")), 2},
 		{"failure", failure, 3},
-		{"unanswered", errUnanswered(nil), 4},
+		{"unanswered", exit.UnansweredError(nil), 4},
 		{"interrupted", fmt.Errorf("read: %w", context.Canceled), 130},
-		{"3 before 1", errors.Join(errFindings(), nil, failure), 3},
-		{"4 before 1", errors.Join(errFindings(), errUnanswered(failure)), 4},
-		{"3 before 4", errors.Join(errUnanswered(nil), errors.Join(errFindings(), failure)), 3},
+		{"3 before 1", errors.Join(exit.FindingsError(), nil, failure), 3},
+		{"4 before 1", errors.Join(exit.FindingsError(), exit.UnansweredError(failure)), 4},
+		{"3 before 4", errors.Join(exit.UnansweredError(nil), errors.Join(exit.FindingsError(), failure)), 3},
 		{"joined nothing", errors.Join(nil, nil), 0},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := exitCodeOf(tt.err); got != tt.want {
+			if got := exit.CodeOf(tt.err); got != tt.want {
 				t.Errorf("exit code %d, want %d", got, tt.want)
 			}
 		})
@@ -42,9 +43,9 @@ func TestExitCode(t *testing.T) {
 
 func TestPrintError(t *testing.T) {
 	var b strings.Builder
-	printError(&b, errors.Join(
-		errFindings(), errUnanswered(nil), context.Canceled,
-		hint.With(errors.New("a: b"), "c", "d"), usageError(hint.With(errors.New("e: f"), "g")), errUnanswered(errors.New("h: i")),
+	exit.PrintError(&b, errors.Join(
+		exit.FindingsError(), exit.UnansweredError(nil), context.Canceled,
+		hint.With(errors.New("a: b"), "c", "d"), exit.UsageError(hint.With(errors.New("e: f"), "g")), exit.UnansweredError(errors.New("h: i")),
 	))
 	want := "edsctl: a: b\nhint: c\nhint: d\nedsctl: e: f\nhint: g\nedsctl: h: i\n"
 	if diff := cmp.Diff(want, b.String()); diff != "" {

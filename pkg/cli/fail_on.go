@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
@@ -14,7 +15,7 @@ const failNever = "never"
 // failOn is validationFailure for a command that prints its findings on standard error.
 func failOn(v *validateview.Validation, threshold string) error {
 	if validationFailure(v, threshold) != "" {
-		return errFindings()
+		return exit.FindingsError()
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -86,9 +87,9 @@ func runFetch(cmd *cobra.Command, env *process, o *fetchOptions, args []string) 
 	switch {
 	case o.output == "yaml" || o.output == "json":
 	case o.withListeners:
-		return usagef("--with-listeners needs --output yaml or json")
+		return exit.Usagef("--with-listeners needs --output yaml or json")
 	case o.withClusters:
-		return usagef("--with-clusters needs --output yaml or json")
+		return exit.Usagef("--with-clusters needs --output yaml or json")
 	}
 	say := newRemarks(env, cmd, o.verbose)
 	via := connector{xdsFlags: &o.xdsFlags, waitsForServer: o.retry}
@@ -184,7 +185,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *process, say *r
 			}
 			say.note(m.Problem().Message)
 			if o.failOn != failNever && !check.Off {
-				missing = errFindings()
+				missing = exit.FindingsError()
 			}
 		}
 	}
@@ -291,7 +292,7 @@ func distinctNames(names []string) ([]string, error) {
 	seen := make(map[string]bool, len(names))
 	for _, name := range names {
 		if name == "" {
-			return nil, usageError(hint.With(errors.New("a name is empty"), "omit it to request all assignments"))
+			return nil, exit.UsageError(hint.With(errors.New("a name is empty"), "omit it to request all assignments"))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {

@@ -14,6 +14,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func TestAddressOfTheBootstrapsServer(t *testing.T) {
@@ -50,8 +52,8 @@ dynamic_resources:
   lds_config: {ads: {}}
   ads_config: {api_type: GRPC, grpc_services: [{google_grpc: {target_uri: "unix:container.sock", stat_prefix: xds`+credentials+`}`+source+`}]}`)
 	}
-	expectRun(t, exitFailure, "asks for TLS", "validate", address, bootstrap("", ", channel_credentials: {ssl_credentials: {}}"))
-	expectRun(t, exitFailure, "no header or token", "validate", address, bootstrap(", initial_metadata: [{key: x-api-key, value: s3cret}]", ""))
+	expectRun(t, exit.Failure, "asks for TLS", "validate", address, bootstrap("", ", channel_credentials: {ssl_credentials: {}}"))
+	expectRun(t, exit.Failure, "no header or token", "validate", address, bootstrap(", initial_metadata: [{key: x-api-key, value: s3cret}]", ""))
 	if seen.count("Discovery") > 0 {
 		t.Errorf("the server received %q", seen.lines)
 	}
@@ -64,7 +66,7 @@ func TestNodeHintIsACommand(t *testing.T) {
 	address, stop := serveStream(t, func(grpc.ServerStream) error { return status.Error(codes.Unknown, "KeyError: 'edsctl'") })
 	defer stop()
 	want := "edsctl fetch xds://" + regexp.QuoteMeta(address) + " --plaintext --bootstrap FILE"
-	expectRun(t, exitFailure, want, "fetch", address)
+	expectRun(t, exit.Failure, want, "fetch", address)
 }
 
 // restBootstrap returns the flag for a bootstrap that polls for all four types. timeout is a request_timeout.

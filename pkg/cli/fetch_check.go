@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
@@ -46,7 +47,7 @@ func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Sever
 	v := &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients}
 	failed := failOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != failNever {
-		failed = withCode(exitFindings, fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error())))
+		failed = exit.WithCode(exit.Findings, fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error())))
 	}
 	if threshold, err := diag.ParseSeverity(c.failOn); err == nil {
 		least = min(least, threshold)

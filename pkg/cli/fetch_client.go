@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -57,9 +58,9 @@ func (c *clientFlags) locate(ctx context.Context, env *process, say *remarks, vi
 	case at == nil:
 		return &locatedSource{server: given.server}, nil
 	case record != "":
-		return nil, usagef("--record saves what a management server sends: it cannot be combined with %s", at.label)
+		return nil, exit.Usagef("--record saves what a management server sends: it cannot be combined with %s", at.label)
 	case given.server.address != "" || given.server.bootstrap.name != "":
-		return nil, usagef("%s cannot be combined with --server or --bootstrap", at.label)
+		return nil, exit.Usagef("%s cannot be combined with --server or --bootstrap", at.label)
 	}
 
 	s := via.resolver(env).ResolveFlag(ctx, at.label, at.scheme, at.address, given.names)
@@ -120,7 +121,7 @@ func clientVerdict(s *source.Snapshot) string {
 // rejectionError makes a NACK by the client count like a finding.
 func (o *fetchOptions) rejectionError(s *source.Snapshot) error {
 	if len(s.Rejections) > 0 && o.failOn != failNever {
-		return withCode(exitFindings, errors.New("fetch: the client has rejected an update"))
+		return exit.WithCode(exit.Findings, errors.New("fetch: the client has rejected an update"))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -64,9 +65,9 @@ func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []stri
 		case !isSource, ref.IsHTTP() && ref.Scheme == source.Admin && hasSourceFlag:
 			names = append(names, arg) // a cluster may be named like a web address
 		case url != nil:
-			return nil, nil, usageError(hint.With(errors.New("only one source can be given"), "use 'edsctl status' to compare several proxies"))
+			return nil, nil, exit.UsageError(hint.With(errors.New("only one source can be given"), "use 'edsctl status' to compare several proxies"))
 		case addressFlag != "" && !usesServerFlag:
-			return nil, nil, usagef("%s cannot be combined with --%s", source.RedactURL(arg), addressFlag)
+			return nil, nil, exit.Usagef("%s cannot be combined with --%s", source.RedactURL(arg), addressFlag)
 		default:
 			url = &ref
 			names = append(names, ref.Names...)
@@ -130,7 +131,7 @@ func serverForURL(f *xdsFlags, url source.Ref) (xdsServer, error) {
 	case url.Scheme == source.XDS:
 		return f.serverOf(string(source.XDS), probedRef{Ref: url})
 	case url.Address == "":
-		return xdsServer{}, usagef("%s must be followed by HOST:PORT or unix:PATH", url.Scheme)
+		return xdsServer{}, exit.Usagef("%s must be followed by HOST:PORT or unix:PATH", url.Scheme)
 	case isOnCommandLine(f.flags.Lookup("bootstrap")):
 		return xdsServer{bootstrap: f.givenServer().bootstrap}, nil
 	}
@@ -163,9 +164,9 @@ func (c *clientFlags) address(url *source.Ref) (*clientAddress, error) {
 	case given.value == "":
 		return nil, nil
 	case c.admin.value != "" && c.csds.value != "":
-		return nil, usagef("--admin and --csds cannot be combined")
+		return nil, exit.Usagef("--admin and --csds cannot be combined")
 	case given.count > 1:
-		return nil, usageError(hint.With(fmt.Errorf("%s can be given only once", at.label), "use 'edsctl status' to compare several proxies"))
+		return nil, exit.UsageError(hint.With(fmt.Errorf("%s can be given only once", at.label), "use 'edsctl status' to compare several proxies"))
 	}
 	return at, nil
 }

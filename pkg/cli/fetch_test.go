@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -76,7 +77,7 @@ func TestFetchRefusedAsWhole(t *testing.T) {
 		"does not match the message-wide type URL type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment in DiscoveryResponse\n"
 	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--record", recording}
 	stdout, stderr, code := runMain(t, args...)
-	if code != exitFindings || !strings.HasSuffix(stderr, want) || !strings.Contains(stdout, "cluster_name: a") {
+	if code != exit.Findings || !strings.HasSuffix(stderr, want) || !strings.Contains(stdout, "cluster_name: a") {
 		t.Errorf("exit code %d, %s\nwant the error %s", code, stderr, want)
 	}
 	if _, stderr, code := runMain(t, append(args, "--fail-on", "never")...); code != 0 || strings.Contains(stderr, "edsctl: ") {
@@ -94,7 +95,7 @@ func TestFetchTooLargeForGRPC(t *testing.T) {
 	defer stop()
 	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--output", "table"}
 	want := "grpc rejects the whole response: rpc error: code = ResourceExhausted desc = grpc: received message larger than max ("
-	if _, stderr, code := runMain(t, append(args, "--client", "grpc")...); code != exitFindings || !strings.Contains(stderr, want) || !strings.HasSuffix(stderr, "vs. 4194304)\n") {
+	if _, stderr, code := runMain(t, append(args, "--client", "grpc")...); code != exit.Findings || !strings.Contains(stderr, want) || !strings.HasSuffix(stderr, "vs. 4194304)\n") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 	if _, stderr, code := runMain(t, args...); code != 0 {

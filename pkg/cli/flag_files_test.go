@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -63,8 +64,8 @@ func TestFlagFiles(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(strings.Join(tt.args, " "), func(t *testing.T) {
 			t.Parallel()
-			if _, stderr, code := runMain(t, tt.args...); code != exitFailure || !strings.Contains(stderr, tt.want) {
-				t.Errorf("exit code %d, want %d, and %q:\n%s", code, exitFailure, tt.want, stderr)
+			if _, stderr, code := runMain(t, tt.args...); code != exit.Failure || !strings.Contains(stderr, tt.want) {
+				t.Errorf("exit code %d, want %d, and %q:\n%s", code, exit.Failure, tt.want, stderr)
 			}
 		})
 	}
@@ -76,8 +77,8 @@ func TestFlagFiles(t *testing.T) {
 // This test is not parallel: under the race detector, reading 256 MB stalls every other test for seconds.
 func TestReplayOfEndlessFile(t *testing.T) {
 	const want = "edsctl: /dev/zero: more than 268435456 bytes"
-	if _, stderr, code := runMain(t, "replay", "/dev/zero"); code != exitFailure || !strings.Contains(stderr, want) {
-		t.Errorf("exit code %d, want %d, and %q:\n%s", code, exitFailure, want, stderr)
+	if _, stderr, code := runMain(t, "replay", "/dev/zero"); code != exit.Failure || !strings.Contains(stderr, want) {
+		t.Errorf("exit code %d, want %d, and %q:\n%s", code, exit.Failure, want, stderr)
 	}
 }
 

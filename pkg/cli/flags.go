@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // noEnvAnnotation marks flags that have no EDSCTL_ variable and cannot stand in a configuration file.
@@ -200,7 +201,7 @@ func flagValueError(name, value string, why error) error {
 	if errors.Is(why, errHeaderForm) { // it may be a secret
 		err = fmt.Errorf("%s: %w", name, why)
 	}
-	return usageError(err)
+	return exit.UsageError(err)
 }
 
 // errHeaderForm is about a value that is not printed.

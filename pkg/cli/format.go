@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -55,7 +56,7 @@ several files and directories.`,
 
 func runFormat(cmd *cobra.Command, env *process, o *formatOptions, args []string) error {
 	if o.rewrites() && (o.check || o.showsDiff()) {
-		return usagef("--write: cannot be combined with --check or --diff")
+		return exit.Usagef("--write: cannot be combined with --check or --diff")
 	}
 	ctx := cmd.Context()
 	ws, err := o.openWorkspace(cmd, env)
@@ -65,7 +66,7 @@ func runFormat(cmd *cobra.Command, env *process, o *formatOptions, args []string
 	files, err := ws.Find(ctx, args)
 	errs := []error{err}
 	if len(files) > 1 && !o.rewrites() && !o.check && !o.showsDiff() {
-		return usagef("format: cannot print more than one file; use --write, --check or --diff")
+		return exit.Usagef("format: cannot print more than one file; use --write, --check or --diff")
 	}
 	found, changed := false, false
 	for _, file := range files {
@@ -80,7 +81,7 @@ func runFormat(cmd *cobra.Command, env *process, o *formatOptions, args []string
 		errs = append(errs, err)
 	}
 	if changed && o.check {
-		errs = append(errs, errFindings())
+		errs = append(errs, exit.FindingsError())
 	}
 	if err := errors.Join(errs...); err != nil || found {
 		return err

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // newHelpCmd is Cobra's help command with usage errors for what does not exist.
@@ -32,7 +33,7 @@ func newHelpCmd() *cobra.Command {
 			for _, arg := range args {
 				next := findSub(at, arg)
 				if next == nil {
-					return usageError(hint.With(fmt.Errorf("help: no command or topic %q", strings.Join(args, " ")),
+					return exit.UsageError(hint.With(fmt.Errorf("help: no command or topic %q", strings.Join(args, " ")),
 						append(didYouMean(arg, subNames(at), "edsctl help "), "run 'edsctl help' for the list")...))
 				}
 				at = next
@@ -72,8 +73,8 @@ func helpTopics(root *cobra.Command) []*cobra.Command {
 
 func exitCodesHelp() string {
 	var b strings.Builder
-	for _, c := range exitCodes() {
-		fmt.Fprintf(&b, "%4d  %s\n", c.code, c.meaning)
+	for _, c := range exit.Codes() {
+		fmt.Fprintf(&b, "%4d  %s\n", c.Code, c.Meaning)
 	}
 	b.WriteString("\nIf several apply, 3 takes precedence over 4, and 4 over 1.")
 	return b.String()

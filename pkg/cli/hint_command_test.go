@@ -11,6 +11,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
@@ -75,7 +77,7 @@ func TestFetchAndWatchExplainRefusals(t *testing.T) {
 func TestHintForBrokenFileKeepsItsVariables(t *testing.T) {
 	t.Parallel()
 	file := saveIn(t, t.TempDir(), "eds.yaml", "cluster_name: ${NAME}\nendpoints: [\n")
-	expectRun(t, exitFailure, `edsctl validate \S+ --var NAME=web'`, "simulate", file, "--var", "NAME=web", "--explain")
+	expectRun(t, exit.Failure, `edsctl validate \S+ --var NAME=web'`, "simulate", file, "--var", "NAME=web", "--explain")
 }
 
 func TestFetchWarnsOfAShapeThatTheBootstrapCannotLoad(t *testing.T) {
@@ -95,7 +97,7 @@ func TestFetchWarnsOfAShapeThatTheBootstrapCannotLoad(t *testing.T) {
 	if !found {
 		t.Fatalf("no command in: %s", stderr)
 	}
-	expectRun(t, exitFindings, "file-eds-wrong-shape", "validate", bootstrap)
-	expectRun(t, exitOK, "", strings.Fields(command)...)
-	expectRun(t, exitOK, "", "validate", bootstrap)
+	expectRun(t, exit.Findings, "file-eds-wrong-shape", "validate", bootstrap)
+	expectRun(t, exit.OK, "", strings.Fields(command)...)
+	expectRun(t, exit.OK, "", "validate", bootstrap)
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // withRunHints gives the errors of a command those hints that depend on its flags.
 func withRunHints(cmd *cobra.Command, args []string, err error) error {
 	var errs []error
-	for _, leaf := range leaves(err) {
+	for _, leaf := range exit.Leaves(err) {
 		errs = append(errs, hint.With(leaf, runHints(cmd, args, leaf)...))
 	}
 	return errors.Join(errs...)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -37,7 +38,7 @@ func checkInterrupted(t *testing.T, write func(context.Context, *process, *edite
 
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if code := exitCodeOf(write(ctx, env, opened)); code != exitInterrupted {
+	if code := exit.CodeOf(write(ctx, env, opened)); code != exit.Interrupted {
 		t.Errorf("exit code %d", code)
 	}
 	if data, err := os.ReadFile(path); err != nil || string(data) != text {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -101,7 +102,7 @@ func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []worksp
 				"if it is the admin interface of an Envoy, write " + shellQuoted(string(source.Admin)+arg),
 			}
 		}
-		return usageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name), hints...))
+		return exit.UsageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name), hints...))
 	}
 	return nil
 }

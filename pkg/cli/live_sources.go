@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -127,7 +128,7 @@ func (set *inputSet) noteUnusedFlags() {
 	}
 
 	const why = "has no effect without an xds://, admin://, csds:// or k8s:// source"
-	for _, err := range leaves(refuseFlags(set.cmd.Flags(), why, names...)) {
+	for _, err := range exit.Leaves(refuseFlags(set.cmd.Flags(), why, names...)) {
 		fmt.Fprintf(set.env.Stderr, "note: %s\n", err)
 	}
 }
@@ -267,7 +268,7 @@ func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef
 	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
 		err = hint.With(err, append([]string{"likely cause: " + in.fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
 	}
-	if err != nil && (exitCodeOf(err) != exitUnanswered || in.fetched.IsEmpty()) {
+	if err != nil && (exit.CodeOf(err) != exit.Unanswered || in.fetched.IsEmpty()) {
 		return err
 	}
 

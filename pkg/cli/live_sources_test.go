@@ -14,6 +14,8 @@ import (
 	statusv3 "github.com/envoyproxy/go-control-plane/envoy/service/status/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 const (
@@ -79,7 +81,7 @@ func TestLiveSourcesPrintNoSecrets(t *testing.T) {
 	}
 	for _, args := range commands {
 		stdout, stderr, code := runMain(t, append(args, "--plaintext", "--transport=rest")...)
-		if code > exitFindings || stdout == "" || strings.Contains(stdout+stderr, "CANARY") {
+		if code > exit.Findings || stdout == "" || strings.Contains(stdout+stderr, "CANARY") {
 			t.Errorf("%q: exit code %d:\n%s%s", args, code, stdout, stderr)
 		}
 	}
@@ -120,7 +122,7 @@ func TestLiveSourcesWithBadReplies(t *testing.T) {
 		addr := serveHandler(t, tt.reply)
 		for scheme, want := range map[string]string{"xds://": tt.want, "admin://": tt.want, "csds://": "HTTP/1|closed the connection"} {
 			_, stderr, code := runMain(t, "validate", scheme+addr, "--plaintext", "--transport=rest", "--max-msg-size=4096")
-			if code != exitFailure || !strings.Contains(stderr, addr) || !regexp.MustCompile(want).MatchString(stderr) || strings.Contains(stderr, "CANARY") {
+			if code != exit.Failure || !strings.Contains(stderr, addr) || !regexp.MustCompile(want).MatchString(stderr) || strings.Contains(stderr, "CANARY") {
 				t.Errorf("%s reply for %s: exit code %d, want %q in: %s", name, scheme, code, want, stderr)
 			}
 		}
@@ -135,7 +137,7 @@ func TestFetchFromEnvoyWithoutClusters(t *testing.T) {
 		"/config_dump": `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.ClustersConfigDump"}]}`,
 	}
 	addr := serveHandler(t, func(w http.ResponseWriter, r *http.Request) { _, _ = fmt.Fprint(w, pages[r.URL.Path]) })
-	if stdout, stderr, code := runMain(t, "fetch", "admin://"+addr); code != exitOK || stdout != "" {
+	if stdout, stderr, code := runMain(t, "fetch", "admin://"+addr); code != exit.OK || stdout != "" {
 		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // zonedHosts returns a locality for each zone, with the hosts 192.0.2.first and up.
@@ -44,7 +46,7 @@ func spellingSite(t *testing.T) *strings.Replacer {
 	served := shopResources(socketListener).plus(edsCluster("db", "192.0.2.11"))
 	server := served.atAddress(t, ordinaryADS)
 	dump := filepath.Join(t.TempDir(), "dump.json")
-	expectRun(t, exitOK, "", "fetch", server, "--with-clusters", "-o", dump)
+	expectRun(t, exit.OK, "", "fetch", server, "--with-clusters", "-o", dump)
 
 	zoneAware := "--local-cluster " + dir + "/web.yaml --runtime upstream.zone_routing.min_cluster_size=1"
 	return strings.NewReplacer("$DIR", dir, "$NEXT", next, "$SERVER", server, "$DUMP", dump, "$ZONE_AWARE", zoneAware)
@@ -99,9 +101,9 @@ func TestEachSpellingWorksInEveryCommand(t *testing.T) {
 			concept: "a live cluster", spellings: []string{"--name web"}, pattern: "web|in sync",
 			commands: []string{"watch $SERVER --max-updates 1 @", "status $DUMP --against xds://$SERVER @", "convert $DUMP --to-shape assignment @"},
 		},
-		{concept: "a name as a file", commands: takeCluster, spellings: []string{"--cluster web"}, code: exitFailure, pattern: "--name web"},
+		{concept: "a name as a file", commands: takeCluster, spellings: []string{"--cluster web"}, code: exit.Failure, pattern: "--name web"},
 		{
-			concept: "a flag that is missing", spellings: []string{"--cluster web", "--cluster=web"}, code: exitUsage, pattern: "--name web",
+			concept: "a flag that is missing", spellings: []string{"--cluster web", "--cluster=web"}, code: exit.Usage, pattern: "--name web",
 			commands: []string{"fetch $SERVER @", "watch $SERVER @", "status $DUMP @"},
 		},
 		{
@@ -110,10 +112,10 @@ func TestEachSpellingWorksInEveryCommand(t *testing.T) {
 		},
 		{concept: "hosts of two clusters", commands: []string{"simulate $DIR -o csv --fail @"}, spellings: []string{"zone=a,zone=d"}, sameAs: "zone=a --fail zone=d"},
 		{concept: "hosts of two files", commands: []string{"edit $DIR --dry-run drain @"}, spellings: []string{"zone=a,zone=d"}, sameAs: "zone=a zone=d"},
-		{concept: "a mistyped member", commands: selectorCommands(), spellings: []string{"192.0.2.1,192.0.2.99"}, code: exitUsage, pattern: `selector "192.0.2.99"`},
+		{concept: "a mistyped member", commands: selectorCommands(), spellings: []string{"192.0.2.1,192.0.2.99"}, code: exit.Usage, pattern: `selector "192.0.2.99"`},
 		{concept: "an absent member", commands: []string{"why $DIR --endpoint @"}, spellings: []string{"192.0.2.1,192.0.2.99"}, pattern: "endpoint-absent"},
 		{
-			concept: "a bare zone", spellings: []string{"a"}, code: exitUsage, pattern: "zone=a",
+			concept: "a bare zone", spellings: []string{"a"}, code: exit.Usage, pattern: "zone=a",
 			commands: []string{"simulate $DIR --fail @", "simulate $DIR --sweep @", "edit $DIR --dry-run drain @"},
 		},
 		{
@@ -125,7 +127,7 @@ func TestEachSpellingWorksInEveryCommand(t *testing.T) {
 			},
 		},
 		{
-			concept: "a zone as a flag", spellings: []string{"--zone a"}, code: exitUsage, pattern: "zone=",
+			concept: "a zone as a flag", spellings: []string{"--zone a"}, code: exit.Usage, pattern: "zone=",
 			commands: []string{"edit $DIR add 192.0.2.9 @", "create web --endpoint 192.0.2.1:80 @"},
 		},
 		{

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
@@ -25,9 +26,9 @@ type runOutcome struct {
 
 // addGaps records the inputs that were not read or answered. err may be nil or joined.
 func (r *runOutcome) addGaps(err error) {
-	for _, leaf := range leaves(err) {
+	for _, leaf := range exit.Leaves(err) {
 		kind := outcome.Unread
-		if exitCodeOf(leaf) == exitUnanswered {
+		if exit.CodeOf(leaf) == exit.Unanswered {
 			kind = outcome.Unanswered
 		}
 		r.addGap(kind, leaf)
@@ -41,7 +42,7 @@ func (r *runOutcome) addGap(kind outcome.Kind, err error) {
 	}
 
 	r.errs = append(r.errs, err)
-	if !isReported(err) {
+	if !exit.IsReported(err) {
 		r.Gaps = append(r.Gaps, gap)
 	}
 }
@@ -75,14 +76,14 @@ func (r *runOutcome) writeReports(ctx context.Context, env *process, targets []t
 func (r *runOutcome) exit(stopped error) error {
 	err := errors.Join(errors.Join(r.errs...), stopped)
 	if r.Failure != "" {
-		return errors.Join(err, errFindings())
+		return errors.Join(err, exit.FindingsError())
 	}
 	return err
 }
 
 // noteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
 func noteKeptReports(env *process, cmd *cobra.Command, code int) {
-	if cmd == nil || code != exitFailure && code != exitUnanswered {
+	if cmd == nil || code != exit.Failure && code != exit.Unanswered {
 		return
 	}
 	flag := cmd.Flags().Lookup("output")

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // outcomeInputs are files and servers with which a run can fail in each way.
@@ -70,24 +72,24 @@ func TestEveryFormatShowsAFailure(t *testing.T) {
 		code  int
 		cause string // a regular expression
 	}{
-		{"unread", []string{"validate", in.sound, in.missing}, exitFailure, "absent"},
-		{"unanswered", []string{"validate", in.partial}, exitUnanswered, "incomplete.*spare"},
-		{"error", []string{"validate", in.rejected}, exitFindings, "65535"},
-		{"unread", []string{"simulate", in.sound, in.missing}, exitFailure, "absent"},
-		{"unread sweep", []string{"simulate", "--sweep=all", in.sound, in.missing}, exitFailure, "absent"},
-		{"unanswered", []string{"simulate", in.partial}, exitUnanswered, "(incomplete|edsctl: ).*spare"},
-		{"refusal", []string{"simulate", in.rejected}, exitFindings, "reject"},
-		{"assertion", []string{"simulate", in.sound, "--assert=size(endpoints) == 4711"}, exitFindings, "== 4711"},
-		{"overload", []string{"simulate", in.sound, "--rps=10", "--capacity=5"}, exitFindings, "(over|exceeds|above)[a-z -]*capacity"},
-		{"losses", []string{"simulate", in.sound, "--unreachable=all", "--max-failed=7%"}, exitFindings, `max-failed|\b7% of`},
-		{"unanswered", []string{"diff", in.partial, in.partial}, exitUnanswered, "incomplete.*spare"},
-		{"unanswered gate", []string{"diff", "--gate=harm", in.partial, in.partial}, exitUnanswered, "incomplete.*spare"},
-		{"refusal", []string{"diff", in.sound, in.rejected}, exitFindings, "reject"},
-		{"listener", []string{"diff", in.listener, in.rejectedListener}, exitFindings, "Envoy rejects"},
-		{"limit", []string{"diff", "--max-shift=7%", in.moved, in.sound}, exitFindings, "--accept shift|\"shift\""},
-		{"unread", []string{"status", in.proxy, in.missing}, exitFailure, "absent"},
-		{"drift", []string{"status", in.proxy, "--against", in.server}, exitFindings, ` stale|"state": "stale"`},
-		{"unread", []string{"why", in.sound, in.missing}, exitFailure, "absent"},
+		{"unread", []string{"validate", in.sound, in.missing}, exit.Failure, "absent"},
+		{"unanswered", []string{"validate", in.partial}, exit.Unanswered, "incomplete.*spare"},
+		{"error", []string{"validate", in.rejected}, exit.Findings, "65535"},
+		{"unread", []string{"simulate", in.sound, in.missing}, exit.Failure, "absent"},
+		{"unread sweep", []string{"simulate", "--sweep=all", in.sound, in.missing}, exit.Failure, "absent"},
+		{"unanswered", []string{"simulate", in.partial}, exit.Unanswered, "(incomplete|edsctl: ).*spare"},
+		{"refusal", []string{"simulate", in.rejected}, exit.Findings, "reject"},
+		{"assertion", []string{"simulate", in.sound, "--assert=size(endpoints) == 4711"}, exit.Findings, "== 4711"},
+		{"overload", []string{"simulate", in.sound, "--rps=10", "--capacity=5"}, exit.Findings, "(over|exceeds|above)[a-z -]*capacity"},
+		{"losses", []string{"simulate", in.sound, "--unreachable=all", "--max-failed=7%"}, exit.Findings, `max-failed|\b7% of`},
+		{"unanswered", []string{"diff", in.partial, in.partial}, exit.Unanswered, "incomplete.*spare"},
+		{"unanswered gate", []string{"diff", "--gate=harm", in.partial, in.partial}, exit.Unanswered, "incomplete.*spare"},
+		{"refusal", []string{"diff", in.sound, in.rejected}, exit.Findings, "reject"},
+		{"listener", []string{"diff", in.listener, in.rejectedListener}, exit.Findings, "Envoy rejects"},
+		{"limit", []string{"diff", "--max-shift=7%", in.moved, in.sound}, exit.Findings, "--accept shift|\"shift\""},
+		{"unread", []string{"status", in.proxy, in.missing}, exit.Failure, "absent"},
+		{"drift", []string{"status", in.proxy, "--against", in.server}, exit.Findings, ` stale|"state": "stale"`},
+		{"unread", []string{"why", in.sound, in.missing}, exit.Failure, "absent"},
 	} {
 		for _, format := range outputFormatsOf(t, tt.args[0]) {
 			t.Run(tt.args[0]+"/"+tt.name+"/"+format, func(t *testing.T) {
@@ -154,7 +156,7 @@ func TestIncompleteValidationWritesNewReports(t *testing.T) {
 			fresh := filepath.Join(t.TempDir(), "report")
 			old := saveIn(t, t.TempDir(), "report", "earlier")
 			args := append([]string{"validate", "-o", format + "=" + fresh, "-o", format + "=" + old}, inputs...)
-			expectRun(t, exitFailure, "note: "+regexp.QuoteMeta(old), args...)
+			expectRun(t, exit.Failure, "note: "+regexp.QuoteMeta(old), args...)
 
 			for file, want := range map[string]string{fresh: "absent", old: "earlier"} {
 				if report, err := os.ReadFile(file); err != nil || !strings.Contains(string(report), want) {
@@ -164,7 +166,7 @@ func TestIncompleteValidationWritesNewReports(t *testing.T) {
 		}
 	}
 
-	if report := expectRun(t, exitFailure, "absent", "validate", in.missing, "-o=json"); report != "" {
+	if report := expectRun(t, exit.Failure, "absent", "validate", in.missing, "-o=json"); report != "" {
 		t.Errorf("want no JSON without a result, got:\n%s", report)
 	}
 }
@@ -174,7 +176,7 @@ func TestRejectionIsAnnotatedAtItsCause(t *testing.T) {
 	dir := t.TempDir()
 	before := saveIn(t, dir, "before.yaml", bareAssignment("192.0.2.1:80"))
 	after := saveIn(t, dir, "after.yaml", bareAssignment("192.0.2.2:80", "web.example.com:80"))
-	expectRun(t, exitFindings, `::error file=\S*after.yaml,line=5,`, "diff", before, after, "-o=github")
+	expectRun(t, exit.Findings, `::error file=\S*after.yaml,line=5,`, "diff", before, after, "-o=github")
 }
 
 func TestUnknownVerdictFailsThroughItsCause(t *testing.T) {
@@ -189,8 +191,8 @@ func TestUnknownVerdictFailsThroughItsCause(t *testing.T) {
 	clusters := saveIn(t, dir, "cds.yaml", "resources:\n"+cluster+"api}\n"+cluster+"web}\n")
 
 	args := []string{"validate", response, "--source=sotw", "--cluster", clusters, "--name=api", "-o=json"}
-	expectRun(t, exitFindings, `"verdict": "unknown"`, args...)
-	expectRun(t, exitOK, `"verdict": "unknown"`, append(args, "--rule=endpoint-not-ip=off")...)
+	expectRun(t, exit.Findings, `"verdict": "unknown"`, args...)
+	expectRun(t, exit.OK, `"verdict": "unknown"`, append(args, "--rule=endpoint-not-ip=off")...)
 }
 
 func TestJUnitHasUniqueTestsWithOneFailure(t *testing.T) {
@@ -203,7 +205,7 @@ func TestJUnitHasUniqueTestsWithOneFailure(t *testing.T) {
 			Failures []string `xml:"failure"`
 		} `xml:"testsuite>testcase"`
 	}
-	if err := xml.Unmarshal([]byte(expectRun(t, exitFindings, "", "validate", file, "-o=junit")), &report); err != nil {
+	if err := xml.Unmarshal([]byte(expectRun(t, exit.Findings, "", "validate", file, "-o=junit")), &report); err != nil {
 		t.Fatal(err)
 	}
 
@@ -239,8 +241,8 @@ func TestGitLabFingerprintFollowsItsHost(t *testing.T) {
 func TestSimulateExplainsOnStandardError(t *testing.T) {
 	t.Parallel()
 	file := saveIn(t, t.TempDir(), "eds.yaml", bareAssignment("192.0.2.1:80"))
-	expectRun(t, exitOK, "note: .* 15% .*dropped", "simulate", file, "--set-drop=throttle=15%", "-o=csv")
-	expectRun(t, exitOK, "warning: --max-failed", "simulate", file, "--max-failed=")
+	expectRun(t, exit.OK, "note: .* 15% .*dropped", "simulate", file, "--set-drop=throttle=15%", "-o=csv")
+	expectRun(t, exit.OK, "warning: --max-failed", "simulate", file, "--max-failed=")
 }
 
 // cancelAtUpdate is the output of a watch, which it ends at the first update.
@@ -256,11 +258,11 @@ func (cancel cancelAtUpdate) Write(line []byte) (int, error) {
 func TestWatchThatEndsBeforeItsCondition(t *testing.T) {
 	t.Parallel()
 	watch := []string{"watch", shopResources(socketListener).asServer(t, ordinaryADS), "--until=size(endpoints) > 7", "-o=ndjson"}
-	expectRun(t, exitOK, "warning: .*--until", append(watch, "--max-updates=1")...)
-	expectRun(t, exitOK, "warning: .*--until", append(watch, "--for=1ms")...)
-	expectRun(t, exitUnanswered, `"event":"timeout"[^{]*$`, append(watch, "--timeout=1ms")...)
+	expectRun(t, exit.OK, "warning: .*--until", append(watch, "--max-updates=1")...)
+	expectRun(t, exit.OK, "warning: .*--until", append(watch, "--for=1ms")...)
+	expectRun(t, exit.Unanswered, `"event":"timeout"[^{]*$`, append(watch, "--timeout=1ms")...)
 
-	for cause, want := range map[error]int{ErrTerminated: exitInterrupted, context.Canceled: exitOK} {
+	for cause, want := range map[error]int{ErrTerminated: exit.Interrupted, context.Canceled: exit.OK} {
 		ctx, cancel := context.WithCancelCause(t.Context())
 		var stderr strings.Builder
 		env := Env{

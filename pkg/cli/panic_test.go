@@ -4,6 +4,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 type panickingWriter struct{}
@@ -30,8 +32,8 @@ func TestPanicIsReportedInOneLine(t *testing.T) {
 				Getenv:        func(name string) string { return map[string]string{debugVariable: c.debug}[name] },
 				UserConfigDir: func() (string, error) { return "", io.EOF },
 			}
-			if code := Main(t.Context(), env, []string{"validate", "-", "-o", "json", c.flag}); code != exitFailure {
-				t.Errorf("exit code %d, want %d", code, exitFailure)
+			if code := Main(t.Context(), env, []string{"validate", "-", "-o", "json", c.flag}); code != exit.Failure {
+				t.Errorf("exit code %d, want %d", code, exit.Failure)
 			}
 			got := stderr.String()
 			if !strings.Contains(got, "edsctl: internal error: broken; this is a bug") {

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -171,7 +172,7 @@ func canOverride(flags *pflag.FlagSet, name string) bool {
 func (p *profile) documentedFiles(cmd *cobra.Command, env *process) (func(file string) bool, error) {
 	project, err := env.projectConfig()
 	if err != nil {
-		return nil, usageError(err)
+		return nil, exit.UsageError(err)
 	}
 
 	base := profile{asDocumented: p.asDocumented, rules: map[string]diag.Severity{}}

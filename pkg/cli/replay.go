@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -59,13 +60,13 @@ version of each assignment instead, or the version at the time of --at.`,
 
 func runReplay(cmd *cobra.Command, env *process, o *replayOptions, path string) error {
 	if o.withClusters && o.output != "yaml" && o.output != "json" {
-		return usagef("--with-clusters needs --output yaml or json")
+		return exit.Usagef("--with-clusters needs --output yaml or json")
 	}
 	var until time.Time
 	if o.at != "" {
 		var err error
 		if until, err = time.Parse(time.RFC3339, o.at); err != nil {
-			return usagef("--at: value %q: must be a time like 2026-03-01T10:00:00Z", o.at)
+			return exit.Usagef("--at: value %q: must be a time like 2026-03-01T10:00:00Z", o.at)
 		}
 	}
 	in, closeFile, err := openInput(cmd.Context(), env, path)

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -18,7 +19,7 @@ func recordingOf(t *testing.T) (file, addr string) {
 	file = filepath.Join(t.TempDir(), "x.rec")
 	addr, stop := serveStream(t, play([]step{{`^eds`, sotw(xds.AssignmentURL(xds.V3), "1", "1", withEndpoints("a", 1, 1), withHost("bad", "host.example"))}}))
 	defer stop()
-	if _, stderr, code := runMain(t, "fetch", "a", "bad", "--server", addr, "--plaintext", "--service", "eds", "--record", file); code != exitFindings {
+	if _, stderr, code := runMain(t, "fetch", "a", "bad", "--server", addr, "--plaintext", "--service", "eds", "--record", file); code != exit.Findings {
 		t.Fatalf("fetch ends with %d: %s", code, stderr)
 	}
 	return file, addr
@@ -32,12 +33,12 @@ func TestReplayNames(t *testing.T) {
 		code int
 		want string // part of standard error
 	}{
-		{nil, exitFindings, addr + `: error: "host.example" is not a valid IP address`},
-		{[]string{"--name", "bad"}, exitFindings, `in "bad" endpoints[0]`},
+		{nil, exit.Findings, addr + `: error: "host.example" is not a valid IP address`},
+		{[]string{"--name", "bad"}, exit.Findings, `in "bad" endpoints[0]`},
 		{[]string{"--name", "a"}, 0, "Checked 1 assignment: no problems found."},
-		{[]string{"--name", "bat"}, exitFailure, "edsctl: replay: \"bat\" is not in the recording\nhint: did you mean 'bad'?\n"},
-		{[]string{"--name", "a", "--name", "nothing"}, exitFailure, "edsctl: replay: \"nothing\" is not in the recording\nhint: recorded names: \"a\", \"bad\"\n"},
-		{[]string{"--at", "2020-01-01T00:00:00Z"}, exitFailure, "edsctl: replay: no assignment had arrived by 2020-01-01T00:00:00Z: the recording begins at "},
+		{[]string{"--name", "bat"}, exit.Failure, "edsctl: replay: \"bat\" is not in the recording\nhint: did you mean 'bad'?\n"},
+		{[]string{"--name", "a", "--name", "nothing"}, exit.Failure, "edsctl: replay: \"nothing\" is not in the recording\nhint: recorded names: \"a\", \"bad\"\n"},
+		{[]string{"--at", "2020-01-01T00:00:00Z"}, exit.Failure, "edsctl: replay: no assignment had arrived by 2020-01-01T00:00:00Z: the recording begins at "},
 	}
 	for _, tt := range tests {
 		for _, format := range append(eventview.WatchFormats(), "yaml") {
@@ -77,8 +78,8 @@ func TestFullStandardOutput(t *testing.T) {
 				UserConfigDir: func() (string, error) { return "", errors.New("none") },
 			}
 			code := Main(context.WithoutCancel(t.Context()), env, append(tt.args, "-o", format))
-			if code != exitFailure || !strings.Contains(stderr.String(), "no space left on device") {
-				t.Errorf("%s -o %s: exit code %d, want %d: %s", tt.args[0], format, code, exitFailure, stderr.String())
+			if code != exit.Failure || !strings.Contains(stderr.String(), "no space left on device") {
+				t.Errorf("%s -o %s: exit code %d, want %d: %s", tt.args[0], format, code, exit.Failure, stderr.String())
 			}
 		}
 	}
@@ -87,7 +88,7 @@ func TestFullStandardOutput(t *testing.T) {
 // TestWatchHasNoThreshold: no finding changes the exit code of a watch.
 func TestWatchHasNoThreshold(t *testing.T) {
 	t.Parallel()
-	if _, stderr, code := runMain(t, "watch", "a", "--server", "127.0.0.1:1", "--fail-on", "info"); code != exitUsage || !strings.Contains(stderr, "--fail-on: unknown flag") {
+	if _, stderr, code := runMain(t, "watch", "a", "--server", "127.0.0.1:1", "--fail-on", "info"); code != exit.Usage || !strings.Contains(stderr, "--fail-on: unknown flag") {
 		t.Errorf("exit code %d: %s", code, stderr)
 	}
 	if stdout, _, _ := runMain(t, "__complete", "watch", "--fail"); strings.Contains(stdout, "--fail-on") {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // Main runs one command line and returns the exit code.
@@ -47,8 +48,8 @@ func run(ctx context.Context, env *process, args []string) int {
 		err = context.Canceled // whatever a command made of it
 	}
 	env.warnOfUnreadStdin()
-	printError(env.Stderr, err)
-	code := exitCodeOf(err)
+	exit.PrintError(env.Stderr, err)
+	code := exit.CodeOf(err)
 	noteKeptReports(env, cmd, code)
 	return code
 }
@@ -170,7 +171,7 @@ func unknownCommand(root *cobra.Command, args []string) error {
 			names = append(names, cmd.Name())
 		}
 	}
-	return usageError(hint.With(fmt.Errorf("%s: unknown command", args[0]), append(suggestCommand(args[0], names),
+	return exit.UsageError(hint.With(fmt.Errorf("%s: unknown command", args[0]), append(suggestCommand(args[0], names),
 		"run 'edsctl help' for the list of commands")...))
 }
 
@@ -191,19 +192,19 @@ func flagError(cmd *cobra.Command, err error) error {
 	case !cmd.HasParent() && cmd.Flags().NArg() > 0: // the flag is unknown because the command is
 		return unknownCommand(cmd, cmd.Flags().Args())
 	case errors.As(err, &missing) && slices.Contains([]string{"f", "file", "filename"}, missing.GetSpecifiedName()):
-		return usageError(hint.With(err, "give files as arguments: "+cmd.UseLine(), "to choose an output format, use --format"))
+		return exit.UsageError(hint.With(err, "give files as arguments: "+cmd.UseLine(), "to choose an output format, use --format"))
 	case errors.As(err, &missing):
 		name := missing.GetSpecifiedName()
 		if len(name) == 1 && missing.GetSpecifiedShortnames() != "" {
-			return usageError(hint.With(fmt.Errorf("-%s: unknown flag", name), append(fileHint("-"+missing.GetSpecifiedShortnames()), seeHelp(cmd))...))
+			return exit.UsageError(hint.With(fmt.Errorf("-%s: unknown flag", name), append(fileHint("-"+missing.GetSpecifiedShortnames()), seeHelp(cmd))...))
 		}
-		return usageError(hint.With(unknownFlagError(name), append(suggestFlag(cmd, name), seeHelp(cmd))...))
+		return exit.UsageError(hint.With(unknownFlagError(name), append(suggestFlag(cmd, name), seeHelp(cmd))...))
 	case errors.As(err, &empty):
-		return usageError(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name))
+		return exit.UsageError(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name))
 	case errors.As(err, &invalid):
 		return flagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
 	}
-	return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
+	return exit.UsageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
 }
 
 func seeHelp(cmd *cobra.Command) string {

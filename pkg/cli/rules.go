@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -39,7 +40,7 @@ func runRules(cmd *cobra.Command, env *process, outputs []target, ids []string) 
 		for _, id := range ids {
 			rule, err := lookupRule(id)
 			if err != nil {
-				return usageError(fmt.Errorf("rules: %w", err))
+				return exit.UsageError(fmt.Errorf("rules: %w", err))
 			}
 			rules = append(rules, *rule)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/jsonschema"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func newSchemaCmd(env *process) *cobra.Command {
@@ -49,7 +50,7 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 			}
 			data, err := jsonschema.Generate(o)
 			if err != nil {
-				return usageError(fmt.Errorf("schema: %w", err))
+				return exit.UsageError(fmt.Errorf("schema: %w", err))
 			}
 			unlock, err := out.begin(cmd, env)
 			if err != nil {

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/internal/testsample"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // plantedSecret is an old and a new value, and a pattern for any part of either.
@@ -249,7 +250,7 @@ func TestSecretPlaces(t *testing.T) {
 			for j, args := range runs {
 				for _, format := range testsample.OfNames(formats[args[0]], 1, uint64(i*len(runs)+j)) {
 					stdout, stderr, code := runMain(t, append(args, strings.Fields(format)...)...)
-					if code == exitUsage {
+					if code == exit.Usage {
 						t.Errorf("%s %s is a usage error, so nothing was checked: %s", args, format, stderr)
 					}
 					output := stdout + stderr

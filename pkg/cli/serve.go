@@ -18,6 +18,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -177,12 +178,12 @@ func addressOf(lis net.Listener) string {
 func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 	if o.cert == "" && o.key == "" {
 		if o.clientCA != "" {
-			return nil, usagef("--client-ca needs --cert and --key")
+			return nil, exit.Usagef("--client-ca needs --cert and --key")
 		}
 		return nil, nil
 	}
 	if o.cert == "" || o.key == "" {
-		return nil, usagef("--cert and --key must be used together")
+		return nil, exit.Usagef("--cert and --key must be used together")
 	}
 	files := newFlagFiles(maxCredentials)
 	cert, err := files.read(ctx, o.cert)

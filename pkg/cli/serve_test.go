@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // TestServeNothing ends at the start where no assignment is found, or none can be served and no change is waited for.
@@ -32,8 +34,8 @@ func TestServeNothing(t *testing.T) {
 	}
 	for _, tt := range tests {
 		args := append([]string{"serve", "--listen", "127.0.0.1:0"}, tt.args...)
-		if stdout, stderr, code := runMain(t, args...); code != exitFailure || stdout != "" || !strings.Contains(stderr, tt.want) {
-			t.Errorf("%q: exit code %d, want %d and %q:\n%s%s", tt.args, code, exitFailure, tt.want, stdout, stderr)
+		if stdout, stderr, code := runMain(t, args...); code != exit.Failure || stdout != "" || !strings.Contains(stderr, tt.want) {
+			t.Errorf("%q: exit code %d, want %d and %q:\n%s%s", tt.args, code, exit.Failure, tt.want, stdout, stderr)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
@@ -54,11 +55,11 @@ func plain() map[string]string { return map[string]string{plainAnnotation: "true
 func fillFlags(cmd *cobra.Command, env *process) error {
 	project, err := env.projectConfig()
 	if err != nil {
-		return usageError(err)
+		return exit.UsageError(err)
 	}
 	user, err := env.userConfig()
 	if err != nil {
-		return usageError(err)
+		return exit.UsageError(err)
 	}
 	var errs []error
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -82,10 +83,10 @@ func fillFlag(ctx context.Context, f *pflag.Flag, env *process, project, user *c
 	}{{fromProject, project}, {fromUser, user}} {
 		if setting, ok := file.config.Flag(f.Name); ok {
 			if file.origin == fromProject && !hasProject(f) {
-				return usageError(fmt.Errorf("%s: connection flags cannot be set in a project file; use the command line, an environment variable or the user configuration", setting.Where))
+				return exit.UsageError(fmt.Errorf("%s: connection flags cannot be set in a project file; use the command line, an environment variable or the user configuration", setting.Where))
 			}
 			if file.origin == fromProject && namesFile(f.Name, setting.Values) {
-				return usageError(fmt.Errorf("%s: output files cannot be set in a project file; use the command line", setting.Where))
+				return exit.UsageError(fmt.Errorf("%s: output files cannot be set in a project file; use the command line", setting.Where))
 			}
 			if file.origin == fromProject {
 				var err error
@@ -132,7 +133,7 @@ func refuseFlags(flags *pflag.FlagSet, why string, names ...string) error {
 	var errs []error
 	for _, name := range names {
 		if isOnCommandLine(flags.Lookup(name)) {
-			errs = append(errs, usagef("--%s: %s", name, why))
+			errs = append(errs, exit.Usagef("--%s: %s", name, why))
 		}
 	}
 	return errors.Join(errs...)
@@ -171,7 +172,7 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 		return nil
 	}
 	if len(values) != 1 {
-		return usagef("%s: takes one value, not %d", name, len(values))
+		return exit.Usagef("%s: takes one value, not %d", name, len(values))
 	}
 	if err := f.Value.Set(values[0]); err != nil {
 		return flagValueError(name, values[0], err)

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -30,7 +31,7 @@ func settingPaths(ctx context.Context, flag string, setting config.Setting) ([]s
 		case "cluster", "local-cluster", "hash-keys", "baseline":
 			values[i] = resolve(value)
 			if name := outsideFile(ctx, setting.Dir, values[i], strings.HasSuffix(flag, "cluster")); name != "" {
-				return nil, usageError(hint.With(fmt.Errorf("%s: %s is outside the checkout", setting.Where, name),
+				return nil, exit.UsageError(hint.With(fmt.Errorf("%s: %s is outside the checkout", setting.Where, name),
 					fmt.Sprintf("to use it, pass --%s on the command line", flag)))
 			}
 		case "path-map": // the workspace confines the files that are found through it

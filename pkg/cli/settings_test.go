@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // probe is a command tree with one command that reports its flags.
@@ -119,8 +121,8 @@ func TestSettingsErrors(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			_, err := probe(t, tt.variables, tt.project, "")()
-			if err == nil || err.Error() != tt.want || exitCodeOf(err) != exitUsage {
-				t.Errorf("error %v (exit %d), want %s", err, exitCodeOf(err), tt.want)
+			if err == nil || err.Error() != tt.want || exit.CodeOf(err) != exit.Usage {
+				t.Errorf("error %v (exit %d), want %s", err, exit.CodeOf(err), tt.want)
 			}
 		})
 	}

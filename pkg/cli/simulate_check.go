@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -19,23 +20,23 @@ func (o *simulateOptions) check(args []string) error {
 	isRate := func(f float64) bool { return f >= 0 && !math.IsInf(f, 1) }
 	switch {
 	case o.requests < 0:
-		return usagef("--requests: must not be negative")
+		return exit.Usagef("--requests: must not be negative")
 	case !isRate(o.rps):
-		return usagef("--rps: must be finite and not negative")
+		return exit.Usagef("--rps: must be finite and not negative")
 	case !isRate(o.capacity):
-		return usagef("--capacity: must be finite and not negative")
+		return exit.Usagef("--capacity: must be finite and not negative")
 	case o.capacity > 0 && o.rps == 0:
-		return usagef("--capacity: needs --rps")
+		return exit.Usagef("--capacity: needs --rps")
 	case o.plot != "" && o.sweep == "":
-		return usagef("--plot: needs --sweep")
+		return exit.Usagef("--plot: needs --sweep")
 	case o.sweep != "" && o.examinesOneState():
-		return usagef("--sweep: cannot be combined with --assert, --compare, --requests, --explain, --rps, --failures or hash keys")
+		return exit.Usagef("--sweep: cannot be combined with --assert, --compare, --requests, --explain, --rps, --failures or hash keys")
 	case o.sweep != "" && o.maxFailed.set:
-		return usagef("--sweep: cannot be combined with --max-failed")
+		return exit.Usagef("--sweep: cannot be combined with --max-failed")
 	case o.wantsFleet() && (o.nodeLocality != "" || o.hasHashKeys()):
-		return usagef("--fleet: cannot be combined with --node-locality or hash keys, which describe a single caller")
+		return exit.Usagef("--fleet: cannot be combined with --node-locality or hash keys, which describe a single caller")
 	case len(o.callerFiles) > 0 && len(args) > 0:
-		return hint.With(usagef("--caller-file: cannot be combined with path arguments"), "pass clusters that all callers share with --cluster")
+		return hint.With(exit.Usagef("--caller-file: cannot be combined with path arguments"), "pass clusters that all callers share with --cluster")
 	}
 
 	if o.usesRoutes() {

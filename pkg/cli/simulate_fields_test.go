@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	apiv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // fieldUse is the text that sets a field: in the assignment, in its policy or in its list of endpoints.
@@ -98,7 +99,7 @@ func TestEveryFieldOfEDSProto(t *testing.T) {
 func checkValidates(t *testing.T, file string, mayAccept bool) {
 	t.Helper()
 	stdout, stderr, code := runMain(t, "validate", file)
-	if isJudged := code == exitFindings || code == 0 && mayAccept; !isJudged || !strings.Contains(stdout, "Envoy ") {
+	if isJudged := code == exit.Findings || code == 0 && mayAccept; !isJudged || !strings.Contains(stdout, "Envoy ") {
 		t.Errorf("validate: exit code %d:\n%s%s", code, stdout, stderr)
 	}
 }
@@ -107,7 +108,7 @@ func checkValidates(t *testing.T, file string, mayAccept bool) {
 func checkSimulates(t *testing.T, file string) {
 	t.Helper()
 	text, _, code := runMain(t, "simulate", file)
-	if !strings.Contains(text, "\n192.0.2.1:80 ") || code > exitFindings {
+	if !strings.Contains(text, "\n192.0.2.1:80 ") || code > exit.Findings {
 		t.Errorf("simulate: exit code %d, and no row for the host:\n%s", code, text)
 	}
 	plain, _, _ := runMain(t, "simulate", file, "-o", "json")

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -79,7 +80,7 @@ func (l *subjectLoader) loadFleets(paths []string) ([]scenario.Subject, []worksp
 	}
 	subjects, err = fleet.Shared(subjects, callers)
 	if errors.Is(err, fleet.ErrNoCallers) {
-		err = hint.With(usagef("--fleet: %w", err), "pass --local-cluster FILE, --caller LOCALITY=WEIGHT or --caller-file LOCALITY=PATH")
+		err = hint.With(exit.Usagef("--fleet: %w", err), "pass --local-cluster FILE, --caller LOCALITY=WEIGHT or --caller-file LOCALITY=PATH")
 	}
 	return subjects, in, err
 }
@@ -149,12 +150,12 @@ func (l *subjectLoader) loadViews(files []callerFile) ([]scenario.Subject, []wor
 	}
 	for i, f := range files {
 		if views[i].Locality, err = known.Resolve(f.locality); err != nil {
-			return nil, nil, usagef("--caller-file: %w", err)
+			return nil, nil, exit.Usagef("--caller-file: %w", err)
 		}
 	}
 	subjects, err := fleet.FromViews(views, callers)
 	if err != nil {
-		return nil, nil, hint.With(usagef("--fleet: %w", err), "pass one --caller LOCALITY=WEIGHT for each input")
+		return nil, nil, hint.With(exit.Usagef("--fleet: %w", err), "pass one --caller LOCALITY=WEIGHT for each input")
 	}
 	return subjects, all, nil
 }
@@ -162,7 +163,7 @@ func (l *subjectLoader) loadViews(files []callerFile) ([]scenario.Subject, []wor
 // checkOwnPriorities refuses what has no meaning if each caller has its own priorities.
 func (o *simulateOptions) checkOwnPriorities() error {
 	if scenario.Domain(o.failures) == scenario.Priority {
-		return hint.With(usagef("--failures priority: each caller has its own priorities"), "use --failures zone or --failures region")
+		return hint.With(exit.Usagef("--failures priority: each caller has its own priorities"), "use --failures zone or --failures region")
 	}
 	return nil
 }
@@ -183,10 +184,10 @@ func (o *fleetOptions) resolvedCallers(known fleet.Localities) ([]fleet.Caller, 
 	for _, c := range o.callers {
 		var err error
 		if c.Locality, err = known.Resolve(c.Locality); err != nil {
-			return nil, usagef("--caller: %w", err)
+			return nil, exit.Usagef("--caller: %w", err)
 		}
 		if slices.ContainsFunc(callers, func(other fleet.Caller) bool { return other.Locality == c.Locality }) {
-			return nil, usagef("--caller: locality %s is given twice", phrase.Place(c.Locality))
+			return nil, exit.Usagef("--caller: locality %s is given twice", phrase.Place(c.Locality))
 		}
 		callers = append(callers, c)
 	}

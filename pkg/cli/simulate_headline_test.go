@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -66,7 +67,7 @@ func simulateInAllFormats(t *testing.T, input string, flags []string) (r simulat
 		args = append(args, "-o", format+"="+filepath.Join(dir, format))
 	}
 	text, stderr, code := runMainWithEnv(t, map[string]string{"COLUMNS": "100"}, args...)
-	if code > exitFindings {
+	if code > exit.Findings {
 		t.Fatalf("%q: exit code %d: %s", flags, code, stderr)
 	}
 

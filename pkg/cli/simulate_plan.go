@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -58,7 +59,7 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 	if o.sweep != "" {
 		s, err := selector.Parse(o.sweep)
 		if err != nil {
-			return nil, usagef("--sweep: %w", err)
+			return nil, exit.Usagef("--sweep: %w", err)
 		}
 		plan.Sweep = &s
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
@@ -16,7 +17,7 @@ import (
 func plotFormat(file string) (string, error) {
 	format := strings.TrimPrefix(strings.ToLower(filepath.Ext(file)), ".")
 	if !slices.Contains(simulateview.PlotFormats(), format) {
-		return "", usagef("--plot: %q must end in .%s", file, strings.Join(simulateview.PlotFormats(), " or ."))
+		return "", exit.Usagef("--plot: %q must end in .%s", file, strings.Join(simulateview.PlotFormats(), " or ."))
 	}
 	return format, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -19,13 +20,13 @@ import (
 func (o *simulateOptions) request() (*route.Request, error) {
 	switch {
 	case o.route == "" && o.describesRequest():
-		return nil, usagef("--method and --request-header need --route")
+		return nil, exit.Usagef("--method and --request-header need --route")
 	case o.route == "" && !o.allRoutes:
-		return nil, usagef("--listener needs --route or --routes")
+		return nil, exit.Usagef("--listener needs --route or --routes")
 	case o.route != "" && o.allRoutes:
-		return nil, usagef("--route cannot be combined with --routes")
+		return nil, exit.Usagef("--route cannot be combined with --routes")
 	case o.name != "":
-		return nil, usagef("--name cannot be combined with --route or --routes")
+		return nil, exit.Usagef("--name cannot be combined with --route or --routes")
 	case o.allRoutes:
 		return nil, nil
 	}
@@ -72,7 +73,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	case len(subjects) > 0:
 		return subjects, inv.Assignments, nil
 	case l.listener != "" && len(listeners) > 0 && !slices.Contains(listeners, l.listener):
-		return nil, nil, usagef("--listener: unknown listener %q; available listeners: %s", l.listener, phrase.List(listeners, phrase.Many))
+		return nil, nil, exit.Usagef("--listener: unknown listener %q; available listeners: %s", l.listener, phrase.List(listeners, phrase.Many))
 	case l.listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
 		return nil, nil, hint.With(errors.New("the input has no routes for user traffic"), "to follow the others, give --listener one of "+phrase.List(listeners, phrase.Many))
 	}
@@ -85,10 +86,10 @@ func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*ro
 	}
 	flow, err := p.Find(*request, l.listener)
 	if errors.Is(err, istio.ErrNoListener) || errors.Is(err, route.ErrNoHost) {
-		return nil, usagef("--route: %w", err)
+		return nil, exit.Usagef("--route: %w", err)
 	}
 	if err != nil {
-		return nil, hint.With(usagef("%s: %w", p.File, err), "choose one with --listener")
+		return nil, hint.With(exit.Usagef("%s: %w", p.File, err), "choose one with --listener")
 	}
 	if flow == nil {
 		return nil, nil

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
@@ -81,7 +82,7 @@ func newSimulateRun(cmd *cobra.Command, env *process, o *simulateOptions, set *i
 		return nil, err
 	}
 	if o.compare && !scenario.HasWhatIfs(settings) {
-		return nil, hint.With(usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
+		return nil, hint.With(exit.Usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
 	}
 	return &simulateRun{simulateOptions: o, cmd: cmd, env: env, compiled: compiled, settings: settings}, nil
 }
@@ -104,7 +105,7 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 
 	outcome, err := plan.Run(r.cmd.Context(), subjects)
 	if scenario.IsMistake(err) {
-		return nil, usageError(err)
+		return nil, exit.UsageError(err)
 	}
 	return outcome, err
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
@@ -15,10 +16,10 @@ import (
 // resolveCallers is resolveWorkload with one sidecar for each caller of a fleet.
 func (o *simulateOptions) resolveCallers(cmd *cobra.Command) (*istio.Options, error) {
 	if len(o.workloads) > 1 {
-		return nil, usagef("--workload: simulate answers for one caller")
+		return nil, exit.Usagef("--workload: simulate answers for one caller")
 	}
 	if len(o.workloads) > 0 && len(o.callerFiles) > 0 {
-		return nil, hint.With(usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
+		return nil, hint.With(exit.Usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
 	}
 	callers := istio.FirstReplica
 	if o.wantsFleet() {
@@ -44,10 +45,10 @@ func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, [
 		return nil, nil, err
 	}
 	if len(inv.Sidecars) == 0 {
-		return nil, nil, usagef("--fleet: the input has no objects for --workload")
+		return nil, nil, exit.Usagef("--fleet: the input has no objects for --workload")
 	}
 	if len(inv.FirstCallers()) > 1 {
-		return nil, nil, hint.With(usagef("--fleet: the renderings are several environments"), "pass the --render commands of one")
+		return nil, nil, hint.With(exit.Usagef("--fleet: the renderings are several environments"), "pass the --render commands of one")
 	}
 
 	var views []fleet.View
@@ -55,7 +56,7 @@ func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, [
 	known := fleet.Localities{}
 	for _, s := range inv.Sidecars {
 		if s.Locality == (simulate.LocalityID{}) && len(inv.Sidecars) == 1 {
-			return nil, nil, hint.With(usagef("--fleet: the zones of the callers are unknown"), "pass --zones REGION/ZONE,... or add the Nodes to the input")
+			return nil, nil, hint.With(exit.Usagef("--fleet: the zones of the callers are unknown"), "pass --zones REGION/ZONE,... or add the Nodes to the input")
 		}
 		subjects, _, err := l.subjectsIn(s.Inventory, paths)
 		if err != nil {
@@ -78,7 +79,7 @@ func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, [
 
 	subjects, err := fleet.FromViews(views, callers)
 	if err != nil {
-		return nil, nil, usagef("--fleet: %w", err)
+		return nil, nil, exit.Usagef("--fleet: %w", err)
 	}
 	return subjects, inv.Assignments, nil
 }

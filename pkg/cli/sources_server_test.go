@@ -10,6 +10,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
@@ -111,7 +112,7 @@ func TestBootstrapAllowsPlaintextOnlyToItsOwnServer(t *testing.T) {
 	expectRun(t, 0, "75", "simulate", "xds:///shop", "--route=shop/", bootstrap, patientWait)
 	expectRun(t, 0, "1 assignment", "validate", own, bootstrap)
 	expectRun(t, 0, "1 assignment", "validate", own, bootstrap, "--header=x-api-key:s3cret")
-	expectRun(t, exitFailure, "TLS", "validate", other, bootstrap, "--header=x-api-key:s3cret") // a header rules out the fallback
+	expectRun(t, exit.Failure, "TLS", "validate", other, bootstrap, "--header=x-api-key:s3cret") // a header rules out the fallback
 }
 
 func TestDiffOfServers(t *testing.T) {

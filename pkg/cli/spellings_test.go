@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // The tests in this file walk the command tree, so a new command or flag fails them until it is covered.
@@ -108,7 +110,7 @@ func TestSourcesAreAlike(t *testing.T) {
 			if strings.Contains(cmd.Use, "PATH") || strings.Contains(cmd.Use, "FILE") {
 				for _, source := range []string{"admin://" + s.admin, s.admin} {
 					_, stderr, code := runMain(t, s.reading(cmd, source)...)
-					if code != exitFailure || !strings.Contains(stderr, "reads only files") || !strings.Contains(stderr, "admin://"+s.admin) {
+					if code != exit.Failure || !strings.Contains(stderr, "reads only files") || !strings.Contains(stderr, "admin://"+s.admin) {
 						t.Errorf("%s %s: exit code %d: %s", cmd.Name(), source, code, stderr)
 					}
 				}
@@ -118,7 +120,7 @@ func TestSourcesAreAlike(t *testing.T) {
 		for _, source := range []string{"xds://" + s.server, "xds://" + s.server + "/a", "admin://" + s.admin, "admin://" + s.admin + "/a",
 			"http://" + s.admin, "csds://" + s.csds} {
 			args := append(s.reading(cmd, source), "-o", "json")
-			if stdout, stderr, code := runMain(t, args...); code > exitFindings || stdout == "" {
+			if stdout, stderr, code := runMain(t, args...); code > exit.Findings || stdout == "" {
 				t.Errorf("%q: exit code %d:\n%s%s", args, code, stdout, stderr)
 			}
 		}
@@ -126,7 +128,7 @@ func TestSourcesAreAlike(t *testing.T) {
 		_, stderr, code := runMain(t, s.reading(cmd, s.admin)...)
 		asked := len(s.takeTokens(s.admin)) > 0
 		hinted := strings.Contains(stderr, "admin://"+s.admin) && strings.Contains(stderr, "xds://"+s.admin)
-		if asked == hinted || asked != (code <= exitFindings) {
+		if asked == hinted || asked != (code <= exit.Findings) {
 			t.Errorf("%s with a bare address neither works nor gives a hint: exit code %d: %s", cmd.Name(), code, stderr)
 		}
 	}
@@ -177,7 +179,7 @@ func TestWhyDoesNotContactEndpoints(t *testing.T) {
 	})
 	for _, args := range [][]string{{file, s.admin}, {s.admin, file}, {"admin://" + proxy, s.admin}, {proxy, s.admin}} {
 		stdout, stderr, code := runMain(t, append([]string{"why"}, args...)...)
-		if code != exitUsage || stdout != "" || !strings.Contains(stderr, "--endpoint "+s.admin) || len(s.takeTokens(s.admin)) > 0 {
+		if code != exit.Usage || stdout != "" || !strings.Contains(stderr, "--endpoint "+s.admin) || len(s.takeTokens(s.admin)) > 0 {
 			t.Errorf("why %q: exit code %d: %s", args, code, stderr)
 		}
 	}
@@ -185,7 +187,7 @@ func TestWhyDoesNotContactEndpoints(t *testing.T) {
 		"{admin: {address: "+address+"}, static_resources: {clusters: [{name: stats, load_assignment: "+assignment+"}]}}")
 	for _, args := range [][]string{{file, "admin://" + s.admin}, {bootstrap, s.admin}, {s.dump, s.admin}} {
 		_, stderr, code := runMain(t, append([]string{"why"}, args...)...)
-		if code > exitFindings || len(s.takeTokens(s.admin)) == 0 {
+		if code > exit.Findings || len(s.takeTokens(s.admin)) == 0 {
 			t.Errorf("why %q did not read the proxy: exit code %d: %s", args, code, stderr)
 		}
 	}
@@ -271,7 +273,7 @@ endpoints:
 			return spellings.ReplaceAllString(stdout+stderr, ""), code
 		}
 		want, wantCode := run("zone=a")
-		if wantCode > exitFindings {
+		if wantCode > exit.Findings {
 			t.Errorf("%q: exit code %d: %s", use.before, wantCode, want)
 		}
 		for _, selector := range []string{"192.0.2.1:80", "address=192.0.2.1:80", "eu/a", "locality=eu/a"} {
@@ -336,7 +338,7 @@ func TestOutputsAreAlike(t *testing.T) {
 				args = s.reading(cmd, "admin://"+s.admin)
 			}
 			want, stderr, wantCode := runMain(t, append(args, "-o", format)...)
-			if wantCode > exitFindings {
+			if wantCode > exit.Findings {
 				t.Errorf("%q -o %s: exit code %d: %s", args, format, wantCode, stderr)
 			}
 			file := filepath.Join(t.TempDir(), "out")
@@ -376,7 +378,7 @@ func TestLikelyGuesses(t *testing.T) {
 		"simulate --unreachabel all":   "'--unreachable'",
 		"simulate --overprovision 100": "'--overprovisioning-factor'",
 	} {
-		if _, stderr, code := runMain(t, strings.Fields(line)...); code != exitUsage || !strings.Contains(stderr, want) {
+		if _, stderr, code := runMain(t, strings.Fields(line)...); code != exit.Usage || !strings.Contains(stderr, want) {
 			t.Errorf("%s: exit code %d, want %s in: %s", line, code, want, stderr)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -97,7 +98,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 // resolveRun resolves the proxies and what they are compared with.
 func (o *statusOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*statusRun, error) {
 	if slices.Contains(args, "-") && slices.Contains(o.against, "-") {
-		return nil, usagef("standard input cannot be both a source and --against")
+		return nil, exit.Usagef("standard input cannot be both a source and --against")
 	}
 	if err := overInput(o.outputs, namedFiles(cmd, slices.Concat(args, o.against))); err != nil {
 		return nil, err
@@ -151,11 +152,11 @@ func statusGaps(report *drift.Report) error {
 	for _, p := range report.Proxies {
 		switch {
 		case errors.Is(p.Err, drift.ErrLockout):
-			return usageError(drift.ErrLockout)
+			return exit.UsageError(drift.ErrLockout)
 		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
-			errs = append(errs, errUnanswered(nil))
+			errs = append(errs, exit.UnansweredError(nil))
 		case p.Err != nil || p.State == drift.Unknown:
-			errs = append(errs, withCode(exitFailure, nil))
+			errs = append(errs, exit.WithCode(exit.Failure, nil))
 		}
 	}
 	return errors.Join(errs...)

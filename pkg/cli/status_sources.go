@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -24,7 +25,7 @@ func (o *statusOptions) resolveReference(cmd *cobra.Command, env *process, files
 		case mayBeServer && len(sources) == 1:
 			return o.serverReference(cmd, env, s)
 		case mayBeServer, s.Kind == source.Running, s.Err != nil:
-			return nil, nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
+			return nil, nil, exit.Usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
 		}
 	}
 
@@ -85,7 +86,7 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *process, s *sou
 		}
 	}
 	if ref.Scheme == source.Admin {
-		return nil, nil, usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
+		return nil, nil, exit.Usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
 	}
 
 	server, err := via.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
@@ -108,10 +109,10 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *process, files 
 			paths = append(paths, s.Name)
 			continue
 		case s.Kind == source.ControlPlane:
-			return nil, nil, usagef("%s is a control plane, not a proxy; pass it with --against", source.RedactURL(s.Arg))
+			return nil, nil, exit.Usagef("%s is a control plane, not a proxy; pass it with --against", source.RedactURL(s.Arg))
 		case s.Kind == source.Objects:
 			return nil, nil, fmt.Errorf("%s: %w", s.Arg, source.ErrObjectsAsProxy)
-		case exitCodeOf(s.Err) == exitUsage:
+		case exit.CodeOf(s.Err) == exit.Usage:
 			return nil, nil, s.Err
 		case s.Err != nil: // it must not hide the other proxies
 			proxies = append(proxies, drift.Unreadable(s.Name, errors.Unwrap(s.Err)))
@@ -129,7 +130,7 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *process, files 
 	}
 
 	if o.observe > 0 && !hasEnvoy {
-		return nil, nil, usagef("--observe needs the admin interface of a running Envoy")
+		return nil, nil, exit.Usagef("--observe needs the admin interface of a running Envoy")
 	}
 	proxies = append(proxies, drift.SavedProxies(ctx, paths, files.flagConfig().Input)...)
 	return proxies, skipped, nil

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // A proxy's URL keeps its path, and a proxy never receives the control plane's credentials.
@@ -24,8 +26,8 @@ func TestStatusRequest(t *testing.T) {
 		}
 		code := Main(t.Context(), env, append([]string{"status", server.URL + "/pods/a:9901/proxy/", "-H", "x-token: secret"}, flags...))
 		server.Close()
-		if got != want || code != exitFailure {
-			t.Errorf("with %q: request %q and exit code %d, want %q and %d", flags, got, code, want, exitFailure)
+		if got != want || code != exit.Failure {
+			t.Errorf("with %q: request %q and exit code %d, want %q and %d", flags, got, code, want, exit.Failure)
 		}
 	}
 }
@@ -41,6 +43,6 @@ func TestStatusAgainstABareAddress(t *testing.T) {
 	}
 
 	envoy := serveHandler(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, dumpOfNewEnvoy) })
-	expectRun(t, exitUsage, "not a control plane", "status", proxy, "--against", envoy)
-	expectRun(t, exitUsage, "expected either", "status", proxy, "--against", address, "--against", proxy)
+	expectRun(t, exit.Usage, "not a control plane", "status", proxy, "--against", envoy)
+	expectRun(t, exit.Usage, "expected either", "status", proxy, "--against", address, "--against", proxy)
 }

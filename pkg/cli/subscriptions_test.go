@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
@@ -67,7 +68,7 @@ func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 			t.Parallel()
 			server := tt.resources.asServer(t, tt.kind)
 			args := append(strings.Fields(tt.command), server, bootstrapFor(t, server, tt.static))
-			if tt.code == exitUnanswered {
+			if tt.code == exit.Unanswered {
 				args = append(args, shortTimeout)
 			} else {
 				args = append(args, "--timeout=30s")

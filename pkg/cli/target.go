@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
@@ -139,7 +140,7 @@ func overInput(targets []target, names []string) error {
 		}
 		for _, name := range names {
 			if from, err := os.Stat(name); err == nil && os.SameFile(from, to) {
-				return usagef("-o %s=%s: would overwrite the input %s", t.format, t.file, name)
+				return exit.Usagef("-o %s=%s: would overwrite the input %s", t.format, t.file, name)
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // redirect is the --output of a command that prints as it goes, and so has one target. A file takes the place of
@@ -96,14 +97,14 @@ func applyRedirect(cmd *cobra.Command, env *process) {
 		var document bytes.Buffer
 		env.Stdout = &document
 		err := run(cmd, args)
-		switch code := exitCodeOf(err); {
-		case code == exitUnanswered && document.Len() > 0:
+		switch code := exit.CodeOf(err); {
+		case code == exit.Unanswered && document.Len() > 0:
 			if _, statErr := os.Lstat(r.file); statErr == nil {
 				printLine(env.Stderr, "note: %s was not replaced, because the result is incomplete", r.file)
 				return err
 			}
-		case code != exitOK && code != exitFindings:
-			if code == exitFailure || code == exitUnanswered {
+		case code != exit.OK && code != exit.Findings:
+			if code == exit.Failure || code == exit.Unanswered {
 				noteIfKept(env, r.file)
 			}
 			return err // an incomplete document does not replace the file

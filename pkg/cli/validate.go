@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -125,17 +126,17 @@ func (o *validateOptions) checkArgs(env *process, args []string) ([]string, erro
 	args = o.live.withServer(args)
 	switch {
 	case o.diff && !o.fix:
-		return nil, usagef("--diff and --dry-run require --fix")
+		return nil, exit.Usagef("--diff and --dry-run require --fix")
 	case o.name != "" && o.fix:
-		return nil, usagef("--name: cannot be combined with --fix")
+		return nil, exit.Usagef("--name: cannot be combined with --fix")
 	case len(o.commands) > 0 && o.fix:
-		return nil, usagef("--render: cannot be combined with --fix")
+		return nil, exit.Usagef("--render: cannot be combined with --fix")
 	case o.stdinName != "" && o.fix && !o.diff:
 		return nil, errFixStdin()
 	case o.stdinName != "" && len(args) == 0:
 		args = []string{"-"}
 	case o.stdinName != "" && !slices.Contains(args, "-"):
-		return nil, usagef(`--stdin-filename: standard input is not read; add "-" to the arguments`)
+		return nil, exit.Usagef(`--stdin-filename: standard input is not read; add "-" to the arguments`)
 	case len(args) == 0:
 		args = env.assumeDirectory()
 	}
@@ -160,7 +161,7 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *process, args []st
 	}
 	set := o.openInputs(cmd, env, request)
 	if o.fix && len(set.live) > 0 {
-		return nil, usagef("--fix: cannot change a live source or a recording")
+		return nil, exit.Usagef("--fix: cannot change a live source or a recording")
 	}
 	if hasBaseline && *o.maxFindings > 0 && cmd.Flags().Changed("max-findings") {
 		fmt.Fprintln(env.Stderr, "note: --max-findings has no effect with a baseline, which needs every finding")

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
@@ -63,12 +64,12 @@ func (o *baselineOptions) read(ctx context.Context) (known *baseline.Baseline, e
 
 func (o *baselineOptions) write(ctx context.Context, env *process, b *baseline.Baseline) error {
 	if o.writeTo == stdoutName {
-		return usagef("--write-baseline needs a file, because paths in a baseline are relative to it")
+		return exit.Usagef("--write-baseline needs a file, because paths in a baseline are relative to it")
 	}
 	// "--write-baseline *.yaml" must not destroy the first input.
 	if info, err := os.Stat(o.writeTo); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		if old, err := input.ReadFile(ctx, o.writeTo, input.DefaultMaxBytes); err != nil || !baseline.IsBaseline(old) {
-			return usagef("--write-baseline %s: the file exists and is not a baseline", o.writeTo)
+			return exit.Usagef("--write-baseline %s: the file exists and is not a baseline", o.writeTo)
 		}
 	}
 	data, err := b.Marshal()

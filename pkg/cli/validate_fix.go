@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -63,7 +64,7 @@ func fixAll(ctx context.Context, env *process, ws *workspace.Workspace, args []s
 	if err := errors.Join(errs...); err != nil || len(differing) == 0 {
 		return err
 	}
-	return errFindings()
+	return exit.FindingsError()
 }
 
 func isLockFailure(err error) bool {
@@ -72,7 +73,7 @@ func isLockFailure(err error) bool {
 }
 
 func errFixStdin() error {
-	return hint.With(usagef("--fix: cannot modify standard input"), "use --fix --dry-run to preview the fixes")
+	return hint.With(exit.Usagef("--fix: cannot modify standard input"), "use --fix --dry-run to preview the fixes")
 }
 
 // fixFile makes the fixes of one file.

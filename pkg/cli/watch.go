@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -79,7 +80,7 @@ func runWatch(cmd *cobra.Command, env *process, o *watchOptions, args []string) 
 		return err
 	}
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
-		return usageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
+		return exit.UsageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
 	via := connector{xdsFlags: &o.xdsFlags, waitsForServer: true}
 	ctx, cancel := o.limit(cmd.Context())

@@ -21,6 +21,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -265,8 +266,8 @@ func TestClientHints(t *testing.T) {
 	}
 	for _, tt := range tests {
 		for _, command := range []string{"fetch", "watch"} {
-			if _, stderr, code := runMain(t, append([]string{command}, tt.args...)...); code != exitFailure || !strings.HasSuffix(stderr, tt.want) {
-				t.Errorf("%s %q: exit code %d, want %d and %q:\n%s", command, tt.args, code, exitFailure, tt.want, stderr)
+			if _, stderr, code := runMain(t, append([]string{command}, tt.args...)...); code != exit.Failure || !strings.HasSuffix(stderr, tt.want) {
+				t.Errorf("%s %q: exit code %d, want %d and %q:\n%s", command, tt.args, code, exit.Failure, tt.want, stderr)
 			}
 		}
 	}

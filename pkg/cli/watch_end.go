@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 )
 
@@ -22,9 +23,9 @@ func (o *watchOptions) end(env *process, out *watchOutput, cause error) error {
 		return out.timeOut(fmt.Errorf("fewer than %s within %s", escape.Count(o.maxUpdates, "update"), o.timeout))
 	case hasTimedOut && unmet != nil:
 		return out.timeOut(fmt.Errorf("--until did not hold within %s: %w", o.timeout, unmet))
-	case unmet != nil && errors.Is(cause, ErrTerminated):
+	case unmet != nil && errors.Is(cause, exit.ErrTerminated):
 		printLine(env.Stderr, "edsctl: watch: terminated before the condition of --until was met: %v", unmet)
-		return withCode(exitInterrupted, nil)
+		return exit.WithCode(exit.Interrupted, nil)
 	case unmet != nil:
 		printLine(env.Stderr, "warning: the condition of --until was not met: %v", unmet)
 	case !out.hasUpdate:
@@ -36,5 +37,5 @@ func (o *watchOptions) end(env *process, out *watchOutput, cause error) error {
 // timeOut writes the last event, and returns the error of the run.
 func (o *watchOutput) timeOut(why error) error {
 	o.write(monitor.Event{Kind: monitor.TimedOut, Time: time.Now(), Text: why.Error()})
-	return errors.Join(o.err, errUnanswered(fmt.Errorf("watch: %w", why)))
+	return errors.Join(o.err, exit.UnansweredError(fmt.Errorf("watch: %w", why)))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -76,7 +77,7 @@ func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *process) (*simula
 	flags := cmd.Flags()
 	if flags.Changed("panic-threshold") {
 		if !(o.panicThreshold >= 0 && o.panicThreshold <= 100) {
-			return nil, usagef("--panic-threshold: value %q: must be from 0 to 100", strconv.FormatFloat(o.panicThreshold, 'g', -1, 64))
+			return nil, exit.Usagef("--panic-threshold: value %q: must be from 0 to 100", strconv.FormatFloat(o.panicThreshold, 'g', -1, 64))
 		}
 		out.PanicThreshold = &o.panicThreshold
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -101,7 +102,7 @@ func resolveNodeLocality(options *simulate.Options, in []workspace.Assignment) e
 	}
 	locality, err := known.Resolve(simulate.LocalityOf(options.NodeLocality))
 	if err != nil {
-		return usagef("--node-locality: %w", err)
+		return exit.Usagef("--node-locality: %w", err)
 	}
 	options.NodeLocality = locality.Message()
 	return nil
@@ -121,7 +122,7 @@ func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
 	}
 	for _, r := range o.resolve {
 		if !slices.Contains(hosts, r.key) {
-			return hint.With(usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), didYouMean(r.key, hosts, "")...)
+			return hint.With(exit.Usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), didYouMean(r.key, hosts, "")...)
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
@@ -47,15 +48,15 @@ func (o *routeOptions) checkHeader(flags *pflag.FlagSet, onlyFiles bool) error {
 func (o *routeOptions) parseRequest() (*route.Request, error) {
 	r, err := route.ParseRequest(o.route)
 	if err != nil {
-		return nil, usagef("--route: %w", err)
+		return nil, exit.Usagef("--route: %w", err)
 	}
 	if r.Method, err = route.ParseMethod(o.method); err != nil {
-		return nil, usagef("--method: %w", err)
+		return nil, exit.Usagef("--method: %w", err)
 	}
 	for _, text := range o.requestHeaders {
 		header, err := route.ParseHeader(text)
 		if err != nil {
-			return nil, usagef("--request-header: %w", err)
+			return nil, exit.Usagef("--request-header: %w", err)
 		}
 		r.Headers = append(r.Headers, header)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -129,7 +130,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *process, args []string)
 	q.Live = map[string]*source.Client{}
 	var read []*source.Source
 	for name, in := range set.live {
-		if in.Bare && exitCodeOf(in.Err) == exitUsage {
+		if in.Bare && exit.CodeOf(in.Err) == exit.Usage {
 			return nil, in.Err
 		}
 		q.Live[name] = in.Client
@@ -162,7 +163,7 @@ func runWhy(ctx context.Context, env *process, r *whyRun) error {
 	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.names, r.question)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):
-		return usageError(err)
+		return exit.UsageError(err)
 	case errors.Is(err, diagnose.ErrNothingFound):
 		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(r.inputs.names), "source")),
 			"pass a whole bootstrap, listener, route configuration or cluster of the v3 API, or the proxy's admin address")
@@ -215,12 +216,12 @@ func (o *whyOptions) parseQuestion(cmd *cobra.Command) (q diagnose.Question, err
 			return q, err
 		}
 	case o.usesRoutes():
-		return q, usagef("--listener, --method and --request-header need --route")
+		return q, exit.Usagef("--listener, --method and --request-header need --route")
 	}
 	if o.endpoint != "" {
 		s, err := selector.Parse(o.endpoint)
 		if err != nil {
-			return q, usagef("--endpoint: %w", err)
+			return q, exit.Usagef("--endpoint: %w", err)
 		}
 		q.Endpoints = &s
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -48,7 +49,7 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *process, args []string,
 // hasProxy reports whether any of the inputs is a running proxy or its saved pages.
 func hasProxy(ctx context.Context, set *inputSet) bool {
 	for _, in := range set.live {
-		isDown := in.err != nil && exitCodeOf(in.err) != exitUsage // the server is then examined alone
+		isDown := in.err != nil && exit.CodeOf(in.err) != exit.Usage // the server is then examined alone
 		if in.Kind == source.Running && !isDown {
 			return true
 		}

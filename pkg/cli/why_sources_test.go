@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // causesOf returns "EFFECT CODE" for each cause that why reports.
@@ -114,7 +116,7 @@ func TestGRPCClientNeedsOnlyTheAssignmentsThatItReaches(t *testing.T) {
 	t.Parallel()
 	held := shopResources(apiListener)
 	files := held.plus(edsCluster("other", "192.0.2.9")).asFiles(t)
-	if stdout, stderr, code := runMain(t, "status", held.asClient(t), "--against", files); code != exitOK {
+	if stdout, stderr, code := runMain(t, "status", held.asClient(t), "--against", files); code != exit.OK {
 		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 }
@@ -128,5 +130,5 @@ func TestServerOfAStaticEDSClusterIsRecognized(t *testing.T) {
   {name: web, type: EDS, eds_cluster_config: {eds_config: {api_config_source: {api_type: REST, cluster_names: [plane]}}}},
   {name: plane, load_assignment: {cluster_name: plane, endpoints: [{lb_endpoints: [
     {endpoint: {address: {socket_address: {address: `+host+`, port_value: `+port+`}}}}]}]}}]}}`)
-	expectRun(t, exitUsage, "write xds://"+address, "why", bootstrap, address)
+	expectRun(t, exit.Usage, "write xds://"+address, "why", bootstrap, address)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -59,7 +60,7 @@ func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Caller
 		return nil, refuseFlags(flags, "needs --workload", "zones", "istiod-env")
 	}
 	if o.client == diag.GRPC.String() {
-		return nil, usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
+		return nil, exit.Usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
 	}
 	companion, err := istio.FindCompanion()
 	if err != nil {

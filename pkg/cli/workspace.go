@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -76,11 +77,11 @@ func (set *inputSet) projectConfig() (workspace.Config, error) {
 
 	project, err := set.env.projectConfig()
 	if err != nil {
-		return c, usageError(err)
+		return c, exit.UsageError(err)
 	}
 	user, err := set.env.userConfig()
 	if err != nil {
-		return c, usageError(err)
+		return c, exit.UsageError(err)
 	}
 
 	flagRules := map[string]diag.Severity{}

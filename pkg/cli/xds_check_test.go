@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -81,8 +82,8 @@ func TestFetchBroken(t *testing.T) {
 			addr, stop := serveOnce(t, &discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: "1", TypeUrl: xds.AssignmentURL(xds.V3), Resources: []*anypb.Any{tt.body}})
 			defer stop()
 			stdout, stderr, code := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--timeout", "5s")
-			if code != exitFindings || stdout != "" {
-				t.Errorf("exit code %d, want %d; standard output %q", code, exitFindings, stdout)
+			if code != exit.Findings || stdout != "" {
+				t.Errorf("exit code %d, want %d; standard output %q", code, exit.Findings, stdout)
 			}
 			for _, want := range tt.want {
 				if !strings.Contains(stderr, want) {
@@ -135,12 +136,12 @@ func TestFetchJudgesForClient(t *testing.T) {
 		args []string
 		want int
 	}{
-		{[]string{"--server", addr, "--plaintext"}, exitFindings},
+		{[]string{"--server", addr, "--plaintext"}, exit.Findings},
 		{[]string{"--server", addr, "--plaintext", "--client", "grpc"}, 0},
 		{[]string{"--server", addr, "--plaintext", "--as", "grpc"}, 0},
-		{[]string{"--server", addr, "--plaintext", "--as", "grpc", "--client", "envoy"}, exitFindings},
+		{[]string{"--server", addr, "--plaintext", "--as", "grpc", "--client", "envoy"}, exit.Findings},
 		{[]string{"--bootstrap", bootstrap}, 0},
-		{[]string{"--bootstrap", bootstrap, "--client", "all"}, exitFindings},
+		{[]string{"--bootstrap", bootstrap, "--client", "all"}, exit.Findings},
 	}
 	for _, tt := range tests {
 		if _, stderr, code := runMain(t, append([]string{"fetch", "a"}, tt.args...)...); code != tt.want {

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -110,7 +111,7 @@ func (c connector) connection(ctx context.Context, env *process, say *remarks, s
 	var preset xds.Preset
 	if c.as != "" {
 		if preset, err = xds.FindPreset(c.as); err != nil {
-			return nil, usageError(err)
+			return nil, exit.UsageError(err)
 		}
 		o.Client, o.NodeOnce = preset.Client, o.NodeOnce || preset.NodeOnce
 	}
@@ -191,7 +192,7 @@ func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *process) (n 
 	}
 	if locality != "" {
 		if strings.Count(locality, "/") > 2 {
-			return nil, false, usagef("--node-locality: value %q: must have the form REGION/ZONE/SUB_ZONE", locality)
+			return nil, false, exit.Usagef("--node-locality: value %q: must have the form REGION/ZONE/SUB_ZONE", locality)
 		}
 		n.Locality = canonical.ParseLocality(locality)
 	}
@@ -235,7 +236,7 @@ func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *process) (xds.D
 	} else if server.address != "" {
 		target, plaintext, err := xds.ParseServer(server.address)
 		if err != nil {
-			return d, usagef("--server: value %q: %w", source.RedactURL(server.address), err)
+			return d, exit.Usagef("--server: value %q: %w", source.RedactURL(server.address), err)
 		}
 		d.Target = target
 		d.Plaintext = b.Plaintext && subscription.Address(target) == subscription.Address(b.Target) && !hasTLSFlags
@@ -244,7 +245,7 @@ func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *process) (xds.D
 		}
 	}
 	if d.Target == "" {
-		return d, usageError(f.noServerError(b.Notes))
+		return d, exit.UsageError(f.noServerError(b.Notes))
 	}
 	if f.flags.Changed("plaintext") {
 		d.Plaintext = f.plaintext
@@ -255,10 +256,10 @@ func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *process) (xds.D
 		}
 	}
 	if (f.cert != "" || f.key != "") && (d.Cert == "" || d.Key == "") {
-		return d, usagef("--cert and --key must be given together")
+		return d, exit.Usagef("--cert and --key must be given together")
 	}
 	if d.Plaintext && hasTLSFlags {
-		return d, usagef("--plaintext cannot be combined with TLS flags")
+		return d, exit.Usagef("--plaintext cannot be combined with TLS flags")
 	}
 	return d, nil
 }

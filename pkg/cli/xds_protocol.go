@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -49,9 +50,9 @@ func (f *xdsFlags) applyRESTURL(o *xds.Options, prefix string, version xds.Versi
 	hasVersion := strings.HasPrefix(string(o.TransportVersion)+"-", string(version)+"-") // v3alpha-late has the path of v3alpha
 	switch {
 	case o.Transport != xds.REST && isOnCommandLine(f.flags.Lookup("transport")):
-		return usagef("--transport %s cannot be combined with the URL of a REST server", o.Transport)
+		return exit.Usagef("--transport %s cannot be combined with the URL of a REST server", o.Transport)
 	case !hasVersion && isOnCommandLine(f.flags.Lookup("transport-version")):
-		return usagef("--transport-version %s cannot be combined with a URL for %s", o.TransportVersion, version)
+		return exit.Usagef("--transport-version %s cannot be combined with a URL for %s", o.TransportVersion, version)
 	case !hasVersion:
 		o.TransportVersion = version
 		f.choose("resource-version", "", string(version), func(s string) { o.ResourceVersion = xds.Version(s) })

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -148,15 +149,15 @@ func TestChoicesRuleProtocolsOut(t *testing.T) {
 	for _, flag := range []string{
 		"--transport=sotw", "--service=eds", "--transport-version=v3", "--resource-version=v3", "--as=envoy", bootstrapFor(t, address, ""),
 	} {
-		expectRun(t, exitFailure, `Unimplemented: no /\S+\.v3\.\w+/Stream`, "fetch", address+"/web", flag)
+		expectRun(t, exit.Failure, `Unimplemented: no /\S+\.v3\.\w+/Stream`, "fetch", address+"/web", flag)
 	}
-	expectRun(t, exitFailure, "unsupported type", "fetch", address+"/web", "--transport-version=v2")
+	expectRun(t, exit.Failure, "unsupported type", "fetch", address+"/web", "--transport-version=v2")
 }
 
 func TestMissingCredentialsEndTheSearch(t *testing.T) {
 	t.Parallel()
 	server := &narrowServer{version: xds.V3, method: "StreamAggregatedResources", others: codes.Unauthenticated}
-	expectRun(t, exitFailure, "--bearer-token-file", "fetch", server.start(t))
+	expectRun(t, exit.Failure, "--bearer-token-file", "fetch", server.start(t))
 	if server.seen.count("") != server.seen.count("v3.AggregatedDiscoveryService/Stream") {
 		t.Errorf("the server received %q", server.seen.lines)
 	}
@@ -167,7 +168,7 @@ func TestServerThatRefusesEverything(t *testing.T) {
 	address := (&narrowServer{version: xds.V3, method: "Other"}).start(t)
 	for _, command := range []string{"fetch", "watch", "validate"} {
 		_, stderr, code := runMain(t, command, address+"/web")
-		if code != exitFailure || !strings.Contains(stderr, "v3.EndpointDiscoveryService/StreamEndpoints") || strings.Contains(stderr, "--transport") {
+		if code != exit.Failure || !strings.Contains(stderr, "v3.EndpointDiscoveryService/StreamEndpoints") || strings.Contains(stderr, "--transport") {
 			t.Errorf("%s: exit code %d, want the first refusal and no advice about what was tried:\n%s", command, code, stderr)
 		}
 	}
@@ -177,7 +178,7 @@ func TestServerWithoutClusters(t *testing.T) {
 	t.Parallel()
 	moved := assignmentOf("web", "192.0.2.9").asFiles(t)
 	for _, method := range []string{"StreamAggregatedResources", "REST"} {
-		for others, code := range map[codes.Code]int{codes.InvalidArgument: exitFailure, codes.OK: 0} {
+		for others, code := range map[codes.Code]int{codes.InvalidArgument: exit.Failure, codes.OK: 0} {
 			byName := (&narrowServer{version: xds.V3, method: method, others: others}).start(t)
 			expectRun(t, 0, "1 assignment", "validate", byName, "--name=web", patientWait)
 			expectRun(t, 1, "192.0.2.9", "diff", byName, moved, "--name=web", patientWait)
@@ -191,7 +192,7 @@ func TestServerWithoutClusters(t *testing.T) {
 			expectRun(t, 0, "192.0.2.1", "fetch", listing, "--record", recording, patientWait)
 			expectRun(t, 0, "web 1 1 endpoint", "replay", recording)
 			expectRun(t, 0, "web 1 1 endpoint", "watch", listing, "--until=size(endpoints) == 1", "--timeout=50s")
-			expectRun(t, exitFailure, "'web'", "simulate", listing, "--name=wbe", patientWait)
+			expectRun(t, exit.Failure, "'web'", "simulate", listing, "--name=wbe", patientWait)
 		}
 	}
 }
@@ -223,9 +224,9 @@ func TestURLOfARESTServer(t *testing.T) {
 		expectRun(t, 0, "192.0.2.1", "simulate", arg, "--name=web")
 		expectRun(t, 0, "1 endpoint", "watch", arg, "--name=web", "--max-updates=1")
 	}
-	expectRun(t, exitFailure, "404.*--node-id", "fetch", strings.Replace(url, "/v2/", "/v3/", 1), "web")
-	expectRun(t, exitUsage, "--transport delta", "fetch", url, "--transport=delta")
-	expectRun(t, exitUsage, "--transport-version v3", "fetch", url, "--transport-version=v3")
+	expectRun(t, exit.Failure, "404.*--node-id", "fetch", strings.Replace(url, "/v2/", "/v3/", 1), "web")
+	expectRun(t, exit.Usage, "--transport delta", "fetch", url, "--transport=delta")
+	expectRun(t, exit.Usage, "--transport-version v3", "fetch", url, "--transport-version=v3")
 }
 
 func TestURLWithoutAdminPages(t *testing.T) {
@@ -234,13 +235,13 @@ func TestURLWithoutAdminPages(t *testing.T) {
 	for command, want := range map[string]string{"fetch": "192.0.2.1", "validate": "1 assignment", "watch --max-updates=1": "1 endpoint"} {
 		expectRun(t, 0, want+".* --transport rest --transport-version v3alpha", append(strings.Fields(command), url, "--name=web")...)
 	}
-	expectRun(t, exitFailure, "config_dump", "fetch", url+"/config_dump", "web")
-	expectRun(t, exitFailure, "/v3/discovery:endpoints.*admin interface", "fetch", "http://"+serveHandler(t, http.NotFound))
+	expectRun(t, exit.Failure, "config_dump", "fetch", url+"/config_dump", "web")
+	expectRun(t, exit.Failure, "/v3/discovery:endpoints.*admin interface", "fetch", "http://"+serveHandler(t, http.NotFound))
 
 	other := shopResources(socketListener).asServer(t, ordinaryADS)
 	bootstrap := bootstrapFor(t, strings.TrimPrefix(other, "xds://"), "")
 	for _, flag := range []string{"--header=x-api-key:s3cret", "--node-metadata=token=s3cret", bootstrap} {
-		expectRun(t, exitFailure, "config_dump", "diff", url, other, "--name=web", "--plaintext", flag)
+		expectRun(t, exit.Failure, "config_dump", "diff", url, other, "--name=web", "--plaintext", flag)
 	}
 }
 

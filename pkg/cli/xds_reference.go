@@ -7,6 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -34,7 +35,7 @@ func (f *xdsFlags) controlPlane(ctx context.Context, env *process, label string,
 		say.note("found a server without TLS; this is the same as " + shellWords(f.sameServer(conn, ref.Names)))
 	}
 	if source.IsKuma(f.as, conn.Node) && !allowLockout {
-		return nil, usageError(drift.ErrLockout)
+		return nil, exit.UsageError(drift.ErrLockout)
 	}
 
 	options := conn.Options

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -49,7 +50,7 @@ func (f *xdsFlags) serverOf(label string, ref probedRef) (xdsServer, error) {
 	}
 	if ref.Address != "" && !source.IsKubernetes(ref.Address) {
 		if _, _, err := xds.ParseServer(ref.Address); err != nil {
-			return xdsServer{}, usagef("%s: value %q: %w", label, source.RedactURL(ref.Address), err)
+			return xdsServer{}, exit.Usagef("%s: value %q: %w", label, source.RedactURL(ref.Address), err)
 		}
 	}
 	return f.givenServer().at(ref), nil
