@@ -4,13 +4,14 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
 // compileAssertions compiles the expressions of a flag, and warns of comparisons whose result is always the same.
-func compileAssertions(env *process, flag string, texts []string) ([]*assertion.Assertion, error) {
+func compileAssertions(env *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
 		return nil, exit.Usagef("%s: %w", flag, err)
@@ -24,6 +25,6 @@ func compileAssertions(env *process, flag string, texts []string) ([]*assertion.
 	return assertions, nil
 }
 
-func warnOfAssertion(env *process, flag, text, warning string) {
+func warnOfAssertion(env *console.Process, flag, text, warning string) {
 	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(shellQuoted(text)), warning)
 }

@@ -8,9 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
-func newCompletionCmd(env *process) *cobra.Command {
+func newCompletionCmd(env *console.Process) *cobra.Command {
 	shells := []string{"bash", "fish", "powershell", "zsh"}
 	return &cobra.Command{
 		Use:   "completion bash|fish|powershell|zsh",
@@ -63,7 +65,7 @@ func writeAnchored(w io.Writer, generate func(io.Writer) error) error {
 const selectorWord = "SELECTOR"
 
 // completeSelectors makes the flags and verbs of a command complete a selector wherever their help begins with one.
-func completeSelectors(cmd *cobra.Command, env *process) {
+func completeSelectors(cmd *cobra.Command, env *console.Process) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		form, _ := pflag.UnquoteUsage(f)
 		if !strings.HasPrefix(form, selectorWord) {

@@ -12,13 +12,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // loadConfigs gives the environment the two configuration files, read once, when they are first asked for. They may
 // set the flags of any command of the whole tree.
-func loadConfigs(env *process, root *cobra.Command) {
-	env.projectConfig = sync.OnceValues(func() (*config.File, error) {
+func loadConfigs(env *console.Process, root *cobra.Command) {
+	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
 		name, err := config.FindProject(".")
 		if name == "" || err != nil {
 			return nil, err
@@ -27,7 +28,7 @@ func loadConfigs(env *process, root *cobra.Command) {
 			return config.Known{Rules: ruleIDs(), Flags: projectFlags(root), PathFlags: pathFlags()}
 		})
 	})
-	env.userConfig = sync.OnceValues(func() (*config.File, error) {
+	env.UserConfig = sync.OnceValues(func() (*config.File, error) {
 		dir, err := env.UserConfigDir()
 		if err != nil {
 			return nil, nil // without a home there is no such file

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -29,7 +30,7 @@ type convertOptions struct {
 	name  string
 }
 
-func newConvertCmd(env *process) *cobra.Command {
+func newConvertCmd(env *console.Process) *cobra.Command {
 	var o convertOptions
 	cmd := &cobra.Command{
 		Use:   "convert PATH...",
@@ -94,7 +95,7 @@ func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 	return byDefault
 }
 
-func runConvert(cmd *cobra.Command, env *process, o *convertOptions, args []string) error {
+func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) error {
 	if o.split != "" && o.file != "" {
 		return exit.Usagef("convert: --split and --output-file cannot be combined")
 	}
@@ -137,7 +138,7 @@ func runConvert(cmd *cobra.Command, env *process, o *convertOptions, args []stri
 }
 
 // readConversion reads the files of the arguments.
-func readConversion(cmd *cobra.Command, env *process, o *convertOptions, args []string) ([]convert.Input, error) {
+func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) ([]convert.Input, error) {
 	ctx := cmd.Context()
 	ws, err := workspace.Open(ctx, o.openFiles(cmd, env).flagConfig())
 	if err != nil {
@@ -153,7 +154,7 @@ func readConversion(cmd *cobra.Command, env *process, o *convertOptions, args []
 		loaded := ws.Read(ctx, file)
 		errs = append(errs, loaded.Err)
 		for _, note := range loaded.Limitations().Format(nil) {
-			printLine(env.Stderr, "note: %s", note)
+			console.PrintLine(env.Stderr, "note: %s", note)
 		}
 		if loaded.Err != nil || loaded.Skipped {
 			continue
@@ -188,7 +189,7 @@ func (o *convertOptions) checkName(in []convert.Input) error {
 }
 
 // noteIgnoredWeights names the assignments that get a new cluster in which Envoy ignores their locality weights.
-func (o *convertOptions) noteIgnoredWeights(env *process, in []convert.Input) {
+func (o *convertOptions) noteIgnoredWeights(env *console.Process, in []convert.Input) {
 	if !slices.Contains([]eds.Shape{eds.ShapeCluster, eds.ShapeCDS, eds.ShapeBootstrap}, eds.Shape(o.shape)) {
 		return
 	}
@@ -201,7 +202,7 @@ func (o *convertOptions) noteIgnoredWeights(env *process, in []convert.Input) {
 		}
 	}
 	if len(names) > 0 {
-		printLine(env.Stderr, "note: Envoy ignores the locality weights of %s; to use them, add %s to the new cluster",
+		console.PrintLine(env.Stderr, "note: Envoy ignores the locality weights of %s; to use them, add %s to the new cluster",
 			phrase.Names(names), "common_lb_config.locality_weighted_lb_config")
 	}
 }
@@ -259,9 +260,9 @@ func (o *convertOptions) conversionError(err error) error {
 }
 
 // report lists what is lost, which is refused unless it was allowed, and what breaks a constraint.
-func (o *convertOptions) report(env *process, out *convert.Result) error {
+func (o *convertOptions) report(env *console.Process, out *convert.Result) error {
 	for _, b := range out.Broken {
-		printLine(env.Stderr, "edsctl: converted, but not valid: %s", b)
+		console.PrintLine(env.Stderr, "edsctl: converted, but not valid: %s", b)
 	}
 	if printLosses(env, out.Losses, o.drop) {
 		if o.inputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
@@ -270,7 +271,7 @@ func (o *convertOptions) report(env *process, out *convert.Result) error {
 		return exit.FindingsError()
 	}
 	for _, l := range out.Omitted {
-		printLine(env.Stderr, "note: %s: not in the output: %s", l.File, l.Message)
+		console.PrintLine(env.Stderr, "note: %s: not in the output: %s", l.File, l.Message)
 	}
 	return nil
 }
@@ -279,7 +280,7 @@ func (o *convertOptions) report(env *process, out *convert.Result) error {
 const shapeHint = "binary input does not state its type; try --input-shape cluster, any or resource"
 
 // printLosses names what the target does not support, and tells whether that is a reason not to write.
-func printLosses(env *process, losses []convert.Loss, drop bool) (refused bool) {
+func printLosses(env *console.Process, losses []convert.Loss, drop bool) (refused bool) {
 	word := "cannot be converted"
 	if drop {
 		word = "dropped"
@@ -296,7 +297,7 @@ func printLosses(env *process, losses []convert.Loss, drop bool) (refused bool) 
 		if len(l.Path) > 0 {
 			path = l.Path.String() + ": "
 		}
-		printLine(env.Stderr, "%s%s: %s%s", place, word, path, l.Message)
+		console.PrintLine(env.Stderr, "%s%s: %s%s", place, word, path, l.Message)
 	}
 	refused = len(losses) > 0 && !drop
 	if refused {
@@ -306,7 +307,7 @@ func printLosses(env *process, losses []convert.Loss, drop bool) (refused bool) 
 }
 
 // splitInto writes one file for each assignment. Nothing is written unless all of it can be.
-func (o *convertOptions) splitInto(ctx context.Context, env *process, c convert.Conversion, in []convert.Input) error {
+func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c convert.Conversion, in []convert.Input) error {
 	parts, err := c.Split(in)
 	if err != nil {
 		return o.conversionError(err)

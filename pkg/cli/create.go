@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -40,7 +41,7 @@ type createOptions struct {
 	allowInvalid    bool
 }
 
-func newCreateCmd(env *process) *cobra.Command {
+func newCreateCmd(env *console.Process) *cobra.Command {
 	var o createOptions
 	cmd := &cobra.Command{
 		Use:   "create [NAME [HOST...]]",
@@ -129,7 +130,7 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Hos
 	return nil
 }
 
-func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string) error {
+func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args []string) error {
 	hosts, err := o.readHosts(args)
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("create: %w", err))
@@ -185,7 +186,7 @@ func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string
 	if err != nil {
 		return err
 	}
-	validation := o.resolve(env.clientGetenv()).Validation
+	validation := o.resolve(env.ClientGetenv()).Validation
 	if o.path() != "" {
 		validation.AsDocumented = isDocumented(o.file)
 	}
@@ -209,7 +210,7 @@ func runCreate(cmd *cobra.Command, env *process, o *createOptions, args []string
 }
 
 // report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.
-func (o *createOptions) report(env *process, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
+func (o *createOptions) report(env *console.Process, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
 	failed := false
 	for _, f := range findings {
 		failed = failed || f.Severity == diag.Error
@@ -217,9 +218,9 @@ func (o *createOptions) report(env *process, c *gathered, assignment *endpointv3
 		if len(f.Path) > 0 {
 			path = cmp.Or(c.origins[rewrite.EndpointAt(assignment, f.Path)], f.Path.String()) + ": "
 		}
-		printLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
+		console.PrintLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
 		if f.Hint != "" {
-			printLine(env.Stderr, "  hint: %s", f.Hint)
+			console.PrintLine(env.Stderr, "  hint: %s", f.Hint)
 		}
 	}
 	if failed && !o.allowInvalid {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -31,7 +32,7 @@ func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
 }
 
 // readSource returns the contents of a file, standard input or a k8s:// source.
-func (o *listOptions) readSource(ctx context.Context, env *process, name string, maxBytes int64) ([]byte, error) {
+func (o *listOptions) readSource(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]byte, error) {
 	if source.IsKubernetes(name) {
 		return o.kube.session(env).EndpointSlices(ctx, name)
 	}
@@ -39,7 +40,7 @@ func (o *listOptions) readSource(ctx context.Context, env *process, name string,
 }
 
 // readList reads a list in any of its formats.
-func (o *listOptions) readList(ctx context.Context, env *process, name string, maxBytes int64) (list *hostlist.List, isSlices bool, err error) {
+func (o *listOptions) readList(ctx context.Context, env *console.Process, name string, maxBytes int64) (list *hostlist.List, isSlices bool, err error) {
 	data, err := o.readSource(ctx, env, name, maxBytes)
 	if err != nil {
 		return nil, false, err

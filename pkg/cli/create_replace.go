@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -50,7 +51,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, err
 
 // fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
 // or else shape. It warns if Envoy could not use the assignment with a name, and also returns the clusters that would use it.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *process, name string, shape eds.Shape) (eds.Shape, []*workspace.Assignment, error) {
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, name string, shape eds.Shape) (eds.Shape, []*workspace.Assignment, error) {
 	pathMap, err := configuredPathMap(cmd.Context(), env)
 	if err != nil {
 		return shape, nil, err
@@ -66,16 +67,16 @@ func (o *createOptions) fitReferrer(cmd *cobra.Command, env *process, name strin
 		warnOfShape(env, r, o.file)
 	default:
 		shape = r.shape
-		printLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.file, o.file, r.shape)
+		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.file, o.file, r.shape)
 	}
 	if r.asksFor != "" && r.asksFor != name {
-		printLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.file, r.asksFor, name)
+		console.PrintLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.file, r.asksFor, name)
 	}
 	return shape, r.clusters, nil
 }
 
-func warnOfShape(env *process, r *referrer, output string) {
-	printLine(env.Stderr, "warning: %s loads %s, which Envoy can read only with --to-shape %s", r.file, output, r.shape)
+func warnOfShape(env *console.Process, r *referrer, output string) {
+	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy can read only with --to-shape %s", r.file, output, r.shape)
 }
 
 // hasHosts reports whether a file, which may be nil, has any endpoint.
@@ -86,7 +87,7 @@ func hasHosts(f *eds.File) bool {
 }
 
 // reportReplaced says that a file was replaced, and names the other assignments that it held.
-func (o *createOptions) reportReplaced(env *process, old *eds.File, name string, shape eds.Shape) {
-	printLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, shape)
+func (o *createOptions) reportReplaced(env *console.Process, old *eds.File, name string, shape eds.Shape) {
+	console.PrintLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, shape)
 	warnOfLostAssignments(env, old, []string{name})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -58,7 +59,7 @@ func (c *gathered) addHost(h *hostlist.Host) {
 }
 
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
-func (o *createOptions) gather(cmd *cobra.Command, env *process, args []string, hosts []*hostlist.Host) (*gathered, error) {
+func (o *createOptions) gather(cmd *cobra.Command, env *console.Process, args []string, hosts []*hostlist.Host) (*gathered, error) {
 	c := &gathered{
 		Creation: author.Creation{Drops: o.drops, LocalityWeights: o.weights},
 		origins:  map[*endpointv3.LbEndpoint]string{},
@@ -84,7 +85,7 @@ func (o *createOptions) gather(cmd *cobra.Command, env *process, args []string, 
 	return c, o.gatherDNS(cmd.Context(), c)
 }
 
-func (o *createOptions) gatherList(cmd *cobra.Command, env *process, c *gathered, name string) error {
+func (o *createOptions) gatherList(cmd *cobra.Command, env *console.Process, c *gathered, name string) error {
 	list, isSlices, err := o.readList(cmd.Context(), env, name, o.maxBytes)
 	if err != nil {
 		return err
@@ -101,7 +102,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *process, c *gathered
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	for _, note := range list.Notes.Format(nil) {
-		printLine(env.Stderr, "note: %s: %s", name, note)
+		console.PrintLine(env.Stderr, "note: %s: %s", name, note)
 	}
 	if err := list.FillPort(""); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -110,7 +111,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *process, c *gathered
 	switch {
 	case len(list.Hosts) > 0 || isSlices:
 	case list.HasHeader:
-		printLine(env.Stderr, "note: %s: the table has a header but no endpoints", name)
+		console.PrintLine(env.Stderr, "note: %s: the table has a header but no endpoints", name)
 	default:
 		return fmt.Errorf("%s: the table is empty", name)
 	}
@@ -123,7 +124,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *process, c *gathered
 	return nil
 }
 
-func (o *createOptions) gatherSlices(cmd *cobra.Command, env *process, c *gathered) error {
+func (o *createOptions) gatherSlices(cmd *cobra.Command, env *console.Process, c *gathered) error {
 	if len(o.slices) == 0 {
 		return nil
 	}
@@ -140,7 +141,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *process, c *gather
 		return hint.With(err, sliceHint(err)...)
 	}
 	for _, note := range found.Notes {
-		printLine(env.Stderr, "note: %s", note)
+		console.PrintLine(env.Stderr, "note: %s", note)
 	}
 	if c.Name == "" {
 		c.Name = found.Service

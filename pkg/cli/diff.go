@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -38,7 +39,7 @@ type diffOptions struct {
 	base                string
 }
 
-func newDiffCmd(env *process) *cobra.Command {
+func newDiffCmd(env *console.Process) *cobra.Command {
 	var o diffOptions
 	var base *gittree.Tree // nil without --base
 	cmd := &cobra.Command{
@@ -129,7 +130,7 @@ type diffRun struct {
 	localityMode *bool
 }
 
-func (o *diffOptions) resolveRun(cmd *cobra.Command, env *process, base *gittree.Tree, args []string) (*diffRun, error) {
+func (o *diffOptions) resolveRun(cmd *cobra.Command, env *console.Process, base *gittree.Tree, args []string) (*diffRun, error) {
 	accepted, err := o.resolveAcceptances(cmd, env)
 	if err != nil {
 		return nil, err
@@ -155,7 +156,7 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *process, base *gittree
 }
 
 // resolveSides opens the inputs and divides them into the two sides.
-func (o *diffOptions) resolveSides(cmd *cobra.Command, env *process, base *gittree.Tree, args []string) (*comparison, error) {
+func (o *diffOptions) resolveSides(cmd *cobra.Command, env *console.Process, base *gittree.Tree, args []string) (*comparison, error) {
 	mesh, err := o.resolveWorkload(cmd, istio.AllZones)
 	if err != nil {
 		return nil, err
@@ -179,7 +180,7 @@ func (r *diffRun) assignmentOptions(a *workspace.Assignment) *simulate.Options {
 	return o
 }
 
-func runDiff(ctx context.Context, env *process, r *diffRun) error {
+func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	before, after, err := r.loadSides(ctx, env)
 	if err != nil {
 		return err
@@ -200,33 +201,33 @@ func runDiff(ctx context.Context, env *process, r *diffRun) error {
 	if err := r.unknownHosts(all); err != nil {
 		_, _ = fmt.Fprintf(env.Stderr, "warning: %v\n", err)
 	}
-	progress := newProgress(env, "comparing")
+	progress := console.NewProgress(env, "comparing")
 	report, err := impact.CompareAll(before, after, impact.Options{
-		Name: r.name, Profile: r.inputs.profile().resolve(env.clientGetenv()), Progress: progress.set, Routing: r.routeOptions(*r.shared, all),
+		Name: r.name, Profile: r.inputs.profile().resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout,
 	})
-	progress.finish()
+	progress.Finish()
 	if err != nil {
 		return err
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.isComplete()), env.scope.Relative
+	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.isComplete()), env.Scope.Relative
 	r.outcome.Failure, r.outcome.isQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {
 		out.AddInputNotes(report.UncheckedNotes().WithAdvice(r.shared.Advice)...)
 	}
-	out = redact.HideConfidential(impact.WithPlaceholders(out, before, after), env.confidential)
+	out = redact.HideConfidential(impact.WithPlaceholders(out, before, after), env.Confidential)
 	brief := out
 	if r.verbose == 0 {
 		brief = new(*out)
 		notes := report.RelevantNotes(out.Gate, passes).WithAdvice(r.shared.Advice)
 		brief.InputNotes = nil
 		brief.AddInputNotes(notes...)
-		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.confidential)
+		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.Confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
 	if err := r.outcome.writeReports(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
@@ -326,7 +327,7 @@ func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assig
 }
 
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
-func (o *diffOptions) simulation(cmd *cobra.Command, env *process, set *inputSet) (*simulate.Options, error) {
+func (o *diffOptions) simulation(cmd *cobra.Command, env *console.Process, set *inputSet) (*simulate.Options, error) {
 	for _, r := range o.runtime {
 		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
@@ -27,7 +28,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gi
 	sides, err := revision.Resolve(ctx, revision.Options{
 		Base: base, BaseName: o.base, Paths: paths,
 		Config: c, EnvFiles: o.variables.envFiles, Overrides: o.variables.vars,
-		Commands: slices.Clone(o.commands), DelayExit: delayExit,
+		Commands: slices.Clone(o.commands), DelayExit: console.DelayExit,
 	})
 	if errors.As(err, new(revision.NotFileError)) {
 		return nil, exit.UsageError(err)
@@ -50,13 +51,13 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gi
 
 // openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or
 // exclude its own files.
-func (o *diffOptions) openRevision(cmd *cobra.Command, env *process) (*gittree.Tree, error) {
+func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*gittree.Tree, error) {
 	base, err := gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin))
 	if err != nil {
 		return nil, fmt.Errorf("--base: %w", err)
 	}
 
-	env.projectConfig = sync.OnceValues(func() (*config.File, error) {
+	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
 		known := config.Known{Rules: ruleIDs(), Flags: projectFlags(cmd.Root()), PathFlags: pathFlags()}
 		return revision.Project(cmd.Context(), base, o.base, known)
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -45,7 +46,7 @@ type acceptances struct {
 }
 
 // resolveAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
-func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *process) (acceptances, error) {
+func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Process) (acceptances, error) {
 	if !o.gated() {
 		return acceptances{}, refuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
 	}
@@ -53,7 +54,7 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *process) (acce
 		return acceptances{all: o.accepted}, nil
 	}
 
-	project, err := env.projectConfig()
+	project, err := env.ProjectConfig()
 	if err != nil {
 		return acceptances{}, exit.UsageError(err)
 	}
@@ -70,7 +71,7 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *process) (acce
 }
 
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *process, report *impact.Report, accepted acceptances, isComplete bool) *impact.Verdict {
+func (o *gateOptions) judge(env *console.Process, report *impact.Report, accepted acceptances, isComplete bool) *impact.Verdict {
 	if !o.gated() {
 		return nil
 	}

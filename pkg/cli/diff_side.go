@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
@@ -119,7 +120,7 @@ func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
 }
 
 // loadSides loads both sides in parallel.
-func (r *diffRun) loadSides(ctx context.Context, env *process) (before, after impact.Side, err error) {
+func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, after impact.Side, err error) {
 	var sides [2]impact.Side
 	var errs [2]error
 	parallel.For(len(sides), len(sides), func(i int) { sides[i], errs[i] = r.loadSide(ctx, r.sides[i]) })

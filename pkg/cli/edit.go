@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 type editOptions struct {
@@ -19,7 +20,7 @@ type editOptions struct {
 	dryRun bool
 }
 
-func newEditCmd(env *process) *cobra.Command {
+func newEditCmd(env *console.Process) *cobra.Command {
 	var o editOptions
 	cmd := &cobra.Command{
 		Use:   "edit PATH... [VERB ARG...]",
@@ -150,7 +151,7 @@ func editVerbsHelp() string {
 	return b.String()
 }
 
-func runEdit(cmd *cobra.Command, env *process, o *editOptions, args []string) error {
+func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []string) error {
 	paths, verb := splitEditArgs(args)
 	if err := o.verb.check(cmd.Flags(), paths, verb); err != nil {
 		return err
@@ -164,12 +165,12 @@ func runEdit(cmd *cobra.Command, env *process, o *editOptions, args []string) er
 	if len(verb) == 0 {
 		return runEditor(ctx, r)
 	}
-	defer exitSoon(ctx, env)() // there is no editor to wait for
+	defer console.ExitSoon(ctx, env)() // there is no editor to wait for
 	return r.run(ctx, verb, func(edits []*plannedEdit) error { return writeEdits(ctx, r, edits) })
 }
 
 // newEditRequest finds the files at the paths, and reads those that describe the client.
-func newEditRequest(cmd *cobra.Command, env *process, o *editOptions, paths []string) (*editRequest, error) {
+func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, paths []string) (*editRequest, error) {
 	set := o.openFiles(cmd, env)
 	ws, err := set.openWorkspace()
 	if err != nil {

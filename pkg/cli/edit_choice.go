@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -59,8 +60,8 @@ func (r *editRequest) checkUnparsed(choice rewrite.Choice) error {
 	return errors.Join(errs...)
 }
 
-func warnOfUnparsed(env *process, files []*workspace.File) {
+func warnOfUnparsed(env *console.Process, files []*workspace.File) {
 	for _, cause := range rewrite.Unparsed(files) {
-		printLine(env.Stderr, "warning: skipped a file that cannot be parsed: %v", cause)
+		console.PrintLine(env.Stderr, "warning: skipped a file that cannot be parsed: %v", cause)
 	}
 }

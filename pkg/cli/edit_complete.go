@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
@@ -30,7 +31,7 @@ func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.Shell
 }
 
 // completeSetting completes the FIELD=VALUE of set: fields of the API from its descriptors, and labels from the files at a path.
-func completeSetting(cmd *cobra.Command, env *process, path, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func completeSetting(cmd *cobra.Command, env *console.Process, path, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if strings.HasPrefix(prefix, "metadata.") {
 		return selectorCompletions(cmd, env, []string{path}, prefix)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -71,10 +72,10 @@ func editLoop(ctx context.Context, r *editRequest, t *editedFile, copyPath strin
 		saved = withoutRemarks(saved)
 		switch {
 		case bytes.Equal(saved, t.Data):
-			printLine(env.Stderr, "%s: nothing to change", t.Name)
+			console.PrintLine(env.Stderr, "%s: nothing to change", t.Name)
 			return false, nil
 		case len(bytes.TrimSpace(saved)) == 0:
-			printLine(env.Stderr, "%s: edit canceled because the saved file was empty", t.Name)
+			console.PrintLine(env.Stderr, "%s: edit canceled because the saved file was empty", t.Name)
 			return false, nil
 		case remarks != "" && bytes.Equal(saved, text):
 			return true, nil
@@ -88,7 +89,7 @@ func editLoop(ctx context.Context, r *editRequest, t *editedFile, copyPath strin
 		}
 		t.printFindings(env.Stderr, findings, text)
 		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
-		unlock, err := lockFile(ctx, env, t.Name, env.scope.Anywhere(t.Name))
+		unlock, err := lockFile(ctx, env, t.Name, env.Scope.Anywhere(t.Name))
 		if err == nil {
 			err = t.write(ctx, text, r.dryRun)
 			unlock()
@@ -125,14 +126,14 @@ func copyDiffers(path string, data []byte) bool {
 }
 
 // openEditor runs the user's editor on a file.
-func openEditor(ctx context.Context, env *process, path string) error {
+func openEditor(ctx context.Context, env *console.Process, path string) error {
 	editor := cmp.Or(env.Getenv("VISUAL"), env.Getenv("EDITOR"), defaultEditor(runtime.GOOS))
 	words, err := editorCommand(editor, path, runtime.GOOS)
 	if err == nil {
 		cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 		cmd.Stdin = env.Stdin
 		cmd.Stdout = env.Stdout
-		cmd.Stderr, _ = unfiltered(env.Stderr).(io.Writer)
+		cmd.Stderr, _ = console.Unfiltered(env.Stderr).(io.Writer)
 		err = cmd.Run()
 	}
 	if err != nil {

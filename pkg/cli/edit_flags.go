@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -42,7 +43,7 @@ func bindEditClient(cmd *cobra.Command, o *whatIfOptions) {
 	for _, name := range editClientFlags {
 		cmd.Flags().AddFlag(all.Flags().Lookup(name))
 	}
-	releaseUnused(all, cmd)
+	console.ReleaseUnused(all, cmd)
 }
 
 // check refuses flags that do not suit each other or the verb, which is empty for an editor.

@@ -4,13 +4,14 @@ import (
 	"context"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 func TestInterruptedEdit(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
 		ws, err := workspace.Open(t.Context(), workspace.Config{})
 		if err != nil {
 			return err
@@ -23,7 +24,7 @@ func TestInterruptedEdit(t *testing.T) {
 		r := &editRequest{env: env, flags: &verbOptions{allowInvalid: true}, scope: scope, caller: &callerOptions{}, simulation: &simulate.Options{}}
 		return r.run(t.Context(), []string{"rename", "b"}, func(edits []*plannedEdit) error { return writeEdits(ctx, r, edits) })
 	})
-	checkInterrupted(t, func(ctx context.Context, _ *process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, _ *console.Process, f *editedFile) error {
 		return f.write(ctx, []byte("x"), true)
 	})
 }

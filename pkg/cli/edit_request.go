@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
@@ -18,7 +19,7 @@ import (
 // editRequest is what a verb needs besides its arguments.
 type editRequest struct {
 	cmd   *cobra.Command // declares the flags; hints repeat its name and those that were typed
-	env   *process
+	env   *console.Process
 	flags *verbOptions
 	scope *rewrite.Scope
 

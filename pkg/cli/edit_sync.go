@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -84,7 +85,7 @@ func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, er
 		if request.Refused != nil {
 			e.refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), "the hosts that are down were taken out of service, but the others stay")
 		}
-		e.quietIfEmpty = !isTerminal(r.env.Stderr)
+		e.quietIfEmpty = !console.IsTerminal(r.env.Stderr)
 		e.remarks = request.Remarks
 		return e, nil
 	}, nil

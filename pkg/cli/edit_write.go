@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -63,7 +64,7 @@ func reportEdit(e *plannedEdit, description *rewrite.Report, dryRun, verbose boo
 	case !e.isEmpty():
 		t.printReport(description, verbose)
 	case !e.quietIfEmpty || dryRun || verbose:
-		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
+		console.PrintLine(t.env.Stderr, "%s: nothing to change", t.Name)
 		t.printReport(description, verbose)
 	}
 }

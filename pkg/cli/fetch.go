@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -38,7 +39,7 @@ type fetchOptions struct {
 	retry         bool
 }
 
-func newFetchCmd(env *process) *cobra.Command {
+func newFetchCmd(env *console.Process) *cobra.Command {
 	var o fetchOptions
 	cmd := &cobra.Command{
 		Use:   "fetch [SOURCE] [NAME...]",
@@ -79,7 +80,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	return cmd
 }
 
-func runFetch(cmd *cobra.Command, env *process, o *fetchOptions, args []string) error {
+func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []string) error {
 	given, err := o.chooseSource(cmd.Context(), env, &o.xdsFlags, args)
 	if err != nil {
 		return err
@@ -121,7 +122,7 @@ func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (c
 	return context.WithCancel(ctx)
 }
 
-func (o *fetchOptions) fetchFromServer(ctx context.Context, env *process, say *remarks, via connector, server xdsServer, names []string) error {
+func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process, say *remarks, via connector, server xdsServer, names []string) error {
 	sub, err := via.subscription(ctx, env, say, server, names, o.withListeners)
 	if err != nil {
 		return err
@@ -138,8 +139,8 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *process, say *r
 	var recordErr error
 	waited := o.showWait(env, say)
 	if say.progress != nil {
-		sub.OnSilence = say.progress.hintAtSilence
-		sub.OnWait = say.progress.note
+		sub.OnSilence = say.progress.HintAtSilence
+		sub.OnWait = say.progress.Note
 	}
 	fetched, fetchErr := sub.Fetch(ctx, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
@@ -216,15 +217,15 @@ func noteUnseenClusters(say *remarks, s *source.Snapshot, canRequest bool) {
 func (o *fetchOptions) printsDump() bool { return o.withClusters || o.withListeners }
 
 // showWait shows progress until its result is called. With -v, the log of messages is the progress.
-func (o *fetchOptions) showWait(env *process, say *remarks) (done func()) {
+func (o *fetchOptions) showWait(env *console.Process, say *remarks) (done func()) {
 	if o.verbose > 0 {
 		return func() {}
 	}
-	say.progress = newProgress(env, "waiting for the server")
-	return say.progress.countdown(o.timeout)
+	say.progress = console.NewProgress(env, "waiting for the server")
+	return say.progress.Countdown(o.timeout)
 }
 
-func (o *fetchOptions) print(env *process, say *remarks, s *source.Snapshot) error {
+func (o *fetchOptions) print(env *console.Process, say *remarks, s *source.Snapshot) error {
 	switch {
 	case o.withListeners:
 		return printFullDump(env, say, o.output, s)
@@ -234,7 +235,7 @@ func (o *fetchOptions) print(env *process, say *remarks, s *source.Snapshot) err
 	return printAssignments(env, o.output, s)
 }
 
-func printAssignments(env *process, format string, s *source.Snapshot) error {
+func printAssignments(env *console.Process, format string, s *source.Snapshot) error {
 	list := make([]eventview.Assignment, 0, len(s.Assignments))
 	for _, held := range s.Assignments {
 		a := eventview.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
@@ -245,10 +246,10 @@ func printAssignments(env *process, format string, s *source.Snapshot) error {
 			list = append(list, a)
 		}
 	}
-	return eventview.Assignments(env.documentOutput(), format, list, layout.Options{Width: env.width(env.Stdout)})
+	return eventview.Assignments(env.DocumentOutput(), format, list, layout.Options{Width: env.Width(env.Stdout)})
 }
 
-func printConfigDump(env *process, say *remarks, format string, s *source.Snapshot) error {
+func printConfigDump(env *console.Process, say *remarks, format string, s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
@@ -260,7 +261,7 @@ func printConfigDump(env *process, say *remarks, format string, s *source.Snapsh
 	return printMessage(env, format, dump)
 }
 
-func printFullDump(env *process, say *remarks, format string, s *source.Snapshot) error {
+func printFullDump(env *console.Process, say *remarks, format string, s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
@@ -278,12 +279,12 @@ func printFullDump(env *process, say *remarks, format string, s *source.Snapshot
 	return printMessage(env, format, dump)
 }
 
-func printMessage(env *process, format string, m proto.Message) error {
+func printMessage(env *console.Process, format string, m proto.Message) error {
 	data, err := convert.EncodeMessages(eds.Format(format), m)
 	if err != nil {
 		return err
 	}
-	_, err = env.documentOutput().Write(data)
+	_, err = env.DocumentOutput().Write(data)
 	return err
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -35,8 +36,8 @@ func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
 }
 
 // checker returns the checker that the flags describe, and updates o to match.
-func (c *xdsCheck) checker(env *process, o *xds.Options) *monitor.Checker {
-	check := newChecker(c.resolve(env.clientGetenv()).Validation, c.clientFlag.Changed, o)
+func (c *xdsCheck) checker(env *console.Process, o *xds.Options) *monitor.Checker {
+	check := newChecker(c.resolve(env.ClientGetenv()).Validation, c.clientFlag.Changed, o)
 	check.Off = c.validate == "off"
 	return check
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -37,7 +38,7 @@ type locatedSource struct {
 }
 
 // locate finds out what kind of source was given. record is the value of --record.
-func (c *clientFlags) locate(ctx context.Context, env *process, say *remarks, via connector, given givenSource, record string) (*locatedSource, error) {
+func (c *clientFlags) locate(ctx context.Context, env *console.Process, say *remarks, via connector, given givenSource, record string) (*locatedSource, error) {
 	url := given.url
 	if url != nil && url.Bare {
 		ref, err := via.identify(ctx, env, say, *url)
@@ -69,7 +70,7 @@ func (c *clientFlags) locate(ctx context.Context, env *process, say *remarks, vi
 }
 
 // fetchFromClient prints the assignments of a running client.
-func (o *fetchOptions) fetchFromClient(ctx context.Context, env *process, say *remarks, c *source.Client) error {
+func (o *fetchOptions) fetchFromClient(ctx context.Context, env *console.Process, say *remarks, c *source.Client) error {
 	if c.Kind == diag.GRPC && !o.printsDump() && (o.output == "table" || !o.flags.Changed("output")) {
 		return o.printClientStatus(ctx, env, say, c)
 	}
@@ -95,17 +96,17 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *process, say *r
 }
 
 // printClientStatus prints a table of all resource types of a gRPC process.
-func (o *fetchOptions) printClientStatus(ctx context.Context, env *process, say *remarks, c *source.Client) error {
+func (o *fetchOptions) printClientStatus(ctx context.Context, env *console.Process, say *remarks, c *source.Client) error {
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if err := eventview.ClientConfigs(env.Stdout, configs, c.Names, layout.Options{Color: useColor(say.cmd, env, env.Stdout)}); err != nil {
+	if err := eventview.ClientConfigs(env.Stdout, configs, c.Names, layout.Options{Color: console.UseColor(say.cmd, env, env.Stdout)}); err != nil {
 		return err
 	}
 
 	snapshot := source.FromCSDS(configs, c.Names)
-	printLine(env.Stderr, "%s", clientVerdict(snapshot))
+	console.PrintLine(env.Stderr, "%s", clientVerdict(snapshot))
 	return errors.Join(c.MissingError("fetch", source.Undelivered(configs, c.Names)), o.rejectionError(snapshot))
 }
 

@@ -5,10 +5,11 @@ import (
 	"os"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 // reviewFetched warns of what may go wrong if fetch writes a document to a file.
-func reviewFetched(ctx context.Context, env *process, file string, document []byte) error {
+func reviewFetched(ctx context.Context, env *console.Process, file string, document []byte) error {
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
 		old, _ := os.ReadFile(file) // a file that cannot be read can still be replaced
 		loader := eds.NewLoader(eds.Options{})
@@ -18,7 +19,7 @@ func reviewFetched(ctx context.Context, env *process, file string, document []by
 }
 
 // warnIfUnloadable warns if a bootstrap nearby references the output file, and cannot load the shape that fetch writes.
-func warnIfUnloadable(ctx context.Context, env *process, file string, document []byte) error {
+func warnIfUnloadable(ctx context.Context, env *console.Process, file string, document []byte) error {
 	pathMap, err := configuredPathMap(ctx, env)
 	if err != nil {
 		return err
@@ -29,6 +30,6 @@ func warnIfUnloadable(ctx context.Context, env *process, file string, document [
 	}
 
 	command := shellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.shape), "-o", file})
-	printLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.file, file, command)
+	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.file, file, command)
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -28,7 +29,7 @@ type givenSource struct {
 }
 
 // chooseSource separates the source from the names. A source among the arguments overrides --server, --admin and --csds.
-func (c *clientFlags) chooseSource(ctx context.Context, env *process, f *xdsFlags, args []string) (givenSource, error) {
+func (c *clientFlags) chooseSource(ctx context.Context, env *console.Process, f *xdsFlags, args []string) (givenSource, error) {
 	url, names, err := takeURL(f.flags, args)
 	if err != nil {
 		return givenSource{}, err
@@ -78,7 +79,7 @@ func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []stri
 
 // takeBareAddress removes HOST:PORT from the names if the bootstrap names no server, or names that one. If several
 // look like an address, a local one is the likeliest.
-func takeBareAddress(ctx context.Context, env *process, server xdsServer, args []string) givenSource {
+func takeBareAddress(ctx context.Context, env *console.Process, server xdsServer, args []string) givenSource {
 	isAddress := func(arg string) bool {
 		_, ok := source.ParseBare(arg)
 		return ok

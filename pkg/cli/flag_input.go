@@ -7,11 +7,12 @@ import (
 	"os"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 // readNamed reads a file, or standard input for "-".
-func readNamed(ctx context.Context, env *process, name string, maxBytes int64) ([]byte, error) {
+func readNamed(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]byte, error) {
 	files, err := input.Find(ctx, []string{name}, input.Options{Stdin: env.Stdin, MaxBytes: maxBytes})
 	if err != nil {
 		return nil, err
@@ -30,7 +31,7 @@ func readNamed(ctx context.Context, env *process, name string, maxBytes int64) (
 }
 
 // readHashKeys reads one key per line and skips blank lines. Surrounding spaces are dropped, as in an HTTP header.
-func readHashKeys(ctx context.Context, env *process, name string, maxBytes int64) ([]string, error) {
+func readHashKeys(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]string, error) {
 	data, err := readNamed(ctx, env, name, maxBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--hash-keys: %w", err)

@@ -4,6 +4,8 @@ import (
 	"errors"
 
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 // watchedValue calls onRepeat when a flag gets a second, different value.
@@ -23,13 +25,13 @@ func (v *watchedValue) Set(s string) error {
 }
 
 // reportRepeats makes each flag that keeps only its last value warn of a value that it drops, which could let a check pass unnoticed.
-func reportRepeats(flags *pflag.FlagSet, env *process) {
+func reportRepeats(flags *pflag.FlagSet, env *console.Process) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		onRepeat := func(previous string) error {
 			if f.Name == "route" || f.Name == "failures" {
 				return errors.New("the flag can be given only once")
 			}
-			printLine(env.Stderr, "warning: --%s %q has no effect, because only the last --%[1]s is used", f.Name, printableValue(f.Name, previous))
+			console.PrintLine(env.Stderr, "warning: --%s %q has no effect, because only the last --%[1]s is used", f.Name, printableValue(f.Name, previous))
 			return nil
 		}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -182,8 +183,8 @@ func splitPair(s, form string) (key, value string, err error) {
 }
 
 func addColorFlag(root *cobra.Command) {
-	value := colorAuto
-	modes := []string{colorAuto, colorAlways, colorNever}
+	value := console.ColorAuto
+	modes := []string{console.ColorAuto, console.ColorAlways, console.ColorNever}
 	root.PersistentFlags().Var(enum{&value, modes}, "color", "when to colour the output: auto, always, never")
 	completeFlag(root, "color", cobra.FixedCompletions(words(modes), cobra.ShellCompDirectiveNoFileComp))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -22,7 +23,7 @@ type formatOptions struct {
 func (o *formatOptions) showsDiff() bool { return o.diff || o.dryRun }
 func (o *formatOptions) rewrites() bool  { return o.write && !o.dryRun }
 
-func newFormatCmd(env *process) *cobra.Command {
+func newFormatCmd(env *console.Process) *cobra.Command {
 	var o formatOptions
 	cmd := &cobra.Command{
 		Use:     "format PATH...",
@@ -54,7 +55,7 @@ several files and directories.`,
 	return cmd
 }
 
-func runFormat(cmd *cobra.Command, env *process, o *formatOptions, args []string) error {
+func runFormat(cmd *cobra.Command, env *console.Process, o *formatOptions, args []string) error {
 	if o.rewrites() && (o.check || o.showsDiff()) {
 		return exit.Usagef("--write: cannot be combined with --check or --diff")
 	}
@@ -94,7 +95,7 @@ func hasAssignment(t *editedFile) bool {
 }
 
 // formatFile writes, shows or compares the formatted text, and tells whether it differs.
-func (o *formatOptions) formatFile(ctx context.Context, env *process, t *editedFile) (changed bool, err error) {
+func (o *formatOptions) formatFile(ctx context.Context, env *console.Process, t *editedFile) (changed bool, err error) {
 	if err := ctx.Err(); err != nil {
 		return false, err
 	}
@@ -116,7 +117,7 @@ func (o *formatOptions) formatFile(ctx context.Context, env *process, t *editedF
 	changed = string(data) != string(t.Data)
 	switch {
 	case !o.check && !o.showsDiff() && !o.rewrites(), o.rewrites() && t.isStdin():
-		_, err = env.documentOutput().Write(data)
+		_, err = env.DocumentOutput().Write(data)
 	case !changed:
 	case o.showsDiff():
 		err = t.write(ctx, data, true)
@@ -124,7 +125,7 @@ func (o *formatOptions) formatFile(ctx context.Context, env *process, t *editedF
 		_, err = fmt.Fprintln(env.Stdout, escape.Line(t.Name))
 	default:
 		if err = t.write(ctx, data, false); err == nil {
-			printLine(env.Stderr, "%s: formatted", t.Name)
+			console.PrintLine(env.Stderr, "%s: formatted", t.Name)
 		}
 	}
 	return changed, err

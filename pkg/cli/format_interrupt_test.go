@@ -3,15 +3,17 @@ package cli
 import (
 	"context"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 func TestInterruptedFormat(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
 		_, err := (&formatOptions{write: true}).formatFile(ctx, env, f)
 		return err
 	})
-	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
 		_, err := (&formatOptions{}).formatFile(ctx, env, f)
 		return err
 	})

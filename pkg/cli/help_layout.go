@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
-const helpWidth = defaultWidth
+const helpWidth = console.DefaultWidth
 
 // wrapDescription reflows prose to the help width. An indented line is a row of a table, whose last column is wrapped.
 func wrapDescription(description string) string {

@@ -12,12 +12,13 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
 	t.Parallel()
-	cmd := newValidateCmd(newProcess(&Env{}))
+	cmd := newValidateCmd(console.NewProcess(&Env{}))
 	args := "--fix --plaintext=false -H x-id:hunter2x --var DB_PASSWORD=hunter2x --var PORT=80 --server https://me:hunter2x@cp --name a --timeout 1s"
 	if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
 		t.Fatal(err)

@@ -11,13 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // completeNames completes the names of the assignments in the files that are named so far. It works on what it can
 // read and is silent about the rest.
-func completeNames(env *process) cobra.CompletionFunc {
+func completeNames(env *console.Process) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		ws, err := workspace.Open(cmd.Context(), workspace.Config{Input: input.Options{Stdin: env.Stdin}})
 		if err != nil {
@@ -43,7 +44,7 @@ func completeNames(env *process) cobra.CompletionFunc {
 const completionTime = 2 * time.Second
 
 // selectorCompletions completes a selector from the files among the paths. It contacts no live source.
-func selectorCompletions(cmd *cobra.Command, env *process, paths []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func selectorCompletions(cmd *cobra.Command, env *console.Process, paths []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if len(paths) == 0 {
 		paths = []string{"."}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -33,7 +34,7 @@ type inputRequest struct {
 // inputSet is the opened inputs of a run. Commands only read it: a method that adds inputs returns another set.
 type inputSet struct {
 	cmd     *cobra.Command
-	env     *process
+	env     *console.Process
 	options *sourceOptions
 	request inputRequest
 
@@ -51,7 +52,7 @@ type inputSet struct {
 }
 
 // openInputs resolves the sources and reads the live ones. A failure counts as that of a file, so a workspace reports it.
-func (o *sourceOptions) openInputs(cmd *cobra.Command, env *process, request inputRequest) *inputSet {
+func (o *sourceOptions) openInputs(cmd *cobra.Command, env *console.Process, request inputRequest) *inputSet {
 	set := &inputSet{
 		cmd: cmd, env: env, options: o, request: request,
 		disk: input.Disk(env.Stdin), istio: request.istio,
@@ -74,7 +75,7 @@ func (o *sourceOptions) openInputs(cmd *cobra.Command, env *process, request inp
 }
 
 // openFiles is openInputs for a command without live sources.
-func (o *sourceOptions) openFiles(cmd *cobra.Command, env *process) *inputSet {
+func (o *sourceOptions) openFiles(cmd *cobra.Command, env *console.Process) *inputSet {
 	return o.openInputs(cmd, env, inputRequest{filesOnly: true})
 }
 

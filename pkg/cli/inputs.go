@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -77,7 +78,7 @@ func (o *inputOptions) bindPathMap(cmd *cobra.Command) {
 }
 
 // configuredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
-func configuredPathMap(ctx context.Context, env *process) ([]workspace.PathMapping, error) {
+func configuredPathMap(ctx context.Context, env *console.Process) ([]workspace.PathMapping, error) {
 	var o inputOptions
 	holder := &cobra.Command{}
 	holder.SetContext(ctx)

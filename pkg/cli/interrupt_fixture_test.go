@@ -7,13 +7,14 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // checkInterrupted ends the context of a run that has read its file: nothing is written or printed, and the exit code is that
 // of an interrupt.
-func checkInterrupted(t *testing.T, write func(context.Context, *process, *editedFile) error) {
+func checkInterrupted(t *testing.T, write func(context.Context, *console.Process, *editedFile) error) {
 	t.Helper()
 	const text = "cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, health_status: healthy}]}]\n"
 	path := filepath.Join(t.TempDir(), "a.yaml")
@@ -22,7 +23,7 @@ func checkInterrupted(t *testing.T, write func(context.Context, *process, *edite
 	}
 
 	var stdout, stderr bytes.Buffer
-	env := newProcess(&Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }})
+	env := console.NewProcess(&console.Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }})
 	ws, err := workspace.Open(t.Context(), workspace.Config{})
 	if err != nil {
 		t.Fatal(err)

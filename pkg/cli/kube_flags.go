@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/kube"
 )
 
@@ -27,7 +28,7 @@ func bindKubeFlags(fs *pflag.FlagSet) *kubeFlags {
 }
 
 // session returns the session of the run, so that the user logs in only once.
-func (k *kubeFlags) session(env *process) *kube.Session {
+func (k *kubeFlags) session(env *console.Process) *kube.Session {
 	k.once.Do(func() {
 		timeout, _ := k.flags.GetDuration("timeout") // that of watch is 0 by default
 		config := k.config

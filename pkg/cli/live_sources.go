@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -43,7 +44,7 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 			}
 		}
 	})
-	releaseUnused(all, cmd)
+	console.ReleaseUnused(all, cmd)
 }
 
 // bindOnce is bind without the flags that do not matter for a single read.
@@ -136,8 +137,8 @@ func (set *inputSet) noteUnusedFlags() {
 // readLive adds the sources that are not plain files to a set that is being built.
 func (set *inputSet) readLive(sources []*source.Source) {
 	inputs := make([]*liveInput, len(sources))
-	done := readingProgress(set.env, sources)
-	waiting := newProgress(set.env, "")
+	done := console.ReadingProgress(set.env, sources)
+	waiting := console.NewProgress(set.env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
 		if s := sources[i]; s.Kind != source.Path || s.Err != nil || isRecording(s.Name) {
 			in := &liveInput{Source: s}
@@ -252,11 +253,11 @@ func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef
 	}
 	in.grpc = sub.Client == diag.GRPC
 	if say.progress != nil {
-		sub.OnSilence = say.progress.hintAtSilence
-		sub.OnWait = say.progress.note
+		sub.OnSilence = say.progress.HintAtSilence
+		sub.OnWait = say.progress.Note
 	}
 
-	validation := set.profile().resolve(set.env.clientGetenv()).Validation
+	validation := set.profile().resolve(set.env.ClientGetenv()).Validation
 	check := newChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {

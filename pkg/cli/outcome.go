@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -50,8 +51,8 @@ func (r *runOutcome) addGap(kind outcome.Kind, err error) {
 func (r *runOutcome) isComplete() bool { return len(r.errs) == 0 }
 
 // writeReports gives the outcome to the writer of every target. If they are all files, it names a failure on standard error.
-func (r *runOutcome) writeReports(ctx context.Context, env *process, targets []target, write func(io.Writer, string, layout.Options) error, options func(target) layout.Options) error {
-	shown := redact.HideConfidential(&r.Run, env.confidential)
+func (r *runOutcome) writeReports(ctx context.Context, env *console.Process, targets []target, write func(io.Writer, string, layout.Options) error, options func(target) layout.Options) error {
+	shown := redact.HideConfidential(&r.Run, env.Confidential)
 	shown = redact.Report(shown)
 	err := writeTargets(ctx, env, targets, write, func(t target) layout.Options {
 		o := options(t)
@@ -65,9 +66,9 @@ func (r *runOutcome) writeReports(ctx context.Context, env *process, targets []t
 	files := grouping.Map(targets, func(t target) string { return t.file })
 	switch {
 	case len(files) == 0:
-		printLine(env.Stderr, "edsctl: %s", shown.Failure)
+		console.PrintLine(env.Stderr, "edsctl: %s", shown.Failure)
 	case !slices.Contains(files, ""):
-		printLine(env.Stderr, "edsctl: %s; see %s", shown.Failure, strings.Join(files, ", "))
+		console.PrintLine(env.Stderr, "edsctl: %s; see %s", shown.Failure, strings.Join(files, ", "))
 	}
 	return nil
 }
@@ -82,7 +83,7 @@ func (r *runOutcome) exit(stopped error) error {
 }
 
 // noteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
-func noteKeptReports(env *process, cmd *cobra.Command, code int) {
+func noteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
 	if cmd == nil || code != exit.Failure && code != exit.Unanswered {
 		return
 	}
@@ -98,9 +99,9 @@ func noteKeptReports(env *process, cmd *cobra.Command, code int) {
 	}
 }
 
-func noteIfKept(env *process, file string) {
-	if isRegularFile(file) && !slices.Contains(env.replaced, file) {
-		printLine(env.Stderr, "note: %s was not replaced, because this run is incomplete", file)
+func noteIfKept(env *console.Process, file string) {
+	if isRegularFile(file) && !slices.Contains(env.Replaced, file) {
+		console.PrintLine(env.Stderr, "note: %s was not replaced, because this run is incomplete", file)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
@@ -43,18 +44,18 @@ func (o *outputFile) path() string {
 }
 
 // begin checks the name of the output file and locks it, so that it can safely be an input too.
-func (o *outputFile) begin(cmd *cobra.Command, env *process) (unlock func(), err error) {
+func (o *outputFile) begin(cmd *cobra.Command, env *console.Process) (unlock func(), err error) {
 	if format := eds.Format(strings.ToLower(o.file)); slices.Contains(convert.Formats(), format) {
 		advice := "this command always writes JSON"
 		if cmd.Flags().Lookup("to-format") != nil {
 			advice = "to choose the format, use --to-format " + string(format)
 		}
-		printLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.file, advice)
+		console.PrintLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.file, advice)
 	}
 	return o.lock(cmd.Context(), env)
 }
 
-func (o *outputFile) lock(ctx context.Context, env *process) (unlock func(), err error) {
+func (o *outputFile) lock(ctx context.Context, env *console.Process) (unlock func(), err error) {
 	file := o.path()
 	if file == "" {
 		return func() {}, nil
@@ -76,7 +77,7 @@ func (o *outputFile) isOneOf(files []fs.FileInfo) bool {
 }
 
 // statInputs identifies the regular files among the inputs, including one that standard input is redirected from.
-func statInputs(env *process, names []string) []fs.FileInfo {
+func statInputs(env *console.Process, names []string) []fs.FileInfo {
 	var files []fs.FileInfo
 	for _, name := range names {
 		info, err := os.Stat(name)
@@ -91,10 +92,10 @@ func statInputs(env *process, names []string) []fs.FileInfo {
 }
 
 // write writes the output or, with --dry-run, shows how the file would change.
-func (o *outputFile) write(ctx context.Context, env *process, format eds.Format, data []byte) error {
+func (o *outputFile) write(ctx context.Context, env *console.Process, format eds.Format, data []byte) error {
 	file := o.path()
 	if file == "" && format != eds.Binary && ctx.Err() == nil {
-		if _, err := env.documentOutput().Write(data); err != nil {
+		if _, err := env.DocumentOutput().Write(data); err != nil {
 			return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
 		}
 		return nil
@@ -109,17 +110,17 @@ func (o *outputFile) write(ctx context.Context, env *process, format eds.Format,
 		}
 	}
 	if format == eds.Binary && !bytes.Equal(old, data) {
-		printLine(env.Stdout, "%s: would write %s", file, escape.Count(len(data), "byte"))
+		console.PrintLine(env.Stdout, "%s: would write %s", file, escape.Count(len(data), "byte"))
 		return nil
 	}
 	return printDiff(env, file, old, data)
 }
 
 // printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
-func printDiff(env *process, name string, before, after []byte) error {
+func printDiff(env *console.Process, name string, before, after []byte) error {
 	before, after = redact.Text(before), redact.Text(after)
-	out, patch := env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
-	if env.colors(env.Stdout) {
+	out, patch := env.DocumentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
+	if env.Colors(env.Stdout) {
 		out, patch = env.Stdout, editview.ColorPatch(patch)
 	}
 	_, err := io.WriteString(out, patch)

@@ -5,18 +5,19 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // lockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.
-func lockFile(ctx context.Context, env *process, name string, to checkout.Destination) (unlock func(), err error) {
+func lockFile(ctx context.Context, env *console.Process, name string, to checkout.Destination) (unlock func(), err error) {
 	unlock, err = atomicfile.Lock(ctx, name, func() {
 		fmt.Fprintf(env.Stderr, "%s: waiting for another process to unlock the file\n", name)
 	})
 	if err != nil {
 		return nil, &lockError{name, err}
 	}
-	env.sweeper.Sweep(to.Path)
+	env.Sweeper.Sweep(to.Path)
 	return unlock, nil
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -21,7 +22,7 @@ type referrer struct {
 }
 
 // findReferrer returns a file nearby that would load an output file if that had some content, or nil.
-func findReferrer(ctx context.Context, env *process, file string, pathMap []workspace.PathMapping, content []byte) (*referrer, error) {
+func findReferrer(ctx context.Context, env *console.Process, file string, pathMap []workspace.PathMapping, content []byte) (*referrer, error) {
 	if file == "" || file == "-" {
 		return nil, nil
 	}
@@ -42,7 +43,7 @@ func findReferrer(ctx context.Context, env *process, file string, pathMap []work
 	}
 
 	for _, note := range nearby.Notes {
-		printLine(env.Stderr, "note: %s", note.Text)
+		console.PrintLine(env.Stderr, "note: %s", note.Text)
 	}
 	return nil, nil
 }

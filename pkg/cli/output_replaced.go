@@ -5,13 +5,14 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 // warnOfLostAssignments names the assignments of a replaced file that are not among the written ones.
-func warnOfLostAssignments(env *process, old *eds.File, written []string) {
+func warnOfLostAssignments(env *console.Process, old *eds.File, written []string) {
 	lost := slices.DeleteFunc(assignmentNamesIn(old), func(name string) bool { return slices.Contains(written, name) })
 	if len(lost) > 0 {
-		printLine(env.Stderr, "warning: %s no longer contains %s", old.Name, phrase.Names(lost))
+		console.PrintLine(env.Stderr, "warning: %s no longer contains %s", old.Name, phrase.Names(lost))
 	}
 }
 

@@ -6,13 +6,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 // debugVariable asks for the stack trace of a panic, also in the commands that have no -v.
 const debugVariable = "EDSCTL_DEBUG"
 
 // reportingPanics calls run and turns a panic into an error of one line. The stack trace is printed only on request.
-func reportingPanics(env *process, root *cobra.Command, args []string, run func() error) error {
+func reportingPanics(env *console.Process, root *cobra.Command, args []string, run func() error) error {
 	var err error
 	caught := parallel.Catch(func() { err = run() })
 	if caught == nil {

@@ -8,12 +8,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // destination returns the place of an output file. A link that came with a repository must not redirect it.
-func destination(env *process, name string) (checkout.Destination, error) {
-	to, err := env.scope.Destination(name)
+func destination(env *console.Process, name string) (checkout.Destination, error) {
+	to, err := env.Scope.Destination(name)
 	if err != nil {
 		return to, hint.With(err, "to write there, give that path instead")
 	}
@@ -28,7 +29,7 @@ type pendingFiles struct {
 }
 
 // write adds a file. A device or a pipe is written at once.
-func (p *pendingFiles) write(env *process, name string, write func(io.Writer) error) error {
+func (p *pendingFiles) write(env *console.Process, name string, write func(io.Writer) error) error {
 	to, err := destination(env, name)
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -169,8 +170,8 @@ func canOverride(flags *pflag.FlagSet, name string) bool {
 }
 
 // documentedFiles returns the value of --as-documented for each file, for the commands that take no other override.
-func (p *profile) documentedFiles(cmd *cobra.Command, env *process) (func(file string) bool, error) {
-	project, err := env.projectConfig()
+func (p *profile) documentedFiles(cmd *cobra.Command, env *console.Process) (func(file string) bool, error) {
+	project, err := env.ProjectConfig()
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}

@@ -1,6 +1,15 @@
 package cli
 
-import "github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+import (
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+)
 
 // ErrTerminated is the cause with which the context of Main should end for SIGTERM. Any other cause counts as Ctrl-C.
 var ErrTerminated = exit.ErrTerminated
+
+// Env is the world around a run: streams and environment. Commands use it instead of package os.
+type Env = console.Env
+
+// Version of the program, as the linker or the module's build information tells it.
+type Version = console.Version

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -31,7 +32,7 @@ func (o *inputOptions) runRenderings(ctx context.Context) (rendering.Outputs, er
 	commands := slices.Clone(o.commands)
 	rendering.AssignNames(commands)
 
-	defer delayExit(ctx)()
+	defer console.DelayExit(ctx)()
 	root := new(checkout.Scope).Of("any file") // of the working directory
 	rendered, err := o.siteIn("").RunInCopy(ctx, commands, root)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -32,7 +33,7 @@ type replayOptions struct {
 	withClusters bool
 }
 
-func newReplayCmd(env *process) *cobra.Command {
+func newReplayCmd(env *console.Process) *cobra.Command {
 	var o replayOptions
 	cmd := &cobra.Command{
 		Use:   "replay FILE",
@@ -58,7 +59,7 @@ version of each assignment instead, or the version at the time of --at.`,
 	return cmd
 }
 
-func runReplay(cmd *cobra.Command, env *process, o *replayOptions, path string) error {
+func runReplay(cmd *cobra.Command, env *console.Process, o *replayOptions, path string) error {
 	if o.withClusters && o.output != "yaml" && o.output != "json" {
 		return exit.Usagef("--with-clusters needs --output yaml or json")
 	}
@@ -131,7 +132,7 @@ func replayEvents(in io.Reader, out *watchOutput, until time.Time) (history moni
 }
 
 // openInput opens a recording. Pipes and devices are read as a whole, within the limit of a document.
-func openInput(ctx context.Context, env *process, path string) (io.Reader, func(), error) {
+func openInput(ctx context.Context, env *console.Process, path string) (io.Reader, func(), error) {
 	if path == "-" {
 		return env.Stdin, func() {}, nil
 	}

@@ -13,25 +13,26 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, env Env, args []string) int {
-	env.Stderr = messageWriter(env.Stderr)
-	return run(ctx, newProcess(&env), args)
+	env.Stderr = console.MessageWriter(env.Stderr)
+	return run(ctx, console.NewProcess(&env), args)
 }
 
-func run(ctx context.Context, env *process, args []string) int {
+func run(ctx context.Context, env *console.Process, args []string) int {
 	root := newTree(env)
-	defer env.release(root)
+	defer env.Release(root)
 	if env.Interruptible != nil {
 		ctx = env.Interruptible(ctx)
 	}
-	ctx = withCleanups(ctx)
+	ctx = console.WithCleanups(ctx)
 	polite := endsItself(root, args)
 	if !polite {
-		defer exitSoon(ctx, env)()
+		defer console.ExitSoon(ctx, env)()
 	}
 	root.SetArgs(args)
 	help := &checkedWriter{w: env.Stdout}
@@ -47,7 +48,7 @@ func run(ctx context.Context, env *process, args []string) int {
 	if ctx.Err() != nil && (err != nil || !polite) {
 		err = context.Canceled // whatever a command made of it
 	}
-	env.warnOfUnreadStdin()
+	env.WarnOfUnreadStdin()
 	exit.PrintError(env.Stderr, err)
 	code := exit.CodeOf(err)
 	noteKeptReports(env, cmd, code)
@@ -75,7 +76,7 @@ func endsItself(root *cobra.Command, args []string) bool {
 	return err == nil && slices.Contains([]string{"fetch", "watch", "serve", "edit"}, cmd.Name())
 }
 
-var constructors = []func(*process) *cobra.Command{
+var constructors = []func(*console.Process) *cobra.Command{
 	newValidateCmd,
 	newSimulateCmd,
 	newWhyCmd,
@@ -96,9 +97,9 @@ var constructors = []func(*process) *cobra.Command{
 }
 
 // NewRoot returns the command tree.
-func NewRoot(env *Env) *cobra.Command { return newTree(newProcess(env)) }
+func NewRoot(env *Env) *cobra.Command { return newTree(console.NewProcess(env)) }
 
-func newTree(env *process) *cobra.Command {
+func newTree(env *console.Process) *cobra.Command {
 	root := newRoot(env)
 	for _, construct := range constructors {
 		cmd := construct(env)
@@ -121,7 +122,7 @@ func newTree(env *process) *cobra.Command {
 }
 
 // newRoot returns the root without commands.
-func newRoot(env *process) *cobra.Command {
+func newRoot(env *console.Process) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   "edsctl",
@@ -150,7 +151,7 @@ them, and where the traffic goes. It does not need either to be installed.`,
 	root.PersistentFlags().SortFlags = true
 	addColorFlag(root)
 	reportRepeats(root.PersistentFlags(), env)
-	env.root = root
+	env.Root = root
 	root.PersistentFlags().BoolP("help", "h", false, "show help; -h is the short version")
 	root.Flags().BoolVar(&version, "version", false, "print the version")
 	noEnv(root.Flags(), "version")

@@ -6,13 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-func newRulesCmd(env *process) *cobra.Command {
+func newRulesCmd(env *console.Process) *cobra.Command {
 	var outputs []target
 	cmd := &cobra.Command{
 		Use:   "rules [ID]...",
@@ -33,7 +34,7 @@ func newRulesCmd(env *process) *cobra.Command {
 	return cmd
 }
 
-func runRules(cmd *cobra.Command, env *process, outputs []target, ids []string) error {
+func runRules(cmd *cobra.Command, env *console.Process, outputs []target, ids []string) error {
 	rules := lint.Rules()
 	if len(ids) > 0 {
 		rules = nil

@@ -8,10 +8,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/jsonschema"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
-func newSchemaCmd(env *process) *cobra.Command {
+func newSchemaCmd(env *console.Process) *cobra.Command {
 	var version string
 	var out outputFile
 	var strict bool

@@ -18,6 +18,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -33,7 +34,7 @@ type serveOptions struct {
 	output              string
 }
 
-func newServeCmd(env *process) *cobra.Command {
+func newServeCmd(env *console.Process) *cobra.Command {
 	var o serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve PATH...",
@@ -70,12 +71,12 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	return cmd
 }
 
-func runServe(cmd *cobra.Command, env *process, o *serveOptions, args []string) error {
+func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []string) error {
 	cfg, err := o.tlsConfig(cmd.Context())
 	if err != nil {
 		return err
 	}
-	show := &serveLog{env: env, format: o.output, options: layout.Options{Color: useColor(cmd, env, env.Stdout)}}
+	show := &serveLog{env: env, format: o.output, options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
 	config := reload.Config{Workspace: o.openFiles(cmd, env).flagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
@@ -215,7 +216,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 
 // serveLog writes what happens to standard output, one line an event.
 type serveLog struct {
-	env     *process
+	env     *console.Process
 	format  string
 	options layout.Options
 	mu      sync.Mutex

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -18,7 +19,7 @@ func (fullDisk) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 func TestServeFullStandardOutput(t *testing.T) {
 	t.Parallel()
 	var stderr strings.Builder
-	log := &serveLog{env: newProcess(&Env{Stdout: fullDisk{}, Stderr: &stderr}), format: "ndjson"}
+	log := &serveLog{env: console.NewProcess(&console.Env{Stdout: fullDisk{}, Stderr: &stderr}), format: "ndjson"}
 	log.state(eventview.ServeState{Served: []string{"a"}})
 	log.event(serve.Event{})
 	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
@@ -29,15 +30,15 @@ const (
 
 // applySettings makes every command fill the flags that its command line leaves unset: from EDSCTL_<FLAG>, then from
 // the project's file, then from the user's. They count as changed afterwards.
-func applySettings(cmd *cobra.Command, env *process) {
+func applySettings(cmd *cobra.Command, env *console.Process) {
 	if run := cmd.RunE; run != nil && cmd.Annotations[plainAnnotation] == "" {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if err := fillFlags(cmd, env); err != nil {
 				return err
 			}
-			env.scope.Add(".")
+			env.Scope.Add(".")
 			if name := cmd.Name(); name != "fetch" && name != "watch" { // their arguments are names of resources, and can be thousands
-				env.scope.Add(args...)
+				env.Scope.Add(args...)
 			}
 			return run(cmd, args)
 		}
@@ -52,12 +53,12 @@ const plainAnnotation = "edsctl_plain"
 
 func plain() map[string]string { return map[string]string{plainAnnotation: "true"} }
 
-func fillFlags(cmd *cobra.Command, env *process) error {
-	project, err := env.projectConfig()
+func fillFlags(cmd *cobra.Command, env *console.Process) error {
+	project, err := env.ProjectConfig()
 	if err != nil {
 		return exit.UsageError(err)
 	}
-	user, err := env.userConfig()
+	user, err := env.UserConfig()
 	if err != nil {
 		return exit.UsageError(err)
 	}
@@ -72,7 +73,7 @@ func fillFlags(cmd *cobra.Command, env *process) error {
 	return errors.Join(errs...)
 }
 
-func fillFlag(ctx context.Context, f *pflag.Flag, env *process, project, user *config.File) error {
+func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project, user *config.File) error {
 	if value := env.Getenv(envName(f.Name)); value != "" {
 		setOrigin(f, fromEnv)
 		return setFlag(f, envName(f.Name), splitValue(f, value))

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -31,7 +32,7 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 	write(".edsctl.yaml", project)
 	write("config/edsctl/config.yaml", user)
 	return func(args ...string) (string, error) {
-		env := newProcess(&Env{
+		env := console.NewProcess(&Env{
 			Getenv:        func(name string) string { return variables[name] },
 			UserConfigDir: func() (string, error) { return "config", nil },
 		})

@@ -3,6 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
@@ -30,7 +31,7 @@ type simulateOptions struct {
 	assertions   []string
 }
 
-func newSimulateCmd(env *process) *cobra.Command {
+func newSimulateCmd(env *console.Process) *cobra.Command {
 	var o simulateOptions
 	cmd := &cobra.Command{
 		Use:   "simulate [PATH...]",

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -66,7 +67,7 @@ func (o *simulateOptions) onlyCSV() bool {
 }
 
 // warnIneffective reports the flags and runtime keys that made no difference.
-func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *process, subjects []scenario.Subject, outcome *scenario.Outcome) error {
+func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *console.Process, subjects []scenario.Subject, outcome *scenario.Outcome) error {
 	warnIf := func(condition bool, message string) {
 		if condition {
 			fmt.Fprintf(env.Stderr, "warning: %s\n", message)
@@ -107,7 +108,7 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *process, subj
 const assertFailuresExample = `'failures.all(f, f.hottest != null && f.hottest.share <= 0.4)'`
 
 // warnOfUncheckedFailures names the assertions that --failures has no effect on.
-func warnOfUncheckedFailures(env *process, texts []string) {
+func warnOfUncheckedFailures(env *console.Process, texts []string) {
 	const warning = "this covers only the state before --failures; to check each failure, use a form such as " + assertFailuresExample
 	for _, text := range texts {
 		if !expression.Uses(text, "failures") {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -13,7 +14,7 @@ import (
 )
 
 // noteBesideCSV prints what the rows of CSV cannot show, unless a report on standard output has it.
-func (o *simulateOptions) noteBesideCSV(env *process, results []*simulate.Result) {
+func (o *simulateOptions) noteBesideCSV(env *console.Process, results []*simulate.Result) {
 	hasCSV := slices.ContainsFunc(o.outputs, func(t target) bool { return t.format == "csv" })
 	isShown := slices.ContainsFunc(o.outputs, func(t target) bool { return t.format != "csv" && t.file == "" })
 	if !hasCSV || isShown {
@@ -21,8 +22,8 @@ func (o *simulateOptions) noteBesideCSV(env *process, results []*simulate.Result
 	}
 
 	for _, r := range results {
-		for _, note := range redact.HideConfidential(csvNotes(r), env.confidential) {
-			printLine(env.Stderr, "note: %s (%s): %s", r.Name, r.Client, note)
+		for _, note := range redact.HideConfidential(csvNotes(r), env.Confidential) {
+			console.PrintLine(env.Stderr, "note: %s (%s): %s", r.Name, r.Client, note)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -25,7 +26,7 @@ func (g *inputGaps) addNotes(notes ...diag.Note) {
 	}
 }
 
-func (g *inputGaps) printNotes(env *process, advice diag.Advice) {
+func (g *inputGaps) printNotes(env *console.Process, advice diag.Advice) {
 	for _, note := range g.notes.Format(advice) {
 		fmt.Fprintf(env.Stderr, "note: %s\n", escape.Line(note))
 	}

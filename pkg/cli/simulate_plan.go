@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -15,7 +16,7 @@ import (
 )
 
 // simulationSettings turns the flags into the options that all subjects start from. c says how to read --local-cluster.
-func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *process, c workspace.Config) (*simulate.Options, error) {
+func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Process, c workspace.Config) (*simulate.Options, error) {
 	out, err := o.withoutCaller(cmd, env)
 	if err != nil {
 		return nil, err

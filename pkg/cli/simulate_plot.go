@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
@@ -26,7 +27,7 @@ func plotFormat(file string) (string, error) {
 const maxPNGPanels = 50
 
 // writePlot writes the picture of a sweep to a file.
-func writePlot(ctx context.Context, env *process, file string, sweeps *simulateview.Sweeps) error {
+func writePlot(ctx context.Context, env *console.Process, file string, sweeps *simulateview.Sweeps) error {
 	format, err := plotFormat(file)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -67,7 +68,7 @@ func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome
 		if isForPrograms(format) {
 			shown = forPrograms
 		}
-		return redact.HideConfidential(shown, r.env.confidential).Write(w, format, options)
+		return redact.HideConfidential(shown, r.env.Confidential).Write(w, format, options)
 	}
 	return result.writeReports(r.cmd.Context(), r.env, r.outputs, write, renderOptions(r.cmd, r.env))
 }
@@ -75,7 +76,7 @@ func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome
 func (r *simulateRun) writeSweeps(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
 	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(adviceFor(r.cmd))}
 	out.Context = outcome.Context(notes.All)
-	out = redact.HideConfidential(out, r.env.confidential)
+	out = redact.HideConfidential(out, r.env.Confidential)
 
 	err := result.writeReports(r.cmd.Context(), r.env, r.outputs, out.Write, renderOptions(r.cmd, r.env))
 	if err == nil && r.plot != "" && len(out.Sweeps) > 0 {
@@ -95,7 +96,7 @@ func violationNotes(outcome *scenario.Outcome, word func(scenario.Violation) str
 }
 
 // reportViolations prints false assertions and overloads.
-func reportViolations(env *process, outcome *scenario.Outcome) {
+func reportViolations(env *console.Process, outcome *scenario.Outcome) {
 	report := func(label string, list []scenario.Violation) {
 		for _, v := range list {
 			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.Text()))

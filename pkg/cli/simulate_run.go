@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -16,12 +17,12 @@ import (
 type simulateRun struct {
 	*simulateOptions
 	cmd      *cobra.Command
-	env      *process
+	env      *console.Process
 	compiled []*assertion.Assertion
 	settings *simulate.Options // what all subjects start from
 }
 
-func runSimulate(cmd *cobra.Command, env *process, o *simulateOptions, args []string) error {
+func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, args []string) error {
 	set, err := o.openArguments(cmd, env, args)
 	if err != nil {
 		return err
@@ -43,10 +44,10 @@ func runSimulate(cmd *cobra.Command, env *process, o *simulateOptions, args []st
 }
 
 // openArguments opens the paths, the files of the callers and the renderings.
-func (o *simulateOptions) openArguments(cmd *cobra.Command, env *process, args []string) (*inputSet, error) {
+func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process, args []string) (*inputSet, error) {
 	args = o.live.withServer(args)
 	if len(args) == 0 && len(o.callerFiles) == 0 {
-		args = env.assumeDirectory()
+		args = env.AssumeDirectory()
 	}
 	mesh, err := o.resolveCallers(cmd)
 	if err != nil {
@@ -64,7 +65,7 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *process, args [
 	return set.withRenderings()
 }
 
-func newSimulateRun(cmd *cobra.Command, env *process, o *simulateOptions, set *inputSet) (*simulateRun, error) {
+func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions, set *inputSet) (*simulateRun, error) {
 	if err := o.check(set.names); err != nil {
 		return nil, err
 	}
@@ -99,9 +100,9 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 		fmt.Fprintf(r.env.Stderr, "note: simulating %.0f requests, which may take a long time; exact shares do not need --requests\n", total)
 	}
 
-	progress := newProgress(r.env, "simulating")
-	defer progress.finish()
-	plan.Progress = progress.set
+	progress := console.NewProgress(r.env, "simulating")
+	defer progress.Finish()
+	plan.Progress = progress.Set
 
 	outcome, err := plan.Run(r.cmd.Context(), subjects)
 	if scenario.IsMistake(err) {

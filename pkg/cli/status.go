@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -41,7 +42,7 @@ type statusRun struct {
 	outcome     runOutcome
 }
 
-func newStatusCmd(env *process) *cobra.Command {
+func newStatusCmd(env *console.Process) *cobra.Command {
 	var o statusOptions
 	cmd := &cobra.Command{
 		Use:   "status SOURCE...",
@@ -96,7 +97,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 }
 
 // resolveRun resolves the proxies and what they are compared with.
-func (o *statusOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*statusRun, error) {
+func (o *statusOptions) resolveRun(cmd *cobra.Command, env *console.Process, args []string) (*statusRun, error) {
 	if slices.Contains(args, "-") && slices.Contains(o.against, "-") {
 		return nil, exit.Usagef("standard input cannot be both a source and --against")
 	}
@@ -119,18 +120,18 @@ func (o *statusOptions) resolveRun(cmd *cobra.Command, env *process, args []stri
 	}, nil
 }
 
-func runStatus(ctx context.Context, env *process, r *statusRun) error {
+func runStatus(ctx context.Context, env *console.Process, r *statusRun) error {
 	readings := len(r.proxies)
 	if r.observe > 0 {
 		readings *= 2
 		fmt.Fprintf(env.Stderr, "note: counting requests for %s\n", r.observe)
 	}
-	progress := newProgress(env, "reading proxies")
+	progress := console.NewProgress(env, "reading proxies")
 	options := drift.Options{
 		Reference: r.reference, Names: r.assignments, Observe: r.observe, Concurrency: r.concurrency,
-		Timeout: r.timeout, Settle: drift.DefaultSettle, Step: progress.counter(readings),
+		Timeout: r.timeout, Settle: drift.DefaultSettle, Step: progress.Counter(readings),
 	}
-	done := progress.showElapsed()
+	done := progress.ShowElapsed()
 	report, err := drift.Run(ctx, r.proxies, options)
 	done()
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -15,7 +16,7 @@ import (
 )
 
 // resolveReference returns what --against names, or nil, and the names of the assignments in its address.
-func (o *statusOptions) resolveReference(cmd *cobra.Command, env *process, files *inputSet) (drift.Reference, []string, error) {
+func (o *statusOptions) resolveReference(cmd *cobra.Command, env *console.Process, files *inputSet) (drift.Reference, []string, error) {
 	resolver := connector{xdsFlags: &o.xdsFlags}.resolver(env)
 	resolver.Pods = source.EndpointSlices
 	sources := resolver.Resolve(cmd.Context(), o.against...)
@@ -45,7 +46,7 @@ func (o *statusOptions) resolveReference(cmd *cobra.Command, env *process, files
 }
 
 // fileReference returns the assignments and EndpointSlices that --against names.
-func (o *statusOptions) fileReference(ctx context.Context, env *process, files *inputSet, sources []*source.Source) (drift.Reference, error) {
+func (o *statusOptions) fileReference(ctx context.Context, env *console.Process, files *inputSet, sources []*source.Source) (drift.Reference, error) {
 	var routes []drift.RouteLister
 	objects := map[string][]byte{}
 	for _, s := range sources {
@@ -75,7 +76,7 @@ func (o *statusOptions) fileReference(ctx context.Context, env *process, files *
 }
 
 // serverReference returns the control plane that --against names, with or without a scheme.
-func (o *statusOptions) serverReference(cmd *cobra.Command, env *process, s *source.Source) (_ drift.Reference, names []string, err error) {
+func (o *statusOptions) serverReference(cmd *cobra.Command, env *console.Process, s *source.Source) (_ drift.Reference, names []string, err error) {
 	via := connector{xdsFlags: &o.xdsFlags}
 	ref := probedRef{Ref: s.Ref}
 	if s.Kind == source.Unidentified {
@@ -94,7 +95,7 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *process, s *sou
 }
 
 // resolveProxies returns the live proxies in the order of the arguments, followed by the saved ones.
-func (o *statusOptions) resolveProxies(ctx context.Context, env *process, files *inputSet, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
+func (o *statusOptions) resolveProxies(ctx context.Context, env *console.Process, files *inputSet, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
 	_, hasControlPlane := reference.(*drift.ControlPlane)
 	resolver := connector{xdsFlags: &o.xdsFlags, besideControlPlane: hasControlPlane}.resolver(env)
 	resolver.BareAddresses = true

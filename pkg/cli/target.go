@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -96,7 +97,7 @@ func (l *targetList) Replace(texts []string) error {
 
 // writeTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
-func writeTargets(ctx context.Context, env *process, targets []target, write func(w io.Writer, format string, o layout.Options) error, options func(target) layout.Options) error {
+func writeTargets(ctx context.Context, env *console.Process, targets []target, write func(w io.Writer, format string, o layout.Options) error, options func(target) layout.Options) error {
 	var pending pendingFiles
 	defer pending.cleanup()
 	for _, t := range targets {
@@ -114,7 +115,7 @@ func writeTargets(ctx context.Context, env *process, targets []target, write fun
 		return err
 	}
 	for _, t := range targets {
-		env.replaced = append(env.replaced, t.file)
+		env.Replaced = append(env.Replaced, t.file)
 	}
 	for i, f := range pending.files {
 		if err := atomicfile.Commit(f); err != nil {
@@ -148,7 +149,7 @@ func overInput(targets []target, names []string) error {
 }
 
 // writeWhole writes bytes to a file, atomically, or to standard output when none or "-" is named.
-func writeWhole(ctx context.Context, env *process, file string, data []byte) error {
+func writeWhole(ctx context.Context, env *console.Process, file string, data []byte) error {
 	if file == stdoutName {
 		file = ""
 	}
@@ -165,21 +166,21 @@ func annotatesFiles(format string) bool {
 }
 
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.
-func renderOptions(cmd *cobra.Command, env *process) func(target) layout.Options {
+func renderOptions(cmd *cobra.Command, env *console.Process) func(target) layout.Options {
 	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
 	verbose, _ := cmd.Flags().GetCount("verbose")
 	return func(t target) layout.Options {
 		return layout.Options{
-			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
+			Color: t.file == "" && console.UseColor(cmd, env, env.Stdout), Terminal: t.file == "" && console.IsTerminal(env.Stdout),
 			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: t.width(env),
 		}
 	}
 }
 
 // width returns the width of a target, which is 0 for a file.
-func (t target) width(env *process) int {
+func (t target) width(env *console.Process) int {
 	if t.file != "" {
 		return 0
 	}
-	return env.width(env.Stdout)
+	return env.Width(env.Stdout)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -23,7 +24,7 @@ type redirect struct {
 	given   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
 	// review, if set, sees the document before it is written to the file.
-	review func(ctx context.Context, env *process, file string, document []byte) error
+	review func(ctx context.Context, env *console.Process, file string, document []byte) error
 }
 
 func (r *redirect) Type() string { return targetKind }
@@ -70,7 +71,7 @@ func (r *redirect) bind(cmd *cobra.Command) {
 }
 
 // applyRedirect makes a command write to the file of its --output, if that is a redirect.
-func applyRedirect(cmd *cobra.Command, env *process) {
+func applyRedirect(cmd *cobra.Command, env *console.Process) {
 	f := cmd.Flags().Lookup("output")
 	if f == nil {
 		return
@@ -100,7 +101,7 @@ func applyRedirect(cmd *cobra.Command, env *process) {
 		switch code := exit.CodeOf(err); {
 		case code == exit.Unanswered && document.Len() > 0:
 			if _, statErr := os.Lstat(r.file); statErr == nil {
-				printLine(env.Stderr, "note: %s was not replaced, because the result is incomplete", r.file)
+				console.PrintLine(env.Stderr, "note: %s was not replaced, because the result is incomplete", r.file)
 				return err
 			}
 		case code != exit.OK && code != exit.Findings:
@@ -130,7 +131,7 @@ func namedFiles(cmd *cobra.Command, args []string) []string {
 
 // eventFile is emptied by the first write, so that a command that cannot start leaves what was there.
 type eventFile struct {
-	env  *process
+	env  *console.Process
 	name string
 	file *os.File
 }

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -29,7 +30,7 @@ func TestTargetKeepsOwner(t *testing.T) {
 		_, err := io.WriteString(w, "new")
 		return err
 	}
-	env := newProcess(&Env{Stdout: io.Discard})
+	env := console.NewProcess(&Env{Stdout: io.Discard})
 	if err := writeTargets(t.Context(), env, []target{{format: "json", file: path}}, write, func(target) layout.Options { return layout.Options{} }); err != nil {
 		t.Fatal(err)
 	}

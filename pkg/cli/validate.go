@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -50,7 +51,7 @@ type validateRun struct {
 	canFix bool // no other flag excludes --fix
 }
 
-func newValidateCmd(env *process) *cobra.Command {
+func newValidateCmd(env *console.Process) *cobra.Command {
 	var o validateOptions
 	cmd := &cobra.Command{
 		Use:     "validate [PATH...]",
@@ -122,7 +123,7 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 }
 
 // checkArgs checks the flags against each other and the arguments, and returns the sources to read.
-func (o *validateOptions) checkArgs(env *process, args []string) ([]string, error) {
+func (o *validateOptions) checkArgs(env *console.Process, args []string) ([]string, error) {
 	args = o.live.withServer(args)
 	switch {
 	case o.diff && !o.fix:
@@ -138,13 +139,13 @@ func (o *validateOptions) checkArgs(env *process, args []string) ([]string, erro
 	case o.stdinName != "" && !slices.Contains(args, "-"):
 		return nil, exit.Usagef(`--stdin-filename: standard input is not read; add "-" to the arguments`)
 	case len(args) == 0:
-		args = env.assumeDirectory()
+		args = env.AssumeDirectory()
 	}
 	return args, nil
 }
 
 // resolveRun opens the inputs and their workspace.
-func (o *validateOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*validateRun, error) {
+func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, args []string) (*validateRun, error) {
 	args, err := o.checkArgs(env, args)
 	if err != nil {
 		return nil, err
@@ -177,11 +178,11 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *process, args []st
 	}
 	return &validateRun{
 		validateOptions: o, inputs: set, workspace: ws, outcome: set.newOutcome(),
-		color: useColor(cmd, env, env.Stdout), advice: adviceFor(cmd), canFix: canAdd(cmd, "fix"),
+		color: console.UseColor(cmd, env, env.Stdout), advice: adviceFor(cmd), canFix: canAdd(cmd, "fix"),
 	}, nil
 }
 
-func runValidate(ctx context.Context, env *process, r *validateRun) error {
+func runValidate(ctx context.Context, env *console.Process, r *validateRun) error {
 	ws, paths := r.workspace, r.inputs.names
 	if r.fix {
 		if err := fixAll(ctx, env, ws, paths, r.diff); err != nil || r.diff {
@@ -199,8 +200,8 @@ func runValidate(ctx context.Context, env *process, r *validateRun) error {
 	}
 	result := &validateview.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: r.inputs.profile().clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
-		AssumedDirectory: env.assumedDirectory && len(r.commands) == 0, HasBareFile: checked.HasBareFile,
+		Clients: r.inputs.profile().clients(), Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
+		AssumedDirectory: env.AssumedDirectory && len(r.commands) == 0, HasBareFile: checked.HasBareFile,
 	}
 	result.Coverage.Unchecked = append(r.inputs.unreadTypes(), result.Coverage.Unchecked...)
 	result.Coverage.UncheckedGRPC = append(r.inputs.unreadTypes(), result.Coverage.UncheckedGRPC...)
@@ -224,7 +225,7 @@ func runValidate(ctx context.Context, env *process, r *validateRun) error {
 	r.listSkipped(env, checked.Skipped)
 	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.workloadCommand("validate", paths)))
 	for _, note := range notes.Format(r.advice) {
-		printLine(env.Stderr, "note: %s", note)
+		console.PrintLine(env.Stderr, "note: %s", note)
 	}
 	if err := foundNone(result); err != nil && !r.allowEmpty {
 		r.outcome.addGap(outcome.Empty, err)
@@ -244,7 +245,7 @@ func runValidate(ctx context.Context, env *process, r *validateRun) error {
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
-func (r *validateRun) reportGaps(ctx context.Context, env *process, result *validateview.Validation, checked *workspace.Validation) error {
+func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, result *validateview.Validation, checked *workspace.Validation) error {
 	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool {
 		return t.format == "text" || t.format == "json" || isRegularFile(t.file)
 	})
@@ -252,12 +253,12 @@ func (r *validateRun) reportGaps(ctx context.Context, env *process, result *vali
 }
 
 // report writes the result to the targets.
-func (r *validateRun) report(ctx context.Context, env *process, targets []target, result *validateview.Validation, checked *workspace.Validation) error {
+func (r *validateRun) report(ctx context.Context, env *console.Process, targets []target, result *validateview.Validation, checked *workspace.Validation) error {
 	if slices.ContainsFunc(targets, func(t target) bool { return t.format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
-	result = redact.HideConfidential(result, env.confidential)
+	result = redact.HideConfidential(result, env.Confidential)
 
 	err := r.outcome.writeReports(ctx, env, targets, r.reportWriter(result), func(t target) layout.Options {
 		return layout.Options{
@@ -295,7 +296,7 @@ func foundNone(v *validateview.Validation) error {
 }
 
 // noteUnmatched names the assignments that no cluster of --cluster asks for, which usually means a misspelt name.
-func noteUnmatched(env *process, clusterFile string, resources []validate.Resource) {
+func noteUnmatched(env *console.Process, clusterFile string, resources []validate.Resource) {
 	for i := range resources {
 		if r := &resources[i]; clusterFile != "" && r.Cluster == nil && !r.Absent {
 			fmt.Fprintf(env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is checked without one\n", clusterFile, r.Name)

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
@@ -26,9 +27,9 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 }
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
-func (o *baselineOptions) apply(ctx context.Context, env *process, result *validateview.Validation, source baseline.Source, complete, quiet bool) error {
+func (o *baselineOptions) apply(ctx context.Context, env *console.Process, result *validateview.Validation, source baseline.Source, complete, quiet bool) error {
 	if o.writeTo != "" && !complete {
-		printLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)
+		console.PrintLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)
 	}
 
 	var known *baseline.Baseline
@@ -62,7 +63,7 @@ func (o *baselineOptions) read(ctx context.Context) (known *baseline.Baseline, e
 	return known, nil
 }
 
-func (o *baselineOptions) write(ctx context.Context, env *process, b *baseline.Baseline) error {
+func (o *baselineOptions) write(ctx context.Context, env *console.Process, b *baseline.Baseline) error {
 	if o.writeTo == stdoutName {
 		return exit.Usagef("--write-baseline needs a file, because paths in a baseline are relative to it")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
@@ -14,7 +15,7 @@ import (
 
 // fixAll makes the safe fixes in all files, or previews them and fails if there are any. Files that cannot be read are
 // left to the report, except in a preview, which has none.
-func fixAll(ctx context.Context, env *process, ws *workspace.Workspace, args []string, preview bool) error {
+func fixAll(ctx context.Context, env *console.Process, ws *workspace.Workspace, args []string, preview bool) error {
 	files, err := ws.Find(ctx, args)
 	if err != nil && len(files) == 0 {
 		return err
@@ -44,7 +45,7 @@ func fixAll(ctx context.Context, env *process, ws *workspace.Workspace, args []s
 		fixed, err := fixFile(ctx, env, t, preview)
 		t.unlock()
 		if errors.Is(err, checkout.ErrLeaves) { // its findings are reported as usual
-			printLine(env.Stderr, "note: not fixed: %s", err)
+			console.PrintLine(env.Stderr, "note: not fixed: %s", err)
 			continue
 		}
 		errs = append(errs, err)
@@ -58,7 +59,7 @@ func fixAll(ctx context.Context, env *process, ws *workspace.Workspace, args []s
 
 	for _, r := range unparsed {
 		if !differing[r.File] {
-			printLine(env.Stderr, "note: not checked for fixes: %s", workspace.AbsentError(r))
+			console.PrintLine(env.Stderr, "note: not checked for fixes: %s", workspace.AbsentError(r))
 		}
 	}
 	if err := errors.Join(errs...); err != nil || len(differing) == 0 {
@@ -77,7 +78,7 @@ func errFixStdin() error {
 }
 
 // fixFile makes the fixes of one file.
-func fixFile(ctx context.Context, env *process, t *editedFile, preview bool) (changed bool, err error) {
+func fixFile(ctx context.Context, env *console.Process, t *editedFile, preview bool) (changed bool, err error) {
 	result := t.Fix()
 	if len(result.Fixes) == 0 {
 		return false, nil
@@ -90,7 +91,7 @@ func fixFile(ctx context.Context, env *process, t *editedFile, preview bool) (ch
 		if preview {
 			done = "can be fixed"
 		}
-		printLine(env.Stderr, "%s:%d: %s: %s [%s]", t.Name, f.Line, done, f.Message, f.Rule)
+		console.PrintLine(env.Stderr, "%s:%d: %s: %s [%s]", t.Name, f.Line, done, f.Message, f.Rule)
 	}
 	return true, nil
 }

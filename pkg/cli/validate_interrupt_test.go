@@ -3,11 +3,13 @@ package cli
 import (
 	"context"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
 func TestInterruptedFix(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
 		_, err := fixFile(ctx, env, f, false)
 		return err
 	})

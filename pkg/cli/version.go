@@ -11,13 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // grpcVersion is the release of grpc-go that the rules describe.
 const grpcVersion = "1.86"
 
-func newVersionCmd(env *process) *cobra.Command {
+func newVersionCmd(env *console.Process) *cobra.Command {
 	var outputs []target
 	cmd := &cobra.Command{
 		Use:         "version",

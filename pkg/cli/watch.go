@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
@@ -30,7 +31,7 @@ type watchOptions struct {
 	timeout    time.Duration
 }
 
-func newWatchCmd(env *process) *cobra.Command {
+func newWatchCmd(env *console.Process) *cobra.Command {
 	var o watchOptions
 	cmd := &cobra.Command{
 		Use:   "watch [SOURCE] [NAME...]",
@@ -70,7 +71,7 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 	return cmd
 }
 
-func runWatch(cmd *cobra.Command, env *process, o *watchOptions, args []string) error {
+func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []string) error {
 	until, err := compileUntil(env, o.until)
 	if err != nil {
 		return err
@@ -127,7 +128,7 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 	return context.WithCancel(ctx)
 }
 
-func (o *watchOptions) watchClient(ctx context.Context, env *process, say *remarks, w *monitor.Watcher, c *source.Client) error {
+func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, say *remarks, w *monitor.Watcher, c *source.Client) error {
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.refresh == 0 || !o.flags.Changed("refresh-delay")
@@ -137,7 +138,7 @@ func (o *watchOptions) watchClient(ctx context.Context, env *process, say *remar
 	return nil
 }
 
-func (o *watchOptions) watchServer(ctx context.Context, env *process, say *remarks, w *monitor.Watcher, via connector, server xdsServer) error {
+func (o *watchOptions) watchServer(ctx context.Context, env *console.Process, say *remarks, w *monitor.Watcher, via connector, server xdsServer) error {
 	sub, err := via.subscription(ctx, env, say, server, w.Names, false)
 	if err != nil {
 		return err
@@ -186,7 +187,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *process, say *remar
 	return errors.Join(recordErr, recorder.Close(), err)
 }
 
-func compileUntil(env *process, expr string) ([]*assertion.Assertion, error) {
+func compileUntil(env *console.Process, expr string) ([]*assertion.Assertion, error) {
 	if expr == "" {
 		return nil, nil
 	}

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 )
 
 // end returns the result of a watch that did not break down. cause is why its context has ended, or nil if the watch ended itself.
-func (o *watchOptions) end(env *process, out *watchOutput, cause error) error {
+func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) error {
 	var unmet error
 	if o.until != "" {
 		unmet = out.watcher.Unmet()
@@ -24,12 +25,12 @@ func (o *watchOptions) end(env *process, out *watchOutput, cause error) error {
 	case hasTimedOut && unmet != nil:
 		return out.timeOut(fmt.Errorf("--until did not hold within %s: %w", o.timeout, unmet))
 	case unmet != nil && errors.Is(cause, exit.ErrTerminated):
-		printLine(env.Stderr, "edsctl: watch: terminated before the condition of --until was met: %v", unmet)
+		console.PrintLine(env.Stderr, "edsctl: watch: terminated before the condition of --until was met: %v", unmet)
 		return exit.WithCode(exit.Interrupted, nil)
 	case unmet != nil:
-		printLine(env.Stderr, "warning: the condition of --until was not met: %v", unmet)
+		console.PrintLine(env.Stderr, "warning: the condition of --until was not met: %v", unmet)
 	case !out.hasUpdate:
-		printLine(env.Stderr, "warning: no assignment was received")
+		console.PrintLine(env.Stderr, "warning: no assignment was received")
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -27,10 +28,10 @@ type watchOutput struct {
 	hasUpdate bool
 }
 
-func newWatchOutput(cmd *cobra.Command, env *process, w *monitor.Watcher, format string, verbose int) *watchOutput {
+func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
 	return &watchOutput{
 		stdout: env.Stdout, say: newRemarks(env, cmd, verbose), watcher: w, format: format,
-		options: layout.Options{Color: useColor(cmd, env, env.Stdout), Width: env.width(env.Stdout)},
+		options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
 	}
 }
 

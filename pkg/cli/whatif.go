@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -56,7 +57,7 @@ func expandFail(text string) string {
 }
 
 // simulation turns the flags into options, but for the verdicts, which depend on the file. c says how to read --local-cluster.
-func (o *whatIfOptions) simulation(cmd *cobra.Command, env *process, c workspace.Config) (*simulate.Options, error) {
+func (o *whatIfOptions) simulation(cmd *cobra.Command, env *console.Process, c workspace.Config) (*simulate.Options, error) {
 	out, err := o.withoutCaller(cmd, env)
 	if err != nil {
 		return nil, err
@@ -65,9 +66,9 @@ func (o *whatIfOptions) simulation(cmd *cobra.Command, env *process, c workspace
 }
 
 // withoutCaller is simulation without what describeCaller sets. It reads no file.
-func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *process) (*simulate.Options, error) {
+func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
 	out := &simulate.Options{
-		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(), Advice: adviceFor(cmd),
+		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: adviceFor(cmd),
 		Cache: &simulate.Cache{},
 	}
 	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.fail, o.unreachable, o.age)

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -45,7 +46,7 @@ type whyRun struct {
 	render   func(target) layout.Options
 }
 
-func newWhyCmd(env *process) *cobra.Command {
+func newWhyCmd(env *console.Process) *cobra.Command {
 	var o whyOptions
 	cmd := &cobra.Command{
 		Use:   "why [SOURCE...]",
@@ -103,7 +104,7 @@ only possible.`,
 }
 
 // resolveRun reads the live sources, and completes the question with what they say.
-func (o *whyOptions) resolveRun(cmd *cobra.Command, env *process, args []string) (*whyRun, error) {
+func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args []string) (*whyRun, error) {
 	q, err := o.parseQuestion(cmd)
 	if err != nil {
 		return nil, err
@@ -115,7 +116,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *process, args []string)
 
 	args = o.live.withServer(args)
 	if len(args) == 0 {
-		args = env.assumeDirectory()
+		args = env.AssumeDirectory()
 	}
 	if err := overInput(o.outputs, namedFiles(cmd, args)); err != nil {
 		return nil, err
@@ -159,7 +160,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *process, args []string)
 	}, nil
 }
 
-func runWhy(ctx context.Context, env *process, r *whyRun) error {
+func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.names, r.question)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):
@@ -178,7 +179,7 @@ func runWhy(ctx context.Context, env *process, r *whyRun) error {
 
 	nameEvidence(report, r.inputs.rendered)
 	addAccessFlags(report.Unchecked, r.inputs)
-	report = redact.HideConfidential(report, env.confidential)
+	report = redact.HideConfidential(report, env.Confidential)
 	write := func(w io.Writer, format string, options layout.Options) error {
 		return whyview.Write(w, format, report, options)
 	}

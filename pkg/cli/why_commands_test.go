@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -19,7 +20,7 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		t.Fatal(err)
 	}
 	noFile := func() (*config.File, error) { return nil, nil }
-	if err := fillFlags(cmd, &process{projectConfig: noFile, userConfig: noFile}); err != nil {
+	if err := fillFlags(cmd, &console.Process{ProjectConfig: noFile, UserConfig: noFile}); err != nil {
 		t.Fatal(err)
 	}
 

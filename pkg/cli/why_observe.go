@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -21,7 +22,7 @@ func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.
-func (o *whyOptions) observe(cmd *cobra.Command, env *process, set *inputSet, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
+func (o *whyOptions) observe(cmd *cobra.Command, env *console.Process, set *inputSet, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
 	envoys := map[string]*source.Client{}
 	for name, in := range set.live {
 		if in.err == nil && in.Client != nil && in.Client.Kind == diag.Envoy {
@@ -36,9 +37,9 @@ func (o *whyOptions) observe(cmd *cobra.Command, env *process, set *inputSet, co
 		observer.Routed = diagnose.RoutedClusters(cmd.Context(), config, slices.Sorted(maps.Keys(envoys)), q)
 	}
 
-	if progress := newProgress(env, "counting requests"); progress.terminal {
-		defer progress.showElapsed()()
-		observer.Progress = progress.set
+	if progress := console.NewProgress(env, "counting requests"); progress.Terminal {
+		defer progress.ShowElapsed()()
+		observer.Progress = progress.Set
 	}
 	return observer.Observe(cmd.Context(), envoys)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -15,7 +16,7 @@ import (
 
 // readInputs reads the live sources. Beside a proxy, a control plane is read later, because it must be asked as
 // that proxy's node.
-func (o *whyOptions) readInputs(cmd *cobra.Command, env *process, args []string, mesh *istio.Options) (*inputSet, diagnose.Sources, error) {
+func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args []string, mesh *istio.Options) (*inputSet, diagnose.Sources, error) {
 	request := inputRequest{args: args, istio: mesh, bareAddresses: true, wantsState: true, holdsServers: true}
 	if o.route == "" {
 		request.focus = o.name
@@ -31,7 +32,7 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *process, args []string,
 		return set.withHeldServers(), sources, nil
 	}
 
-	progress := newProgress(env, "waiting for the control plane")
+	progress := console.NewProgress(env, "waiting for the control plane")
 	for _, s := range set.heldServers {
 		reference, err := set.connection.controlPlane(cmd.Context(), env, string(source.XDS), probedRef{Ref: s.Ref}, o.allowLockout)
 		if err != nil {
@@ -39,10 +40,10 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *process, args []string,
 		}
 		reference.Name = s.Name
 		reference.KeepServed = true
-		reference.OnSilence = progress.hintAtSilence
+		reference.OnSilence = progress.HintAtSilence
 		sources.Servers = append(sources.Servers, diagnose.Server{Name: s.Name, Reference: reference, Names: s.Names})
 	}
-	sources.Wait = func() func() { return progress.countdown(o.live.timeout) }
+	sources.Wait = func() func() { return progress.Countdown(o.live.timeout) }
 	return others, sources, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -42,7 +43,7 @@ func (o *sourceOptions) bindVerbose(cmd *cobra.Command) {
 	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list every host, and the files that were used or skipped")
 }
 
-func (o *sourceOptions) listSkipped(env *process, skipped []*workspace.File) {
+func (o *sourceOptions) listSkipped(env *console.Process, skipped []*workspace.File) {
 	if o.verbose == 0 {
 		return
 	}
@@ -59,9 +60,9 @@ func (set *inputSet) flagConfig() workspace.Config {
 		PathMap:      o.pathMap,
 		Variables:    o.variables.values(),
 		ClusterFile:  o.clusterFile,
-		Confidential: env.confidential,
+		Confidential: env.Confidential,
 		Renderings:   set.rendered,
-		Profile:      set.profile().resolve(env.clientGetenv()),
+		Profile:      set.profile().resolve(env.ClientGetenv()),
 	}
 	set.addLiveInputs(&c)
 	return c
@@ -75,11 +76,11 @@ func (set *inputSet) projectConfig() (workspace.Config, error) {
 	c.Node.ID, _ = flags.GetString("node-id") // empty for commands without these flags
 	c.Node.Cluster, _ = flags.GetString("node-cluster")
 
-	project, err := set.env.projectConfig()
+	project, err := set.env.ProjectConfig()
 	if err != nil {
 		return c, exit.UsageError(err)
 	}
-	user, err := set.env.userConfig()
+	user, err := set.env.UserConfig()
 	if err != nil {
 		return c, exit.UsageError(err)
 	}
@@ -116,12 +117,12 @@ func (set *inputSet) projectConfig() (workspace.Config, error) {
 func (set *inputSet) workspaceConfig() (workspace.Config, error) {
 	c, err := set.projectConfig()
 	c.Progress = func(total int) (step, done func()) {
-		p := newProgress(set.env, "reading files")
-		return p.counter(total), p.finish
+		p := console.NewProgress(set.env, "reading files")
+		return p.Counter(total), p.Finish
 	}
 	c.LogProgress = func(name string, size int64) (read func(int64), done func()) {
-		p := newProgress(set.env, "reading "+escape.Line(name))
-		return p.bytes(size), p.finish
+		p := console.NewProgress(set.env, "reading "+escape.Line(name))
+		return p.Bytes(size), p.Finish
 	}
 	return c, err
 }
@@ -136,6 +137,6 @@ func (set *inputSet) openWorkspace() (*workspace.Workspace, error) {
 }
 
 // openWorkspace returns the workspace of a command that needs nothing else of its inputs.
-func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *process) (*workspace.Workspace, error) {
+func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *console.Process) (*workspace.Workspace, error) {
 	return o.openFiles(cmd, env).openWorkspace()
 }

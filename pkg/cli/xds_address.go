@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -22,7 +23,7 @@ import (
 const probeInterval = 500 * time.Millisecond
 
 // identify finds out what is at an address without a scheme, and returns the source with its scheme.
-func (c connector) identify(ctx context.Context, env *process, say *remarks, ref source.Ref) (probedRef, error) {
+func (c connector) identify(ctx context.Context, env *console.Process, say *remarks, ref source.Ref) (probedRef, error) {
 	d, err := c.resolver(env).Dial(source.Ref{Arg: ref.Address})
 	if err != nil {
 		return probedRef{Ref: ref}, err

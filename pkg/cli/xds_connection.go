@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -45,7 +46,7 @@ type connection struct {
 }
 
 // resolver returns the resolver for a command's arguments.
-func (c connector) resolver(env *process) source.Resolver {
+func (c connector) resolver(env *console.Process) source.Resolver {
 	dial := func(ref source.Ref) (xds.Dial, error) {
 		flags := c.xdsFlags
 		if c.besideControlPlane {
@@ -57,7 +58,7 @@ func (c connector) resolver(env *process) source.Resolver {
 }
 
 // subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
-func (c connector) subscription(ctx context.Context, env *process, say *remarks, server xdsServer, names []string, withRouting bool) (*source.Server, error) {
+func (c connector) subscription(ctx context.Context, env *console.Process, say *remarks, server xdsServer, names []string, withRouting bool) (*source.Server, error) {
 	conn, err := c.connection(ctx, env, say, server)
 	if err != nil {
 		return nil, err
@@ -92,7 +93,7 @@ func (f *xdsFlags) overrides() subscription.Overrides {
 }
 
 // connection puts flags, preset and bootstrap together, in this order of precedence.
-func (c connector) connection(ctx context.Context, env *process, say *remarks, server xdsServer) (*connection, error) {
+func (c connector) connection(ctx context.Context, env *console.Process, say *remarks, server xdsServer) (*connection, error) {
 	b, file, err := server.readBootstrap(ctx, env)
 	if err != nil {
 		return nil, err
@@ -168,7 +169,7 @@ func withoutForeignSettings(b *xds.Bootstrap, envoyText []byte, server string) *
 	return &xds.Bootstrap{Node: b.Node, StaticClusters: b.StaticClusters, Service: xds.ServiceEDS, Notes: []string{note}}
 }
 
-func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *process) (n *corev3.Node, hasDefaultID bool, err error) {
+func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *console.Process) (n *corev3.Node, hasDefaultID bool, err error) {
 	// The command may have declared these flags itself.
 	id, _ := f.flags.GetString("node-id")
 	cluster, _ := f.flags.GetString("node-cluster")
@@ -214,7 +215,7 @@ func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *process) (n 
 	return n, hasDefaultID, nil
 }
 
-func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *process) (xds.Dial, error) {
+func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
 	d := xds.Dial{
 		Target: b.Target, Plaintext: b.Plaintext, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,

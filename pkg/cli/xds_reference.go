@@ -7,6 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -21,7 +22,7 @@ func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 }
 
 // controlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *xdsFlags) controlPlane(ctx context.Context, env *process, label string, ref probedRef, allowLockout bool) (*drift.ControlPlane, error) {
+func (f *xdsFlags) controlPlane(ctx context.Context, env *console.Process, label string, ref probedRef, allowLockout bool) (*drift.ControlPlane, error) {
 	say := &remarks{w: env.Stderr}
 	server, err := f.serverOf(label, ref)
 	if err != nil {

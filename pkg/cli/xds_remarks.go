@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -24,12 +25,12 @@ type remarks struct {
 	w        io.Writer
 	verbose  int
 	options  layout.Options
-	progress *progress // may be nil; a note clears its bar
-	address  string    // of the source, if it was given without a scheme
+	progress *console.Progress // may be nil; a note clears its bar
+	address  string            // of the source, if it was given without a scheme
 }
 
-func newRemarks(env *process, cmd *cobra.Command, verbose int) *remarks {
-	return &remarks{cmd: cmd, w: env.rawStderr(), verbose: verbose, options: layout.Options{Color: useColor(cmd, env, env.Stderr)}}
+func newRemarks(env *console.Process, cmd *cobra.Command, verbose int) *remarks {
+	return &remarks{cmd: cmd, w: env.RawStderr(), verbose: verbose, options: layout.Options{Color: console.UseColor(cmd, env, env.Stderr)}}
 }
 
 // note says something that the user should know, in one line.
@@ -47,7 +48,7 @@ func (r *remarks) hints(texts ...string) {
 
 func (r *remarks) line(label, text string) {
 	if r.progress != nil {
-		r.progress.finish()
+		r.progress.Finish()
 	}
 	fmt.Fprintf(r.w, "%s: %s\n", label, layout.OneLine(text))
 }

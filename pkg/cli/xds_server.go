@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -62,7 +63,7 @@ func (s xdsServer) at(ref probedRef) xdsServer {
 }
 
 // readBootstrap returns the bootstrap, which is empty if there is none. Even after an error, file keeps what was read.
-func (s xdsServer) readBootstrap(ctx context.Context, env *process) (b *xds.Bootstrap, file bootstrapFile, err error) {
+func (s xdsServer) readBootstrap(ctx context.Context, env *console.Process) (b *xds.Bootstrap, file bootstrapFile, err error) {
 	file = s.bootstrap
 	name, data := file.name, file.text
 	if name == "" && s.address == "" {

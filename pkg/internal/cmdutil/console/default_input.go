@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"io"
@@ -6,18 +6,18 @@ import (
 	"os"
 )
 
-// assumeDirectory returns the input of a command that was given none. It is not standard input, on which hooks and CI jobs have
+// AssumeDirectory returns the input of a command that was given none. It is not standard input, on which hooks and CI jobs have
 // other things.
-func (e *process) assumeDirectory() []string {
-	e.assumedDirectory = true
+func (e *Process) AssumeDirectory() []string {
+	e.AssumedDirectory = true
 	return []string{"."}
 }
 
-// warnOfUnreadStdin says so if the current directory was read while data is on standard input. It neither reads nor waits, so it
+// WarnOfUnreadStdin says so if the current directory was read while data is on standard input. It neither reads nor waits, so it
 // comes last, to give a slow writer time.
-func (e *process) warnOfUnreadStdin() {
-	if e.assumedDirectory && hasWaitingData(e.Stdin) {
-		printLine(e.Stderr, `warning: standard input was not read; pass "-" to read it instead of the current directory`)
+func (e *Process) WarnOfUnreadStdin() {
+	if e.AssumedDirectory && hasWaitingData(e.Stdin) {
+		PrintLine(e.Stderr, `warning: standard input was not read; pass "-" to read it instead of the current directory`)
 	}
 }
 

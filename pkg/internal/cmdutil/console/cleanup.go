@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
-// exitSoon ends the process some time after the context has ended; stop calls that off.
-func exitSoon(ctx context.Context, env *process) (stop func() bool) {
+// ExitSoon ends the process some time after the context has ended; stop calls that off.
+func ExitSoon(ctx context.Context, env *Process) (stop func() bool) {
 	return context.AfterFunc(ctx, func() {
 		if env.Exit != nil {
 			time.AfterFunc(interruptGrace, func() {
@@ -25,8 +25,8 @@ func exitSoon(ctx context.Context, env *process) (stop func() bool) {
 
 type cleanupsKey struct{}
 
-// withCleanups returns a context in which delayExit holds back exitSoon.
-func withCleanups(ctx context.Context) context.Context {
+// WithCleanups returns a context in which DelayExit holds back ExitSoon.
+func WithCleanups(ctx context.Context) context.Context {
 	return context.WithValue(ctx, cleanupsKey{}, &sync.RWMutex{})
 }
 
@@ -36,9 +36,9 @@ func cleanupsOf(ctx context.Context) *sync.RWMutex {
 	return cmp.Or(cleanups, &sync.RWMutex{})
 }
 
-// delayExit keeps an interrupt from ending the process until done is called, so that temporary files can be removed. A
+// DelayExit keeps an interrupt from ending the process until done is called, so that temporary files can be removed. A
 // second interrupt still ends it.
-func delayExit(ctx context.Context) (done func()) {
+func DelayExit(ctx context.Context) (done func()) {
 	cleanups := cleanupsOf(ctx)
 	cleanups.RLock()
 	return cleanups.RUnlock

@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"context"
@@ -7,9 +7,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 )
 
-// clientGetenv is the environment of the clients that are predicted: in it GRPC_XDS_BOOTSTRAP_CONFIG has the text of the
+// ClientGetenv is the environment of the clients that are predicted: in it GRPC_XDS_BOOTSTRAP_CONFIG has the text of the
 // bootstrap that gRPC would read, where the file named by GRPC_XDS_BOOTSTRAP wins.
-func (env *process) clientGetenv() func(string) string {
+func (env *Process) ClientGetenv() func(string) string {
 	bootstrap := sync.OnceValue(func() string {
 		file := env.Getenv("GRPC_XDS_BOOTSTRAP")
 		if file == "" {

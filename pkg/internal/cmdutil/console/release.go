@@ -1,16 +1,16 @@
-package cli
+package console
 
 import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
-// release lets a finished command tree be collected. Cobra keeps each flag that has a completion, and that function, in a global
+// Release lets a finished command tree be collected. Cobra keeps each flag that has a completion, and that function, in a global
 // map, so a program that calls Main repeatedly would otherwise keep the options and inputs of every run.
-func (env *process) release(root *cobra.Command) {
-	env.root = nil
-	env.projectConfig = nil
-	env.userConfig = nil
+func (env *Process) Release(root *cobra.Command) {
+	env.Root = nil
+	env.ProjectConfig = nil
+	env.UserConfig = nil
 	releaseFlags(root)
 }
 
@@ -23,8 +23,8 @@ func releaseFlags(cmd *cobra.Command) {
 	}
 }
 
-// releaseUnused is releaseFlags for the flags of a temporary command that cmd has not adopted.
-func releaseUnused(temporary, cmd *cobra.Command) {
+// ReleaseUnused is releaseFlags for the flags of a temporary command that cmd has not adopted.
+func ReleaseUnused(temporary, cmd *cobra.Command) {
 	temporary.Flags().VisitAll(func(f *pflag.Flag) {
 		if cmd.Flags().Lookup(f.Name) != f {
 			f.Value = nil

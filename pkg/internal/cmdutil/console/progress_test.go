@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ func TestProgressInLog(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		step := newProgress(newProcess(&Env{Stderr: &out}), "simulating").counter(4)
+		step := NewProgress(NewProcess(&Env{Stderr: &out}), "simulating").Counter(4)
 		step()
 		time.Sleep(logInterval)
 		step()
@@ -26,12 +26,12 @@ func TestProgressInLog(t *testing.T) {
 func TestProgressOnTerminal(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	p := &progress{w: &out, terminal: true, activity: "simulating"}
-	p.set(0.25)
+	p := &Progress{w: &out, Terminal: true, activity: "simulating"}
+	p.Set(0.25)
 	if got := out.String(); !strings.Contains(got, "simulating  25%") {
 		t.Errorf("wrote %q, want a bar at 25%%", got)
 	}
-	p.finish()
+	p.Finish()
 	if got := out.String(); !strings.HasSuffix(got, "     \r") {
 		t.Errorf("wrote %q, want the bar erased", got)
 	}

@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"slices"
@@ -10,14 +10,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 )
 
-// countdown shows on a terminal how much of a time limit has passed, until the result is called.
-func (p *progress) countdown(limit time.Duration) (done func()) {
+// Countdown shows on a terminal how much of a time limit has passed, until the result is called.
+func (p *Progress) Countdown(limit time.Duration) (done func()) {
 	start := time.Now()
-	return p.keepDrawing(func() { p.set(float64(time.Since(start)) / float64(limit)) })
+	return p.keepDrawing(func() { p.Set(float64(time.Since(start)) / float64(limit)) })
 }
 
-// showElapsed shows a spinner on a terminal, until a fraction is set or the result is called.
-func (p *progress) showElapsed() (done func()) {
+// ShowElapsed shows a spinner on a terminal, until a fraction is set or the result is called.
+func (p *Progress) ShowElapsed() (done func()) {
 	return p.keepDrawing(func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -32,19 +32,19 @@ func (p *progress) showElapsed() (done func()) {
 	})
 }
 
-// readingProgress is showElapsed for running proxies. A control plane says for itself what it is waiting for.
-func readingProgress(env *process, sources []*source.Source) (done func()) {
+// ReadingProgress is ShowElapsed for running proxies. A control plane says for itself what it is waiting for.
+func ReadingProgress(env *Process, sources []*source.Source) (done func()) {
 	has := func(kind source.Kind) bool {
 		return slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind == kind })
 	}
 	if !has(source.Running) || has(source.ControlPlane) {
 		return func() {}
 	}
-	return newProgress(env, "reading proxies").showElapsed()
+	return NewProgress(env, "reading proxies").ShowElapsed()
 }
 
-func (p *progress) keepDrawing(draw func()) (done func()) {
-	if !p.terminal {
+func (p *Progress) keepDrawing(draw func()) (done func()) {
+	if !p.Terminal {
 		return func() {}
 	}
 	stop := make(chan struct{})
@@ -62,6 +62,6 @@ func (p *progress) keepDrawing(draw func()) (done func()) {
 	return func() {
 		close(stop)
 		wg.Wait()
-		p.finish()
+		p.Finish()
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"fmt"
@@ -16,10 +16,10 @@ const (
 	barSteps    = 1000
 )
 
-// progress reports on a long computation: as a bar on a terminal, and otherwise as an occasional line.
-type progress struct {
+// Progress reports on a long computation: as a bar on a terminal, and otherwise as an occasional line.
+type Progress struct {
 	w        io.Writer
-	terminal bool
+	Terminal bool
 	activity string
 
 	mu   sync.Mutex
@@ -29,21 +29,21 @@ type progress struct {
 	spinning bool
 }
 
-func newProgress(env *process, activity string) *progress {
-	p := &progress{w: env.rawStderr(), terminal: isTerminal(env.rawStderr()), activity: activity, next: time.Now().Add(logInterval)}
-	if p.terminal {
+func NewProgress(env *Process, activity string) *Progress {
+	p := &Progress{w: env.RawStderr(), Terminal: IsTerminal(env.RawStderr()), activity: activity, next: time.Now().Add(logInterval)}
+	if p.Terminal {
 		p.next = time.Now().Add(barDelay)
 	}
 	return p
 }
 
-// set reports the fraction of the work that is done. Write errors are ignored: progress is not part of the result.
-func (p *progress) set(done float64) {
+// Set reports the fraction of the work that is done. Write errors are ignored: progress is not part of the result.
+func (p *Progress) Set(done float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case time.Now().Before(p.next) || done >= 1:
-	case p.terminal:
+	case p.Terminal:
 		if p.bar == nil || p.spinning {
 			p.spinning = false
 			p.bar = progressbar.NewOptions(barSteps, progressbar.OptionSetWriter(p.w), progressbar.OptionSetDescription(p.activity),
@@ -56,21 +56,21 @@ func (p *progress) set(done float64) {
 	}
 }
 
-// counter returns a function to call after each of total steps. It is safe for concurrent use.
-func (p *progress) counter(total int) (step func()) {
+// Counter returns a function to call after each of total steps. It is safe for concurrent use.
+func (p *Progress) Counter(total int) (step func()) {
 	var done atomic.Int64
-	return func() { p.set(float64(done.Add(1)) / float64(total)) }
+	return func() { p.Set(float64(done.Add(1)) / float64(total)) }
 }
 
-// bytes returns a function to call with the number of bytes read so far. If size is 0, a terminal shows that number.
-func (p *progress) bytes(size int64) (read func(int64)) {
+// Bytes returns a function to call with the number of bytes read so far. If size is 0, a terminal shows that number.
+func (p *Progress) Bytes(size int64) (read func(int64)) {
 	if size > 0 {
-		return func(n int64) { p.set(float64(n) / float64(size)) }
+		return func(n int64) { p.Set(float64(n) / float64(size)) }
 	}
 	return func(n int64) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if !p.terminal || time.Now().Before(p.next) {
+		if !p.Terminal || time.Now().Before(p.next) {
 			return
 		}
 		if p.bar == nil {
@@ -82,8 +82,8 @@ func (p *progress) bytes(size int64) (read func(int64)) {
 	}
 }
 
-// finish removes the bar.
-func (p *progress) finish() {
+// Finish removes the bar.
+func (p *Progress) Finish() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.bar != nil {

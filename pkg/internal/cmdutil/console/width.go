@@ -1,4 +1,4 @@
-package cli
+package console
 
 import (
 	"strconv"
@@ -6,22 +6,22 @@ import (
 	"golang.org/x/term"
 )
 
-// defaultWidth is the width of a terminal that does not tell its size.
-const defaultWidth = 80
+// DefaultWidth is the width of a terminal that does not tell its size.
+const DefaultWidth = 80
 
-// width returns the number of columns of a stream: $COLUMNS, or else the size of its terminal, or else 0.
-func (e *process) width(stream any) int {
+// Width returns the number of columns of a stream: $COLUMNS, or else the size of its terminal, or else 0.
+func (e *Process) Width(stream any) int {
 	const narrowest = 40
 	if columns, err := strconv.Atoi(e.Getenv("COLUMNS")); err == nil && columns > 0 {
 		return max(columns, narrowest)
 	}
-	f, ok := unfiltered(stream).(interface{ Fd() uintptr })
+	f, ok := Unfiltered(stream).(interface{ Fd() uintptr })
 	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return 0
 	}
 	columns, _, err := term.GetSize(int(f.Fd()))
 	if err != nil || columns == 0 {
-		return defaultWidth
+		return DefaultWidth
 	}
 	return max(columns, narrowest)
 }
