@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -26,5 +27,5 @@ func compileAssertions(env *console.Process, flag string, texts []string) ([]*as
 }
 
 func warnOfAssertion(env *console.Process, flag, text, warning string) {
-	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(shellQuoted(text)), warning)
+	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(flagset.ShellQuoted(text)), warning)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/internal/testsample"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // canaryRuns are the arguments with which each command is run, in each of its formats, on each file of testdata/canary.
@@ -50,7 +51,7 @@ func formatFlags(cmd *cobra.Command) []string {
 	flags := []string{""}
 	for _, name := range []string{"output", "to-format"} {
 		if f := cmd.Flags().Lookup(name); f != nil {
-			for _, format := range f.Annotations[valuesAnnotation] {
+			for _, format := range f.Annotations[flagset.ValuesAnnotation] {
 				flags = append(flags, "--"+name+"="+format)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 func newCompletionCmd(env *console.Process) *cobra.Command {
@@ -23,17 +24,17 @@ func newCompletionCmd(env *console.Process) *cobra.Command {
   edsctl completion zsh > "${fpath[1]}/_edsctl"
   edsctl completion fish > ~/.config/fish/completions/edsctl.fish
   edsctl completion powershell | Out-String | Invoke-Expression`,
-		Args: usage(func(_ *cobra.Command, args []string) error {
+		Args: flagset.CheckArgs(func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return fmt.Errorf("give one shell: %s", strings.Join(shells, ", "))
 			}
-			if _, err := oneOf(args[0], shells); err != nil {
+			if _, err := flagset.OneOf(args[0], shells); err != nil {
 				return fmt.Errorf("shell %q: %w", args[0], err)
 			}
 			return nil
 		}),
-		ValidArgs:   words(shells),
-		Annotations: plain(),
+		ValidArgs:   flagset.Completions(shells),
+		Annotations: flagset.WithoutSettings(),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := cmd.Root()
 			switch strings.ToLower(args[0]) {
@@ -71,7 +72,7 @@ func completeSelectors(cmd *cobra.Command, env *console.Process) {
 		if !strings.HasPrefix(form, selectorWord) {
 			return
 		}
-		completeFlag(cmd, f.Name, func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		flagset.CompleteFlag(cmd, f.Name, func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			out, directive := selectorCompletions(cmd, env, args, prefix)
 			if strings.HasPrefix(form, selectorWord+"=") { // a value must follow
 				directive |= cobra.ShellCompDirectiveNoSpace

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -50,7 +51,7 @@ func configSchema(root *cobra.Command) map[string]any {
 	schema := object(map[string]any{
 		"rules":     ref("rules"),
 		"exclude":   describe("files and folders that a directory or a glob does not bring in", ref("globs")),
-		"flags":     describe("values of flags that neither the command line nor the environment sets", flags(projectFlags(root))),
+		"flags":     describe("values of flags that neither the command line nor the environment sets", flags(flagset.ProjectFlags(root))),
 		"overrides": describe("what holds for some files only; the later one wins", map[string]any{"type": []string{"array", "null"}, "items": override}),
 	})
 	schema["$schema"] = "https://json-schema.org/draft/2020-12/schema"
@@ -58,7 +59,7 @@ func configSchema(root *cobra.Command) map[string]any {
 	schema["title"] = "edsctl configuration"
 	schema["$defs"] = map[string]any{
 		"rules":  describe("severity of a rule, whatever its effects", object(rules)),
-		"level":  map[string]any{"enum": severityNames()},
+		"level":  map[string]any{"enum": flagset.SeverityNames()},
 		"globs":  map[string]any{"type": []string{"array", "null"}, "items": map[string]any{"type": "string", "minLength": 1}},
 		"value":  map[string]any{"anyOf": []any{ref("scalar"), map[string]any{"type": "array", "items": ref("scalar")}}},
 		"scalar": map[string]any{"type": []string{"string", "number", "boolean"}},
@@ -99,7 +100,7 @@ func TestConfigSchemaAgreesWithReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	root := docsRoot()
-	known := config.Known{Rules: ruleIDs(), Flags: projectFlags(root), PathFlags: pathFlags()}
+	known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: pathFlags()}
 	files, err := filepath.Glob(testcache.Path(t, "testdata/config/*.yaml"))
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d files, %v", len(files), err)

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -48,8 +49,8 @@ A result that Envoy would reject gets a warning, but is still written.
   edsctl convert --to-shape response --to-format pb -o eds.pb clusters/
   edsctl convert --to-api-version v3 --drop-unsupported old.yaml
   edsctl convert --split out/ response.pb`,
-		GroupID: groupAuthor,
-		Args:    atLeastOne("path"),
+		GroupID: flagset.GroupAuthor,
+		Args:    flagset.AtLeastOne("path"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runConvert(cmd, env, &o, args) },
 	}
 	o.inputOptions.bind(cmd)
@@ -58,8 +59,8 @@ A result that Envoy would reject gets a warning, but is still written.
 	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "drop unsupported fields and list them")
 	cmd.Flags().StringVar(&o.split, "split", "", "write one file per assignment into this directory")
 	cmd.Flags().StringVar(&o.name, "name", "", "convert only the assignment or cluster with this name")
-	completeFlag(cmd, "name", completeNames(env))
-	noEnv(cmd.Flags(), "drop-unsupported", "split", "name")
+	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.NoEnv(cmd.Flags(), "drop-unsupported", "split", "name")
 	return cmd
 }
 
@@ -78,9 +79,9 @@ func (o *writeOptions) bind(cmd *cobra.Command, shape, version string) {
 	for _, s := range convert.Shapes() {
 		shapes = append(shapes, string(s))
 	}
-	enumVar(cmd, &o.format, "to-format", "", formats, "output format (default: from the file extension)")
-	enumVar(cmd, &o.shape, "to-shape", shape, shapes, "output shape")
-	enumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "output API version")
+	flagset.EnumVar(cmd, &o.format, "to-format", "", formats, "output format (default: from the file extension)")
+	flagset.EnumVar(cmd, &o.shape, "to-shape", shape, shapes, "output shape")
+	flagset.EnumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "output API version")
 	o.outputFile.bind(cmd)
 }
 
@@ -89,7 +90,7 @@ func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 	if o.format != "" {
 		return eds.Format(o.format)
 	}
-	if f := formatByExtension(o.file); f != "" {
+	if f := flagset.FormatByExtension(o.file); f != "" {
 		return f
 	}
 	return byDefault
@@ -185,7 +186,7 @@ func (o *convertOptions) checkName(in []convert.Input) error {
 	if o.name == "" {
 		return nil
 	}
-	return noSuchName(o.name, names)
+	return flagset.NoSuchName(o.name, names)
 }
 
 // noteIgnoredWeights names the assignments that get a new cluster in which Envoy ignores their locality weights.

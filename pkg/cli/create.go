@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -70,7 +71,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
     edsctl create --endpoint-slice - --service web --port http
   edsctl create backend --dns backend.example.com:80
   edsctl create ldap --srv _ldap._tcp.example.com --to-format json`,
-		GroupID: groupAuthor,
+		GroupID: flagset.GroupAuthor,
 		Args:    cobra.ArbitraryArgs,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runCreate(cmd, env, &o, args) },
 	}
@@ -78,24 +79,24 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	o.profile.bind(cmd, "client", "envoy-version", documentedFlag)
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
-	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
-	listVar(fs, &o.tables, "csv", "FILE", "CSV file or lines of IP[:PORT], - for standard input (repeatable)", asIs)
-	listVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
+	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
+	flagset.ListVar(fs, &o.tables, "csv", "FILE", "CSV file or lines of IP[:PORT], - for standard input (repeatable)", asIs)
+	flagset.ListVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
 	o.listOptions.bind(cmd, "", "slices and DNS")
 	o.maxBytes = input.DefaultMaxBytes
 	fs.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
-	listVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
-	listVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
+	flagset.ListVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
+	flagset.ListVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
 	fs.StringVar(&o.dnsServer, "dns-server", "", "DNS server as HOST:PORT (default: the system's)")
 	fs.DurationVar(&o.timeout, "timeout", defaultTimeout, "time limit for all DNS lookups, and for each request to Kubernetes")
-	limitFlag(fs, "timeout", "a positive duration, such as 15s", func() bool { return o.timeout > 0 })
-	listVar(fs, &o.drops, "drop", "CATEGORY=PERCENT", "share of requests to drop (repeatable)", author.ParseDrop)
-	listVar(fs, &o.weights, "locality-weight", "LOCALITY=WEIGHT", "weight of a locality: ZONE=N, REGION/ZONE/SUB_ZONE=N, ZONE=auto or auto for the number of endpoints (repeatable)", author.ParseLocalityWeight)
-	hasCommas(fs, "endpoint")
+	flagset.LimitFlag(fs, "timeout", "a positive duration, such as 15s", func() bool { return o.timeout > 0 })
+	flagset.ListVar(fs, &o.drops, "drop", "CATEGORY=PERCENT", "share of requests to drop (repeatable)", author.ParseDrop)
+	flagset.ListVar(fs, &o.weights, "locality-weight", "LOCALITY=WEIGHT", "weight of a locality: ZONE=N, REGION/ZONE/SUB_ZONE=N, ZONE=auto or auto for the number of endpoints (repeatable)", author.ParseLocalityWeight)
+	flagset.HasCommas(fs, "endpoint")
 	fs.Uint32Var(&o.overprovision, "overprovisioning-factor", 0, "overprovisioning factor in percent (Envoy's default is 140)")
 	fs.BoolVar(&o.drop, "drop-unsupported", false, "drop fields that the API version lacks and list them")
 	fs.BoolVar(&o.allowInvalid, "allow-invalid", false, "write the result even if it has errors")
-	noEnv(fs, "endpoint", "csv", "endpoint-slice", "dns", "srv", "drop-unsupported", "allow-invalid")
+	flagset.NoEnv(fs, "endpoint", "csv", "endpoint-slice", "dns", "srv", "drop-unsupported", "allow-invalid")
 	return cmd
 }
 
@@ -104,21 +105,21 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Hos
 	dns := len(o.hosts)+len(o.services) > 0
 	var errs []error
 	if len(o.slices)+len(o.tables) == 0 {
-		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "service"))
+		errs = append(errs, flagset.RefuseFlags(flags, "requires --csv or --endpoint-slice", "service"))
 		if !slices.ContainsFunc(hosts, func(h *hostlist.Host) bool { return h.NeedsPort }) {
-			errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice, or a host without a port", "port"))
+			errs = append(errs, flagset.RefuseFlags(flags, "requires --csv or --endpoint-slice, or a host without a port", "port"))
 		}
 	}
 	if len(o.slices) == 0 && !dns {
-		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
+		errs = append(errs, flagset.RefuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
 	}
 	if !dns {
-		errs = append(errs, refuseFlags(flags, "requires --dns or --srv", "dns-server"))
+		errs = append(errs, flagset.RefuseFlags(flags, "requires --dns or --srv", "dns-server"))
 	}
 	if !slices.ContainsFunc(o.slices, source.IsKubernetes) {
-		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice k8s://NAMESPACE", "kubeconfig", "context"))
+		errs = append(errs, flagset.RefuseFlags(flags, "requires --endpoint-slice k8s://NAMESPACE", "kubeconfig", "context"))
 		if !dns {
-			errs = append(errs, refuseFlags(flags, "requires --dns or --srv, or a k8s:// source", "timeout"))
+			errs = append(errs, flagset.RefuseFlags(flags, "requires --dns or --srv, or a k8s:// source", "timeout"))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {

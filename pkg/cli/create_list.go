@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -28,7 +29,7 @@ func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
 	o.kube = bindKubeFlags(fs)
 	fs.StringVar(&o.slice.Service, "service", "", prefix+"use the rows or slices of this service: NAME or NAMESPACE/NAME")
 	fs.StringVar(&o.slice.Port, "port", "", prefix+"port for addresses without one; for EndpointSlices, the name or number of the port to use")
-	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, prefix+"address type to use from "+typedSources)
+	flagset.EnumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, prefix+"address type to use from "+typedSources)
 }
 
 // readSource returns the contents of a file, standard input or a k8s:// source.
@@ -36,7 +37,7 @@ func (o *listOptions) readSource(ctx context.Context, env *console.Process, name
 	if source.IsKubernetes(name) {
 		return o.kube.session(env).EndpointSlices(ctx, name)
 	}
-	return readNamed(ctx, env, name, maxBytes)
+	return flagset.ReadNamed(ctx, env, name, maxBytes)
 }
 
 // readList reads a list in any of its formats.

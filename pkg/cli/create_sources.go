@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -92,7 +93,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *console.Process, c *
 	}
 	name = listName(name)
 	if !isSlices && !list.HasServices && len(o.slices) == 0 {
-		if err := refuseFlags(cmd.Flags(), needsServices, "service"); err != nil {
+		if err := flagset.RefuseFlags(cmd.Flags(), needsServices, "service"); err != nil {
 			return err
 		}
 	}

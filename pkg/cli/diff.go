@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -65,8 +66,8 @@ than doubles the load of a host.`,
   edsctl diff --base origin/main --gate harm --max-load 2
   edsctl diff --base HEAD --output markdown deploy
   edsctl diff 127.0.0.1:9901/web 127.0.0.1:18000/web`,
-		GroupID: groupCheck,
-		Args: usage(func(cmd *cobra.Command, args []string) error {
+		GroupID: flagset.GroupCheck,
+		Args: flagset.CheckArgs(func(cmd *cobra.Command, args []string) error {
 			switch {
 			case cmd.Flags().Changed("base") && o.base == "":
 				return errors.New("--base needs a revision")
@@ -94,25 +95,25 @@ than doubles the load of a host.`,
 		},
 	}
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")
-	noEnv(cmd.Flags(), "base")
-	enumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")
+	flagset.NoEnv(cmd.Flags(), "base")
+	flagset.EnumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")
 	o.gateOptions.bind(cmd)
 	o.inputOptions.bind(cmd)
 	o.bindRender(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type", documentedFlag)
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.callerOptions.bind(cmd)
-	noProject(cmd.Flags(), "node-locality")
+	flagset.NoProject(cmd.Flags(), "node-locality")
 	o.bindWorkload(cmd)
 	o.bindVerbose(cmd)
 	cmd.Flags().Lookup("verbose").Usage = "print every edit, host and note, what to check, and the files that were used or skipped"
 	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
-	enumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
+	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,
 		"whether Envoy uses locality weights where the cluster is not in the input (default: compare both ways)")
-	completeFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", completeNames(env))
 	targetsVar(cmd, &o.outputs, diffview.Formats())
 	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
 	return cmd
@@ -299,7 +300,7 @@ func (o *diffOptions) checkName(all []workspace.Assignment) error {
 	for i, a := range all {
 		names[i] = a.Name
 	}
-	return noSuchName(o.name, names)
+	return flagset.NoSuchName(o.name, names)
 }
 
 func diffOutput(oldName, newName string, compared *impact.Report, advice diag.Advice) *diffview.Diff {
@@ -333,7 +334,7 @@ func (o *diffOptions) simulation(cmd *cobra.Command, env *console.Process, set *
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
 		}
 	}
-	shared := &simulate.Options{Policy: o.policy, Advice: adviceFor(cmd), Cache: &simulate.Cache{}}
+	shared := &simulate.Options{Policy: o.policy, Advice: flagset.AdviceFor(cmd), Cache: &simulate.Cache{}}
 	return shared, o.describeCaller(cmd.Context(), set.flagConfig(), shared)
 }
 

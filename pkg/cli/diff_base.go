@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
@@ -58,7 +59,7 @@ func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*g
 	}
 
 	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
-		known := config.Known{Rules: ruleIDs(), Flags: projectFlags(cmd.Root()), PathFlags: pathFlags()}
+		known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: pathFlags()}
 		return revision.Project(cmd.Context(), base, o.base, known)
 	})
 	return base, nil

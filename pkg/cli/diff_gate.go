@@ -9,31 +9,32 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
 // gateOptions are the flags that turn diff into a gate.
 type gateOptions struct {
 	mode     string
-	maxShift percentFlag
-	maxLoad  loadFlag
+	maxShift flagset.PercentFlag
+	maxLoad  flagset.LoadFlag
 	accepted []impact.Acceptance
 }
 
 func (o *gateOptions) bind(cmd *cobra.Command) {
 	modes := []string{string(impact.Harm), string(impact.Strict)}
-	enumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; harm exits 1 only for FAIL, and strict for REVIEW too")
+	flagset.EnumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; harm exits 1 only for FAIL, and strict for REVIEW too")
 	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves")
 	cmd.Flags().Var(&o.maxLoad, "max-load", "give a verdict, which is FAIL if a host gets more than this many times its usual load")
-	listVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", impact.ParseAcceptance)
+	flagset.ListVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", impact.ParseAcceptance)
 }
 
 // gated reports whether a verdict is asked for.
-func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.set || o.maxLoad.set }
+func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.IsSet || o.maxLoad.IsSet }
 
 // gateMode returns the value of --gate, or what the limits imply.
 func (o *gateOptions) gateMode() impact.Mode {
-	if o.mode == "" && o.maxLoad.set && !o.maxShift.set {
+	if o.mode == "" && o.maxLoad.IsSet && !o.maxShift.IsSet {
 		return impact.Harm
 	}
 	return impact.Mode(o.mode)
@@ -48,9 +49,9 @@ type acceptances struct {
 // resolveAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
 func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Process) (acceptances, error) {
 	if !o.gated() {
-		return acceptances{}, refuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
+		return acceptances{}, flagset.RefuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
 	}
-	if !isExplicit(cmd.Flags().Lookup("accept")) {
+	if !flagset.IsExplicit(cmd.Flags().Lookup("accept")) {
 		return acceptances{all: o.accepted}, nil
 	}
 
@@ -63,7 +64,7 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 	for _, text := range setting.Values {
 		a, err := impact.ParseAcceptance(text)
 		if err != nil {
-			return acceptances{}, flagValueError(setting.Where, text, err)
+			return acceptances{}, flagset.FlagValueError(setting.Where, text, err)
 		}
 		all = append(all, a)
 	}
@@ -76,11 +77,11 @@ func (o *gateOptions) judge(env *console.Process, report *impact.Report, accepte
 		return nil
 	}
 	policy := impact.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete}
-	if o.maxShift.set {
-		policy.MaxShift = &o.maxShift.fraction
+	if o.maxShift.IsSet {
+		policy.MaxShift = &o.maxShift.Fraction
 	}
-	if o.maxLoad.set {
-		policy.MaxLoad = &o.maxLoad.factor
+	if o.maxLoad.IsSet {
+		policy.MaxLoad = &o.maxLoad.Factor
 	}
 	v := report.Gate(policy)
 	for _, a := range accepted.explicit {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 type editOptions struct {
@@ -75,8 +76,8 @@ errors, the editor reopens and shows them.`,
   edsctl edit eds.yaml set-drop throttle=10%
   edsctl edit envoy.yaml shift cluster=canary 5%
   edsctl edit envoy.yaml`,
-		GroupID: groupAuthor,
-		Args:    usage(checkEditArgs),
+		GroupID: flagset.GroupAuthor,
+		Args:    flagset.CheckArgs(checkEditArgs),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			if _, verb := splitEditArgs(args); len(verb) > 1 && verb[0] == "set" {
 				return completeSetting(cmd, env, args[0], prefix)
@@ -97,8 +98,8 @@ errors, the editor reopens and shows them.`,
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
 	bindEditClient(cmd, &o.whatIf)
 	flags.CountVarP(&o.verbose, "verbose", "v", "list every change, host and table, and the files that were used")
-	noEnv(flags, "dry-run")
-	completeFlag(cmd, "name", completeNames(env))
+	flagset.NoEnv(flags, "dry-run")
+	flagset.CompleteFlag(cmd, "name", completeNames(env))
 	return cmd
 }
 
@@ -137,7 +138,7 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 
 	err := checkVerb(verb)
 	if errors.Is(err, errUnknownVerb) && isVerb(args[0]) {
-		return hint.With(err, suggestAny("edsctl edit ", []string{shellQuoted(verb[0]) + " " + args[0] + " ..."})...)
+		return hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(verb[0]) + " " + args[0] + " ..."})...)
 	}
 	return err
 }

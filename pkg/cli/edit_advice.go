@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/localityweight"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -17,7 +18,7 @@ import (
 
 // remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment, and edit
 // proposes that command with some arguments.
-func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(args ...string) hintCommand) string {
+func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(args ...string) flagset.HintCommand) string {
 	if f.Rule != lint.DropAloneRule || f.File == input.Stdin {
 		return f.Hint
 	}
@@ -25,18 +26,18 @@ func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(ar
 	if factor == "" {
 		return f.Hint
 	}
-	command := edit(f.File, "--name", f.Resource, "scale-weights", "all", factor).without("name", "all")
+	command := edit(f.File, "--name", f.Resource, "scale-weights", "all", factor).Without("name", "all")
 	return "to apply it without moving traffic, run: " + command.String()
 }
 
 // plainEdit proposes an edit without flags.
-func plainEdit(args ...string) hintCommand {
-	return hintCommand{words: append([]string{"edit"}, args...)}
+func plainEdit(args ...string) flagset.HintCommand {
+	return flagset.HintCommand{Words: append([]string{"edit"}, args...)}
 }
 
 // nextEdit proposes an edit with the flags of this one, except those that belong to its verb.
-func (r *editRequest) nextEdit(args ...string) hintCommand {
-	return rerun(r.cmd, args...).without("locality", "prune").without(syncFlags...)
+func (r *editRequest) nextEdit(args ...string) flagset.HintCommand {
+	return flagset.Rerun(r.cmd, args...).Without("locality", "prune").Without(syncFlags...)
 }
 
 // commandLine returns another edit of the same assignments.

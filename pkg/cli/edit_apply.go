@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -63,7 +64,7 @@ func (r *editRequest) fixCommand(t editTarget) string {
 	if r.dryRun {
 		words = append(words, "--dry-run")
 	}
-	return shellWords(words)
+	return flagset.ShellWords(words)
 }
 
 // apply plans an edit of each file, and calls use if all results are valid. A selector must match in one of them.

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -24,7 +25,7 @@ func findEditScope(ctx context.Context, ws *workspace.Workspace, paths []string)
 // explainChoice gives an error in the choice of files, assignments or routes its hints and exit code.
 func explainChoice(err error) error {
 	if unknown, ok := errors.AsType[*rewrite.UnknownNameError](err); ok {
-		return noSuchName(unknown.Name, unknown.Known)
+		return flagset.NoSuchName(unknown.Name, unknown.Known)
 	}
 	if _, ok := errors.AsType[*rewrite.ChoiceError](err); ok {
 		return exit.UsageError(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -30,7 +31,7 @@ func (o *verbOptions) bind(cmd *cobra.Command) {
 	flags.BoolVar(&o.prune, "prune", false, "remove, move, sync: delete localities that become empty")
 	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	o.sync.bind(cmd)
-	noEnv(flags, "allow-invalid")
+	flagset.NoEnv(flags, "allow-invalid")
 }
 
 // editClientFlags are the flags of simulate that describe the client, and so apply to the shares of an edit.
@@ -63,13 +64,13 @@ func (o *verbOptions) check(flags *pflag.FlagSet, paths, verb []string) error {
 // checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
 func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 	if len(verb) == 0 {
-		return refuseFlags(flags, "has no effect without a verb", slices.Concat([]string{"all", "name", "locality", "prune"}, editClientFlags, syncFlags)...)
+		return flagset.RefuseFlags(flags, "has no effect without a verb", slices.Concat([]string{"all", "name", "locality", "prune"}, editClientFlags, syncFlags)...)
 	}
-	if verb[0] == "shift" && isOnCommandLine(flags.Lookup("locality")) {
-		return hint.With(exit.Usagef("--locality: has no effect on shift"), suggestAny("", []string{"--locality-weighted"})...)
+	if verb[0] == "shift" && flagset.IsOnCommandLine(flags.Lookup("locality")) {
+		return hint.With(exit.Usagef("--locality: has no effect on shift"), flagset.SuggestAny("", []string{"--locality-weighted"})...)
 	}
-	if verb[0] == "add" && isOnCommandLine(flags.Lookup("port")) {
-		return hint.With(exit.Usagef("--port: has no effect on add"), suggestAny("", []string{"add HOST:PORT"})...)
+	if verb[0] == "add" && flagset.IsOnCommandLine(flags.Lookup("port")) {
+		return hint.With(exit.Usagef("--port: has no effect on add"), flagset.SuggestAny("", []string{"add HOST:PORT"})...)
 	}
 	var unused []string
 	for flag, verbs := range map[string][]string{"locality": {"set", "set-weight", "scale-weights"}, "prune": {"remove", "move", "sync"}} {
@@ -84,7 +85,7 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 		unused = append(unused, syncFlags...)
 	}
 	slices.Sort(unused)
-	return refuseFlags(flags, "has no effect on "+verb[0], unused...)
+	return flagset.RefuseFlags(flags, "has no effect on "+verb[0], unused...)
 }
 
 // choice returns where the flags send a verb.

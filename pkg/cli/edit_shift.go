@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -80,7 +81,7 @@ func weightedCluster(verb []string) (string, bool) {
 
 // runRouteShift sets the weights of the routes that split their requests between a cluster and others.
 func (r *editRequest) runRouteShift(ctx context.Context, cluster, percent string, use editConsumer) (err error) {
-	if err := refuseFlags(r.cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
+	if err := flagset.RefuseFlags(r.cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
 		return err
 	}
 	share, err := rewrite.ParseShare(percent)

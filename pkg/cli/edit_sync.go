@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -24,7 +25,7 @@ const emptyListHint = "check the command that produces the list; to remove every
 
 type syncOptions struct {
 	listOptions
-	maxLoad loadFlag
+	maxLoad flagset.LoadFlag
 }
 
 func (o *syncOptions) bind(cmd *cobra.Command) {
@@ -33,8 +34,8 @@ func (o *syncOptions) bind(cmd *cobra.Command) {
 }
 
 func (o *syncOptions) limit() float64 {
-	if o.maxLoad.set {
-		return o.maxLoad.factor
+	if o.maxLoad.IsSet {
+		return o.maxLoad.Factor
 	}
 	return hostload.DefaultLimit
 }
@@ -42,7 +43,7 @@ func (o *syncOptions) limit() float64 {
 // syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
 func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, error) {
 	if !source.IsKubernetes(name) {
-		if err := refuseFlags(r.cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
+		if err := flagset.RefuseFlags(r.cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
 			return nil, err
 		}
 	}
@@ -52,12 +53,12 @@ func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, er
 		return nil, err
 	}
 	if !isSlices {
-		if err := refuseFlags(r.cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
+		if err := flagset.RefuseFlags(r.cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
 			return nil, err
 		}
 	}
 	if !isSlices && !list.HasServices && len(list.Hosts) > 0 {
-		if err := refuseFlags(r.cmd.Flags(), needsServices, "service"); err != nil {
+		if err := flagset.RefuseFlags(r.cmd.Flags(), needsServices, "service"); err != nil {
 			return nil, err
 		}
 	}
@@ -96,7 +97,7 @@ func checkSyncArgs(flags *pflag.FlagSet, path, list string) error {
 	if path == "-" && list == "-" {
 		return exit.Usagef("sync: the file and the list cannot both be standard input")
 	}
-	return refuseFlags(flags, "cannot be used with sync, because a list describes one assignment; use --name", "all")
+	return flagset.RefuseFlags(flags, "cannot be used with sync, because a list describes one assignment; use --name", "all")
 }
 
 // syncError adds the outcome and hints to a refusal.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -81,11 +82,11 @@ func checkVerb(words []string) error {
 func suggestVerb(word string, verbs []string) []string {
 	switch {
 	case slices.Contains(verbs, "set-"+word):
-		return suggestAny("", []string{"set-" + word})
+		return flagset.SuggestAny("", []string{"set-" + word})
 	case word == "delete" || word == "rm":
-		return suggestAny("", []string{"remove"})
+		return flagset.SuggestAny("", []string{"remove"})
 	}
-	return didYouMean(word, verbs, "")
+	return flagset.DidYouMean(word, verbs, "")
 }
 
 // parseVerb makes the edit of a command line.

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -61,7 +62,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
   edsctl fetch --bootstrap envoy.yaml
   edsctl fetch istiod.istio-system:15010 --plaintext --as istio-sidecar -o table
   edsctl fetch csds://127.0.0.1:50051`,
-		GroupID: groupLive,
+		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runFetch(cmd, env, &o, args) },
 	}
 	o.xdsFlags.bind(cmd)
@@ -73,7 +74,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	cmd.Flags().BoolVar(&o.retry, "retry", false, "reconnect until --timeout if the connection fails")
 	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	cmd.Flags().StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
-	noEnv(cmd.Flags(), "record")
+	flagset.NoEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
 	cmd.Flags().BoolVar(&o.withListeners, "with-listeners", false, "print a redacted config dump with the listeners, routes, clusters and assignments")
 	(&redirect{format: &o.output, formats: eventview.AssignmentFormats(), review: reviewFetched}).bind(cmd)

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
@@ -27,12 +28,12 @@ type xdsCheck struct {
 func (c *xdsCheck) bind(cmd *cobra.Command) {
 	c.profile.bind(cmd, "client", "envoy-version", "unknown-fields", documentedFlag)
 	c.clientFlag = cmd.Flags().Lookup("client")
-	enumVar(cmd, &c.validate, "validate", "on", []string{"on", "off"}, "validate the assignments")
+	flagset.EnumVar(cmd, &c.validate, "validate", "on", []string{"on", "off"}, "validate the assignments")
 }
 
 // bindFailOn declares --fail-on. watch lacks it because findings do not end a watch.
 func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
-	enumVar(cmd, &c.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "lowest severity that causes exit code 1")
+	flagset.EnumVar(cmd, &c.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "lowest severity that causes exit code 1")
 }
 
 // checker returns the checker that the flags describe, and updates o to match.

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -18,16 +19,16 @@ import (
 
 // clientFlags select a running client instead of a management server.
 type clientFlags struct {
-	admin, csds countedString
+	admin, csds flagset.CountedString
 	names       []string // of --name
 }
 
 func (c *clientFlags) bind(cmd *cobra.Command) {
 	cmd.Flags().Var(&c.admin, "admin", "read a running Envoy through its admin interface: URL, HOST:PORT or k8s://NAMESPACE/POD")
 	cmd.Flags().Var(&c.csds, "csds", "read a gRPC client through its client status service: HOST:PORT")
-	noProject(cmd.Flags(), "admin", "csds")
-	listVar(cmd.Flags(), &c.names, "name", "NAME", "the same as a NAME argument (repeatable)", func(s string) (string, error) { return s, nil })
-	noEnv(cmd.Flags(), "name")
+	flagset.NoProject(cmd.Flags(), "admin", "csds")
+	flagset.ListVar(cmd.Flags(), &c.names, "name", "NAME", "the same as a NAME argument (repeatable)", func(s string) (string, error) { return s, nil })
+	flagset.NoEnv(cmd.Flags(), "name")
 }
 
 // locatedSource is what fetch or watch reads: a running client, or else a management server.

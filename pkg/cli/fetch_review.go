@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // reviewFetched warns of what may go wrong if fetch writes a document to a file.
@@ -29,7 +30,7 @@ func warnIfUnloadable(ctx context.Context, env *console.Process, file string, do
 		return err
 	}
 
-	command := shellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.shape), "-o", file})
+	command := flagset.ShellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.shape), "-o", file})
 	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.file, file, command)
 	return nil
 }

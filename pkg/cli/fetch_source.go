@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -41,7 +42,7 @@ func (c *clientFlags) chooseSource(ctx context.Context, env *console.Process, f 
 		if given.server, err = serverForURL(f, *url); err != nil {
 			return givenSource{}, err
 		}
-	case given.server.address == "" && c.admin.value == "" && c.csds.value == "":
+	case given.server.address == "" && c.admin.Value == "" && c.csds.Value == "":
 		given = takeBareAddress(ctx, env, given.server, names)
 	}
 
@@ -53,11 +54,11 @@ func (c *clientFlags) chooseSource(ctx context.Context, env *console.Process, f 
 func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []string, err error) {
 	var addressFlag string // the one on the command line
 	for _, name := range []string{"server", "admin", "csds"} {
-		if isOnCommandLine(flags.Lookup(name)) {
+		if flagset.IsOnCommandLine(flags.Lookup(name)) {
 			addressFlag = name
 		}
 	}
-	hasSourceFlag := addressFlag != "" || isOnCommandLine(flags.Lookup("bootstrap"))
+	hasSourceFlag := addressFlag != "" || flagset.IsOnCommandLine(flags.Lookup("bootstrap"))
 
 	for _, arg := range args {
 		ref, isSource := source.Parse(arg)
@@ -133,7 +134,7 @@ func serverForURL(f *xdsFlags, url source.Ref) (xdsServer, error) {
 		return f.serverOf(string(source.XDS), probedRef{Ref: url})
 	case url.Address == "":
 		return xdsServer{}, exit.Usagef("%s must be followed by HOST:PORT or unix:PATH", url.Scheme)
-	case isOnCommandLine(f.flags.Lookup("bootstrap")):
+	case flagset.IsOnCommandLine(f.flags.Lookup("bootstrap")):
 		return xdsServer{bootstrap: f.givenServer().bootstrap}, nil
 	}
 	return xdsServer{}, nil
@@ -156,17 +157,17 @@ func (c *clientFlags) address(url *source.Ref) (*clientAddress, error) {
 	}
 
 	given := c.admin
-	at := &clientAddress{"--admin", source.Admin, given.value}
-	if c.csds.value != "" {
+	at := &clientAddress{"--admin", source.Admin, given.Value}
+	if c.csds.Value != "" {
 		given = c.csds
-		at = &clientAddress{"--csds", source.CSDS, given.value}
+		at = &clientAddress{"--csds", source.CSDS, given.Value}
 	}
 	switch {
-	case given.value == "":
+	case given.Value == "":
 		return nil, nil
-	case c.admin.value != "" && c.csds.value != "":
+	case c.admin.Value != "" && c.csds.Value != "":
 		return nil, exit.Usagef("--admin and --csds cannot be combined")
-	case given.count > 1:
+	case given.Count > 1:
 		return nil, exit.UsageError(hint.With(fmt.Errorf("%s can be given only once", at.label), "use 'edsctl status' to compare several proxies"))
 	}
 	return at, nil

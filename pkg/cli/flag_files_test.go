@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -85,13 +86,13 @@ func TestReplayOfEndlessFile(t *testing.T) {
 // TestFlagFilesOnce reads a pipe as often as asked, as with --bearer-token-file <(command) and a second stream.
 func TestFlagFilesOnce(t *testing.T) {
 	t.Parallel()
-	pipe, files := fifo(t), newFlagFiles(10)
+	pipe, files := fifo(t), flagset.NewFlagFiles(10)
 	wrote := make(chan error, 1)
 	go func() { wrote <- os.WriteFile(pipe, []byte("token"), 0) }()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	for range 2 {
-		if data, err := files.read(ctx, pipe); err != nil || string(data) != "token" {
+		if data, err := files.Read(ctx, pipe); err != nil || string(data) != "token" {
 			t.Errorf("reads %q, %v", data, err)
 		}
 	}

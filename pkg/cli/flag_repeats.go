@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // watchedValue calls onRepeat when a flag gets a second, different value.
@@ -31,7 +32,7 @@ func reportRepeats(flags *pflag.FlagSet, env *console.Process) {
 			if f.Name == "route" || f.Name == "failures" {
 				return errors.New("the flag can be given only once")
 			}
-			console.PrintLine(env.Stderr, "warning: --%s %q has no effect, because only the last --%[1]s is used", f.Name, printableValue(f.Name, previous))
+			console.PrintLine(env.Stderr, "warning: --%s %q has no effect, because only the last --%[1]s is used", f.Name, flagset.PrintableValue(f.Name, previous))
 			return nil
 		}
 
@@ -39,10 +40,10 @@ func reportRepeats(flags *pflag.FlagSet, env *console.Process) {
 		case *targetList:
 			value.onReplace = onRepeat
 		case pflag.SliceValue: // it keeps all values
-		case *countedString: // its command refuses a repeat
+		case *flagset.CountedString: // its command refuses a repeat
 		default:
-			if !isSwitch(f) {
-				wrapValue(f, &watchedValue{Value: value, onRepeat: onRepeat})
+			if !flagset.IsSwitch(f) {
+				flagset.WrapValue(f, &watchedValue{Value: value, onRepeat: onRepeat})
 			}
 		}
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -38,8 +39,8 @@ several files and directories.`,
 		Example: `  edsctl format envoy.yaml
   edsctl format --check deploy/
   edsctl format -w 'clusters/**/*.yaml'`,
-		GroupID: groupAuthor,
-		Args:    atLeastOne("path"),
+		GroupID: flagset.GroupAuthor,
+		Args:    flagset.AtLeastOne("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runFormat(cmd, env, &o, args)
 		},
@@ -51,7 +52,7 @@ several files and directories.`,
 	flags.BoolVar(&o.diff, "diff", false, "show what would change")
 	flags.BoolVarP(&o.write, "write", "w", false, "rewrite the files in place")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "same as --diff, and overrides --write")
-	noEnv(flags, "write", "dry-run")
+	flagset.NoEnv(flags, "write", "dry-run")
 	return cmd
 }
 

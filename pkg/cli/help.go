@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // newHelpCmd is Cobra's help command with usage errors for what does not exist.
@@ -15,7 +16,7 @@ func newHelpCmd() *cobra.Command {
 	return &cobra.Command{
 		Use:         "help [COMMAND|TOPIC]",
 		Short:       "Show help about a command or a topic",
-		Annotations: plain(),
+		Annotations: flagset.WithoutSettings(),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			var out []cobra.Completion
 			if at, _, err := cmd.Root().Find(args); err == nil {
@@ -34,7 +35,7 @@ func newHelpCmd() *cobra.Command {
 				next := findSub(at, arg)
 				if next == nil {
 					return exit.UsageError(hint.With(fmt.Errorf("help: no command or topic %q", strings.Join(args, " ")),
-						append(didYouMean(arg, subNames(at), "edsctl help "), "run 'edsctl help' for the list")...))
+						append(flagset.DidYouMean(arg, subNames(at), "edsctl help "), "run 'edsctl help' for the list")...))
 				}
 				at = next
 			}
@@ -88,8 +89,8 @@ repeatable flag with commas, or with newlines if the values can contain commas, 
 write files have no variable.
 
 `)
-	for _, name := range settableFlags(root) {
-		fmt.Fprintf(&b, "  %-30s --%s\n", envName(name), name)
+	for _, name := range flagset.SettableFlags(root) {
+		fmt.Fprintf(&b, "  %-30s --%s\n", flagset.EnvName(name), name)
 	}
 	b.WriteString(`
 Also read:

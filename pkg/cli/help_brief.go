@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // The number of lines that -h may print: one screen, or a little more if it also lists commands or verbs.
@@ -58,7 +60,7 @@ func briefFlags(cmd *cobra.Command) string {
 		if f.Shorthand != "" {
 			usage = "-" + f.Shorthand + ", " + usage
 		}
-		values := strings.Join(f.Annotations[valuesAnnotation], ", ")
+		values := strings.Join(f.Annotations[flagset.ValuesAnnotation], ", ")
 		rows = append(rows, [2]string{usage, strings.ReplaceAll(brief.description, "VALUES", values)})
 	}
 	return briefList("Everyday flags", rows)

@@ -3,6 +3,8 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 func TestBriefHelpFitsOneScreen(t *testing.T) {
@@ -44,7 +46,7 @@ func TestBriefFlagsMatchTheRealOnes(t *testing.T) {
 				t.Errorf("%s has no --%s", cmd.Name(), name)
 			case takesValue != (f.NoOptDefVal == ""):
 				t.Errorf("%s -h is wrong about the value of --%s", cmd.Name(), name)
-			case strings.Contains(brief.description, "VALUES") && len(f.Annotations[valuesAnnotation]) == 0:
+			case strings.Contains(brief.description, "VALUES") && len(f.Annotations[flagset.ValuesAnnotation]) == 0:
 				t.Errorf("%s --%s declares no values", cmd.Name(), name)
 			}
 		}

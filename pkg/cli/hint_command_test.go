@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
@@ -25,7 +26,7 @@ func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
 	}
 
 	const want = "edsctl validate 'a b' --fix --header 'x-id: ...' --plaintext=false --server 'https://***@cp' --var DB_PASSWORD=... --var PORT=80 --timeout 1m"
-	if got := rerun(cmd, "a b").without("name").with("timeout", "1m").String(); got != want {
+	if got := flagset.Rerun(cmd, "a b").Without("name").With("timeout", "1m").String(); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

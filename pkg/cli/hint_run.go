@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -24,20 +25,20 @@ func withRunHints(cmd *cobra.Command, args []string, err error) error {
 }
 
 func runHints(cmd *cobra.Command, args []string, err error) []string {
-	if errors.Is(err, unknownFlagError("cluster")) && canAdd(cmd, "name") {
+	if errors.Is(err, unknownFlagError("cluster")) && flagset.CanAdd(cmd, "name") {
 		name := cmp.Or(unparsedValue(args, "--cluster"), "NAME")
-		return []string{"to choose a cluster, use --name " + shellQuoted(name), seeHelp(cmd)}
+		return []string{"to choose a cluster, use --name " + flagset.ShellQuoted(name), seeHelp(cmd)}
 	}
 	if hints := hint.Of(err); len(hints) > 0 {
 		return hints
 	}
 
-	if missing, ok := errors.AsType[workspace.NoClusterFileError](err); ok && canAdd(cmd, "name") {
-		return []string{"--cluster takes a file; to choose a cluster, use --name " + shellQuoted(missing.Path)}
+	if missing, ok := errors.AsType[workspace.NoClusterFileError](err); ok && flagset.CanAdd(cmd, "name") {
+		return []string{"--cluster takes a file; to choose a cluster, use --name " + flagset.ShellQuoted(missing.Path)}
 	}
 	if broken, ok := errors.AsType[workspace.BrokenFileError](err); ok {
-		command := slices.Concat([]string{"edsctl", "validate", broken.Path}, typedFlags(cmd.Flags(), readingFlags()...))
-		return []string{fmt.Sprintf("run '%s' for details", shellWords(command))}
+		command := slices.Concat([]string{"edsctl", "validate", broken.Path}, flagset.TypedFlags(cmd.Flags(), flagset.ReadingFlags()...))
+		return []string{fmt.Sprintf("run '%s' for details", flagset.ShellWords(command))}
 	}
 	return nil
 }

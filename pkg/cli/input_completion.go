@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -36,7 +37,7 @@ func completeNames(env *console.Process) cobra.CompletionFunc {
 				}
 			}
 		}
-		return words(slices.Sorted(maps.Keys(seen))), cobra.ShellCompDirectiveNoFileComp
+		return flagset.Completions(slices.Sorted(maps.Keys(seen))), cobra.ShellCompDirectiveNoFileComp
 	}
 }
 

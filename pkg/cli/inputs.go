@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -34,7 +35,7 @@ func (o *inputOptions) bind(cmd *cobra.Command) {
 
 // bindPaths declares the flags of a command that takes its files exactly as they are.
 func (o *inputOptions) bindPaths(cmd *cobra.Command) {
-	listVar(cmd.Flags(), &o.include, "include", "GLOB", "also read matching files in directories (repeatable)", parseGlob)
+	flagset.ListVar(cmd.Flags(), &o.include, "include", "GLOB", "also read matching files in directories (repeatable)", parseGlob)
 	o.bindReading(cmd)
 }
 
@@ -48,8 +49,8 @@ func (o *inputOptions) bindReading(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	o.maxBytes = input.DefaultMaxBytes
 	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of a file, in bytes")
-	listVar(flags, &o.exclude, "exclude", "GLOB", "skip matching files and directories (repeatable)", parseGlob)
-	noProject(flags, "exclude") // that file has its own setting, which is relative to the file
+	flagset.ListVar(flags, &o.exclude, "exclude", "GLOB", "skip matching files and directories (repeatable)", parseGlob)
+	flagset.NoProject(flags, "exclude") // that file has its own setting, which is relative to the file
 	o.bindPathMap(cmd)
 }
 
@@ -74,7 +75,7 @@ func (o *inputOptions) excluded() func(name string) bool {
 }
 
 func (o *inputOptions) bindPathMap(cmd *cobra.Command) {
-	listVar(cmd.Flags(), &o.pathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
+	flagset.ListVar(cmd.Flags(), &o.pathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
 }
 
 // configuredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
@@ -83,7 +84,7 @@ func configuredPathMap(ctx context.Context, env *console.Process) ([]workspace.P
 	holder := &cobra.Command{}
 	holder.SetContext(ctx)
 	o.bindPathMap(holder)
-	err := fillFlags(holder, env)
+	err := flagset.FillFlags(holder, env)
 	return o.pathMap, err
 }
 
@@ -110,6 +111,6 @@ func (l *byteLimit) Set(s string) error {
 }
 
 func parsePathMapping(s string) (workspace.PathMapping, error) {
-	from, to, err := splitPair(s, "FROM=TO")
+	from, to, err := flagset.SplitPair(s, "FROM=TO")
 	return workspace.PathMapping{From: path.Clean(from), To: to}, err
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/kube"
 )
 
@@ -23,7 +24,7 @@ func bindKubeFlags(fs *pflag.FlagSet) *kubeFlags {
 	k := &kubeFlags{flags: fs}
 	fs.StringVar(&k.config.Kubeconfig, "kubeconfig", "", "kubeconfig file for k8s:// (default: $KUBECONFIG, then ~/.kube/config)")
 	fs.StringVar(&k.config.Context, "context", "", "kubeconfig context for k8s:// (default: the current one)")
-	noProject(fs, "kubeconfig", "context") // a kubeconfig can run programs
+	flagset.NoProject(fs, "kubeconfig", "context") // a kubeconfig can run programs
 	return k
 }
 
@@ -44,10 +45,10 @@ func (k *kubeFlags) session(env *console.Process) *kube.Session {
 func (k *kubeFlags) kubectlArgs() []string {
 	var args []string
 	if k.config.Kubeconfig != "" {
-		args = append(args, "--kubeconfig", shellQuoted(k.config.Kubeconfig))
+		args = append(args, "--kubeconfig", flagset.ShellQuoted(k.config.Kubeconfig))
 	}
 	if k.config.Context != "" {
-		args = append(args, "--context", shellQuoted(k.config.Context))
+		args = append(args, "--context", flagset.ShellQuoted(k.config.Context))
 	}
 	return args
 }

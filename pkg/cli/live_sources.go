@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -58,7 +59,7 @@ func (o *liveOptions) withServer(args []string) []string {
 		ref, _ := source.Parse(arg)
 		return ref.Scheme == source.XDS && ref.Address == ""
 	}
-	if !isOnCommandLine(o.flags.Lookup("server")) || slices.ContainsFunc(args, isServer) {
+	if !flagset.IsOnCommandLine(o.flags.Lookup("server")) || slices.ContainsFunc(args, isServer) {
 		return args
 	}
 	return append(slices.Clip(args), string(source.XDS))
@@ -129,7 +130,7 @@ func (set *inputSet) noteUnusedFlags() {
 	}
 
 	const why = "has no effect without an xds://, admin://, csds:// or k8s:// source"
-	for _, err := range exit.Leaves(refuseFlags(set.cmd.Flags(), why, names...)) {
+	for _, err := range exit.Leaves(flagset.RefuseFlags(set.cmd.Flags(), why, names...)) {
 		fmt.Fprintf(set.env.Stderr, "note: %s\n", err)
 	}
 }

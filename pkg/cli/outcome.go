@@ -93,7 +93,7 @@ func noteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
 	}
 
 	if targets, ok := flag.Value.(*targetList); ok {
-		for _, t := range *targets.items {
+		for _, t := range *targets.Items {
 			noteIfKept(env, t.file)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // outcomeInputs are files and servers with which a run can fail in each way.
@@ -54,7 +55,7 @@ func outputFormatsOf(t *testing.T, command string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	formats := cmd.Flags().Lookup("output").Annotations[valuesAnnotation]
+	formats := cmd.Flags().Lookup("output").Annotations[flagset.ValuesAnnotation]
 	if len(formats) < 2 {
 		t.Fatalf("%s has the formats %q", command, formats)
 	}

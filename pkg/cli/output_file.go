@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
@@ -32,7 +33,7 @@ type outputFile struct {
 func (o *outputFile) bind(cmd *cobra.Command) {
 	cmd.Flags().StringVarP(&o.file, "output-file", "o", "", "write to this file instead of standard output")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show what would change without writing any file")
-	noEnv(cmd.Flags(), "output-file", "dry-run")
+	flagset.NoEnv(cmd.Flags(), "output-file", "dry-run")
 }
 
 // path returns the file to write, or "" for standard output.

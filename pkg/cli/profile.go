@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -91,17 +92,17 @@ func (p *profile) bind(cmd *cobra.Command, names ...string) {
 			cmd.Flags().StringVar(f.value, f.name, f.byDefault, f.help)
 			continue
 		}
-		enumVar(cmd, f.value, f.name, f.byDefault, f.allowed, f.help)
+		flagset.EnumVar(cmd, f.value, f.name, f.byDefault, f.allowed, f.help)
 		if declared := cmd.Flags().Lookup(f.name); f.name == "client" {
-			wrapValue(declared, clientValue{declared.Value})
+			flagset.WrapValue(declared, clientValue{declared.Value})
 		}
 	}
 	if len(names) == 0 || slices.Contains(names, "custom-type") {
-		listVar(cmd.Flags(), &p.customTypes, "custom-type", "TYPE", "type that your build adds to Envoy, or a prefix that ends in * (repeatable)", parseCustomType)
+		flagset.ListVar(cmd.Flags(), &p.customTypes, "custom-type", "TYPE", "type that your build adds to Envoy, or a prefix that ends in * (repeatable)", parseCustomType)
 	}
 	if len(names) == 0 || slices.Contains(names, documentedFlag) {
 		cmd.Flags().BoolVar(&p.asDocumented, documentedFlag, false, "accept the parts of the original API that today's clients lack")
-		noEnv(cmd.Flags(), documentedFlag) // a setting that was meant for simulate must not make a check pass
+		flagset.NoEnv(cmd.Flags(), documentedFlag) // a setting that was meant for simulate must not make a check pass
 	}
 }
 
@@ -145,9 +146,9 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 				text = clientWord(text)
 			}
 			if f.allowed != nil {
-				word, err := oneOf(text, f.allowed)
+				word, err := flagset.OneOf(text, f.allowed)
 				if err != nil {
-					return p, flagValueError(setting.Where, text, err)
+					return p, flagset.FlagValueError(setting.Where, text, err)
 				}
 				text = word
 			}
@@ -157,7 +158,7 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 			text := strings.Join(setting.Values, ",")
 			var err error
 			if p.asDocumented, err = strconv.ParseBool(text); err != nil {
-				return p, flagValueError(setting.Where, text, errors.New("must be true or false"))
+				return p, flagset.FlagValueError(setting.Where, text, errors.New("must be true or false"))
 			}
 		}
 	}
@@ -166,7 +167,7 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 
 func canOverride(flags *pflag.FlagSet, name string) bool {
 	declared := flags.Lookup(name)
-	return declared != nil && !isExplicit(declared)
+	return declared != nil && !flagset.IsExplicit(declared)
 }
 
 // documentedFiles returns the value of --as-documented for each file, for the commands that take no other override.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -20,8 +21,8 @@ type renderingOptions struct {
 
 func (o *renderingOptions) bindRender(cmd *cobra.Command) {
 	const help = "run a program such as helm or kustomize, and read its output instead of the files that it uses (repeatable)"
-	listVar(cmd.Flags(), &o.commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
-	noEnv(cmd.Flags(), "render") // a repository must not choose a program to run
+	flagset.ListVar(cmd.Flags(), &o.commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
+	flagset.NoEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 }
 
 // runRenderings runs the commands in a copy of the checkout.

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -44,14 +45,14 @@ version of each assignment instead, or the version at the time of --at.`,
 		Example: `  edsctl replay incident.rec
   edsctl replay incident.rec -o ndjson --name backend
   edsctl replay incident.rec --at 2026-03-01T10:00:00Z -o yaml --with-clusters`,
-		GroupID: groupLive,
-		Args:    exactlyOne("recording"),
+		GroupID: flagset.GroupLive,
+		Args:    flagset.ExactlyOne("recording"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runReplay(cmd, env, &o, args[0]) },
 	}
 	o.xdsCheck.bind(cmd)
 	o.bindFailOn(cmd)
 	fs := cmd.Flags()
-	listVar(fs, &o.names, "name", "NAME", "show only this assignment (repeatable)", func(s string) (string, error) { return s, nil })
+	flagset.ListVar(fs, &o.names, "name", "NAME", "show only this assignment (repeatable)", func(s string) (string, error) { return s, nil })
 	fs.StringVar(&o.at, "at", "", "ignore events after this time (RFC 3339)")
 	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.BoolVar(&o.withClusters, "with-clusters", false, "with -o yaml or json, print a config dump that also has the clusters")
@@ -165,7 +166,7 @@ func notRecorded(wanted, recorded []string, begin, until time.Time) error {
 		if slices.Contains(recorded, name) {
 			continue
 		}
-		hints := didYouMean(name, recorded, "")
+		hints := flagset.DidYouMean(name, recorded, "")
 		if len(hints) == 0 && len(recorded) > 0 {
 			hints = []string{"recorded names: " + phrase.QuotedList(recorded, phrase.Many)}
 		}

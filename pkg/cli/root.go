@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // Main runs one command line and returns the exit code.
@@ -103,7 +104,7 @@ func newTree(env *console.Process) *cobra.Command {
 	root := newRoot(env)
 	for _, construct := range constructors {
 		cmd := construct(env)
-		aliasFormatFlag(cmd)
+		flagset.AliasFormatFlag(cmd)
 		applyRedirect(cmd, env)
 		reportRepeats(cmd.Flags(), env)
 		explainLiveArguments(cmd)
@@ -111,13 +112,13 @@ func newTree(env *console.Process) *cobra.Command {
 		root.AddCommand(cmd)
 	}
 	root.AddGroup(
-		&cobra.Group{ID: groupAuthor, Title: "Write assignments:"},
-		&cobra.Group{ID: groupCheck, Title: "Compare and explain:"},
-		&cobra.Group{ID: groupLive, Title: "Debug control planes and proxies:"},
+		&cobra.Group{ID: flagset.GroupAuthor, Title: "Write assignments:"},
+		&cobra.Group{ID: flagset.GroupCheck, Title: "Compare and explain:"},
+		&cobra.Group{ID: flagset.GroupLive, Title: "Debug control planes and proxies:"},
 	)
 	root.AddCommand(helpTopics(root)...)
 	loadConfigs(env, root)
-	applySettings(root, env)
+	flagset.ApplySettings(root, env)
 	return root
 }
 
@@ -149,12 +150,12 @@ them, and where the traffic goes. It does not need either to be installed.`,
 	root.SetFlagErrorFunc(flagError)
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.PersistentFlags().SortFlags = true
-	addColorFlag(root)
+	flagset.AddColorFlag(root)
 	reportRepeats(root.PersistentFlags(), env)
 	env.Root = root
 	root.PersistentFlags().BoolP("help", "h", false, "show help; -h is the short version")
 	root.Flags().BoolVar(&version, "version", false, "print the version")
-	noEnv(root.Flags(), "version")
+	flagset.NoEnv(root.Flags(), "version")
 	root.SetHelpFunc(printHelp)
 	root.SetUsageFunc(printUsage)
 	root.SetHelpCommand(newHelpCmd())
@@ -203,7 +204,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	case errors.As(err, &empty):
 		return exit.UsageError(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name))
 	case errors.As(err, &invalid):
-		return flagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
+		return flagset.FlagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
 	}
 	return exit.UsageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -24,8 +25,8 @@ func newRulesCmd(env *console.Process) *cobra.Command {
 		Example: `  edsctl rules
   edsctl rules endpoint-weight-zero
   edsctl rules -o json`,
-		GroupID:           groupCheck,
-		ValidArgsFunction: completeRules,
+		GroupID:           flagset.GroupCheck,
+		ValidArgsFunction: flagset.CompleteRules,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runRules(cmd, env, outputs, args)
 		},
@@ -39,7 +40,7 @@ func runRules(cmd *cobra.Command, env *console.Process, outputs []target, ids []
 	if len(ids) > 0 {
 		rules = nil
 		for _, id := range ids {
-			rule, err := lookupRule(id)
+			rule, err := flagset.LookupRule(id)
 			if err != nil {
 				return exit.UsageError(fmt.Errorf("rules: %w", err))
 			}

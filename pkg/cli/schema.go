@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 func newSchemaCmd(env *console.Process) *cobra.Command {
@@ -31,14 +32,14 @@ SHAPE is assignment, list, response, delta-response, any, resource, cluster,
 cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 		Example: `  edsctl schema --strict -o envoy.schema.json
   edsctl schema response -o eds.schema.json`,
-		GroupID:   groupAuthor,
-		ValidArgs: words(shapes),
-		Args: usage(func(cmd *cobra.Command, args []string) error {
+		GroupID:   flagset.GroupAuthor,
+		ValidArgs: flagset.Completions(shapes),
+		Args: flagset.CheckArgs(func(cmd *cobra.Command, args []string) error {
 			if err := cobra.MaximumNArgs(1)(cmd, args); err != nil {
 				return err
 			}
 			if len(args) == 1 {
-				if _, err := oneOf(strings.ToLower(args[0]), shapes); err != nil {
+				if _, err := flagset.OneOf(strings.ToLower(args[0]), shapes); err != nil {
 					return fmt.Errorf("shape %q %w", args[0], err)
 				}
 			}
@@ -61,7 +62,7 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 			return out.write(cmd.Context(), env, eds.JSON, data)
 		},
 	}
-	enumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
+	flagset.EnumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
 	cmd.Flags().BoolVar(&strict, "strict", false, "reject unknown fields and enum names even where Envoy ignores them")
 	out.bind(cmd)
 	return cmd

@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -52,8 +53,8 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 		Example: `  edsctl serve eds.yaml
   edsctl serve --cert server.pem --key server.key --client-ca ca.pem clusters/
   edsctl serve --client grpc -o ndjson eds.yaml`,
-		GroupID: groupLive,
-		Args:    atLeastOne("path"),
+		GroupID: flagset.GroupLive,
+		Args:    flagset.AtLeastOne("path"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runServe(cmd, env, &o, args) },
 	}
 	o.inputOptions.bind(cmd)
@@ -66,7 +67,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	fs.StringVar(&o.clientCA, "client-ca", "", "require client certificates signed by a CA in this file")
 	fs.BoolVar(&o.force, "force", false, "also push assignments that a client would reject")
 	fs.BoolVar(&o.noWatch, "no-watch", false, "do not reload files when they change")
-	noProject(fs, "listen", "cert", "key", "client-ca")
+	flagset.NoProject(fs, "listen", "cert", "key", "client-ca")
 	eventOutputVar(cmd, &o.output, eventview.ServeFormats())
 	return cmd
 }
@@ -186,12 +187,12 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 	if o.cert == "" || o.key == "" {
 		return nil, exit.Usagef("--cert and --key must be used together")
 	}
-	files := newFlagFiles(maxCredentials)
-	cert, err := files.read(ctx, o.cert)
+	files := flagset.NewFlagFiles(flagset.MaxCredentials)
+	cert, err := files.Read(ctx, o.cert)
 	if err != nil {
 		return nil, fmt.Errorf("read the server's certificate: %s: %w", o.cert, err)
 	}
-	key, err := files.read(ctx, o.key)
+	key, err := files.Read(ctx, o.key)
 	if err != nil {
 		return nil, fmt.Errorf("read the key of the server's certificate: %s: %w", o.key, err)
 	}
@@ -201,7 +202,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 	}
 	cfg := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}}
 	if o.clientCA != "" {
-		pem, err := files.read(ctx, o.clientCA)
+		pem, err := files.Read(ctx, o.clientCA)
 		if err != nil {
 			return nil, fmt.Errorf("read the clients' CA certificate: %s: %w", o.clientCA, err)
 		}

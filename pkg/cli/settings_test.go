@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // probe is a command tree with one command that reports its flags.
@@ -51,8 +52,8 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 			}
 			return nil
 		}}
-		enumVar(cmd, &client, "client", "envoy", []string{"envoy", "grpc", "all"}, "")
-		listVar(cmd.Flags(), &ports, "include", "GLOB", "", func(s string) (string, error) {
+		flagset.EnumVar(cmd, &client, "client", "envoy", []string{"envoy", "grpc", "all"}, "")
+		flagset.ListVar(cmd.Flags(), &ports, "include", "GLOB", "", func(s string) (string, error) {
 			if s == "bad" {
 				return "", errors.New("is bad")
 			}
@@ -60,12 +61,12 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 		})
 		targetsVar(cmd, &targets, []string{"text", "json"})
 		cmd.Flags().BoolVar(&write, "write", false, "")
-		noEnv(cmd.Flags(), "write")
+		flagset.NoEnv(cmd.Flags(), "write")
 		root := &cobra.Command{Use: "edsctl", SilenceErrors: true, SilenceUsage: true}
 		root.CompletionOptions.DisableDefaultCmd = true
 		root.AddCommand(cmd)
 		loadConfigs(env, root)
-		applySettings(root, env)
+		flagset.ApplySettings(root, env)
 		root.SetArgs(append([]string{"probe"}, args...))
 		root.SetErr(new(bytes.Buffer))
 		err := root.Execute()

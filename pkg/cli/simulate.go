@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
@@ -27,7 +28,7 @@ type simulateOptions struct {
 	plot         string
 	failures     string
 	capacity     float64
-	maxFailed    optionalPercentFlag
+	maxFailed    flagset.OptionalPercentFlag
 	assertions   []string
 }
 
@@ -77,7 +78,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
   edsctl simulate --fleet --failures zone envoy.yaml
   edsctl simulate --route example.com/ --unreachable zone=a envoy.yaml
   edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/`,
-		GroupID: groupCheck,
+		GroupID: flagset.GroupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runSimulate(cmd, env, &o, args)
 		},
@@ -90,7 +91,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.Lookup("client").Usage = "client to simulate"
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
-	completeFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", completeNames(env))
 	targetsVar(cmd, &o.outputs, simulateview.Formats())
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
 	o.bindVerbose(cmd)
@@ -102,18 +103,18 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.Int64Var(&o.requests, "requests", 0, "also simulate `N` requests")
 	flags.Uint64Var(&o.seed, "seed", 1, "random seed for --requests")
 	flags.Float64Var(&o.rps, "rps", 0, "total requests per second; shows rates next to shares")
-	listVar(flags, &o.hashKeys, "hash-key", "KEY", "show which endpoint a hash key goes to (repeatable)", verbatim)
+	flagset.ListVar(flags, &o.hashKeys, "hash-key", "KEY", "show which endpoint a hash key goes to (repeatable)", verbatim)
 	flags.StringVar(&o.hashKeysFile, "hash-keys", "", "file with one hash key per line")
 	flags.BoolVar(&o.explain, "explain", false, "show the computation step by step")
 	flags.BoolVar(&o.compare, "compare", false, "add the shares before the what-ifs to JSON and CSV too")
 	flags.StringVar(&o.sweep, "sweep", "", "fail 0 to 100% of the endpoints that match `SELECTOR`")
 	flags.StringVar(&o.plot, "plot", "", "write a chart of --sweep to this .svg or .png file")
-	noEnv(flags, "plot")
-	enumVar(cmd, &o.failures, "failures", "", scenario.Domains(), "fail each of these in turn and rank the outcomes")
+	flagset.NoEnv(flags, "plot")
+	flagset.EnumVar(cmd, &o.failures, "failures", "", scenario.Domains(), "fail each of these in turn and rank the outcomes")
 	flags.Float64Var(&o.capacity, "capacity", 0, "exit 1 if an endpoint gets more than `RPS` requests per second (needs --rps)")
 	flags.Var(&o.maxFailed, "max-failed", "exit 1 if more than `PERCENT` of requests fail, now or after any of --failures")
-	listVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
-	hasCommas(flags, "assert")
+	flagset.ListVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
+	flagset.HasCommas(flags, "assert")
 	o.live.bindOnce(cmd)
 	return cmd
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -32,7 +33,7 @@ func (o *simulateOptions) check(args []string) error {
 		return exit.Usagef("--plot: needs --sweep")
 	case o.sweep != "" && o.examinesOneState():
 		return exit.Usagef("--sweep: cannot be combined with --assert, --compare, --requests, --explain, --rps, --failures or hash keys")
-	case o.sweep != "" && o.maxFailed.set:
+	case o.sweep != "" && o.maxFailed.IsSet:
 		return exit.Usagef("--sweep: cannot be combined with --max-failed")
 	case o.wantsFleet() && (o.nodeLocality != "" || o.hasHashKeys()):
 		return exit.Usagef("--fleet: cannot be combined with --node-locality or hash keys, which describe a single caller")
@@ -77,7 +78,7 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *console.Proce
 	unseen := o.onlyCSV() && len(o.assertions) == 0
 	warnIf(cmd.Flags().Changed("seed") && o.requests == 0, "--seed has no effect without --requests")
 	warnIf(cmd.Flags().Changed("capacity") && o.capacity == 0, "--capacity 0 turns the capacity check off")
-	warnIf(isOnCommandLine(cmd.Flags().Lookup("max-failed")) && !o.maxFailed.set, "--max-failed is empty, so the limit is off")
+	warnIf(flagset.IsOnCommandLine(cmd.Flags().Lookup("max-failed")) && !o.maxFailed.IsSet, "--max-failed is empty, so the limit is off")
 	warnIf(unseen && o.hasHashKeys(), "CSV output does not include hash keys; use -o table or -o json")
 	warnIf(unseen && o.explain, "CSV output does not include --explain; use -o table or -o json")
 	if o.onlyCSV() && o.failures != "" {
@@ -97,7 +98,7 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *console.Proce
 		}
 		message := []string{fmt.Sprintf("--runtime %s=%s has no effect on the result", r.key, r.value)}
 		if !known {
-			message = append(message, didYouMean(r.key, simulate.RuntimeKeys(), "")...)
+			message = append(message, flagset.DidYouMean(r.key, simulate.RuntimeKeys(), "")...)
 		}
 		warnIf(!matters, strings.Join(message, "; "))
 	}

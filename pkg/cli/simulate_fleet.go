@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -35,15 +36,15 @@ type callerFile struct {
 func (o *fleetOptions) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&o.fleet, "fleet", false, "sum over all callers, by default the endpoints of the local cluster")
-	listVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
-	listVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
+	flagset.ListVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
+	flagset.ListVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
 		locality, path, ok := canonical.CutLocality(s)
 		if !ok {
 			return callerFile{}, errors.New("must have the form LOCALITY=PATH")
 		}
 		return callerFile{fleet.ParseLocality(locality), []string{source.WithoutQuery(path)}}, nil
 	})
-	noEnv(flags, "caller-file") // it takes the place of the arguments
+	flagset.NoEnv(flags, "caller-file") // it takes the place of the arguments
 }
 
 func (o *fleetOptions) wantsFleet() bool {

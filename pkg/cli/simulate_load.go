@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -52,7 +53,7 @@ func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *runOu
 		return nil, err
 	}
 	if len(inv.Templates) > 0 && len(inv.Assignments) == 0 && len(inv.Proxies()) == 0 {
-		return nil, hint.With(fmt.Errorf("%s: no assignment found outside templates", cmd.Name()), inv.Notes.Format(adviceFor(cmd))...)
+		return nil, hint.With(fmt.Errorf("%s: no assignment found outside templates", cmd.Name()), inv.Notes.Format(flagset.AdviceFor(cmd))...)
 	}
 	gaps.notes = append(gaps.notes, inv.Notes...)
 	gaps.skipped = append(gaps.skipped, inv.Skipped...)
@@ -87,7 +88,7 @@ func named(cmd *cobra.Command, all []workspace.Assignment, name string, args []s
 		}
 	}
 	if len(out) == 0 {
-		return nil, noSuchName(name, names)
+		return nil, flagset.NoSuchName(name, names)
 	}
 	return out, nil
 }

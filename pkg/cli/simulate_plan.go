@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -28,7 +29,7 @@ func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Pr
 	out.Explain = o.explain
 	out.HashKeys = o.hashKeys
 	if o.hashKeysFile != "" {
-		keys, err := readHashKeys(cmd.Context(), env, o.hashKeysFile, o.maxBytes)
+		keys, err := flagset.ReadHashKeys(cmd.Context(), env, o.hashKeysFile, o.maxBytes)
 		if err != nil {
 			return nil, err
 		}
@@ -48,8 +49,8 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 		ForPeople:  slices.ContainsFunc(o.outputs, func(t target) bool { return !isForPrograms(t.format) }),
 		WhatIfs:    describeWhatIfs(flags),
 	}
-	if o.maxFailed.set {
-		plan.MaxFailed = &o.maxFailed.fraction
+	if o.maxFailed.IsSet {
+		plan.MaxFailed = &o.maxFailed.Fraction
 	}
 	for _, name := range []string{"assert", "max-failed", "capacity", "failures"} {
 		if flags.Changed(name) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -50,7 +51,7 @@ func (o *simulateOptions) printsTable() bool {
 
 // writeResults gives people an obstacle in the first line, and programs in each verdict and in a note.
 func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
-	advice := adviceFor(r.cmd)
+	advice := flagset.AdviceFor(r.cmd)
 	forPeople := &simulateview.Simulation{
 		Results: outcome.Results,
 		Before:  outcome.Before,
@@ -74,7 +75,7 @@ func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome
 }
 
 func (r *simulateRun) writeSweeps(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
-	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(adviceFor(r.cmd))}
+	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(flagset.AdviceFor(r.cmd))}
 	out.Context = outcome.Context(notes.All)
 	out = redact.HideConfidential(out, r.env.Confidential)
 

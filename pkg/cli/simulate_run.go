@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
@@ -114,6 +115,6 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 // finish prints the gaps and returns the result of the command. stopped is the error that ended it early, or nil.
 func (r *simulateRun) finish(gaps inputGaps, result *runOutcome, stopped error) error {
 	r.listSkipped(r.env, gaps.skipped)
-	gaps.printNotes(r.env, adviceFor(r.cmd))
+	gaps.printNotes(r.env, flagset.AdviceFor(r.cmd))
 	return result.exit(stopped)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // The tests in this file walk the command tree, so a new command or flag fails them until it is covered.
@@ -315,7 +316,7 @@ func TestOutputsAreAlike(t *testing.T) {
 		if f == nil || f.Name == "output-file" { // that of a command that writes configuration
 			continue
 		}
-		for _, format := range append([]string{"json"}, f.Annotations[valuesAnnotation]...) {
+		for _, format := range append([]string{"json"}, f.Annotations[flagset.ValuesAnnotation]...) {
 			extension, ok := extensions[format]
 			if !ok {
 				t.Errorf("%s: no extension is listed for %s", cmd.Name(), format)

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -66,8 +67,8 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
   edsctl status 'k8s://shop?selector=app=web' --against k8s://shop
   kubectl get endpointslices -A -o json | edsctl status dumps/ --against -
   edsctl status 127.0.0.1:9901 --name backend --observe 10s`,
-		GroupID: groupLive,
-		Args:    atLeastOne("source"),
+		GroupID: flagset.GroupLive,
+		Args:    flagset.AtLeastOne("source"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			run, err := o.resolveRun(cmd, env, args)
 			if err != nil {
@@ -82,16 +83,16 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 	fs := cmd.Flags()
 	fs.Lookup("server").Hidden = true // --against names the server
 	asText := func(s string) (string, error) { return s, nil }
-	listVar(fs, &o.against, "against", "SOURCE", "compare with xds://HOST:PORT, k8s://NAMESPACE or files (repeatable)", asText)
-	listVar(fs, &o.names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
+	flagset.ListVar(fs, &o.against, "against", "SOURCE", "compare with xds://HOST:PORT, k8s://NAMESPACE or files (repeatable)", asText)
+	flagset.ListVar(fs, &o.names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
 	fs.DurationVar(&o.observe, "observe", 0, "count requests for this long and compare with the prediction")
 	fs.IntVar(&o.concurrency, "concurrency", 8, "number of proxies to read at a time")
 	allowLockoutVar(fs, &o.allowLockout)
 	fs.Bool("show-all", false, "do not shorten long lists")
 	timeoutVar(cmd, &o.timeout, "time limit for each proxy and each query of the control plane")
-	limitFlag(fs, "observe", "a duration like 10s", func() bool { return o.observe >= 0 })
-	limitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.concurrency > 0 })
-	noProject(fs, "against")
+	flagset.LimitFlag(fs, "observe", "a duration like 10s", func() bool { return o.observe >= 0 })
+	flagset.LimitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.concurrency > 0 })
+	flagset.NoProject(fs, "against")
 	textOrJSONVar(cmd, &o.outputs, "table")
 	return cmd
 }

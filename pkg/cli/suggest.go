@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // commandGuesses are the names that other tools have for our commands.
@@ -30,9 +32,9 @@ func suggestCommand(word string, commands []string) []string {
 		}
 	}
 	if len(meant) == 0 {
-		return didYouMean(word, commands, "edsctl ")
+		return flagset.DidYouMean(word, commands, "edsctl ")
 	}
-	return suggestAny("edsctl ", meant)
+	return flagset.SuggestAny("edsctl ", meant)
 }
 
 // flagGuesses are what people mean by flags that do not exist. A spelling applies to the commands that have its flag,
@@ -54,10 +56,10 @@ var flagGuesses = map[string][]string{
 // suggestFlag returns the hint for a flag that the command does not have, if there is one.
 func suggestFlag(cmd *cobra.Command, name string) []string {
 	if spelling := formatSpelling(cmd, name); spelling != "" {
-		return suggestAny("", []string{spelling})
+		return flagset.SuggestAny("", []string{spelling})
 	}
 	if guesses, ok := flagGuesses[name]; ok { // a flag with a similar name would mean something else
-		return suggestAny("", applicable(cmd, guesses))
+		return flagset.SuggestAny("", applicable(cmd, guesses))
 	}
 	var names, longer []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -69,19 +71,19 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 			longer = append(longer, "--"+f.Name)
 		}
 	})
-	if near := didYouMean(name, names, "--"); near != nil {
+	if near := flagset.DidYouMean(name, names, "--"); near != nil {
 		return near
 	}
-	return suggestAny("", longer)
+	return flagset.SuggestAny("", longer)
 }
 
 // formatSpelling returns how to ask the command for a format that was given as a flag, such as --json, or "".
 func formatSpelling(cmd *cobra.Command, format string) string {
-	if f := cmd.Flags().Lookup("to-format"); f != nil && slices.Contains(f.Annotations[valuesAnnotation], format) {
+	if f := cmd.Flags().Lookup("to-format"); f != nil && slices.Contains(f.Annotations[flagset.ValuesAnnotation], format) {
 		return "--to-format " + format
 	}
 	if f := cmd.Flags().Lookup("output"); f != nil {
-		if t, err := parseTarget(format, f.Annotations[valuesAnnotation]); err == nil && t.file == "" {
+		if t, err := parseTarget(format, f.Annotations[flagset.ValuesAnnotation]); err == nil && t.file == "" {
 			return "-o " + format
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
@@ -33,9 +34,9 @@ const (
 func targetsVar(cmd *cobra.Command, targets *[]target, formats []string) *targetList {
 	*targets = []target{{format: formats[0]}}
 	parse := func(s string) (target, error) { return parseReportTarget(s, formats) }
-	l := &targetList{list: list[target]{items: targets, kind: targetKind, texts: formats[:1], parse: parse}}
+	l := &targetList{List: flagset.List[target]{Items: targets, Kind: targetKind, Texts: formats[:1], Parse: parse}}
 	cmd.Flags().VarP(l, "output", "o", targetHelp+" (repeatable): "+strings.Join(formats, ", "))
-	declareValues(cmd, "output", formats)
+	flagset.DeclareValues(cmd, "output", formats)
 	return l
 }
 
@@ -46,7 +47,7 @@ func textOrJSONVar(cmd *cobra.Command, targets *[]target, text string) {
 
 // targetList is a list whose first value takes the place of the default.
 type targetList struct {
-	list[target]
+	flagset.List[target]
 	given     bool
 	lastWins  bool                      // a second format for standard output replaces the first, instead of being an error
 	onReplace func(format string) error // is told of the replaced one; may be nil
@@ -61,16 +62,16 @@ func (l *targetList) Set(s string) error {
 }
 
 func (l *targetList) Append(s string) error {
-	if err := l.list.Append(s); err != nil {
+	if err := l.List.Append(s); err != nil {
 		return err
 	}
-	items := *l.items
+	items := *l.Items
 	last := items[len(items)-1]
 	for i, other := range items[:len(items)-1] {
 		if other.file == last.file && last.file == "" {
 			if l.lastWins {
-				*l.items = slices.Delete(items, i, i+1)
-				l.texts = slices.Delete(l.texts, i, i+1)
+				*l.Items = slices.Delete(items, i, i+1)
+				l.Texts = slices.Delete(l.Texts, i, i+1)
 				if l.onReplace == nil || other == last {
 					return nil
 				}
@@ -86,7 +87,7 @@ func (l *targetList) Append(s string) error {
 }
 
 func (l *targetList) Replace(texts []string) error {
-	*l.items, l.texts = nil, nil
+	*l.Items, l.Texts = nil, nil
 	for _, s := range texts {
 		if err := l.Append(s); err != nil {
 			return err

@@ -7,17 +7,18 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // parseTarget parses a value of --output for a command that has the given formats.
 func parseTarget(s string, formats []string) (target, error) {
-	named, file, byExtension := splitTarget(s)
+	named, file, byExtension := flagset.SplitTarget(s)
 	t := target{named, file}
-	if normalizeWord(t.format) == "json" && !slices.Contains(formats, "json") {
+	if flagset.NormalizeWord(t.format) == "json" && !slices.Contains(formats, "json") {
 		t.format = "ndjson" // the JSON of a command that prints events
 	}
-	format, err := oneOf(t.format, formats)
+	format, err := flagset.OneOf(t.format, formats)
 	switch {
 	case err != nil && t.file == "" && strings.ContainsAny(s, `./\`):
 		return target{}, hint.With(errors.New("the file's extension names no format"),
@@ -37,7 +38,7 @@ func parseTarget(s string, formats []string) (target, error) {
 // parseReportTarget is parseTarget for a report, which must not replace an input when the format was forgotten, as in
 // "validate -o *.json".
 func parseReportTarget(s string, formats []string) (target, error) {
-	if _, file, byExtension := splitTarget(s); byExtension && workspace.IsEnvoyFile(file) {
+	if _, file, byExtension := flagset.SplitTarget(s); byExtension && workspace.IsEnvoyFile(file) {
 		return target{}, hint.With(errors.New("the file holds Envoy configuration, which the report would overwrite"),
 			"to read the file, put a format between -o and its name")
 	}

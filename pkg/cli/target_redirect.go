@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // redirect is the --output of a command that prints as it goes, and so has one target. A file takes the place of
@@ -67,7 +68,7 @@ func eventOutputVar(cmd *cobra.Command, format *string, formats []string) {
 func (r *redirect) bind(cmd *cobra.Command) {
 	*r.format = r.formats[0]
 	cmd.Flags().VarP(r, "output", "o", targetHelp+": "+strings.Join(r.formats, ", "))
-	declareValues(cmd, "output", r.formats)
+	flagset.DeclareValues(cmd, "output", r.formats)
 }
 
 // applyRedirect makes a command write to the file of its --output, if that is a redirect.

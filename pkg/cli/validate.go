@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -68,7 +69,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
   edsctl validate 127.0.0.1:18000
   kubectl get configmap envoy -o yaml | edsctl validate -
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'`,
-		GroupID: groupCheck,
+		GroupID: flagset.GroupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			run, err := o.resolveRun(cmd, env, args)
 			if err != nil {
@@ -83,14 +84,14 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	bindNodeFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	targetsVar(cmd, &o.outputs, validateview.Formats())
-	enumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "exit 1 for findings of this severity or higher")
+	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "exit 1 for findings of this severity or higher")
 	o.maxFindings = cmd.Flags().Uint("max-findings", defaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
-	listVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
+	flagset.ListVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
 	cmd.Flags().StringVar(&o.name, "name", "", "check only the assignment or cluster with this name")
-	noEnv(cmd.Flags(), "name") // a name configured for simulate must not narrow a CI check
-	completeFlag(cmd, "name", completeNames(env))
-	completeFlag(cmd, "rule", completeRuleLevels)
+	flagset.NoEnv(cmd.Flags(), "name") // a name configured for simulate must not narrow a CI check
+	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "rule", completeRuleLevels)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
 	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
 	cmd.Flags().BoolVar(&o.diff, "dry-run", false, "same as --diff")
@@ -100,22 +101,22 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().BoolVarP(&o.quiet, "quiet", "q", false, "print only findings that fail the run")
 	o.bindVerbose(cmd)
 	cmd.Flags().Lookup("verbose").Usage = "list skipped files, Envoy's whole messages, and the findings that are only counted or left out"
-	noEnv(cmd.Flags(), "fix", "diff", "dry-run", "stdin-filename")
-	completeFlag(cmd, "expect-name", completeNames(env))
+	flagset.NoEnv(cmd.Flags(), "fix", "diff", "dry-run", "stdin-filename")
+	flagset.CompleteFlag(cmd, "expect-name", completeNames(env))
 	o.bindWorkload(cmd)
 	o.live.bindOnce(cmd)
 	return cmd
 }
 
 func parseRuleLevel(s string) (ruleLevel, error) {
-	id, text, err := splitPair(s, "ID=LEVEL")
+	id, text, err := flagset.SplitPair(s, "ID=LEVEL")
 	if err != nil {
 		return ruleLevel{}, err
 	}
-	if _, err := lookupRule(id); err != nil {
+	if _, err := flagset.LookupRule(id); err != nil {
 		return ruleLevel{}, err
 	}
-	if _, err := oneOf(text, severityNames()); err != nil {
+	if _, err := flagset.OneOf(text, flagset.SeverityNames()); err != nil {
 		return ruleLevel{}, fmt.Errorf("level %q: %w", text, err)
 	}
 	level, err := diag.ParseSeverity(strings.ToLower(text))
@@ -178,7 +179,7 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 	}
 	return &validateRun{
 		validateOptions: o, inputs: set, workspace: ws, outcome: set.newOutcome(),
-		color: console.UseColor(cmd, env, env.Stdout), advice: adviceFor(cmd), canFix: canAdd(cmd, "fix"),
+		color: console.UseColor(cmd, env, env.Stdout), advice: flagset.AdviceFor(cmd), canFix: flagset.CanAdd(cmd, "fix"),
 	}, nil
 }
 
@@ -308,7 +309,7 @@ func noteUnmatched(env *console.Process, clusterFile string, resources []validat
 func completeRuleLevels(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	id, _, hasLevel := strings.Cut(prefix, "=")
 	if !hasLevel {
-		out, _ := completeRules(cmd, args, prefix)
+		out, _ := flagset.CompleteRules(cmd, args, prefix)
 		for i, c := range out {
 			id, summary, _ := strings.Cut(c, "\t")
 			out[i] = cobra.CompletionWithDesc(id+"=", summary)
@@ -316,7 +317,7 @@ func completeRuleLevels(cmd *cobra.Command, args []string, prefix string) ([]cob
 		return out, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 	}
 	var out []cobra.Completion
-	for _, level := range severityNames() {
+	for _, level := range flagset.SeverityNames() {
 		out = append(out, id+"="+level)
 	}
 	return slices.DeleteFunc(out, func(c string) bool { return !strings.HasPrefix(c, prefix) }), cobra.ShellCompDirectiveNoFileComp

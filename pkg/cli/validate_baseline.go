@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
@@ -23,7 +24,7 @@ type baselineOptions struct {
 func (o *baselineOptions) bind(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.readFrom, "baseline", "", "ignore the findings recorded in `FILE`")
 	cmd.Flags().StringVar(&o.writeTo, "write-baseline", "", "record all current findings in `FILE`")
-	noEnv(cmd.Flags(), "write-baseline")
+	flagset.NoEnv(cmd.Flags(), "write-baseline")
 }
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
@@ -20,10 +21,10 @@ type variableOptions struct {
 }
 
 func (o *variableOptions) bind(flags *pflag.FlagSet) {
-	listVar(flags, &o.vars, "var", "NAME=VALUE", "value of a placeholder in a template (repeatable)", parseVariable)
-	hasCommas(flags, "var")
-	listVar(flags, &o.envFiles, "env-file", "FILE", "file of NAME=VALUE lines for placeholders (repeatable)", readEnvFile)
-	noEnv(flags, "env-file") // a repository must not choose the file whose values appear in messages
+	flagset.ListVar(flags, &o.vars, "var", "NAME=VALUE", "value of a placeholder in a template (repeatable)", parseVariable)
+	flagset.HasCommas(flags, "var")
+	flagset.ListVar(flags, &o.envFiles, "env-file", "FILE", "file of NAME=VALUE lines for placeholders (repeatable)", readEnvFile)
+	flagset.NoEnv(flags, "env-file") // a repository must not choose the file whose values appear in messages
 }
 
 func parseVariable(s string) (map[string]string, error) {

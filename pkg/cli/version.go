@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -23,8 +24,8 @@ func newVersionCmd(env *console.Process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "version",
 		Short:       "Print the version and the supported client versions",
-		Args:        noArgs(),
-		Annotations: plain(),
+		Args:        flagset.NoArgs(),
+		Annotations: flagset.WithoutSettings(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write := func(w io.Writer, format string, _ layout.Options) error { return printVersion(w, format, env.Version) }
 			return writeTargets(cmd.Context(), env, outputs, write, func(target) layout.Options { return layout.Options{} })

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -48,7 +49,7 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 		Example: `  edsctl watch 127.0.0.1:18000
   edsctl watch --bootstrap envoy.yaml -o json | jq .
   edsctl watch 127.0.0.1:18000/backend --until 'size(endpoints) >= 3' --timeout 60s`,
-		GroupID: groupLive,
+		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
 	o.xdsFlags.bind(cmd)
@@ -57,16 +58,16 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 	o.clientFlags.bind(cmd)
 	fs := cmd.Flags()
 	fs.IntVar(&o.maxUpdates, "max-updates", 0, "stop after this many updates; 0: no limit")
-	limitFlag(fs, "max-updates", "a number of changes, or 0 for no limit", func() bool { return o.maxUpdates >= 0 })
+	flagset.LimitFlag(fs, "max-updates", "a number of changes, or 0 for no limit", func() bool { return o.maxUpdates >= 0 })
 	fs.DurationVar(&o.duration, "for", 0, "stop after this time; 0: no limit")
-	limitFlag(fs, "for", "a duration like 60s, or 0 for no limit", func() bool { return o.duration >= 0 })
+	flagset.LimitFlag(fs, "for", "a duration like 60s, or 0 for no limit", func() bool { return o.duration >= 0 })
 	fs.StringVar(&o.until, "until", "", "stop when this CEL expression holds for every assignment (as in simulate --assert)")
 	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
-	noEnv(fs, "record")
+	flagset.NoEnv(fs, "record")
 	fs.DurationVar(&o.timeout, "timeout", 0, "exit 4 if --until or --max-updates is not reached in this time; 0: no limit")
-	limitFlag(fs, "timeout", "a duration like 60s, or 0 for no limit", func() bool { return o.timeout >= 0 })
-	noEnv(fs, "timeout") // a timeout that is configured for fetch must not end every watch
+	flagset.LimitFlag(fs, "timeout", "a duration like 60s, or 0 for no limit", func() bool { return o.timeout >= 0 })
+	flagset.NoEnv(fs, "timeout") // a timeout that is configured for fetch must not end every watch
 	eventOutputVar(cmd, &o.output, eventview.WatchFormats())
 	return cmd
 }

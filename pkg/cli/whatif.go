@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -28,22 +29,22 @@ type whatIfOptions struct {
 
 func (o *whatIfOptions) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	enumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "override the cluster's load balancing policy")
-	listVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "set the health_status of endpoints (repeatable)", simulate.ParseSetHealth)
-	listVar(flags, &o.setWeight, "set-weight", "SELECTOR=WEIGHT", "set the load_balancing_weight of endpoints (repeatable)", simulate.ParseSetWeight)
-	listVar(flags, &o.setLocalityWeight, "set-locality-weight", "SELECTOR=WEIGHT",
+	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "override the cluster's load balancing policy")
+	flagset.ListVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "set the health_status of endpoints (repeatable)", simulate.ParseSetHealth)
+	flagset.ListVar(flags, &o.setWeight, "set-weight", "SELECTOR=WEIGHT", "set the load_balancing_weight of endpoints (repeatable)", simulate.ParseSetWeight)
+	flagset.ListVar(flags, &o.setLocalityWeight, "set-locality-weight", "SELECTOR=WEIGHT",
 		"set the load_balancing_weight of the endpoints' localities (repeatable)", simulate.ParseSetLocalityWeight)
-	listVar(flags, &o.setDrop, "set-drop", "CATEGORY=PERCENT|none",
+	flagset.ListVar(flags, &o.setDrop, "set-drop", "CATEGORY=PERCENT|none",
 		"set or remove a category of drop_overloads (repeatable)", author.ParseDrop)
-	flags.Var(&list[simulate.Change]{items: &o.fail, parse: simulate.ParseFail, expand: expandFail, kind: "SELECTOR[=N|P%]"},
+	flags.Var(&flagset.List[simulate.Change]{Items: &o.fail, Parse: simulate.ParseFail, Expand: expandFail, Kind: "SELECTOR[=N|P%]"},
 		"fail", "mark endpoints, or N or P% of them, as unhealthy; P% alone means all=P% (repeatable)")
-	listVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that refuse connections; shows detection and retries (repeatable)", simulate.ParseUnreachable)
-	listVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
+	flagset.ListVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that refuse connections; shows detection and retries (repeatable)", simulate.ParseUnreachable)
+	flagset.ListVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
 	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
 	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "override overprovisioning_factor (percent)")
 	flags.BoolVar(&o.localityWeighted, "locality-weighted", false, "override whether Envoy uses locality weights")
 	o.callerOptions.bind(cmd)
-	hasCommas(flags, "set-health", "set-weight", "set-locality-weight", "fail", "unreachable", "age")
+	flagset.HasCommas(flags, "set-health", "set-weight", "set-locality-weight", "fail", "unreachable", "age")
 	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
 	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
 }
@@ -68,7 +69,7 @@ func (o *whatIfOptions) simulation(cmd *cobra.Command, env *console.Process, c w
 // withoutCaller is simulation without what describeCaller sets. It reads no file.
 func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
 	out := &simulate.Options{
-		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: adviceFor(cmd),
+		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: flagset.AdviceFor(cmd),
 		Cache: &simulate.Cache{},
 	}
 	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.fail, o.unreachable, o.age)

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -34,19 +35,19 @@ func (o *callerOptions) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or zone=ZONE, for zone-aware routing")
 	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
-	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
-	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
-	listVar(flags, &o.resolve, "resolve", "HOST=IP[,IP]", "addresses of a host name in a DNS cluster (repeatable)", parseResolve)
-	hasCommas(flags, "resolve")
+	flagset.ListVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
+	flagset.ListVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
+	flagset.ListVar(flags, &o.resolve, "resolve", "HOST=IP[,IP]", "addresses of a host name in a DNS cluster (repeatable)", parseResolve)
+	flagset.HasCommas(flags, "resolve")
 }
 
 func parseKeyValue(s string) (keyValue, error) {
-	key, value, err := splitPair(s, "KEY=VALUE")
+	key, value, err := flagset.SplitPair(s, "KEY=VALUE")
 	return keyValue{key, value}, err
 }
 
 func parseResolve(s string) (keyValue, error) {
-	host, addresses, err := splitPair(s, "HOST=IP[,IP]")
+	host, addresses, err := flagset.SplitPair(s, "HOST=IP[,IP]")
 	if err != nil {
 		return keyValue{}, err
 	}
@@ -122,7 +123,7 @@ func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
 	}
 	for _, r := range o.resolve {
 		if !slices.Contains(hosts, r.key) {
-			return hint.With(exit.Usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), didYouMean(r.key, hosts, "")...)
+			return hint.With(exit.Usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), flagset.DidYouMean(r.key, hosts, "")...)
 		}
 	}
 	return nil

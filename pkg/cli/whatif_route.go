@@ -5,6 +5,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
@@ -26,8 +27,8 @@ func (o *routeOptions) bindRequest(cmd *cobra.Command) {
 	flags.StringVar(&o.route, "route", "", "follow a request for `HOST/PATH` from the listener to the endpoints; /PATH is enough for one virtual host")
 	flags.StringVar(&o.method, "method", "GET", "HTTP `METHOD` of the --route request")
 	// Headers are parsed later, because the error for a flag's value would print it, and it may be a credential.
-	listVar(flags, &o.requestHeaders, "request-header", "NAME=VALUE", "header of the --route request (repeatable)", func(s string) (string, error) { return s, nil })
-	hasCommas(flags, "request-header")
+	flagset.ListVar(flags, &o.requestHeaders, "request-header", "NAME=VALUE", "header of the --route request (repeatable)", func(s string) (string, error) { return s, nil })
+	flagset.HasCommas(flags, "request-header")
 }
 
 // usesRoutes reports whether any of the flags is set.
@@ -42,7 +43,7 @@ func (o *routeOptions) checkHeader(flags *pflag.FlagSet, onlyFiles bool) error {
 	if o.route == "" || !onlyFiles {
 		return nil
 	}
-	return refuseFlags(flags, "is sent only to servers; use --request-header for a header of the --route request", "header")
+	return flagset.RefuseFlags(flags, "is sent only to servers; use --request-header for a header of the --route request", "header")
 }
 
 func (o *routeOptions) parseRequest() (*route.Request, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -31,7 +32,7 @@ func describeFlags(flags *pflag.FlagSet, names []string) []string {
 		case !f.Changed:
 		case isList:
 			for _, item := range list.GetSlice() {
-				all = append(all, "--"+name+" "+shellQuoted(item))
+				all = append(all, "--"+name+" "+flagset.ShellQuoted(item))
 			}
 		case value == "true":
 			all = append(all, "--"+name)

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -73,7 +74,7 @@ only possible.`,
   edsctl why k8s://shop/web-7d9f --route cart.shop:8080/
   edsctl why dump.json clusters.txt --endpoint 192.0.2.9:8080
   kubectl logs web-7d9f -c istio-proxy | edsctl why -`,
-		GroupID: groupCheck,
+		GroupID: flagset.GroupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			run, err := o.resolveRun(cmd, env, args)
 			if err != nil {
@@ -88,11 +89,11 @@ only possible.`,
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "custom-type")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "ask only about the cluster or assignment with this name")
-	completeFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", completeNames(env))
 	flags.StringVar(&o.endpoint, "endpoint", "", "explain the share of the hosts that match `SELECTOR`")
 	o.bindRequest(cmd)
 	flags.StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route")
-	noEnv(flags, "name", "endpoint")
+	flagset.NoEnv(flags, "name", "endpoint")
 	textOrJSONVar(cmd, &o.outputs, "text")
 	flags.Bool("show-all", false, "do not shorten long lists")
 	o.bindObserve(cmd)
@@ -206,7 +207,7 @@ func (o *whyOptions) firstContainer(names []string, live map[string]*source.Clie
 }
 
 func (o *whyOptions) parseQuestion(cmd *cobra.Command) (q diagnose.Question, err error) {
-	q = diagnose.Question{Name: o.name, Listener: o.listener, Advice: adviceFor(cmd), VersionKnown: cmd.Flags().Changed("envoy-version")}
+	q = diagnose.Question{Name: o.name, Listener: o.listener, Advice: flagset.AdviceFor(cmd), VersionKnown: cmd.Flags().Changed("envoy-version")}
 	if len(o.workloads) == 0 && !o.allWorkloads {
 		delete(q.Advice, diag.NeedsLocality) // the flag then describes only the node that asks a control plane
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
@@ -20,10 +21,10 @@ func addAccessFlags(gaps []diagnose.Gap, set *inputSet) {
 		flags := set.connection.accessFlags()
 		if set.connection.besideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
 			// Beside a control plane, credentials are for that server, so repeating them would send them elsewhere.
-			flags = typedFlags(set.connection.flags, "kubeconfig", "context")
+			flags = flagset.TypedFlags(set.connection.flags, "kubeconfig", "context")
 		}
 		if len(flags) > 0 {
-			gaps[i].Command += " " + shellWords(flags)
+			gaps[i].Command += " " + flagset.ShellWords(flags)
 		}
 	}
 }

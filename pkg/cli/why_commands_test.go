@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -20,7 +21,7 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		t.Fatal(err)
 	}
 	noFile := func() (*config.File, error) { return nil, nil }
-	if err := fillFlags(cmd, &console.Process{ProjectConfig: noFile, UserConfig: noFile}); err != nil {
+	if err := flagset.FillFlags(cmd, &console.Process{ProjectConfig: noFile, UserConfig: noFile}); err != nil {
 		t.Fatal(err)
 	}
 

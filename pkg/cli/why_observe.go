@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -18,7 +19,7 @@ const defaultWindow = 2 * time.Second
 
 func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 	cmd.Flags().DurationVar(&o.window, "observe", defaultWindow, "count a running Envoy's requests for this long; 0 judges its totals")
-	limitFlag(cmd.Flags(), "observe", "a duration like 10s", func() bool { return o.window >= 0 })
+	flagset.LimitFlag(cmd.Flags(), "observe", "a duration like 10s", func() bool { return o.window >= 0 })
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -32,13 +33,13 @@ func (o *workloadOptions) bindWorkload(cmd *cobra.Command) {
 		help += " (repeatable)"
 		flags.BoolVar(&o.allWorkloads, "all-workloads", false, "translate Istio objects for every gateway and sidecar; needs edsctl-istio")
 	}
-	listVar(flags, &o.workloads, "workload", "NAMESPACE[/NAME]", help, istio.ParseWorkload)
-	listVar(flags, &o.zones, "zones", "REGION/ZONE,...", "zones for the replicas of Deployments whose Pods are not in the input", parseZones)
-	listVar(flags, &o.istiodEnv, "istiod-env", "NAME=VALUE", "set a feature variable of istiod (repeatable)", func(s string) (string, error) {
-		_, _, err := splitPair(s, "NAME=VALUE")
+	flagset.ListVar(flags, &o.workloads, "workload", "NAMESPACE[/NAME]", help, istio.ParseWorkload)
+	flagset.ListVar(flags, &o.zones, "zones", "REGION/ZONE,...", "zones for the replicas of Deployments whose Pods are not in the input", parseZones)
+	flagset.ListVar(flags, &o.istiodEnv, "istiod-env", "NAME=VALUE", "set a feature variable of istiod (repeatable)", func(s string) (string, error) {
+		_, _, err := flagset.SplitPair(s, "NAME=VALUE")
 		return s, err
 	})
-	hasCommas(flags, "istiod-env")
+	flagset.HasCommas(flags, "istiod-env")
 }
 
 func parseZones(s string) ([]simulate.LocalityID, error) {
@@ -57,7 +58,7 @@ func parseZones(s string) ([]simulate.LocalityID, error) {
 func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Callers) (*istio.Options, error) {
 	flags := cmd.Flags()
 	if len(o.workloads) == 0 && !o.allWorkloads {
-		return nil, refuseFlags(flags, "needs --workload", "zones", "istiod-env")
+		return nil, flagset.RefuseFlags(flags, "needs --workload", "zones", "istiod-env")
 	}
 	if o.client == diag.GRPC.String() {
 		return nil, exit.Usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
@@ -102,8 +103,8 @@ func (o *sourceOptions) workloadCommand(command string, paths []string) string {
 		}
 		words = append(words, path)
 	}
-	if flags := typedFlags(o.live.flags, append(readingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
-		words = append(words, shellWords(flags))
+	if flags := flagset.TypedFlags(o.live.flags, append(flagset.ReadingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
+		words = append(words, flagset.ShellWords(flags))
 	}
 	if renders {
 		words = append(words, "--render COMMAND")

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -36,7 +37,7 @@ type ruleLevel struct {
 func bindNodeFlags(flags *pflag.FlagSet) {
 	flags.String("node-id", "", "node id, like Envoy's --service-node")
 	flags.String("node-cluster", "", "node cluster, like Envoy's --service-cluster")
-	noProject(flags, "node-id", "node-cluster")
+	flagset.NoProject(flags, "node-id", "node-cluster")
 }
 
 func (o *sourceOptions) bindVerbose(cmd *cobra.Command) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -55,7 +56,7 @@ func (c connector) identify(ctx context.Context, env *console.Process, say *rema
 	if !c.besideControlPlane {
 		same = append(same, c.accessFlags()...)
 	}
-	say.note("found an Envoy; this is the same as " + shellWords(same))
+	say.note("found an Envoy; this is the same as " + flagset.ShellWords(same))
 	return probedRef{Ref: ref}, nil
 }
 
@@ -153,16 +154,16 @@ func (f *xdsFlags) plaintextError(target, obstacle string) error {
 
 // accessFlags returns the typed flags without which the server cannot be reached.
 func (f *xdsFlags) accessFlags() []string {
-	return typedFlags(f.flags, "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "kubeconfig", "context")
+	return flagset.TypedFlags(f.flags, "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "kubeconfig", "context")
 }
 
 // proxyCommand returns the command that asks the same server with a proxy's bootstrap. It names the server, because a
 // bootstrap often has the address that a container sees, and a bare address beside --bootstrap may be taken for a name.
 func (f *xdsFlags) proxyCommand(conn *connection) string {
-	protocol := typedFlags(f.flags, "as", "transport", "service", "transport-version", "resource-version")
+	protocol := flagset.TypedFlags(f.flags, "as", "transport", "service", "transport-version", "resource-version")
 	words := slices.Concat([]string{"edsctl", "fetch"}, conn.serverWords(), f.accessFlags(), protocol)
 	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
-	return shellWords(append(words, "--bootstrap", "FILE"))
+	return flagset.ShellWords(append(words, "--bootstrap", "FILE"))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -220,7 +221,7 @@ func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *console.Process
 		Target: b.Target, Plaintext: b.Plaintext, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
-		ReadFile: newFlagFiles(maxCredentials).read, TLS: b.TLS, RawToken: b.RawToken,
+		ReadFile: flagset.NewFlagFiles(flagset.MaxCredentials).Read, TLS: b.TLS, RawToken: b.RawToken,
 	}
 	if b.MaxMsgSize > 0 && !f.flags.Changed("max-msg-size") {
 		d.MaxMsgSize = b.MaxMsgSize

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -49,16 +50,16 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	for _, p := range xds.Presets() {
 		presets = append(presets, p.Name)
 	}
-	enumVar(cmd, &f.as, "as", "", presets, "preset for a kind of client or control plane")
-	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant, found by trying if not given")
+	flagset.EnumVar(cmd, &f.as, "as", "", presets, "preset for a kind of client or control plane")
+	flagset.EnumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant, found by trying if not given")
 	fs.Lookup("transport").Value = guessingEnum{fs.Lookup("transport").Value, transportGuesses}
-	enumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
-	enumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests, found by trying if not given")
-	enumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources")
+	flagset.EnumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
+	flagset.EnumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests, found by trying if not given")
+	flagset.EnumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources")
 	fs.String("node-id", "", `node id to send (default "edsctl")`)
 	fs.String("node-cluster", "", `node cluster to send (default "edsctl")`)
 	fs.String("node-locality", "", "node locality to send, as REGION/ZONE/SUB_ZONE")
-	listVar(fs, &f.nodeMetadata, "node-metadata", "KEY=VALUE", "node metadata to send; a value in {} or [] is JSON (repeatable)", parseNodeField)
+	flagset.ListVar(fs, &f.nodeMetadata, "node-metadata", "KEY=VALUE", "node metadata to send; a value in {} or [] is JSON (repeatable)", parseNodeField)
 	fs.BoolVar(&f.plaintext, "plaintext", false, "do not use TLS")
 	fs.BoolVar(&f.insecure, "insecure", false, "use TLS without verifying the server's certificate")
 	fs.StringVar(&f.caCert, "cacert", "", "file with the CA certificates that verify the server")
@@ -66,20 +67,20 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	fs.StringVar(&f.key, "key", "", "file with the key of the client certificate")
 	fs.StringVar(&f.serverName, "servername", "", "name that the server's certificate must have")
 	fs.StringVar(&f.authority, "authority", "", "value of the :authority header")
-	fs.VarP(&list[xds.Header]{items: &f.headers, parse: parseHeader, kind: "'NAME: VALUE'"}, "header", "H", "header to send with every request (repeatable); its value is never printed")
-	hasCommas(fs, "node-metadata")
+	fs.VarP(&flagset.List[xds.Header]{Items: &f.headers, Parse: parseHeader, Kind: "'NAME: VALUE'"}, "header", "H", "header to send with every request (repeatable); its value is never printed")
+	flagset.HasCommas(fs, "node-metadata")
 	fs.StringVar(&f.tokenFile, "bearer-token-file", "", "file with a token, read for every stream and sent as authorization: Bearer")
 	fs.DurationVar(&f.connectTimeout, "connect-timeout", 10*time.Second, "maximum time to wait for a connection")
 	fs.DurationVar(&f.keepalive, "keepalive", xds.DefaultKeepalive, "idle time before a keepalive ping; negative: never")
 	fs.DurationVar(&f.refresh, "refresh-delay", xds.DefaultRefreshDelay, "polling interval for rest, unary, --admin and --csds; at least 100ms; by default a slow proxy is polled less often")
 	fs.IntVar(&f.maxMsgSize, "max-msg-size", 256<<20, "maximum response size in bytes")
-	limitFlag(fs, "connect-timeout", "a duration like 10s, or 0 for the default of 10s", func() bool { return f.connectTimeout >= 0 })
-	limitFlag(fs, "refresh-delay", "a duration from 100ms to 24h, or 0 for the default of 1s", func() bool {
+	flagset.LimitFlag(fs, "connect-timeout", "a duration like 10s, or 0 for the default of 10s", func() bool { return f.connectTimeout >= 0 })
+	flagset.LimitFlag(fs, "refresh-delay", "a duration from 100ms to 24h, or 0 for the default of 1s", func() bool {
 		return f.refresh == 0 || f.refresh >= 100*time.Millisecond && f.refresh <= 24*time.Hour
 	})
-	limitFlag(fs, "max-msg-size", "a number of bytes, at least 1", func() bool { return f.maxMsgSize > 0 })
-	enumVar(cmd, &f.ack, "ack", string(xds.AckAlways), texts(xds.AckModes), "which responses to acknowledge: all, those that the client would accept, or none")
-	noProject(fs, "server", "bootstrap", "as", "transport", "service", "transport-version", "resource-version", "node-id", "node-cluster", "node-locality",
+	flagset.LimitFlag(fs, "max-msg-size", "a number of bytes, at least 1", func() bool { return f.maxMsgSize > 0 })
+	flagset.EnumVar(cmd, &f.ack, "ack", string(xds.AckAlways), texts(xds.AckModes), "which responses to acknowledge: all, those that the client would accept, or none")
+	flagset.NoProject(fs, "server", "bootstrap", "as", "transport", "service", "transport-version", "resource-version", "node-id", "node-cluster", "node-locality",
 		"node-metadata", "plaintext", "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "connect-timeout",
 		"keepalive", "refresh-delay", "max-msg-size", "ack")
 }
@@ -94,8 +95,8 @@ func (f *xdsFlags) readFrom(flags *pflag.FlagSet) {
 func (f *xdsFlags) bindClusterWait(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.DurationVar(&f.clusterWait, "cluster-wait", 500*time.Millisecond, "how long to wait for the clusters of named assignments (0: do not request them), and for listeners if there is no bootstrap")
-	limitFlag(fs, "cluster-wait", "a duration like 5s, or 0", func() bool { return f.clusterWait >= 0 })
-	noProject(fs, "cluster-wait")
+	flagset.LimitFlag(fs, "cluster-wait", "a duration like 5s, or 0", func() bool { return f.clusterWait >= 0 })
+	flagset.NoProject(fs, "cluster-wait")
 }
 
 const defaultTimeout = 15 * time.Second
@@ -103,7 +104,7 @@ const defaultTimeout = 15 * time.Second
 // timeoutVar declares --timeout.
 func timeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
 	cmd.Flags().DurationVar(timeout, "timeout", defaultTimeout, help)
-	limitFlag(cmd.Flags(), "timeout", "a positive duration, such as 15s", func() bool { return *timeout > 0 })
+	flagset.LimitFlag(cmd.Flags(), "timeout", "a positive duration, such as 15s", func() bool { return *timeout > 0 })
 }
 
 func texts[T ~string](values []T) []string {
@@ -118,13 +119,13 @@ func parseHeader(s string) (xds.Header, error) {
 	name, value, ok := strings.Cut(s, ":")
 	name = strings.ToLower(strings.TrimSpace(name))
 	if !ok || name == "" || strings.ContainsAny(name, " \t") {
-		return xds.Header{}, errHeaderForm
+		return xds.Header{}, flagset.ErrHeaderForm
 	}
 	return xds.Header{Name: name, Value: strings.TrimSpace(value)}, nil
 }
 
 func parseNodeField(s string) (nodeField, error) {
-	key, value, err := splitPair(s, "KEY=VALUE")
+	key, value, err := flagset.SplitPair(s, "KEY=VALUE")
 	if err != nil {
 		return nodeField{}, err
 	}
@@ -155,8 +156,8 @@ type guessingEnum struct {
 
 func (e guessingEnum) Set(s string) error {
 	err := e.Value.Set(s)
-	if meant, ok := e.guesses[normalizeWord(s)]; ok && err != nil {
-		return hint.With(err, suggestAny("", []string{meant})...)
+	if meant, ok := e.guesses[flagset.NormalizeWord(s)]; ok && err != nil {
+		return hint.With(err, flagset.SuggestAny("", []string{meant})...)
 	}
 	return err
 }

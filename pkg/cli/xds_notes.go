@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // notesAbout prints notes, each after the argument that it is about unless that is empty. Routine ones need -v.
@@ -12,6 +13,6 @@ func (r *remarks) notesAbout(arg string, notes diag.Notes) {
 			continue
 		}
 		note.File = arg
-		r.note(note.Format(adviceFor(r.cmd)))
+		r.note(note.Format(flagset.AdviceFor(r.cmd)))
 	}
 }

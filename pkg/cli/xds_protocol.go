@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -49,9 +50,9 @@ func (f *xdsFlags) choose(flag, preset, bootstrap string, set func(string)) {
 func (f *xdsFlags) applyRESTURL(o *xds.Options, prefix string, version xds.Version) error {
 	hasVersion := strings.HasPrefix(string(o.TransportVersion)+"-", string(version)+"-") // v3alpha-late has the path of v3alpha
 	switch {
-	case o.Transport != xds.REST && isOnCommandLine(f.flags.Lookup("transport")):
+	case o.Transport != xds.REST && flagset.IsOnCommandLine(f.flags.Lookup("transport")):
 		return exit.Usagef("--transport %s cannot be combined with the URL of a REST server", o.Transport)
-	case !hasVersion && isOnCommandLine(f.flags.Lookup("transport-version")):
+	case !hasVersion && flagset.IsOnCommandLine(f.flags.Lookup("transport-version")):
 		return exit.Usagef("--transport-version %s cannot be combined with a URL for %s", o.TransportVersion, version)
 	case !hasVersion:
 		o.TransportVersion = version
@@ -101,8 +102,8 @@ func (f *xdsFlags) foundNote(conn *connection, s *source.Server, p source.Protoc
 	if s.Focus != "" {
 		words = append(words, "--name", s.Focus)
 	}
-	client := typedFlags(f.flags, "service", "as", "bootstrap", "node-id", "node-cluster", "node-locality", "node-metadata")
-	return "found a control plane; this is the same as " + shellWords(append(words, client...))
+	client := flagset.TypedFlags(f.flags, "service", "as", "bootstrap", "node-id", "node-cluster", "node-locality", "node-metadata")
+	return "found a control plane; this is the same as " + flagset.ShellWords(append(words, client...))
 }
 
 // sameServer returns the arguments that reach some assignments of a server, or all, without a search for TLS.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -17,8 +18,8 @@ import (
 // allowLockoutVar declares --allow-lockout, which only the command line can set.
 func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 	fs.BoolVar(allow, "allow-lockout", false, "ask Kuma as each proxy, although that can lock the proxy out")
-	noProject(fs, "allow-lockout")
-	noEnv(fs, "allow-lockout")
+	flagset.NoProject(fs, "allow-lockout")
+	flagset.NoEnv(fs, "allow-lockout")
 }
 
 // controlPlane returns the server that proxies are compared with. label begins an error in its address.
@@ -33,7 +34,7 @@ func (f *xdsFlags) controlPlane(ctx context.Context, env *console.Process, label
 		return nil, err
 	}
 	if conn.hasFallenBack {
-		say.note("found a server without TLS; this is the same as " + shellWords(f.sameServer(conn, ref.Names)))
+		say.note("found a server without TLS; this is the same as " + flagset.ShellWords(f.sameServer(conn, ref.Names)))
 	}
 	if source.IsKuma(f.as, conn.Node) && !allowLockout {
 		return nil, exit.UsageError(drift.ErrLockout)

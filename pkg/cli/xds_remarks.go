@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -115,9 +116,9 @@ func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attem
 	}
 
 	if a.Flag == "" {
-		return rerun(cmd, args...).without("name").String()
+		return flagset.Rerun(cmd, args...).Without("name").String()
 	}
-	return rerun(cmd, append(args, names...)...).without("name").with(a.Flag, a.Value).String()
+	return flagset.Rerun(cmd, append(args, names...)...).Without("name").With(a.Flag, a.Value).String()
 }
 
 func (r *remarks) findings(v *validateview.Validation, failOn string) {

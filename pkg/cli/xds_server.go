@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -46,7 +47,7 @@ func (f *xdsFlags) givenServer() xdsServer {
 // serverOf returns the server that an xds:// source names. If it names none, --server or the bootstrap does.
 // label begins an error in the address.
 func (f *xdsFlags) serverOf(label string, ref probedRef) (xdsServer, error) {
-	if ref.Address == "" && (source.IsKubernetes(f.server) || isOnCommandLine(f.flags.Lookup("server"))) {
+	if ref.Address == "" && (source.IsKubernetes(f.server) || flagset.IsOnCommandLine(f.flags.Lookup("server"))) {
 		return f.givenServer(), nil
 	}
 	if ref.Address != "" && !source.IsKubernetes(ref.Address) {
@@ -76,7 +77,7 @@ func (s xdsServer) readBootstrap(ctx context.Context, env *console.Process) (b *
 		return &xds.Bootstrap{}, file, nil
 	}
 	if data == nil {
-		if data, err = newFlagFiles(maxBootstrap).read(ctx, name); err != nil {
+		if data, err = flagset.NewFlagFiles(flagset.MaxBootstrap).Read(ctx, name); err != nil {
 			return nil, file, fmt.Errorf("read the bootstrap: %s: %w", name, err)
 		}
 	}

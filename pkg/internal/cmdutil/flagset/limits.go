@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"errors"
@@ -20,14 +20,14 @@ func (l limited) Set(s string) error {
 	return nil
 }
 
-// limitFlag gives a declared flag limits; allowed says them: "must be <allowed>".
-func limitFlag(fs *pflag.FlagSet, name, allowed string, within func() bool) {
+// LimitFlag gives a declared flag limits; allowed says them: "must be <allowed>".
+func LimitFlag(fs *pflag.FlagSet, name, allowed string, within func() bool) {
 	f := fs.Lookup(name)
-	wrapValue(f, limited{f.Value, allowed, within})
+	WrapValue(f, limited{f.Value, allowed, within})
 }
 
-// wrapValue replaces the value of a flag with one that contains it.
-func wrapValue(f *pflag.Flag, wrapper pflag.Value) {
+// WrapValue replaces the value of a flag with one that contains it.
+func WrapValue(f *pflag.Flag, wrapper pflag.Value) {
 	f.Value = wrapper
 	if f.DefValue == "0s" {
 		f.DefValue = "0" // pflag leaves the zero out of the help of its own durations only

@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"slices"
@@ -7,15 +7,15 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// settableFlags lists the flags of all commands that have a variable, sorted.
-func settableFlags(root *cobra.Command) []string {
+// SettableFlags lists the flags of all commands that have a variable, sorted.
+func SettableFlags(root *cobra.Command) []string {
 	return flagNames(root, func(*cobra.Command) bool { return true }, hasEnv)
 }
 
-// projectFlags lists those that a project's file may set: it comes with somebody's repository, so it does not decide
+// ProjectFlags lists those that a project's file may set: it comes with somebody's repository, so it does not decide
 // which servers are talked to and how.
-func projectFlags(root *cobra.Command) []string {
-	return flagNames(root, func(cmd *cobra.Command) bool { return cmd.GroupID != groupLive },
+func ProjectFlags(root *cobra.Command) []string {
+	return flagNames(root, func(cmd *cobra.Command) bool { return cmd.GroupID != GroupLive },
 		func(f *pflag.Flag) bool { return hasEnv(f) && hasProject(f) })
 }
 

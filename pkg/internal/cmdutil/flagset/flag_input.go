@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
-// readNamed reads a file, or standard input for "-".
-func readNamed(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]byte, error) {
+// ReadNamed reads a file, or standard input for "-".
+func ReadNamed(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]byte, error) {
 	files, err := input.Find(ctx, []string{name}, input.Options{Stdin: env.Stdin, MaxBytes: maxBytes})
 	if err != nil {
 		return nil, err
@@ -30,9 +30,9 @@ func readNamed(ctx context.Context, env *console.Process, name string, maxBytes 
 	return data, nil
 }
 
-// readHashKeys reads one key per line and skips blank lines. Surrounding spaces are dropped, as in an HTTP header.
-func readHashKeys(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]string, error) {
-	data, err := readNamed(ctx, env, name, maxBytes)
+// ReadHashKeys reads one key per line and skips blank lines. Surrounding spaces are dropped, as in an HTTP header.
+func ReadHashKeys(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]string, error) {
+	data, err := ReadNamed(ctx, env, name, maxBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--hash-keys: %w", err)
 	}

@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"cmp"
@@ -8,8 +8,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// formatByExtension is the format that the extension of a file stands for, empty when it tells nothing.
-func formatByExtension(file string) eds.Format {
+// FormatByExtension is the format that the extension of a file stands for, empty when it tells nothing.
+func FormatByExtension(file string) eds.Format {
 	switch strings.ToLower(filepath.Ext(file)) {
 	case ".yaml", ".yml":
 		return eds.YAML
@@ -25,7 +25,7 @@ func formatByExtension(file string) eds.Format {
 	return ""
 }
 
-// reportExtensions gives the formats of output files, where formatByExtension does not or has another name for them.
+// reportExtensions gives the formats of output files, where FormatByExtension does not or has another name for them.
 var reportExtensions = map[string]string{
 	".txt":    "text",
 	".ndjson": "ndjson",
@@ -38,8 +38,8 @@ var reportExtensions = map[string]string{
 	".xml":    "junit",
 }
 
-// splitTarget splits FORMAT, FORMAT=FILE or a FILE with a known extension. It does not check the format.
-func splitTarget(s string) (format, file string, byExtension bool) {
+// SplitTarget splits FORMAT, FORMAT=FILE or a FILE with a known extension. It does not check the format.
+func SplitTarget(s string) (format, file string, byExtension bool) {
 	if format, file, ok := strings.Cut(s, "="); ok {
 		return format, file, false
 	}
@@ -47,7 +47,7 @@ func splitTarget(s string) (format, file string, byExtension bool) {
 	if strings.HasSuffix(name, ".sarif.json") { // SARIF's other standard extension
 		return "sarif", s, true
 	}
-	if format := cmp.Or(reportExtensions[filepath.Ext(name)], string(formatByExtension(name))); format != "" {
+	if format := cmp.Or(reportExtensions[filepath.Ext(name)], string(FormatByExtension(name))); format != "" {
 		return format, s, true
 	}
 	return s, "", false

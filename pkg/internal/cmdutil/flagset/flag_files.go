@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 
 // The limits of files: with a token, certificates or a key, and with a bootstrap.
 const (
-	maxCredentials = 1 << 20
-	maxBootstrap   = 64 << 20
+	MaxCredentials = 1 << 20
+	MaxBootstrap   = 64 << 20
 )
 
 // flagFiles reads the files that flags name beside inputs: tokens, certificates, bootstraps. A pipe gives its bytes only
@@ -23,12 +23,12 @@ type flagFiles struct {
 	once     map[string][]byte
 }
 
-func newFlagFiles(maxBytes int64) *flagFiles {
+func NewFlagFiles(maxBytes int64) *flagFiles {
 	return &flagFiles{maxBytes: maxBytes, once: map[string][]byte{}}
 }
 
-// read returns the bytes of a file. Errors do not name it.
-func (f *flagFiles) read(ctx context.Context, name string) ([]byte, error) {
+// Read returns the bytes of a file. Errors do not name it.
+func (f *flagFiles) Read(ctx context.Context, name string) ([]byte, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if data, ok := f.once[name]; ok {

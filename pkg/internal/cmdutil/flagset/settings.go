@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"context"
@@ -28,12 +28,12 @@ const (
 	fromUser    = "user"
 )
 
-// applySettings makes every command fill the flags that its command line leaves unset: from EDSCTL_<FLAG>, then from
+// ApplySettings makes every command fill the flags that its command line leaves unset: from EDSCTL_<FLAG>, then from
 // the project's file, then from the user's. They count as changed afterwards.
-func applySettings(cmd *cobra.Command, env *console.Process) {
+func ApplySettings(cmd *cobra.Command, env *console.Process) {
 	if run := cmd.RunE; run != nil && cmd.Annotations[plainAnnotation] == "" {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
-			if err := fillFlags(cmd, env); err != nil {
+			if err := FillFlags(cmd, env); err != nil {
 				return err
 			}
 			env.Scope.Add(".")
@@ -44,16 +44,16 @@ func applySettings(cmd *cobra.Command, env *console.Process) {
 		}
 	}
 	for _, sub := range cmd.Commands() {
-		applySettings(sub, env)
+		ApplySettings(sub, env)
 	}
 }
 
 // plainAnnotation marks commands that must work whatever the variables and configuration files hold.
 const plainAnnotation = "edsctl_plain"
 
-func plain() map[string]string { return map[string]string{plainAnnotation: "true"} }
+func WithoutSettings() map[string]string { return map[string]string{plainAnnotation: "true"} }
 
-func fillFlags(cmd *cobra.Command, env *console.Process) error {
+func FillFlags(cmd *cobra.Command, env *console.Process) error {
 	project, err := env.ProjectConfig()
 	if err != nil {
 		return exit.UsageError(err)
@@ -74,9 +74,9 @@ func fillFlags(cmd *cobra.Command, env *console.Process) error {
 }
 
 func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project, user *config.File) error {
-	if value := env.Getenv(envName(f.Name)); value != "" {
+	if value := env.Getenv(EnvName(f.Name)); value != "" {
 		setOrigin(f, fromEnv)
-		return setFlag(f, envName(f.Name), splitValue(f, value))
+		return setFlag(f, EnvName(f.Name), splitValue(f, value))
 	}
 	for _, file := range []struct {
 		origin string
@@ -106,7 +106,7 @@ func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project,
 // could name any file of the user.
 func namesFile(flag string, values []string) bool {
 	return flag == "output" && slices.ContainsFunc(values, func(value string) bool {
-		_, file, _ := splitTarget(value)
+		_, file, _ := SplitTarget(value)
 		return file != ""
 	})
 }
@@ -118,22 +118,22 @@ func setOrigin(f *pflag.Flag, origin string) {
 	f.Annotations[originAnnotation] = []string{origin}
 }
 
-// isExplicit tells whether the command line or the environment gave a flag its value.
-func isExplicit(f *pflag.Flag) bool {
+// IsExplicit tells whether the command line or the environment gave a flag its value.
+func IsExplicit(f *pflag.Flag) bool {
 	origin := f.Annotations[originAnnotation]
 	return len(origin) > 0 && (origin[0] == fromFlag || origin[0] == fromEnv)
 }
 
-func isOnCommandLine(f *pflag.Flag) bool {
+func IsOnCommandLine(f *pflag.Flag) bool {
 	return slices.Contains(f.Annotations[originAnnotation], fromFlag)
 }
 
-// refuseFlags refuses those of the flags that the command line has, though they have no effect; why says that. Variables
+// RefuseFlags refuses those of the flags that the command line has, though they have no effect; why says that. Variables
 // and configuration files are for many runs, and may set them.
-func refuseFlags(flags *pflag.FlagSet, why string, names ...string) error {
+func RefuseFlags(flags *pflag.FlagSet, why string, names ...string) error {
 	var errs []error
 	for _, name := range names {
-		if isOnCommandLine(flags.Lookup(name)) {
+		if IsOnCommandLine(flags.Lookup(name)) {
 			errs = append(errs, exit.Usagef("--%s: %s", name, why))
 		}
 	}
@@ -155,7 +155,7 @@ func splitValue(f *pflag.Flag, value string) []string {
 // commaAnnotation marks repeatable flags whose values may have commas in them.
 const commaAnnotation = "edsctl_commas"
 
-func hasCommas(flags *pflag.FlagSet, names ...string) { annotate(flags, commaAnnotation, names) }
+func HasCommas(flags *pflag.FlagSet, names ...string) { annotate(flags, commaAnnotation, names) }
 
 // setFlag gives a flag its values; name says where they stand.
 func setFlag(f *pflag.Flag, name string, values []string) error {
@@ -168,7 +168,7 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 	f.Changed = true
 	if slice, ok := f.Value.(pflag.SliceValue); ok {
 		if err := slice.Replace(values); err != nil {
-			return flagValueError(name, strings.Join(values, ","), err)
+			return FlagValueError(name, strings.Join(values, ","), err)
 		}
 		return nil
 	}
@@ -176,14 +176,14 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 		return exit.Usagef("%s: takes one value, not %d", name, len(values))
 	}
 	if err := f.Value.Set(values[0]); err != nil {
-		return flagValueError(name, values[0], err)
+		return FlagValueError(name, values[0], err)
 	}
 	return nil
 }
 
 func isOtherCommandsFormat(f *pflag.Flag, value string) bool {
-	format, _, _ := splitTarget(value)
-	_, here := oneOf(format, f.Annotations[valuesAnnotation])
-	_, anywhere := oneOf(format, slices.Concat(validateview.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
+	format, _, _ := SplitTarget(value)
+	_, here := OneOf(format, f.Annotations[ValuesAnnotation])
+	_, anywhere := OneOf(format, slices.Concat(validateview.Formats(), simulateview.Formats(), []string{"ndjson", "pb", "textpb"}))
 	return here != nil && anywhere == nil
 }

@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"fmt"
@@ -10,12 +10,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-// noSuchName is the error of a --name that fits none of the names.
-func noSuchName(name string, names []string) error {
+// NoSuchName is the error of a --name that fits none of the names.
+func NoSuchName(name string, names []string) error {
 	lacksText := func(candidate string) bool {
 		return !strings.Contains(strings.ToLower(candidate), strings.ToLower(name))
 	}
-	hints := didYouMean(name, names, "")
+	hints := DidYouMean(name, names, "")
 	if containing := slices.DeleteFunc(slices.Clone(names), lacksText); len(containing) > 0 {
 		hints = []string{"names that contain it: " + phrase.Names(containing)}
 	} else if hints == nil {
@@ -24,9 +24,9 @@ func noSuchName(name string, names []string) error {
 	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
 }
 
-// didYouMean returns the hint that names the candidate nearest to a word, as prefix+candidate, and no hint when none
+// DidYouMean returns the hint that names the candidate nearest to a word, as prefix+candidate, and no hint when none
 // is near.
-func didYouMean(word string, candidates []string, prefix string) []string {
+func DidYouMean(word string, candidates []string, prefix string) []string {
 	best, ok := diag.Nearest(word, candidates)
 	if !ok {
 		best, ok = diag.Nearest(strings.ToLower(word), candidates) // ROUND_ROBIN as the API writes it
@@ -37,8 +37,8 @@ func didYouMean(word string, candidates []string, prefix string) []string {
 	return nil
 }
 
-// suggestAny returns the hint that offers the spellings, and no hint if there are none.
-func suggestAny(prefix string, spellings []string) []string {
+// SuggestAny returns the hint that offers the spellings, and no hint if there are none.
+func SuggestAny(prefix string, spellings []string) []string {
 	if len(spellings) == 0 {
 		return nil
 	}

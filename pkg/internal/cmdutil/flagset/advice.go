@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"strings"
@@ -8,9 +8,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// adviceFor says with which of its flags a command's user supplies what a note needs. It leaves out the inputs for which
+// AdviceFor says with which of its flags a command's user supplies what a note needs. It leaves out the inputs for which
 // the command has no flag, or one that the other flags of the run exclude.
-func adviceFor(cmd *cobra.Command) diag.Advice {
+func AdviceFor(cmd *cobra.Command) diag.Advice {
 	advice := diag.Advice{
 		diag.NeedsAddresses:    "--resolve HOST=IP,IP",
 		diag.NeedsAges:         "--age SELECTOR=DURATION",
@@ -31,7 +31,7 @@ func adviceFor(cmd *cobra.Command) diag.Advice {
 
 	for input, usage := range advice {
 		for word := range strings.FieldsSeq(usage) {
-			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && !canAdd(cmd, name) {
+			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && !CanAdd(cmd, name) {
 				delete(advice, input)
 			}
 		}

@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"errors"
@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
-// usage makes the errors of an argument check usage errors that name the command: Cobra's FlagErrorFunc sees flags only.
-func usage(check cobra.PositionalArgs) cobra.PositionalArgs {
+// CheckArgs makes the errors of an argument check usage errors that name the command: Cobra's FlagErrorFunc sees flags only.
+func CheckArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if err := check(cmd, args); err != nil {
 			hints := append(slices.Clip(hint.Of(err)), "usage: "+cmd.UseLine())
@@ -22,9 +22,9 @@ func usage(check cobra.PositionalArgs) cobra.PositionalArgs {
 	}
 }
 
-// noArgs is cobra.NoArgs in words.
-func noArgs() cobra.PositionalArgs {
-	return usage(func(_ *cobra.Command, args []string) error {
+// NoArgs is cobra.NoArgs in words.
+func NoArgs() cobra.PositionalArgs {
+	return CheckArgs(func(_ *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return fmt.Errorf("takes no arguments, but got %q", args[0])
 		}
@@ -32,9 +32,9 @@ func noArgs() cobra.PositionalArgs {
 	})
 }
 
-// atLeastOne is cobra.MinimumNArgs(1) in words.
-func atLeastOne(what string) cobra.PositionalArgs {
-	return usage(func(_ *cobra.Command, args []string) error {
+// AtLeastOne is cobra.MinimumNArgs(1) in words.
+func AtLeastOne(what string) cobra.PositionalArgs {
+	return CheckArgs(func(_ *cobra.Command, args []string) error {
 		if len(args) == 0 {
 			return errors.New("no " + what + " given")
 		}
@@ -44,7 +44,7 @@ func atLeastOne(what string) cobra.PositionalArgs {
 
 // atMostOne is cobra.MaximumNArgs(1) in words.
 func atMostOne(what string) cobra.PositionalArgs {
-	return usage(func(_ *cobra.Command, args []string) error {
+	return CheckArgs(func(_ *cobra.Command, args []string) error {
 		if len(args) > 1 {
 			return fmt.Errorf("takes one %s, but got %q as well", what, args[1])
 		}
@@ -52,10 +52,10 @@ func atMostOne(what string) cobra.PositionalArgs {
 	})
 }
 
-// exactlyOne is cobra.ExactArgs(1) in words.
-func exactlyOne(what string) cobra.PositionalArgs {
+// ExactlyOne is cobra.ExactArgs(1) in words.
+func ExactlyOne(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
-		if err := atLeastOne(what)(cmd, args); err != nil {
+		if err := AtLeastOne(what)(cmd, args); err != nil {
 			return err
 		}
 		return atMostOne(what)(cmd, args)

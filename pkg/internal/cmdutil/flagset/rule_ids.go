@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"fmt"
@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// completeRules completes the ids of rules, with their summaries.
-func completeRules(_ *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+// CompleteRules completes the ids of rules, with their summaries.
+func CompleteRules(_ *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var out []cobra.Completion
 	for _, rule := range lint.Rules() {
 		if strings.HasPrefix(rule.ID, prefix) {
@@ -22,8 +22,8 @@ func completeRules(_ *cobra.Command, _ []string, prefix string) ([]cobra.Complet
 	return out, cobra.ShellCompDirectiveNoFileComp
 }
 
-// severityNames lists the levels of a rule.
-func severityNames() []string {
+// SeverityNames lists the levels of a rule.
+func SeverityNames() []string {
 	var out []string
 	for s := diag.Off; s <= diag.Error; s++ {
 		out = append(out, s.String())
@@ -31,8 +31,8 @@ func severityNames() []string {
 	return out
 }
 
-// ruleIDs lists the ids of all rules.
-func ruleIDs() []string {
+// RuleIDs lists the ids of all rules.
+func RuleIDs() []string {
 	var out []string
 	for _, rule := range lint.Rules() {
 		out = append(out, rule.ID)
@@ -40,11 +40,11 @@ func ruleIDs() []string {
 	return out
 }
 
-// lookupRule finds a rule, or says which it might be.
-func lookupRule(id string) (*lint.Rule, error) {
+// LookupRule finds a rule, or says which it might be.
+func LookupRule(id string) (*lint.Rule, error) {
 	if rule := lint.Lookup(id); rule != nil {
 		return rule, nil
 	}
 	return nil, hint.With(fmt.Errorf("unknown rule %q", id),
-		append(didYouMean(id, ruleIDs(), ""), "run 'edsctl rules' for the list of rules")...)
+		append(DidYouMean(id, RuleIDs(), ""), "run 'edsctl rules' for the list of rules")...)
 }

@@ -1,4 +1,4 @@
-package cli
+package flagset
 
 import (
 	"slices"
@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// canAdd reports whether the command has a flag, and would accept it beside those of this run.
-func canAdd(cmd *cobra.Command, name string) bool {
+// CanAdd reports whether the command has a flag, and would accept it beside those of this run.
+func CanAdd(cmd *cobra.Command, name string) bool {
 	flags := cmd.Flags()
 	if flags.Lookup(name) == nil {
 		return false

@@ -1,0 +1,8 @@
+package flagset
+
+// The groups of commands in the help.
+const (
+	GroupCheck  = "check"
+	GroupLive   = "live"
+	GroupAuthor = "author"
+)
