@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -66,7 +67,7 @@ A result that Envoy would reject gets a warning, but is still written.
 
 // writeOptions say what is written, and where.
 type writeOptions struct {
-	outputFile
+	output.FileOptions
 	format, shape, version string
 }
 
@@ -82,7 +83,7 @@ func (o *writeOptions) bind(cmd *cobra.Command, shape, version string) {
 	flagset.EnumVar(cmd, &o.format, "to-format", "", formats, "output format (default: from the file extension)")
 	flagset.EnumVar(cmd, &o.shape, "to-shape", shape, shapes, "output shape")
 	flagset.EnumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "output API version")
-	o.outputFile.bind(cmd)
+	o.FileOptions.Bind(cmd)
 }
 
 // formatOf is the format to write.
@@ -90,17 +91,17 @@ func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 	if o.format != "" {
 		return eds.Format(o.format)
 	}
-	if f := flagset.FormatByExtension(o.file); f != "" {
+	if f := flagset.FormatByExtension(o.File); f != "" {
 		return f
 	}
 	return byDefault
 }
 
 func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) error {
-	if o.split != "" && o.file != "" {
+	if o.split != "" && o.File != "" {
 		return exit.Usagef("convert: --split and --output-file cannot be combined")
 	}
-	unlock, err := o.begin(cmd, env)
+	unlock, err := o.Begin(cmd, env)
 	if err != nil {
 		return err
 	}
@@ -124,18 +125,18 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	if err := o.report(env, out); err != nil {
 		return err
 	}
-	if len(out.Losses)+len(out.Omitted) > 0 && o.isOneOf(statInputs(env, inputNames(in))) {
-		return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
+	if len(out.Losses)+len(out.Omitted) > 0 && o.IsOneOf(output.StatInputs(env, inputNames(in))) {
+		return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.File), "write to another file")
 	}
 	warnOfRejections(env, c, out)
-	loader, err := findReferrer(cmd.Context(), env, o.file, o.pathMap, out.Data)
+	loader, err := findReferrer(cmd.Context(), env, o.File, o.pathMap, out.Data)
 	if err != nil {
 		return err
 	}
 	if loader != nil && loader.isMisshapen {
-		warnOfShape(env, loader, o.file)
+		warnOfShape(env, loader, o.File)
 	}
-	return o.write(cmd.Context(), env, c.Format, out.Data)
+	return o.Write(cmd.Context(), env, c.Format, out.Data)
 }
 
 // readConversion reads the files of the arguments.
@@ -319,19 +320,19 @@ func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c 
 	if err := o.report(env, &parts[0]); err != nil {
 		return err
 	}
-	inputs := statInputs(env, inputNames(in))
-	var outputs []outputFile
+	inputs := output.StatInputs(env, inputNames(in))
+	var outputs []output.FileOptions
 	for _, name := range convert.FileNames(parts, c.Format) {
-		out := outputFile{file: filepath.Join(o.split, name), dryRun: o.dryRun}
-		if out.isOneOf(inputs) {
-			return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s", out.file), "split into another directory")
+		out := output.FileOptions{File: filepath.Join(o.split, name), DryRun: o.DryRun}
+		if out.IsOneOf(inputs) {
+			return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s", out.File), "split into another directory")
 		}
 		outputs = append(outputs, out)
 	}
-	if _, err := destination(env, filepath.Join(o.split, "*")); err != nil {
+	if _, err := output.Destination(env, filepath.Join(o.split, "*")); err != nil {
 		return fmt.Errorf("%s: %w", o.split, err)
 	}
-	if !o.dryRun {
+	if !o.DryRun {
 		if err := os.MkdirAll(o.split, 0o777); err != nil {
 			return fmt.Errorf("%s: %w", o.split, atomicfile.BareError(err))
 		}
@@ -339,11 +340,11 @@ func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c 
 	for i, out := range outputs {
 		parts[i].Broken = parts[0].Broken
 		warnOfRejections(env, c, &parts[i])
-		unlock, err := out.lock(ctx, env)
+		unlock, err := out.Lock(ctx, env)
 		if err != nil {
 			return err
 		}
-		err = out.write(ctx, env, c.Format, parts[i].Data)
+		err = out.Write(ctx, env, c.Format, parts[i].Data)
 		unlock()
 		if err != nil {
 			return err

@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -139,13 +140,13 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err := o.checkSources(cmd.Flags(), hosts); err != nil {
 		return err
 	}
-	unlock, err := o.begin(cmd, env)
+	unlock, err := o.Begin(cmd, env)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	if o.isOneOf(statInputs(env, slices.Concat(o.tables, o.slices))) {
-		return exit.Usagef("create: refusing to overwrite the input file %s", o.file)
+	if o.IsOneOf(output.StatInputs(env, slices.Concat(o.tables, o.slices))) {
+		return exit.Usagef("create: refusing to overwrite the input file %s", o.File)
 	}
 	c, err := o.gather(cmd, env, args, hosts)
 	if err != nil {
@@ -171,8 +172,8 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	}
 	rewrite.WriteHosts(c.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
-		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
-		return exit.WithCode(exit.Findings, hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String()))
+		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.File)
+		return exit.WithCode(exit.Findings, hint.With(empty, emptyListHint+plainEdit(o.File, "remove", "all").String()))
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
@@ -188,8 +189,8 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		return err
 	}
 	validation := o.resolve(env.ClientGetenv()).Validation
-	if o.path() != "" {
-		validation.AsDocumented = isDocumented(o.file)
+	if o.Path() != "" {
+		validation.AsDocumented = isDocumented(o.File)
 	}
 	findings, err := rewrite.ReviewNew(item, t, validation)
 	if err != nil {
@@ -202,10 +203,10 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err != nil { // the target does not support it
 		return exit.WithCode(exit.Findings, fmt.Errorf("create: %w", err))
 	}
-	err = o.write(cmd.Context(), env, t.Format, data)
-	if err == nil && replaced != nil && !o.dryRun {
+	err = o.Write(cmd.Context(), env, t.Format, data)
+	if err == nil && replaced != nil && !o.DryRun {
 		o.reportReplaced(env, replaced, c.Name, shape)
-		warnOfLink(env, o.file)
+		warnOfLink(env, o.File)
 	}
 	return err
 }

@@ -24,14 +24,14 @@ var resourcesKey = regexp.MustCompile(`(?m)^resources\b|"resources"\s*:`)
 // keepShape loads the file that the output replaces, if any, and returns its shape unless --to-shape is given.
 func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, error) {
 	shape := eds.Shape(o.shape)
-	if info, err := os.Stat(o.path()); err != nil || !info.Mode().IsRegular() {
+	if info, err := os.Stat(o.Path()); err != nil || !info.Mode().IsRegular() {
 		return nil, shape, nil //nolint:nilerr // writing reports what is wrong with the path
 	}
-	data, err := os.ReadFile(o.file)
+	data, err := os.ReadFile(o.File)
 	if err != nil && !cmd.Flags().Changed("to-shape") {
-		return nil, "", hint.With(fmt.Errorf("%s: %w", o.file, atomicfile.BareError(err)), "to replace it without reading it, use --to-shape")
+		return nil, "", hint.With(fmt.Errorf("%s: %w", o.File, atomicfile.BareError(err)), "to replace it without reading it, use --to-shape")
 	}
-	old := eds.NewLoader(eds.Options{}).Load(o.file, data, false)
+	old := eds.NewLoader(eds.Options{}).Load(o.File, data, false)
 	if cmd.Flags().Changed("to-shape") || old.Skipped || len(old.Resources) == 0 {
 		return old, shape, nil
 	}
@@ -41,7 +41,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, err
 			shape = eds.ShapeResponse
 		}
 	case r.Embedded, r.Shape != "" && !slices.Contains(convert.Shapes(), r.Shape):
-		return nil, "", hint.With(exit.Usagef("create: cannot write the shape that %s has", o.file),
+		return nil, "", hint.With(exit.Usagef("create: cannot write the shape that %s has", o.File),
 			"to replace it, choose a shape with --to-shape", "to change only its hosts, use 'edsctl edit FILE sync LIST'")
 	case r.Shape != "":
 		shape = r.Shape
@@ -57,17 +57,17 @@ func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, na
 		return shape, nil, err
 	}
 	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
-	r, err := findReferrer(cmd.Context(), env, o.file, pathMap, []byte(`{"cluster_name": "any"}`))
+	r, err := findReferrer(cmd.Context(), env, o.File, pathMap, []byte(`{"cluster_name": "any"}`))
 	if r == nil {
 		return shape, nil, err
 	}
 	switch {
 	case shape == r.shape:
 	case cmd.Flags().Changed("to-shape"):
-		warnOfShape(env, r, o.file)
+		warnOfShape(env, r, o.File)
 	default:
 		shape = r.shape
-		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.file, o.file, r.shape)
+		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.file, o.File, r.shape)
 	}
 	if r.asksFor != "" && r.asksFor != name {
 		console.PrintLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.file, r.asksFor, name)
@@ -88,6 +88,6 @@ func hasHosts(f *eds.File) bool {
 
 // reportReplaced says that a file was replaced, and names the other assignments that it held.
 func (o *createOptions) reportReplaced(env *console.Process, old *eds.File, name string, shape eds.Shape) {
-	console.PrintLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.file, shape)
+	console.PrintLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.File, shape)
 	warnOfLostAssignments(env, old, []string{name})
 }

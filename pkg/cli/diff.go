@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -35,7 +36,7 @@ type diffOptions struct {
 	callerOptions
 	gateOptions
 	name, policy, scope string
-	outputs             []target
+	outputs             []output.Target
 	localityWeighted    bool
 	base                string
 }
@@ -91,7 +92,7 @@ than doubles the load of a host.`,
 			if err != nil {
 				return err
 			}
-			return run.outcome.exit(runDiff(cmd.Context(), env, run))
+			return run.outcome.Exit(runDiff(cmd.Context(), env, run))
 		},
 	}
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")
@@ -114,7 +115,7 @@ than doubles the load of a host.`,
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,
 		"whether Envoy uses locality weights where the cluster is not in the input (default: compare both ways)")
 	flagset.CompleteFlag(cmd, "name", completeNames(env))
-	targetsVar(cmd, &o.outputs, diffview.Formats())
+	output.TargetsVar(cmd, &o.outputs, diffview.Formats())
 	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
 	return cmd
 }
@@ -124,9 +125,9 @@ type diffRun struct {
 	*diffOptions
 	*comparison
 	acceptances acceptances
-	outcome     *runOutcome
+	outcome     *output.Outcome
 	shared      *simulate.Options
-	render      func(target) layout.Options
+	render      func(output.Target) layout.Options
 	// localityMode is the value of --locality-weighted, or nil.
 	localityMode *bool
 }
@@ -152,7 +153,7 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *console.Process, base 
 	}
 	return &diffRun{
 		diffOptions: o, comparison: compared, acceptances: accepted, outcome: compared.inputs.newOutcome(),
-		shared: shared, render: renderOptions(cmd, env), localityMode: localityMode,
+		shared: shared, render: output.RenderOptions(cmd, env), localityMode: localityMode,
 	}, nil
 }
 
@@ -187,7 +188,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		return err
 	}
 	all := slices.Concat(before.Assignments, after.Assignments)
-	if err := overInput(r.outputs, r.inputFiles(before, after)); err != nil {
+	if err := output.OverInput(r.outputs, r.inputFiles(before, after)); err != nil {
 		return err
 	}
 	if err := r.checkName(all); err != nil {
@@ -215,8 +216,8 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.isComplete()), env.Scope.Relative
-	r.outcome.Failure, r.outcome.isQuiet = diffFailure(out)
+	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.IsComplete()), env.Scope.Relative
+	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {
 		out.AddInputNotes(report.UncheckedNotes().WithAdvice(r.shared.Advice)...)
@@ -231,11 +232,11 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.Confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
-	if err := r.outcome.writeReports(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
+	if err := r.outcome.WriteReports(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
 		return err
 	}
 	if out.Same() {
-		isBlank := out.Gate == nil && len(out.Other) == 0 && r.outcome.isComplete()
+		isBlank := out.Gate == nil && len(out.Other) == 0 && r.outcome.IsComplete()
 		if isBlank && len(brief.Notes()) > 0 { // a note alone would read as a failure to compare
 			_, _ = fmt.Fprintln(env.Stderr, "no differences found")
 		}

@@ -4,6 +4,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -33,7 +34,7 @@ func diffWithOrigins(d *diffview.Diff, before, after rendering.Outputs) func(io.
 	}
 
 	return func(w io.Writer, format string, o layout.Options) error {
-		if !annotatesFiles(format) || len(before)+len(after) == 0 {
+		if !output.AnnotatesFiles(format) || len(before)+len(after) == 0 {
 			return d.Write(w, format, o)
 		}
 

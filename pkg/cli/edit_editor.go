@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.
@@ -89,7 +90,7 @@ func editLoop(ctx context.Context, r *editRequest, t *editedFile, copyPath strin
 		}
 		t.printFindings(env.Stderr, findings, text)
 		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
-		unlock, err := lockFile(ctx, env, t.Name, env.Scope.Anywhere(t.Name))
+		unlock, err := output.LockFile(ctx, env, t.Name, env.Scope.Anywhere(t.Name))
 		if err == nil {
 			err = t.write(ctx, text, r.dryRun)
 			unlock()

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
@@ -32,7 +33,7 @@ type editedFile struct {
 func readEdited(ctx context.Context, env *console.Process, ws *workspace.Workspace, file *input.File, lock bool) (t *editedFile, err error) {
 	t = &editedFile{env: env, unlock: func() {}}
 	if to, outside := ws.Destination(file); lock && file.Name != input.Stdin && outside == nil {
-		if t.unlock, err = lockFile(ctx, env, file.Name, to); err != nil {
+		if t.unlock, err = output.LockFile(ctx, env, file.Name, to); err != nil {
 			return nil, err
 		}
 	}
@@ -51,7 +52,7 @@ func (t *editedFile) write(ctx context.Context, data []byte, preview bool) error
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case preview:
-		return printDiff(t.env, t.Name, t.Data, data)
+		return output.PrintDiff(t.env, t.Name, t.Data, data)
 	case t.isStdin():
 		_, err := t.env.DocumentOutput().Write(data)
 		return err

@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -77,7 +78,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	flagset.NoEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
 	cmd.Flags().BoolVar(&o.withListeners, "with-listeners", false, "print a redacted config dump with the listeners, routes, clusters and assignments")
-	(&redirect{format: &o.output, formats: eventview.AssignmentFormats(), review: reviewFetched}).bind(cmd)
+	(&output.Redirect{Format: &o.output, Formats: eventview.AssignmentFormats(), Review: reviewFetched}).Bind(cmd)
 	return cmd
 }
 
@@ -186,7 +187,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process
 				continue
 			}
 			say.note(m.Problem().Message)
-			if o.failOn != failNever && !check.Off {
+			if o.failOn != output.FailNever && !check.Off {
 				missing = exit.FindingsError()
 			}
 		}

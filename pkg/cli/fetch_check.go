@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
@@ -33,7 +34,7 @@ func (c *xdsCheck) bind(cmd *cobra.Command) {
 
 // bindFailOn declares --fail-on. watch lacks it because findings do not end a watch.
 func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
-	flagset.EnumVar(cmd, &c.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "lowest severity that causes exit code 1")
+	flagset.EnumVar(cmd, &c.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", output.FailNever}, "lowest severity that causes exit code 1")
 }
 
 // checker returns the checker that the flags describe, and updates o to match.
@@ -47,8 +48,8 @@ func (c *xdsCheck) checker(env *console.Process, o *xds.Options) *monitor.Checke
 // for those that reach --fail-on.
 func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
 	v := &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients}
-	failed := failOn(v, c.failOn)
-	if reason := check.Rejection(); reason != nil && c.failOn != failNever {
+	failed := output.FailOn(v, c.failOn)
+	if reason := check.Rejection(); reason != nil && c.failOn != output.FailNever {
 		failed = exit.WithCode(exit.Findings, fmt.Errorf("%s: %s rejects the whole response: %s", check.Source, check.Client, eventview.Reason(reason.Error())))
 	}
 	if threshold, err := diag.ParseSeverity(c.failOn); err == nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -122,7 +123,7 @@ func clientVerdict(s *source.Snapshot) string {
 
 // rejectionError makes a NACK by the client count like a finding.
 func (o *fetchOptions) rejectionError(s *source.Snapshot) error {
-	if len(s.Rejections) > 0 && o.failOn != failNever {
+	if len(s.Rejections) > 0 && o.failOn != output.FailNever {
 		return exit.WithCode(exit.Findings, errors.New("fetch: the client has rejected an update"))
 	}
 	return nil

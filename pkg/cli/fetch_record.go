@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
@@ -65,7 +66,7 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 	if file == "" {
 		return nil, nil
 	}
-	if file == stdoutName {
+	if file == output.StdoutName {
 		return nil, exit.Usagef("--record: needs a file, because the result goes to standard output")
 	}
 	var scope checkout.Scope

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 // watchedValue calls onRepeat when a flag gets a second, different value.
@@ -37,8 +38,8 @@ func reportRepeats(flags *pflag.FlagSet, env *console.Process) {
 		}
 
 		switch value := f.Value.(type) {
-		case *targetList:
-			value.onReplace = onRepeat
+		case *output.TargetList:
+			value.OnReplace = onRepeat
 		case pflag.SliceValue: // it keeps all values
 		case *flagset.CountedString: // its command refuses a repeat
 		default:

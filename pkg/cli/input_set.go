@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -121,10 +122,10 @@ func (set *inputSet) profile() *profile {
 }
 
 // newOutcome begins the outcome of a run with the gaps of its inputs.
-func (set *inputSet) newOutcome() *runOutcome {
-	result := &runOutcome{}
+func (set *inputSet) newOutcome() *output.Outcome {
+	result := &output.Outcome{}
 	for _, err := range set.gaps {
-		result.addGaps(err)
+		result.AddGaps(err)
 	}
 	return result
 }

@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 func TestInterruptedOutput(t *testing.T) {
 	t.Parallel()
 	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
-		return writeWhole(ctx, env, f.Name, []byte("x"))
+		return output.WriteWhole(ctx, env, f.Name, []byte("x"))
 	})
 	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
-		return writeWhole(ctx, env, "", []byte("x"))
+		return output.WriteWhole(ctx, env, "", []byte("x"))
 	})
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -56,7 +57,7 @@ version of each assignment instead, or the version at the time of --at.`,
 	fs.StringVar(&o.at, "at", "", "ignore events after this time (RFC 3339)")
 	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.BoolVar(&o.withClusters, "with-clusters", false, "with -o yaml or json, print a config dump that also has the clusters")
-	outputVar(cmd, &o.output, append(eventview.WatchFormats(), "yaml", "json", "textpb", "pb"))
+	output.Var(cmd, &o.output, append(eventview.WatchFormats(), "yaml", "json", "textpb", "pb"))
 	return cmd
 }
 

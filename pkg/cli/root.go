@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 // Main runs one command line and returns the exit code.
@@ -52,7 +53,7 @@ func run(ctx context.Context, env *console.Process, args []string) int {
 	env.WarnOfUnreadStdin()
 	exit.PrintError(env.Stderr, err)
 	code := exit.CodeOf(err)
-	noteKeptReports(env, cmd, code)
+	output.NoteKeptReports(env, cmd, code)
 	return code
 }
 
@@ -105,7 +106,7 @@ func newTree(env *console.Process) *cobra.Command {
 	for _, construct := range constructors {
 		cmd := construct(env)
 		flagset.AliasFormatFlag(cmd)
-		applyRedirect(cmd, env)
+		output.ApplyRedirect(cmd, env)
 		reportRepeats(cmd.Flags(), env)
 		explainLiveArguments(cmd)
 		completeSelectors(cmd, env)

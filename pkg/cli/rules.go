@@ -9,13 +9,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/rulesview"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 func newRulesCmd(env *console.Process) *cobra.Command {
-	var outputs []target
+	var outputs []output.Target
 	cmd := &cobra.Command{
 		Use:   "rules [ID]...",
 		Short: "List or explain the validation rules",
@@ -31,11 +32,11 @@ func newRulesCmd(env *console.Process) *cobra.Command {
 			return runRules(cmd, env, outputs, args)
 		},
 	}
-	textOrJSONVar(cmd, &outputs, "text")
+	output.TextOrJSONVar(cmd, &outputs, "text")
 	return cmd
 }
 
-func runRules(cmd *cobra.Command, env *console.Process, outputs []target, ids []string) error {
+func runRules(cmd *cobra.Command, env *console.Process, outputs []output.Target, ids []string) error {
 	rules := lint.Rules()
 	if len(ids) > 0 {
 		rules = nil
@@ -57,7 +58,7 @@ func runRules(cmd *cobra.Command, env *console.Process, outputs []target, ids []
 			return rulesview.List(w, rules, o)
 		}
 	}
-	return writeTargets(cmd.Context(), env, outputs, write, renderOptions(cmd, env))
+	return output.WriteTargets(cmd.Context(), env, outputs, write, output.RenderOptions(cmd, env))
 }
 
 const rulesHelp = `A finding has an effect on each client: crash, reject, drop, ignore, rewrite, warn or none. Its severity depends on the

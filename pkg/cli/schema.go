@@ -11,11 +11,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 func newSchemaCmd(env *console.Process) *cobra.Command {
 	var version string
-	var out outputFile
+	var out output.FileOptions
 	var strict bool
 	var shapes []string
 	for _, s := range jsonschema.Shapes() {
@@ -54,16 +55,16 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 			if err != nil {
 				return exit.UsageError(fmt.Errorf("schema: %w", err))
 			}
-			unlock, err := out.begin(cmd, env)
+			unlock, err := out.Begin(cmd, env)
 			if err != nil {
 				return err
 			}
 			defer unlock()
-			return out.write(cmd.Context(), env, eds.JSON, data)
+			return out.Write(cmd.Context(), env, eds.JSON, data)
 		},
 	}
 	flagset.EnumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
 	cmd.Flags().BoolVar(&strict, "strict", false, "reject unknown fields and enum names even where Envoy ignores them")
-	out.bind(cmd)
+	out.Bind(cmd)
 	return cmd
 }

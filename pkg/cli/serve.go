@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -68,7 +69,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	fs.BoolVar(&o.force, "force", false, "also push assignments that a client would reject")
 	fs.BoolVar(&o.noWatch, "no-watch", false, "do not reload files when they change")
 	flagset.NoProject(fs, "listen", "cert", "key", "client-ca")
-	eventOutputVar(cmd, &o.output, eventview.ServeFormats())
+	output.EventVar(cmd, &o.output, eventview.ServeFormats())
 	return cmd
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 // probe is a command tree with one command that reports its flags.
@@ -39,13 +40,13 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 		})
 		var client string
 		var ports []string
-		var targets []target
+		var targets []output.Target
 		var write bool
 		var got string
 		cmd := &cobra.Command{Use: "probe", RunE: func(cmd *cobra.Command, _ []string) error {
 			got = client + " " + strings.Join(ports, "+")
 			for _, target := range targets {
-				got += " " + target.format + ">" + target.file
+				got += " " + target.Format + ">" + target.File
 			}
 			if write {
 				got += " write"
@@ -59,7 +60,7 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 			}
 			return s, nil
 		})
-		targetsVar(cmd, &targets, []string{"text", "json"})
+		output.TargetsVar(cmd, &targets, []string{"text", "json"})
 		cmd.Flags().BoolVar(&write, "write", false, "")
 		flagset.NoEnv(cmd.Flags(), "write")
 		root := &cobra.Command{Use: "edsctl", SilenceErrors: true, SilenceUsage: true}

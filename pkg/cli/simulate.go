@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
@@ -15,7 +16,7 @@ type simulateOptions struct {
 	fleetOptions
 	routeOptions
 	name    string
-	outputs []target
+	outputs []output.Target
 
 	requests     int64
 	seed         uint64
@@ -92,7 +93,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
 	flagset.CompleteFlag(cmd, "name", completeNames(env))
-	targetsVar(cmd, &o.outputs, simulateview.Formats())
+	output.TargetsVar(cmd, &o.outputs, simulateview.Formats())
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
 	o.bindVerbose(cmd)
 	bindNodeFlags(flags)

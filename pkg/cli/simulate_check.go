@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -64,7 +65,7 @@ func (o *simulateOptions) examinesOneState() bool {
 func (o *simulateOptions) hasHashKeys() bool { return len(o.hashKeys) > 0 || o.hashKeysFile != "" }
 
 func (o *simulateOptions) onlyCSV() bool {
-	return !slices.ContainsFunc(o.outputs, func(t target) bool { return t.format != "csv" })
+	return !slices.ContainsFunc(o.outputs, func(t output.Target) bool { return t.Format != "csv" })
 }
 
 // warnIneffective reports the flags and runtime keys that made no difference.

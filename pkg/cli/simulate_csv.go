@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -15,8 +16,8 @@ import (
 
 // noteBesideCSV prints what the rows of CSV cannot show, unless a report on standard output has it.
 func (o *simulateOptions) noteBesideCSV(env *console.Process, results []*simulate.Result) {
-	hasCSV := slices.ContainsFunc(o.outputs, func(t target) bool { return t.format == "csv" })
-	isShown := slices.ContainsFunc(o.outputs, func(t target) bool { return t.format != "csv" && t.file == "" })
+	hasCSV := slices.ContainsFunc(o.outputs, func(t output.Target) bool { return t.Format == "csv" })
+	isShown := slices.ContainsFunc(o.outputs, func(t output.Target) bool { return t.Format != "csv" && t.File == "" })
 	if !hasCSV || isShown {
 		return
 	}

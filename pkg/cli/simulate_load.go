@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -34,7 +35,7 @@ func (g *inputGaps) printNotes(env *console.Process, advice diag.Advice) {
 }
 
 // loadInventory reads the paths. An unreadable file does not hide the others: its error goes to result, and notes go to gaps.
-func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *runOutcome) (*workspace.Inventory, error) {
+func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *output.Outcome) (*workspace.Inventory, error) {
 	cmd := set.cmd
 	ws, err := set.openWorkspace()
 	if err != nil {
@@ -57,14 +58,14 @@ func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *runOu
 	}
 	gaps.notes = append(gaps.notes, inv.Notes...)
 	gaps.skipped = append(gaps.skipped, inv.Skipped...)
-	result.addGaps(err)
+	result.AddGaps(err)
 	return inv, nil
 }
 
 // loadAssignments reads the assignments that the arguments name, or those with one name. Finding none is an error.
 // It collects no notes or gaps, so a command can look at inputs before it loads them.
 func (set *inputSet) loadAssignments(name string, args []string) ([]workspace.Assignment, error) {
-	inv, err := set.loadInventory(args, &inputGaps{}, &runOutcome{})
+	inv, err := set.loadInventory(args, &inputGaps{}, &output.Outcome{})
 	if err != nil {
 		return nil, err
 	}

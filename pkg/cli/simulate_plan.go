@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -46,7 +47,7 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 		Capacity:   o.capacity,
 		Assertions: assertions,
 		Question:   o.question(flags, o.compare),
-		ForPeople:  slices.ContainsFunc(o.outputs, func(t target) bool { return !isForPrograms(t.format) }),
+		ForPeople:  slices.ContainsFunc(o.outputs, func(t output.Target) bool { return !isForPrograms(t.Format) }),
 		WhatIfs:    describeWhatIfs(flags),
 	}
 	if o.maxFailed.IsSet {

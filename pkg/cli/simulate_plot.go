@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
@@ -37,7 +38,7 @@ func writePlot(ctx context.Context, env *console.Process, file string, sweeps *s
 		sweeps = &simulateview.Sweeps{Sweeps: sweeps.Sweeps[:maxPNGPanels]}
 	}
 	draw := func(w io.Writer, format string, _ layout.Options) error { return sweeps.Plot(w, format) }
-	if err := writeTargets(ctx, env, []target{{format: format, file: file}}, draw, func(target) layout.Options { return layout.Options{} }); err != nil {
+	if err := output.WriteTargets(ctx, env, []output.Target{{Format: format, File: file}}, draw, func(output.Target) layout.Options { return layout.Options{} }); err != nil {
 		return fmt.Errorf("--plot: %w", err)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -24,7 +25,7 @@ func isForPrograms(format string) bool {
 func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) error {
 	result := *loaded.result
 	result.Failure = outcome.Failure
-	result.isQuiet = len(outcome.Violations) > 0 // they are printed in any case
+	result.IsQuiet = len(outcome.Violations) > 0 // they are printed in any case
 	notes := outcome.InputNotes(loaded.gaps.notes)
 
 	write := r.writeResults
@@ -46,11 +47,11 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 }
 
 func (o *simulateOptions) printsTable() bool {
-	return slices.ContainsFunc(o.outputs, func(t target) bool { return t.file == "" && t.format == "table" })
+	return slices.ContainsFunc(o.outputs, func(t output.Target) bool { return t.File == "" && t.Format == "table" })
 }
 
 // writeResults gives people an obstacle in the first line, and programs in each verdict and in a note.
-func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
+func (r *simulateRun) writeResults(result *output.Outcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
 	advice := flagset.AdviceFor(r.cmd)
 	forPeople := &simulateview.Simulation{
 		Results: outcome.Results,
@@ -71,15 +72,15 @@ func (r *simulateRun) writeResults(result *runOutcome, outcome *scenario.Outcome
 		}
 		return redact.HideConfidential(shown, r.env.Confidential).Write(w, format, options)
 	}
-	return result.writeReports(r.cmd.Context(), r.env, r.outputs, write, renderOptions(r.cmd, r.env))
+	return result.WriteReports(r.cmd.Context(), r.env, r.outputs, write, output.RenderOptions(r.cmd, r.env))
 }
 
-func (r *simulateRun) writeSweeps(result *runOutcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
+func (r *simulateRun) writeSweeps(result *output.Outcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
 	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(flagset.AdviceFor(r.cmd))}
 	out.Context = outcome.Context(notes.All)
 	out = redact.HideConfidential(out, r.env.Confidential)
 
-	err := result.writeReports(r.cmd.Context(), r.env, r.outputs, out.Write, renderOptions(r.cmd, r.env))
+	err := result.WriteReports(r.cmd.Context(), r.env, r.outputs, out.Write, output.RenderOptions(r.cmd, r.env))
 	if err == nil && r.plot != "" && len(out.Sweeps) > 0 {
 		err = writePlot(r.cmd.Context(), r.env, r.plot, out)
 	}

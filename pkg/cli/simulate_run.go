@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
@@ -30,7 +31,7 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 	}
 	r, err := newSimulateRun(cmd, env, o, set)
 	if err != nil {
-		return set.newOutcome().exit(err)
+		return set.newOutcome().Exit(err)
 	}
 
 	loaded, err := r.load(set)
@@ -113,8 +114,8 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 }
 
 // finish prints the gaps and returns the result of the command. stopped is the error that ended it early, or nil.
-func (r *simulateRun) finish(gaps inputGaps, result *runOutcome, stopped error) error {
+func (r *simulateRun) finish(gaps inputGaps, result *output.Outcome, stopped error) error {
 	r.listSkipped(r.env, gaps.skipped)
 	gaps.printNotes(r.env, flagset.AdviceFor(r.cmd))
-	return result.exit(stopped)
+	return result.Exit(stopped)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -13,7 +14,7 @@ import (
 type loadedSubjects struct {
 	subjects []scenario.Subject
 	gaps     inputGaps
-	result   *runOutcome // has the inputs that were not read
+	result   *output.Outcome // has the inputs that were not read
 }
 
 // subjectLoader collects the gaps during one call of load.
@@ -22,7 +23,7 @@ type subjectLoader struct {
 	inputs *inputSet
 	shared *simulate.Options // the run's, with the cache and the resolved locality of these inputs
 	gaps   inputGaps
-	result *runOutcome
+	result *output.Outcome
 }
 
 // load reads a set of inputs. It returns their gaps even with an error, which they may explain.
@@ -51,7 +52,7 @@ func (l *subjectLoader) loadAndCheck() ([]scenario.Subject, error) {
 		return nil, err
 	}
 	read := slices.Concat(simulatedFiles(in), l.inputs.names, []string{l.clusterFile, l.localCluster, l.hashKeysFile})
-	return subjects, overInput(l.outputs, read)
+	return subjects, output.OverInput(l.outputs, read)
 }
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.

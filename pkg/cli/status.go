@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -29,7 +30,7 @@ type statusOptions struct {
 	concurrency      int
 	against          []string
 	allowLockout     bool
-	outputs          []target
+	outputs          []output.Target
 }
 
 // statusRun is a check whose sources have been resolved.
@@ -39,8 +40,8 @@ type statusRun struct {
 	assignments []string        // those that --name and --against ask for
 	proxies     []drift.Source
 	skipped     []*drift.Note // about pods
-	render      func(target) layout.Options
-	outcome     runOutcome
+	render      func(output.Target) layout.Options
+	outcome     output.Outcome
 }
 
 func newStatusCmd(env *console.Process) *cobra.Command {
@@ -74,7 +75,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 			if err != nil {
 				return err
 			}
-			return run.outcome.exit(runStatus(cmd.Context(), env, run))
+			return run.outcome.Exit(runStatus(cmd.Context(), env, run))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -93,7 +94,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 	flagset.LimitFlag(fs, "observe", "a duration like 10s", func() bool { return o.observe >= 0 })
 	flagset.LimitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.concurrency > 0 })
 	flagset.NoProject(fs, "against")
-	textOrJSONVar(cmd, &o.outputs, "table")
+	output.TextOrJSONVar(cmd, &o.outputs, "table")
 	return cmd
 }
 
@@ -102,7 +103,7 @@ func (o *statusOptions) resolveRun(cmd *cobra.Command, env *console.Process, arg
 	if slices.Contains(args, "-") && slices.Contains(o.against, "-") {
 		return nil, exit.Usagef("standard input cannot be both a source and --against")
 	}
-	if err := overInput(o.outputs, namedFiles(cmd, slices.Concat(args, o.against))); err != nil {
+	if err := output.OverInput(o.outputs, output.NamedFiles(cmd, slices.Concat(args, o.against))); err != nil {
 		return nil, err
 	}
 
@@ -117,7 +118,7 @@ func (o *statusOptions) resolveRun(cmd *cobra.Command, env *console.Process, arg
 	}
 	return &statusRun{
 		statusOptions: o, reference: reference, assignments: slices.Concat(o.names, names),
-		proxies: proxies, skipped: skipped, render: renderOptions(cmd, env),
+		proxies: proxies, skipped: skipped, render: output.RenderOptions(cmd, env),
 	}, nil
 }
 
@@ -139,13 +140,13 @@ func runStatus(ctx context.Context, env *console.Process, r *statusRun) error {
 		return err
 	}
 	report.Notes = append(report.Notes, r.skipped...)
-	r.outcome.addGaps(statusGaps(report))
+	r.outcome.AddGaps(statusGaps(report))
 	r.outcome.Failure = statusFailure(report)
 
 	write := func(w io.Writer, format string, options layout.Options) error {
 		return statusview.Write(w, format, report, options)
 	}
-	return r.outcome.writeReports(ctx, env, r.outputs, write, r.render)
+	return r.outcome.WriteReports(ctx, env, r.outputs, write, r.render)
 }
 
 // statusGaps returns only exit codes for the proxies that were not compared, since the report has the details.

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 // commandGuesses are the names that other tools have for our commands.
@@ -83,7 +84,7 @@ func formatSpelling(cmd *cobra.Command, format string) string {
 		return "--to-format " + format
 	}
 	if f := cmd.Flags().Lookup("output"); f != nil {
-		if t, err := parseTarget(format, f.Annotations[flagset.ValuesAnnotation]); err == nil && t.file == "" {
+		if t, err := output.ParseTarget(format, f.Annotations[flagset.ValuesAnnotation]); err == nil && t.File == "" {
 			return "-o " + format
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -31,7 +32,7 @@ func TestTargetKeepsOwner(t *testing.T) {
 		return err
 	}
 	env := console.NewProcess(&Env{Stdout: io.Discard})
-	if err := writeTargets(t.Context(), env, []target{{format: "json", file: path}}, write, func(target) layout.Options { return layout.Options{} }); err != nil {
+	if err := output.WriteTargets(t.Context(), env, []output.Target{{Format: "json", File: path}}, write, func(output.Target) layout.Options { return layout.Options{} }); err != nil {
 		t.Fatal(err)
 	}
 	info, err := os.Stat(path)

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -29,7 +30,7 @@ import (
 
 type validateOptions struct {
 	sourceOptions
-	outputs    []target
+	outputs    []output.Target
 	name       string
 	allowEmpty bool
 	failOn     string
@@ -45,7 +46,7 @@ type validateRun struct {
 	*validateOptions
 	inputs    *inputSet
 	workspace *workspace.Workspace
-	outcome   *runOutcome
+	outcome   *output.Outcome
 
 	color  bool // of standard output
 	advice diag.Advice
@@ -75,7 +76,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 			if err != nil {
 				return err
 			}
-			return run.outcome.exit(runValidate(cmd.Context(), env, run))
+			return run.outcome.Exit(runValidate(cmd.Context(), env, run))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -83,8 +84,8 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.profile.bind(cmd)
 	bindNodeFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
-	targetsVar(cmd, &o.outputs, validateview.Formats())
-	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "exit 1 for findings of this severity or higher")
+	output.TargetsVar(cmd, &o.outputs, validateview.Formats())
+	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", output.FailNever}, "exit 1 for findings of this severity or higher")
 	o.maxFindings = cmd.Flags().Uint("max-findings", defaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
 	flagset.ListVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
@@ -195,7 +196,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		names = []string{r.name}
 	}
 	checked, inputErr := ws.Validate(ctx, paths, names...)
-	r.outcome.addGaps(inputErr)
+	r.outcome.AddGaps(inputErr)
 	if !r.fix && len(r.inputs.live) == 0 {
 		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(paths), rendering.IsName), checked.Findings)
 	}
@@ -212,14 +213,14 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return r.reportGaps(ctx, env, result, checked)
 	case r.name != "" && len(result.Resources) == 0:
-		r.outcome.addGap(outcome.Empty, fmt.Errorf("--name: no assignment or cluster is named %q", r.name))
+		r.outcome.AddGap(outcome.Empty, fmt.Errorf("--name: no assignment or cluster is named %q", r.name))
 		return r.reportGaps(ctx, env, result, checked)
 	}
 	files := slices.Concat(result.Read, paths, []string{r.baseline.readFrom, r.baseline.writeTo})
 	if r.stdinName != "" {
 		files = append(files, input.Stdin)
 	}
-	if err := overInput(r.outputs, files); err != nil {
+	if err := output.OverInput(r.outputs, files); err != nil {
 		return err
 	}
 	noteUnmatched(env, r.clusterFile, result.Resources)
@@ -229,41 +230,41 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		console.PrintLine(env.Stderr, "note: %s", note)
 	}
 	if err := foundNone(result); err != nil && !r.allowEmpty {
-		r.outcome.addGap(outcome.Empty, err)
+		r.outcome.AddGap(outcome.Empty, err)
 	}
-	if err := r.baseline.apply(ctx, env, result, checked.Lines.Source, r.outcome.isComplete(), r.quiet); err != nil {
+	if err := r.baseline.apply(ctx, env, result, checked.Lines.Source, r.outcome.IsComplete(), r.quiet); err != nil {
 		return err
 	}
 
-	r.outcome.Failure = validationFailure(result, r.failOn)
-	r.outcome.isQuiet = r.quiet
+	r.outcome.Failure = output.ValidationFailure(result, r.failOn)
+	r.outcome.IsQuiet = r.quiet
 
 	// A server's partial answer replaces earlier reports. After any other gap, they are kept.
 	keepsFiles := slices.ContainsFunc(r.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
-	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool { return keepsFiles && isRegularFile(t.file) })
+	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t output.Target) bool { return keepsFiles && output.IsRegularFile(t.File) })
 	return r.report(ctx, env, targets, result, checked)
 }
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
 func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, result *validateview.Validation, checked *workspace.Validation) error {
-	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t target) bool {
-		return t.format == "text" || t.format == "json" || isRegularFile(t.file)
+	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t output.Target) bool {
+		return t.Format == "text" || t.Format == "json" || output.IsRegularFile(t.File)
 	})
 	return r.report(ctx, env, targets, result, checked)
 }
 
 // report writes the result to the targets.
-func (r *validateRun) report(ctx context.Context, env *console.Process, targets []target, result *validateview.Validation, checked *workspace.Validation) error {
-	if slices.ContainsFunc(targets, func(t target) bool { return t.format == "gitlab" }) {
+func (r *validateRun) report(ctx context.Context, env *console.Process, targets []output.Target, result *validateview.Validation, checked *workspace.Validation) error {
+	if slices.ContainsFunc(targets, func(t output.Target) bool { return t.Format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	result = redact.HideConfidential(result, env.Confidential)
 
-	err := r.outcome.writeReports(ctx, env, targets, r.reportWriter(result), func(t target) layout.Options {
+	err := r.outcome.WriteReports(ctx, env, targets, r.reportWriter(result), func(t output.Target) layout.Options {
 		return layout.Options{
-			Color: t.file == "" && r.color, Width: t.width(env), Version: env.Version.Number,
+			Color: t.File == "" && r.color, Width: t.Width(env), Version: env.Version.Number,
 			FailOn: r.failOn, ShowAll: r.showAll, Quiet: r.quiet, Verbose: r.verbose > 0,
 		}
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
@@ -65,7 +66,7 @@ func (o *baselineOptions) read(ctx context.Context) (known *baseline.Baseline, e
 }
 
 func (o *baselineOptions) write(ctx context.Context, env *console.Process, b *baseline.Baseline) error {
-	if o.writeTo == stdoutName {
+	if o.writeTo == output.StdoutName {
 		return exit.Usagef("--write-baseline needs a file, because paths in a baseline are relative to it")
 	}
 	// "--write-baseline *.yaml" must not destroy the first input.
@@ -78,5 +79,5 @@ func (o *baselineOptions) write(ctx context.Context, env *console.Process, b *ba
 	if err != nil {
 		return err
 	}
-	return writeWhole(ctx, env, o.writeTo, data)
+	return output.WriteWhole(ctx, env, o.writeTo, data)
 }

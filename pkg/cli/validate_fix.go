@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -69,7 +70,7 @@ func fixAll(ctx context.Context, env *console.Process, ws *workspace.Workspace, 
 }
 
 func isLockFailure(err error) bool {
-	_, isLock := errors.AsType[*lockError](err)
+	_, isLock := errors.AsType[*output.LockError](err)
 	return isLock && !errors.Is(err, fs.ErrPermission)
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
@@ -28,7 +29,7 @@ func (r *validateRun) reportWriter(v *validateview.Validation) func(io.Writer, s
 // withOrigins returns the writer of a validation. For annotations, it moves the findings in renderings to their sources.
 func withOrigins(v *validateview.Validation, outputs rendering.Outputs) func(io.Writer, string, layout.Options) error {
 	return func(w io.Writer, format string, o layout.Options) error {
-		if !annotatesFiles(format) || len(outputs) == 0 {
+		if !output.AnnotatesFiles(format) || len(outputs) == 0 {
 			return v.Write(w, format, o)
 		}
 		moved := *v

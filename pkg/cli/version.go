@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -20,7 +21,7 @@ import (
 const grpcVersion = "1.86"
 
 func newVersionCmd(env *console.Process) *cobra.Command {
-	var outputs []target
+	var outputs []output.Target
 	cmd := &cobra.Command{
 		Use:         "version",
 		Short:       "Print the version and the supported client versions",
@@ -28,10 +29,10 @@ func newVersionCmd(env *console.Process) *cobra.Command {
 		Annotations: flagset.WithoutSettings(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write := func(w io.Writer, format string, _ layout.Options) error { return printVersion(w, format, env.Version) }
-			return writeTargets(cmd.Context(), env, outputs, write, func(target) layout.Options { return layout.Options{} })
+			return output.WriteTargets(cmd.Context(), env, outputs, write, func(output.Target) layout.Options { return layout.Options{} })
 		},
 	}
-	textOrJSONVar(cmd, &outputs, "text")
+	output.TextOrJSONVar(cmd, &outputs, "text")
 	return cmd
 }
 

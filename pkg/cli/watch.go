@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -68,7 +69,7 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 	fs.DurationVar(&o.timeout, "timeout", 0, "exit 4 if --until or --max-updates is not reached in this time; 0: no limit")
 	flagset.LimitFlag(fs, "timeout", "a duration like 60s, or 0 for no limit", func() bool { return o.timeout >= 0 })
 	flagset.NoEnv(fs, "timeout") // a timeout that is configured for fetch must not end every watch
-	eventOutputVar(cmd, &o.output, eventview.WatchFormats())
+	output.EventVar(cmd, &o.output, eventview.WatchFormats())
 	return cmd
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -34,17 +35,17 @@ type whyOptions struct {
 	name, endpoint string
 	allowLockout   bool
 	window         time.Duration
-	outputs        []target
+	outputs        []output.Target
 }
 
 // whyRun is a question whose live sources have been read.
 type whyRun struct {
 	inputs   *inputSet
-	outputs  []target
-	outcome  *runOutcome
+	outputs  []output.Target
+	outcome  *output.Outcome
 	question diagnose.Question
 	config   workspace.Config
-	render   func(target) layout.Options
+	render   func(output.Target) layout.Options
 }
 
 func newWhyCmd(env *console.Process) *cobra.Command {
@@ -80,7 +81,7 @@ only possible.`,
 			if err != nil {
 				return err
 			}
-			return run.outcome.exit(runWhy(cmd.Context(), env, run))
+			return run.outcome.Exit(runWhy(cmd.Context(), env, run))
 		},
 	}
 	flags := cmd.Flags()
@@ -94,7 +95,7 @@ only possible.`,
 	o.bindRequest(cmd)
 	flags.StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route")
 	flagset.NoEnv(flags, "name", "endpoint")
-	textOrJSONVar(cmd, &o.outputs, "text")
+	output.TextOrJSONVar(cmd, &o.outputs, "text")
 	flags.Bool("show-all", false, "do not shorten long lists")
 	o.bindObserve(cmd)
 	bindNodeFlags(flags)
@@ -119,7 +120,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	if len(args) == 0 {
 		args = env.AssumeDirectory()
 	}
-	if err := overInput(o.outputs, namedFiles(cmd, args)); err != nil {
+	if err := output.OverInput(o.outputs, output.NamedFiles(cmd, args)); err != nil {
 		return nil, err
 	}
 
@@ -157,7 +158,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	q.Observed = o.observe(cmd, env, set, config, &q)
 	return &whyRun{
 		inputs: set, outputs: o.outputs, outcome: set.newOutcome(),
-		question: q, config: config, render: renderOptions(cmd, env),
+		question: q, config: config, render: output.RenderOptions(cmd, env),
 	}, nil
 }
 
@@ -173,7 +174,7 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 		return err
 	}
 
-	r.outcome.addGaps(err)
+	r.outcome.AddGaps(err)
 	if report.Failed() {
 		r.outcome.Failure = "found a cause of failing requests or updates"
 	}
@@ -184,7 +185,7 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 	write := func(w io.Writer, format string, options layout.Options) error {
 		return whyview.Write(w, format, report, options)
 	}
-	return r.outcome.writeReports(ctx, env, r.outputs, write, r.render)
+	return r.outcome.WriteReports(ctx, env, r.outputs, write, r.render)
 }
 
 // nameEvidence adds the template and the object to the evidence in renderings.

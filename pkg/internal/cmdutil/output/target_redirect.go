@@ -1,4 +1,4 @@
-package cli
+package output
 
 import (
 	"bytes"
@@ -16,68 +16,68 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
-// redirect is the --output of a command that prints as it goes, and so has one target. A file takes the place of
+// Redirect is the --output of a command that prints as it goes, and so has one target. A file takes the place of
 // standard output while the command runs.
-type redirect struct {
-	format  *string
+type Redirect struct {
+	Format  *string
 	file    string
-	formats []string
+	Formats []string
 	given   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
-	// review, if set, sees the document before it is written to the file.
-	review func(ctx context.Context, env *console.Process, file string, document []byte) error
+	// Review, if set, sees the document before it is written to the file.
+	Review func(ctx context.Context, env *console.Process, file string, document []byte) error
 }
 
-func (r *redirect) Type() string { return targetKind }
+func (r *Redirect) Type() string { return targetKind }
 
-func (r *redirect) String() string {
+func (r *Redirect) String() string {
 	if r.file == "" {
-		return *r.format
+		return *r.Format
 	}
-	return *r.format + "=" + r.file
+	return *r.Format + "=" + r.file
 }
 
-func (r *redirect) Set(s string) error {
-	parse := parseTarget
+func (r *Redirect) Set(s string) error {
+	parse := ParseTarget
 	if r.endless {
 		parse = parseReportTarget
 	}
-	t, err := parse(s, r.formats)
+	t, err := parse(s, r.Formats)
 	if err != nil {
 		return err
 	}
-	if r.given && t.file != r.file {
+	if r.given && t.File != r.file {
 		return errors.New("this command writes only one output")
 	}
-	*r.format = t.format
-	r.file = t.file
+	*r.Format = t.Format
+	r.file = t.File
 	r.given = true
 	return nil
 }
 
-// outputVar declares --output for a command that prints one document. The default is the first format.
-func outputVar(cmd *cobra.Command, format *string, formats []string) {
-	(&redirect{format: format, formats: formats}).bind(cmd)
+// Var declares --output for a command that prints one document. The default is the first format.
+func Var(cmd *cobra.Command, format *string, formats []string) {
+	(&Redirect{Format: format, Formats: formats}).Bind(cmd)
 }
 
-// eventOutputVar is outputVar for a command that prints events until it is stopped.
-func eventOutputVar(cmd *cobra.Command, format *string, formats []string) {
-	(&redirect{format: format, formats: formats, endless: true}).bind(cmd)
+// EventVar is Var for a command that prints events until it is stopped.
+func EventVar(cmd *cobra.Command, format *string, formats []string) {
+	(&Redirect{Format: format, Formats: formats, endless: true}).Bind(cmd)
 }
 
-func (r *redirect) bind(cmd *cobra.Command) {
-	*r.format = r.formats[0]
-	cmd.Flags().VarP(r, "output", "o", targetHelp+": "+strings.Join(r.formats, ", "))
-	flagset.DeclareValues(cmd, "output", r.formats)
+func (r *Redirect) Bind(cmd *cobra.Command) {
+	*r.Format = r.Formats[0]
+	cmd.Flags().VarP(r, "output", "o", targetHelp+": "+strings.Join(r.Formats, ", "))
+	flagset.DeclareValues(cmd, "output", r.Formats)
 }
 
-// applyRedirect makes a command write to the file of its --output, if that is a redirect.
-func applyRedirect(cmd *cobra.Command, env *console.Process) {
+// ApplyRedirect makes a command write to the file of its --output, if that is a redirect.
+func ApplyRedirect(cmd *cobra.Command, env *console.Process) {
 	f := cmd.Flags().Lookup("output")
 	if f == nil {
 		return
 	}
-	r, ok := f.Value.(*redirect)
+	r, ok := f.Value.(*Redirect)
 	if !ok {
 		return
 	}
@@ -86,7 +86,7 @@ func applyRedirect(cmd *cobra.Command, env *console.Process) {
 		if r.file == "" {
 			return run(cmd, args)
 		}
-		if err := overInput([]target{{*r.format, r.file}}, namedFiles(cmd, args)); err != nil {
+		if err := OverInput([]Target{{*r.Format, r.file}}, NamedFiles(cmd, args)); err != nil {
 			return err
 		}
 		stdout := env.Stdout
@@ -112,15 +112,15 @@ func applyRedirect(cmd *cobra.Command, env *console.Process) {
 			return err // an incomplete document does not replace the file
 		}
 
-		if r.review != nil {
-			err = errors.Join(err, r.review(cmd.Context(), env, r.file, document.Bytes()))
+		if r.Review != nil {
+			err = errors.Join(err, r.Review(cmd.Context(), env, r.file, document.Bytes()))
 		}
-		return errors.Join(err, writeWhole(cmd.Context(), env, r.file, document.Bytes()))
+		return errors.Join(err, WriteWhole(cmd.Context(), env, r.file, document.Bytes()))
 	}
 }
 
-// namedFiles returns the arguments and the values of flags that may be files in use.
-func namedFiles(cmd *cobra.Command, args []string) []string {
+// NamedFiles returns the arguments and the values of flags that may be files in use.
+func NamedFiles(cmd *cobra.Command, args []string) []string {
 	var names []string
 	for _, flag := range []string{"bootstrap", "record", "cluster"} {
 		if f := cmd.Flags().Lookup(flag); f != nil {
@@ -147,7 +147,7 @@ func (e *eventFile) Write(b []byte) (int, error) {
 }
 
 func (e *eventFile) open() error {
-	to, err := destination(e.env, e.name)
+	to, err := Destination(e.env, e.name)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package cli
+package output
 
 import (
 	"cmp"
@@ -12,8 +12,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
-// destination returns the place of an output file. A link that came with a repository must not redirect it.
-func destination(env *console.Process, name string) (checkout.Destination, error) {
+// Destination returns the place of an output file. A link that came with a repository must not redirect it.
+func Destination(env *console.Process, name string) (checkout.Destination, error) {
 	to, err := env.Scope.Destination(name)
 	if err != nil {
 		return to, hint.With(err, "to write there, give that path instead")
@@ -30,7 +30,7 @@ type pendingFiles struct {
 
 // write adds a file. A device or a pipe is written at once.
 func (p *pendingFiles) write(env *console.Process, name string, write func(io.Writer) error) error {
-	to, err := destination(env, name)
+	to, err := Destination(env, name)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package cli
+package output
 
 import (
 	"strings"
@@ -9,21 +9,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
-// failNever is the value of --fail-on with which findings never make the exit code 1.
-const failNever = "never"
+// FailNever is the value of --fail-on with which findings never make the exit code 1.
+const FailNever = "never"
 
-// failOn is validationFailure for a command that prints its findings on standard error.
-func failOn(v *validateview.Validation, threshold string) error {
-	if validationFailure(v, threshold) != "" {
+// FailOn is ValidationFailure for a command that prints its findings on standard error.
+func FailOn(v *validateview.Validation, threshold string) error {
+	if ValidationFailure(v, threshold) != "" {
 		return exit.FindingsError()
 	}
 	return nil
 }
 
-// validationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
+// ValidationFailure counts the findings at or above the threshold. It is empty if there are none. Verdicts do not count,
 // because each follows from a finding, which the user may have turned off or put in a baseline.
-func validationFailure(v *validateview.Validation, threshold string) string {
-	if threshold == failNever {
+func ValidationFailure(v *validateview.Validation, threshold string) string {
+	if threshold == FailNever {
 		return ""
 	}
 

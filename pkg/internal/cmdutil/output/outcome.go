@@ -1,4 +1,4 @@
-package cli
+package output
 
 import (
 	"context"
@@ -18,25 +18,25 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
-// runOutcome collects how a run ends. A command completes it before writeReports, and returns what exit makes of it.
-type runOutcome struct {
+// Outcome collects how a run ends. A command completes it before WriteReports, and returns what exit makes of it.
+type Outcome struct {
 	outcome.Run
 	errs    []error // those of the gaps, with their exit codes and hints
-	isQuiet bool    // the failure needs no line on standard error
+	IsQuiet bool    // the failure needs no line on standard error
 }
 
-// addGaps records the inputs that were not read or answered. err may be nil or joined.
-func (r *runOutcome) addGaps(err error) {
+// AddGaps records the inputs that were not read or answered. err may be nil or joined.
+func (r *Outcome) AddGaps(err error) {
 	for _, leaf := range exit.Leaves(err) {
 		kind := outcome.Unread
 		if exit.CodeOf(leaf) == exit.Unanswered {
 			kind = outcome.Unanswered
 		}
-		r.addGap(kind, leaf)
+		r.AddGap(kind, leaf)
 	}
 }
 
-func (r *runOutcome) addGap(kind outcome.Kind, err error) {
+func (r *Outcome) AddGap(kind outcome.Kind, err error) {
 	gap := outcome.Gap{Kind: kind, Message: err.Error()}
 	if slices.Contains(r.Gaps, gap) { // a source can be given twice
 		return
@@ -48,22 +48,22 @@ func (r *runOutcome) addGap(kind outcome.Kind, err error) {
 	}
 }
 
-func (r *runOutcome) isComplete() bool { return len(r.errs) == 0 }
+func (r *Outcome) IsComplete() bool { return len(r.errs) == 0 }
 
-// writeReports gives the outcome to the writer of every target. If they are all files, it names a failure on standard error.
-func (r *runOutcome) writeReports(ctx context.Context, env *console.Process, targets []target, write func(io.Writer, string, layout.Options) error, options func(target) layout.Options) error {
+// WriteReports gives the outcome to the writer of every target. If they are all files, it names a failure on standard error.
+func (r *Outcome) WriteReports(ctx context.Context, env *console.Process, targets []Target, write func(io.Writer, string, layout.Options) error, options func(Target) layout.Options) error {
 	shown := redact.HideConfidential(&r.Run, env.Confidential)
 	shown = redact.Report(shown)
-	err := writeTargets(ctx, env, targets, write, func(t target) layout.Options {
+	err := WriteTargets(ctx, env, targets, write, func(t Target) layout.Options {
 		o := options(t)
 		o.Outcome = shown
 		return o
 	})
-	if err != nil || r.Failure == "" || r.isQuiet {
+	if err != nil || r.Failure == "" || r.IsQuiet {
 		return err
 	}
 
-	files := grouping.Map(targets, func(t target) string { return t.file })
+	files := grouping.Map(targets, func(t Target) string { return t.File })
 	switch {
 	case len(files) == 0:
 		console.PrintLine(env.Stderr, "edsctl: %s", shown.Failure)
@@ -73,8 +73,8 @@ func (r *runOutcome) writeReports(ctx context.Context, env *console.Process, tar
 	return nil
 }
 
-// exit returns the result of a command. stopped is the error that ended it early, or nil.
-func (r *runOutcome) exit(stopped error) error {
+// Exit returns the result of a command. stopped is the error that ended it early, or nil.
+func (r *Outcome) Exit(stopped error) error {
 	err := errors.Join(errors.Join(r.errs...), stopped)
 	if r.Failure != "" {
 		return errors.Join(err, exit.FindingsError())
@@ -82,8 +82,8 @@ func (r *runOutcome) exit(stopped error) error {
 	return err
 }
 
-// noteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
-func noteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
+// NoteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
+func NoteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
 	if cmd == nil || code != exit.Failure && code != exit.Unanswered {
 		return
 	}
@@ -92,20 +92,20 @@ func noteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
 		return
 	}
 
-	if targets, ok := flag.Value.(*targetList); ok {
+	if targets, ok := flag.Value.(*TargetList); ok {
 		for _, t := range *targets.Items {
-			noteIfKept(env, t.file)
+			noteIfKept(env, t.File)
 		}
 	}
 }
 
 func noteIfKept(env *console.Process, file string) {
-	if isRegularFile(file) && !slices.Contains(env.Replaced, file) {
+	if IsRegularFile(file) && !slices.Contains(env.Replaced, file) {
 		console.PrintLine(env.Stderr, "note: %s was not replaced, because this run is incomplete", file)
 	}
 }
 
-func isRegularFile(name string) bool {
+func IsRegularFile(name string) bool {
 	info, err := os.Stat(name)
 	return err == nil && info.Mode().IsRegular()
 }

@@ -1,4 +1,4 @@
-package cli
+package output
 
 import (
 	"context"
@@ -9,22 +9,22 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
-// lockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.
-func lockFile(ctx context.Context, env *console.Process, name string, to checkout.Destination) (unlock func(), err error) {
+// LockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.
+func LockFile(ctx context.Context, env *console.Process, name string, to checkout.Destination) (unlock func(), err error) {
 	unlock, err = atomicfile.Lock(ctx, name, func() {
 		fmt.Fprintf(env.Stderr, "%s: waiting for another process to unlock the file\n", name)
 	})
 	if err != nil {
-		return nil, &lockError{name, err}
+		return nil, &LockError{name, err}
 	}
 	env.Sweeper.Sweep(to.Path)
 	return unlock, nil
 }
 
-type lockError struct {
+type LockError struct {
 	name string
 	err  error
 }
 
-func (e *lockError) Error() string { return e.name + ": " + e.err.Error() }
-func (e *lockError) Unwrap() error { return e.err }
+func (e *LockError) Error() string { return e.name + ": " + e.err.Error() }
+func (e *LockError) Unwrap() error { return e.err }

@@ -1,4 +1,4 @@
-package cli
+package output
 
 import (
 	"bytes"
@@ -24,61 +24,61 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
 )
 
-// outputFile holds the flags of a command whose -o names a file.
-type outputFile struct {
-	file   string
-	dryRun bool
+// FileOptions holds the flags of a command whose -o names a file.
+type FileOptions struct {
+	File   string
+	DryRun bool
 }
 
-func (o *outputFile) bind(cmd *cobra.Command) {
-	cmd.Flags().StringVarP(&o.file, "output-file", "o", "", "write to this file instead of standard output")
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show what would change without writing any file")
+func (o *FileOptions) Bind(cmd *cobra.Command) {
+	cmd.Flags().StringVarP(&o.File, "output-file", "o", "", "write to this file instead of standard output")
+	cmd.Flags().BoolVar(&o.DryRun, "dry-run", false, "show what would change without writing any file")
 	flagset.NoEnv(cmd.Flags(), "output-file", "dry-run")
 }
 
-// path returns the file to write, or "" for standard output.
-func (o *outputFile) path() string {
-	if o.file == stdoutName {
+// Path returns the file to write, or "" for standard output.
+func (o *FileOptions) Path() string {
+	if o.File == StdoutName {
 		return ""
 	}
-	return o.file
+	return o.File
 }
 
-// begin checks the name of the output file and locks it, so that it can safely be an input too.
-func (o *outputFile) begin(cmd *cobra.Command, env *console.Process) (unlock func(), err error) {
-	if format := eds.Format(strings.ToLower(o.file)); slices.Contains(convert.Formats(), format) {
+// Begin checks the name of the output file and locks it, so that it can safely be an input too.
+func (o *FileOptions) Begin(cmd *cobra.Command, env *console.Process) (unlock func(), err error) {
+	if format := eds.Format(strings.ToLower(o.File)); slices.Contains(convert.Formats(), format) {
 		advice := "this command always writes JSON"
 		if cmd.Flags().Lookup("to-format") != nil {
 			advice = "to choose the format, use --to-format " + string(format)
 		}
-		console.PrintLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.file, advice)
+		console.PrintLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.File, advice)
 	}
-	return o.lock(cmd.Context(), env)
+	return o.Lock(cmd.Context(), env)
 }
 
-func (o *outputFile) lock(ctx context.Context, env *console.Process) (unlock func(), err error) {
-	file := o.path()
+func (o *FileOptions) Lock(ctx context.Context, env *console.Process) (unlock func(), err error) {
+	file := o.Path()
 	if file == "" {
 		return func() {}, nil
 	}
-	to, err := destination(env, file) // a dry run would show the file
+	to, err := Destination(env, file) // a dry run would show the file
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	if o.dryRun {
+	if o.DryRun {
 		return func() {}, nil
 	}
-	return lockFile(ctx, env, file, to)
+	return LockFile(ctx, env, file, to)
 }
 
-// isOneOf reports whether the output is one of the files, under any name.
-func (o *outputFile) isOneOf(files []fs.FileInfo) bool {
-	output, err := os.Stat(o.path())
+// IsOneOf reports whether the output is one of the files, under any name.
+func (o *FileOptions) IsOneOf(files []fs.FileInfo) bool {
+	output, err := os.Stat(o.Path())
 	return err == nil && slices.ContainsFunc(files, func(f fs.FileInfo) bool { return os.SameFile(f, output) })
 }
 
-// statInputs identifies the regular files among the inputs, including one that standard input is redirected from.
-func statInputs(env *console.Process, names []string) []fs.FileInfo {
+// StatInputs identifies the regular files among the inputs, including one that standard input is redirected from.
+func StatInputs(env *console.Process, names []string) []fs.FileInfo {
 	var files []fs.FileInfo
 	for _, name := range names {
 		info, err := os.Stat(name)
@@ -92,17 +92,17 @@ func statInputs(env *console.Process, names []string) []fs.FileInfo {
 	return files
 }
 
-// write writes the output or, with --dry-run, shows how the file would change.
-func (o *outputFile) write(ctx context.Context, env *console.Process, format eds.Format, data []byte) error {
-	file := o.path()
+// Write writes the output or, with --dry-run, shows how the file would change.
+func (o *FileOptions) Write(ctx context.Context, env *console.Process, format eds.Format, data []byte) error {
+	file := o.Path()
 	if file == "" && format != eds.Binary && ctx.Err() == nil {
 		if _, err := env.DocumentOutput().Write(data); err != nil {
 			return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
 		}
 		return nil
 	}
-	if !o.dryRun || file == "" {
-		return writeWhole(ctx, env, file, data)
+	if !o.DryRun || file == "" {
+		return WriteWhole(ctx, env, file, data)
 	}
 	var old []byte
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
@@ -114,11 +114,11 @@ func (o *outputFile) write(ctx context.Context, env *console.Process, format eds
 		console.PrintLine(env.Stdout, "%s: would write %s", file, escape.Count(len(data), "byte"))
 		return nil
 	}
-	return printDiff(env, file, old, data)
+	return PrintDiff(env, file, old, data)
 }
 
-// printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
-func printDiff(env *console.Process, name string, before, after []byte) error {
+// PrintDiff prints a patch. Its secrets are masked, because it often ends up in a log.
+func PrintDiff(env *console.Process, name string, before, after []byte) error {
 	before, after = redact.Text(before), redact.Text(after)
 	out, patch := env.DocumentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
 	if env.Colors(env.Stdout) {
