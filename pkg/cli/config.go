@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -26,7 +27,7 @@ func loadConfigs(env *console.Process, root *cobra.Command) {
 			return nil, err
 		}
 		return loadProject(name, func() config.Known {
-			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: pathFlags()}
+			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: fileflags.PathFlags()}
 		})
 	})
 	env.UserConfig = sync.OnceValues(func() (*config.File, error) {
@@ -38,7 +39,7 @@ func loadConfigs(env *console.Process, root *cobra.Command) {
 			return nil, nil // nor in one that cannot be entered, such as root's in many containers
 		}
 		return config.Load(filepath.Join(dir, "edsctl", "config.yaml"), func() config.Known {
-			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.SettableFlags(root), PathFlags: pathFlags()}
+			return config.Known{Rules: flagset.RuleIDs(), Flags: flagset.SettableFlags(root), PathFlags: fileflags.PathFlags()}
 		})
 	})
 }

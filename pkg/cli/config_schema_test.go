@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -45,7 +46,7 @@ func configSchema(root *cobra.Command) map[string]any {
 	override := object(map[string]any{
 		"paths": describe("files for which the override holds", ref("globs")),
 		"rules": ref("rules"),
-		"flags": describe("values of flags for these files", flags(pathFlags())),
+		"flags": describe("values of flags for these files", flags(fileflags.PathFlags())),
 	})
 	override["type"], override["required"] = "object", []string{"paths"}
 	schema := object(map[string]any{
@@ -100,7 +101,7 @@ func TestConfigSchemaAgreesWithReader(t *testing.T) {
 		t.Fatal(err)
 	}
 	root := docsRoot()
-	known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: pathFlags()}
+	known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(root), PathFlags: fileflags.PathFlags()}
 	files, err := filepath.Glob(testcache.Path(t, "testdata/config/*.yaml"))
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d files, %v", len(files), err)

@@ -54,8 +54,8 @@ A result that Envoy would reject gets a warning, but is still written.
 		Args:    flagset.AtLeastOne("path"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runConvert(cmd, env, &o, args) },
 	}
-	o.inputOptions.bind(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version")
+	o.Files.Bind(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version")
 	o.writeOptions.bind(cmd, "", "")
 	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "drop unsupported fields and list them")
 	cmd.Flags().StringVar(&o.split, "split", "", "write one file per assignment into this directory")
@@ -129,7 +129,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 		return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.File), "write to another file")
 	}
 	warnOfRejections(env, c, out)
-	loader, err := findReferrer(cmd.Context(), env, o.File, o.pathMap, out.Data)
+	loader, err := findReferrer(cmd.Context(), env, o.File, o.PathMap, out.Data)
 	if err != nil {
 		return err
 	}
@@ -249,7 +249,7 @@ func (o *convertOptions) conversionError(err error) error {
 		return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)"))
 	case errors.As(err, &target):
 		return exit.WithCode(exit.Findings, fmt.Errorf("convert: %w", err))
-	case errors.As(err, &none) && none.Format == eds.Binary && o.inputShape == "":
+	case errors.As(err, &none) && none.Format == eds.Binary && o.InputShape == "":
 		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
@@ -267,7 +267,7 @@ func (o *convertOptions) report(env *console.Process, out *convert.Result) error
 		console.PrintLine(env.Stderr, "edsctl: converted, but not valid: %s", b)
 	}
 	if printLosses(env, out.Losses, o.drop) {
-		if o.inputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
+		if o.InputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
 			fmt.Fprintln(env.Stderr, "hint: "+shapeHint)
 		}
 		return exit.FindingsError()

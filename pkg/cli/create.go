@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -28,7 +29,7 @@ import (
 
 type createOptions struct {
 	writeOptions
-	profile
+	fileflags.Profile
 	listOptions
 	endpoints       []*hostlist.Host
 	tables, slices  []string
@@ -77,7 +78,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runCreate(cmd, env, &o, args) },
 	}
 	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(eds.V3))
-	o.profile.bind(cmd, "client", "envoy-version", documentedFlag)
+	o.Profile.Bind(cmd, "client", "envoy-version", fileflags.DocumentedFlag)
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
 	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
@@ -85,7 +86,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	flagset.ListVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
 	o.listOptions.bind(cmd, "", "slices and DNS")
 	o.maxBytes = input.DefaultMaxBytes
-	fs.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
+	fs.Var((*fileflags.ByteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
 	flagset.ListVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
 	flagset.ListVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
 	fs.StringVar(&o.dnsServer, "dns-server", "", "DNS server as HOST:PORT (default: the system's)")
@@ -184,11 +185,11 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		return exit.FindingsError()
 	}
 	item := rewrite.NewItem(assignment, made)
-	isDocumented, err := o.documentedFiles(cmd, env)
+	isDocumented, err := o.DocumentedFiles(cmd, env)
 	if err != nil {
 		return err
 	}
-	validation := o.resolve(env.ClientGetenv()).Validation
+	validation := o.Resolve(env.ClientGetenv()).Validation
 	if o.Path() != "" {
 		validation.AsDocumented = isDocumented(o.File)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -52,7 +53,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, err
 // fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
 // or else shape. It warns if Envoy could not use the assignment with a name, and also returns the clusters that would use it.
 func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, name string, shape eds.Shape) (eds.Shape, []*workspace.Assignment, error) {
-	pathMap, err := configuredPathMap(cmd.Context(), env)
+	pathMap, err := fileflags.ConfiguredPathMap(cmd.Context(), env)
 	if err != nil {
 		return shape, nil, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -99,9 +100,9 @@ than doubles the load of a host.`,
 	flagset.NoEnv(cmd.Flags(), "base")
 	flagset.EnumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")
 	o.gateOptions.bind(cmd)
-	o.inputOptions.bind(cmd)
-	o.bindRender(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type", documentedFlag)
+	o.Files.Bind(cmd)
+	o.BindRender(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type", fileflags.DocumentedFlag)
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.callerOptions.bind(cmd)
 	flagset.NoProject(cmd.Flags(), "node-locality")
@@ -205,7 +206,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	progress := console.NewProgress(env, "comparing")
 	report, err := impact.CompareAll(before, after, impact.Options{
-		Name: r.name, Profile: r.inputs.profile().resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
+		Name: r.name, Profile: r.inputs.profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout,

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
@@ -28,8 +29,8 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gi
 
 	sides, err := revision.Resolve(ctx, revision.Options{
 		Base: base, BaseName: o.base, Paths: paths,
-		Config: c, EnvFiles: o.variables.envFiles, Overrides: o.variables.vars,
-		Commands: slices.Clone(o.commands), DelayExit: console.DelayExit,
+		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
+		Commands: slices.Clone(o.Commands), DelayExit: console.DelayExit,
 	})
 	if errors.As(err, new(revision.NotFileError)) {
 		return nil, exit.UsageError(err)
@@ -59,7 +60,7 @@ func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*g
 	}
 
 	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
-		known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: pathFlags()}
+		known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: fileflags.PathFlags()}
 		return revision.Project(cmd.Context(), base, o.base, known)
 	})
 	return base, nil

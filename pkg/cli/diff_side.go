@@ -40,7 +40,7 @@ type comparison struct {
 func (o *diffOptions) checkSides(args []string) error {
 	sides := len(args)
 	if sides < 2 {
-		sides += len(o.commands)
+		sides += len(o.Commands)
 	}
 
 	switch {
@@ -63,15 +63,15 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputSet, args []s
 	}
 
 	sides := pathSides(c, args)
-	if len(o.commands) == 0 {
+	if len(o.Commands) == 0 {
 		return &comparison{inputs: set, sides: sides}, nil
 	}
 	if !sides[0].whole || !sides[1].whole {
 		return nil, exit.Usagef("--render: needs --base, two directories to run in, or fewer than two other sides")
 	}
 
-	sites := [2]rendering.Site{o.siteIn(args[0]), o.siteIn(args[1])}
-	if err := revision.Render(ctx, slices.Clone(o.commands), sites, &sides[0].Side, &sides[1].Side); err != nil {
+	sites := [2]rendering.Site{o.SiteIn(args[0]), o.SiteIn(args[1])}
+	if err := revision.Render(ctx, slices.Clone(o.Commands), sites, &sides[0].Side, &sides[1].Side); err != nil {
 		return nil, err
 	}
 	return &comparison{inputs: set, sides: sides}, nil

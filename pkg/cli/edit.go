@@ -90,8 +90,8 @@ errors, the editor reopens and shows them.`,
 	}
 
 	flags := cmd.Flags()
-	o.inputOptions.bindFile(cmd)
-	o.profile.bind(cmd)
+	o.Files.BindFile(cmd)
+	o.Profile.Bind(cmd)
 	bindNodeFlags(flags)
 	o.verb.bind(cmd)
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
@@ -193,7 +193,7 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 		scope:      scope,
 		caller:     &o.whatIf.callerOptions,
 		simulation: simulation,
-		maxBytes:   o.maxBytes,
+		maxBytes:   o.MaxBytes,
 		dryRun:     o.dryRun,
 		verbose:    o.verbose > 0,
 	}, nil

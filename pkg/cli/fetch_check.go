@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
@@ -20,14 +21,14 @@ import (
 
 // xdsCheck holds the flags that control the validation of live assignments.
 type xdsCheck struct {
-	profile
+	fileflags.Profile
 	validate   string
 	failOn     string
 	clientFlag *pflag.Flag
 }
 
 func (c *xdsCheck) bind(cmd *cobra.Command) {
-	c.profile.bind(cmd, "client", "envoy-version", "unknown-fields", documentedFlag)
+	c.Profile.Bind(cmd, "client", "envoy-version", "unknown-fields", fileflags.DocumentedFlag)
 	c.clientFlag = cmd.Flags().Lookup("client")
 	flagset.EnumVar(cmd, &c.validate, "validate", "on", []string{"on", "off"}, "validate the assignments")
 }
@@ -39,7 +40,7 @@ func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
 
 // checker returns the checker that the flags describe, and updates o to match.
 func (c *xdsCheck) checker(env *console.Process, o *xds.Options) *monitor.Checker {
-	check := newChecker(c.resolve(env.ClientGetenv()).Validation, c.clientFlag.Changed, o)
+	check := newChecker(c.Resolve(env.ClientGetenv()).Validation, c.clientFlag.Changed, o)
 	check.Off = c.validate == "off"
 	return check
 }

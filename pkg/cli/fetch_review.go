@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
@@ -21,7 +22,7 @@ func reviewFetched(ctx context.Context, env *console.Process, file string, docum
 
 // warnIfUnloadable warns if a bootstrap nearby references the output file, and cannot load the shape that fetch writes.
 func warnIfUnloadable(ctx context.Context, env *console.Process, file string, document []byte) error {
-	pathMap, err := configuredPathMap(ctx, env)
+	pathMap, err := fileflags.ConfiguredPathMap(ctx, env)
 	if err != nil {
 		return err
 	}

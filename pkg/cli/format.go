@@ -46,8 +46,8 @@ several files and directories.`,
 		},
 	}
 	flags := cmd.Flags()
-	o.bindPaths(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version")
+	o.BindPaths(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version")
 	flags.BoolVar(&o.check, "check", false, "list the files that would change; exit 1 if there are any")
 	flags.BoolVar(&o.diff, "diff", false, "show what would change")
 	flags.BoolVarP(&o.write, "write", "w", false, "rewrite the files in place")

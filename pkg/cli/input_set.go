@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -57,7 +58,7 @@ func (o *sourceOptions) openInputs(cmd *cobra.Command, env *console.Process, req
 	set := &inputSet{
 		cmd: cmd, env: env, options: o, request: request,
 		disk: input.Disk(env.Stdin), istio: request.istio,
-		onlyFiles: true, live: map[string]*liveInput{}, client: o.client,
+		onlyFiles: true, live: map[string]*liveInput{}, client: o.Client,
 	}
 	if !request.filesOnly {
 		set.connection = o.live.connectionFor(slices.Concat(request.args, request.singles))
@@ -82,7 +83,7 @@ func (o *sourceOptions) openFiles(cmd *cobra.Command, env *console.Process) *inp
 
 // withRenderings adds the outputs of --render. It is apart from openInputs so that a usage error can come before any program runs.
 func (set *inputSet) withRenderings() (*inputSet, error) {
-	rendered, err := set.options.runRenderings(set.cmd.Context())
+	rendered, err := set.options.RunRenderings(set.cmd.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -112,11 +113,11 @@ func (set *inputSet) withoutHeldServers() *inputSet {
 }
 
 // profile returns that of the flags, with what the sources and the request imply.
-func (set *inputSet) profile() *profile {
-	p := set.options.profile
-	p.client = set.client
+func (set *inputSet) profile() *fileflags.Profile {
+	p := set.options.Profile
+	p.Client = set.client
 	if set.request.allFindings {
-		p.maxFindings = new(uint(0))
+		p.MaxFindings = new(uint(0))
 	}
 	return &p
 }

@@ -258,7 +258,7 @@ func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef
 		sub.OnWait = say.progress.Note
 	}
 
-	validation := set.profile().resolve(set.env.ClientGetenv()).Validation
+	validation := set.profile().Resolve(set.env.ClientGetenv()).Validation
 	check := newChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {

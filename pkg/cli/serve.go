@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
@@ -58,8 +59,8 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 		Args:    flagset.AtLeastOne("path"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runServe(cmd, env, &o, args) },
 	}
-	o.inputOptions.bind(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "envoy-version", documentedFlag)
+	o.Files.Bind(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "envoy-version", fileflags.DocumentedFlag)
 	fs := cmd.Flags()
 	fs.StringVar(&o.clusterFile, "cluster", "", "file with the clusters to serve with the assignments")
 	fs.StringVar(&o.listen, "listen", "127.0.0.1:18000", "address to listen on, HOST:PORT or unix:PATH; port 0 picks a free port")
@@ -82,7 +83,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
 	config := reload.Config{Workspace: o.openFiles(cmd, env).flagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
-	if config.AsDocumented, err = o.documentedFiles(cmd, env); err != nil {
+	if config.AsDocumented, err = o.DocumentedFiles(cmd, env); err != nil {
 		return err
 	}
 	if !o.noWatch {

@@ -86,9 +86,9 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	}
 	flags := cmd.Flags()
 	verbatim := func(s string) (string, error) { return s, nil }
-	o.inputOptions.bind(cmd)
-	o.bindRender(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
+	o.Files.Bind(cmd)
+	o.BindRender(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
 	flags.Lookup("client").Usage = "client to simulate"
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")

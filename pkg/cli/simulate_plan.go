@@ -30,7 +30,7 @@ func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Pr
 	out.Explain = o.explain
 	out.HashKeys = o.hashKeys
 	if o.hashKeysFile != "" {
-		keys, err := flagset.ReadHashKeys(cmd.Context(), env, o.hashKeysFile, o.maxBytes)
+		keys, err := flagset.ReadHashKeys(cmd.Context(), env, o.hashKeysFile, o.MaxBytes)
 		if err != nil {
 			return nil, err
 		}

@@ -78,8 +78,8 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 			return run.outcome.Exit(runStatus(cmd.Context(), env, run))
 		},
 	}
-	o.inputOptions.bind(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "custom-type") // for --against
+	o.Files.Bind(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "custom-type") // for --against
 	o.xdsFlags.bind(cmd)
 	fs := cmd.Flags()
 	fs.Lookup("server").Hidden = true // --against names the server

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
@@ -79,14 +80,14 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 			return run.outcome.Exit(runValidate(cmd.Context(), env, run))
 		},
 	}
-	o.inputOptions.bind(cmd)
-	o.bindRender(cmd)
-	o.profile.bind(cmd)
+	o.Files.Bind(cmd)
+	o.BindRender(cmd)
+	o.Profile.Bind(cmd)
 	bindNodeFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	output.TargetsVar(cmd, &o.outputs, validateview.Formats())
 	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", output.FailNever}, "exit 1 for findings of this severity or higher")
-	o.maxFindings = cmd.Flags().Uint("max-findings", defaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
+	o.MaxFindings = cmd.Flags().Uint("max-findings", fileflags.DefaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
 	flagset.ListVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
 	cmd.Flags().StringVar(&o.name, "name", "", "check only the assignment or cluster with this name")
@@ -132,7 +133,7 @@ func (o *validateOptions) checkArgs(env *console.Process, args []string) ([]stri
 		return nil, exit.Usagef("--diff and --dry-run require --fix")
 	case o.name != "" && o.fix:
 		return nil, exit.Usagef("--name: cannot be combined with --fix")
-	case len(o.commands) > 0 && o.fix:
+	case len(o.Commands) > 0 && o.fix:
 		return nil, exit.Usagef("--render: cannot be combined with --fix")
 	case o.stdinName != "" && o.fix && !o.diff:
 		return nil, errFixStdin()
@@ -166,7 +167,7 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 	if o.fix && len(set.live) > 0 {
 		return nil, exit.Usagef("--fix: cannot change a live source or a recording")
 	}
-	if hasBaseline && *o.maxFindings > 0 && cmd.Flags().Changed("max-findings") {
+	if hasBaseline && *o.MaxFindings > 0 && cmd.Flags().Changed("max-findings") {
 		fmt.Fprintln(env.Stderr, "note: --max-findings has no effect with a baseline, which needs every finding")
 	}
 
@@ -202,8 +203,8 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	}
 	result := &validateview.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: r.inputs.profile().clients(), Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
-		AssumedDirectory: env.AssumedDirectory && len(r.commands) == 0, HasBareFile: checked.HasBareFile,
+		Clients: r.inputs.profile().Clients(), Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
+		AssumedDirectory: env.AssumedDirectory && len(r.Commands) == 0, HasBareFile: checked.HasBareFile,
 	}
 	result.Coverage.Unchecked = append(r.inputs.unreadTypes(), result.Coverage.Unchecked...)
 	result.Coverage.UncheckedGRPC = append(r.inputs.unreadTypes(), result.Coverage.UncheckedGRPC...)

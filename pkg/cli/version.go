@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -49,7 +50,7 @@ func printVersion(w io.Writer, format string, v Version) error {
 			Platform      string   `json:"platform"`
 			Envoy         []string `json:"envoy"`
 			GRPC          string   `json:"grpc"`
-		}{"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, envoyVersions(), grpcVersion})
+		}{"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, fileflags.EnvoyVersions(), grpcVersion})
 	}
 	commit := ""
 	if v.Commit != "" {

@@ -85,9 +85,9 @@ only possible.`,
 		},
 	}
 	flags := cmd.Flags()
-	o.inputOptions.bind(cmd)
-	o.bindRender(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "custom-type")
+	o.Files.Bind(cmd)
+	o.BindRender(cmd)
+	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "custom-type")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "ask only about the cluster or assignment with this name")
 	flagset.CompleteFlag(cmd, "name", completeNames(env))

@@ -60,7 +60,7 @@ func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Caller
 	if len(o.workloads) == 0 && !o.allWorkloads {
 		return nil, flagset.RefuseFlags(flags, "needs --workload", "zones", "istiod-env")
 	}
-	if o.client == diag.GRPC.String() {
+	if o.Client == diag.GRPC.String() {
 		return nil, exit.Usagef("--workload: the caller is a sidecar; proxyless gRPC (--client grpc) is not covered")
 	}
 	companion, err := istio.FindCompanion()

@@ -12,14 +12,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // sourceOptions are the flags that choose a command's files and say how they are read.
 type sourceOptions struct {
-	inputOptions
-	profile
+	fileflags.Files
+	fileflags.Profile
 	workloadOptions
 	clusterFile string
 	verbose     int // a count, as in the other commands that share EDSCTL_VERBOSE
@@ -57,13 +58,13 @@ func (o *sourceOptions) listSkipped(env *console.Process, skipped []*workspace.F
 func (set *inputSet) flagConfig() workspace.Config {
 	o, env := set.options, set.env
 	c := workspace.Config{
-		Input:        input.Options{Stdin: env.Stdin, Tree: set.disk, Include: o.include, Exclude: o.excluded(), MaxBytes: o.maxBytes},
-		PathMap:      o.pathMap,
-		Variables:    o.variables.values(),
+		Input:        input.Options{Stdin: env.Stdin, Tree: set.disk, Include: o.Include, Exclude: o.Excluded(), MaxBytes: o.MaxBytes},
+		PathMap:      o.PathMap,
+		Variables:    o.Variables.Values(),
 		ClusterFile:  o.clusterFile,
 		Confidential: env.Confidential,
 		Renderings:   set.rendered,
-		Profile:      set.profile().resolve(env.ClientGetenv()),
+		Profile:      set.profile().Resolve(env.ClientGetenv()),
 	}
 	set.addLiveInputs(&c)
 	return c
@@ -94,22 +95,22 @@ func (set *inputSet) projectConfig() (workspace.Config, error) {
 		flagRules[id] = diag.Off
 	}
 	base, getenv := set.profile(), c.Profile.Validation.Getenv
-	base.rules = map[string]diag.Severity{}
+	base.Rules = map[string]diag.Severity{}
 	for _, rules := range []map[string]diag.Severity{user.RuleLevels(), project.RuleLevels(), flagRules} {
-		maps.Copy(base.rules, rules)
+		maps.Copy(base.Rules, rules)
 	}
 
 	// Report a mistake in an override even if no file matches its paths.
-	if _, err := base.with(project.All(), flags, flagRules); err != nil {
+	if _, err := base.With(project.All(), flags, flagRules); err != nil {
 		return c, err
 	}
 
 	excludedByFlag := c.Input.Exclude
 	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
-	c.Profile = base.resolve(getenv)
+	c.Profile = base.Resolve(getenv)
 	c.ProfileFor = func(name string) workspace.Profile {
-		p, _ := base.with(project.For(name), flags, flagRules) // checked above
-		return p.resolve(getenv)
+		p, _ := base.With(project.For(name), flags, flagRules) // checked above
+		return p.Resolve(getenv)
 	}
 	return c, nil
 }

@@ -29,6 +29,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -140,9 +141,9 @@ func replayOnTheWire(t *testing.T, name, file string) {
 
 // defaultChecker returns the checker of a run without flags.
 func defaultChecker(o *xds.Options) *monitor.Checker {
-	var defaults profile
-	defaults.bind(&cobra.Command{})
-	return newChecker(defaults.resolve(func(string) string { return "" }).Validation, false, o)
+	var defaults fileflags.Profile
+	defaults.Bind(&cobra.Command{})
+	return newChecker(defaults.Resolve(func(string) string { return "" }).Validation, false, o)
 }
 
 // TestRefusalsOfGRPC compares the texts with which grpc-go refused responses with those predicted for a NACK.

@@ -1,4 +1,4 @@
-package cli
+package fileflags
 
 import (
 	"context"
@@ -18,45 +18,45 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// inputOptions are the flags that say which files are read; a profile says how each is read.
-type inputOptions struct {
-	include   []string
+// Files are the flags that say which files are read; a profile says how each is read.
+type Files struct {
+	Include   []string
 	exclude   []string
-	maxBytes  int64
-	pathMap   []workspace.PathMapping
-	variables variableOptions
+	MaxBytes  int64
+	PathMap   []workspace.PathMapping
+	Variables variableOptions
 	renderingOptions
 }
 
-func (o *inputOptions) bind(cmd *cobra.Command) {
-	o.bindPaths(cmd)
-	o.variables.bind(cmd.Flags())
+func (o *Files) Bind(cmd *cobra.Command) {
+	o.BindPaths(cmd)
+	o.Variables.bind(cmd.Flags())
 }
 
-// bindPaths declares the flags of a command that takes its files exactly as they are.
-func (o *inputOptions) bindPaths(cmd *cobra.Command) {
-	flagset.ListVar(cmd.Flags(), &o.include, "include", "GLOB", "also read matching files in directories (repeatable)", parseGlob)
+// BindPaths declares the flags of a command that takes its files exactly as they are.
+func (o *Files) BindPaths(cmd *cobra.Command) {
+	flagset.ListVar(cmd.Flags(), &o.Include, "include", "GLOB", "also read matching files in directories (repeatable)", parseGlob)
 	o.bindReading(cmd)
 }
 
-// bindFile declares the flags of a command that reads one file.
-func (o *inputOptions) bindFile(cmd *cobra.Command) {
+// BindFile declares the flags of a command that reads one file.
+func (o *Files) BindFile(cmd *cobra.Command) {
 	o.bindReading(cmd)
-	o.variables.bind(cmd.Flags())
+	o.Variables.bind(cmd.Flags())
 }
 
-func (o *inputOptions) bindReading(cmd *cobra.Command) {
+func (o *Files) bindReading(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	o.maxBytes = input.DefaultMaxBytes
-	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of a file, in bytes")
+	o.MaxBytes = input.DefaultMaxBytes
+	flags.Var((*ByteLimit)(&o.MaxBytes), "max-bytes", "maximum size of a file, in bytes")
 	flagset.ListVar(flags, &o.exclude, "exclude", "GLOB", "skip matching files and directories (repeatable)", parseGlob)
 	flagset.NoProject(flags, "exclude") // that file has its own setting, which is relative to the file
 	o.bindPathMap(cmd)
 }
 
-// excluded returns the test for the globs of --exclude. They work as they would in a project file in the working directory,
+// Excluded returns the test for the globs of --exclude. They work as they would in a project file in the working directory,
 // or in the root directory if they are absolute.
-func (o *inputOptions) excluded() func(name string) bool {
+func (o *Files) Excluded() func(name string) bool {
 	var settings []*config.File
 	for _, glob := range o.exclude {
 		dir := workspace.AbsPath(".")
@@ -74,18 +74,18 @@ func (o *inputOptions) excluded() func(name string) bool {
 	}
 }
 
-func (o *inputOptions) bindPathMap(cmd *cobra.Command) {
-	flagset.ListVar(cmd.Flags(), &o.pathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
+func (o *Files) bindPathMap(cmd *cobra.Command) {
+	flagset.ListVar(cmd.Flags(), &o.PathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
 }
 
-// configuredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
-func configuredPathMap(ctx context.Context, env *console.Process) ([]workspace.PathMapping, error) {
-	var o inputOptions
+// ConfiguredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
+func ConfiguredPathMap(ctx context.Context, env *console.Process) ([]workspace.PathMapping, error) {
+	var o Files
 	holder := &cobra.Command{}
 	holder.SetContext(ctx)
 	o.bindPathMap(holder)
 	err := flagset.FillFlags(holder, env)
-	return o.pathMap, err
+	return o.PathMap, err
 }
 
 func parseGlob(s string) (string, error) {
@@ -95,18 +95,18 @@ func parseGlob(s string) (string, error) {
 	return s, nil
 }
 
-// byteLimit is the value of --max-bytes: at least 1.
-type byteLimit int64
+// ByteLimit is the value of --max-bytes: at least 1.
+type ByteLimit int64
 
-func (l *byteLimit) String() string { return strconv.FormatInt(int64(*l), 10) }
-func (l *byteLimit) Type() string   { return "int" }
+func (l *ByteLimit) String() string { return strconv.FormatInt(int64(*l), 10) }
+func (l *ByteLimit) Type() string   { return "int" }
 
-func (l *byteLimit) Set(s string) error {
+func (l *ByteLimit) Set(s string) error {
 	n, err := strconv.ParseInt(s, 10, 64)
 	if err != nil || n < 1 {
 		return errors.New("must be a number of bytes, at least 1")
 	}
-	*l = byteLimit(n)
+	*l = ByteLimit(n)
 	return nil
 }
 

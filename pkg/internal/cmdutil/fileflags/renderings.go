@@ -1,4 +1,4 @@
-package cli
+package fileflags
 
 import (
 	"context"
@@ -16,32 +16,32 @@ import (
 
 // renderingOptions are the commands whose outputs are inputs.
 type renderingOptions struct {
-	commands []rendering.Command
+	Commands []rendering.Command
 }
 
-func (o *renderingOptions) bindRender(cmd *cobra.Command) {
+func (o *renderingOptions) BindRender(cmd *cobra.Command) {
 	const help = "run a program such as helm or kustomize, and read its output instead of the files that it uses (repeatable)"
-	flagset.ListVar(cmd.Flags(), &o.commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
+	flagset.ListVar(cmd.Flags(), &o.Commands, "render", "[NAME=]COMMAND", help, rendering.Parse)
 	flagset.NoEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 }
 
-// runRenderings runs the commands in a copy of the checkout.
-func (o *inputOptions) runRenderings(ctx context.Context) (rendering.Outputs, error) {
-	if len(o.commands) == 0 {
+// RunRenderings runs the commands in a copy of the checkout.
+func (o *Files) RunRenderings(ctx context.Context) (rendering.Outputs, error) {
+	if len(o.Commands) == 0 {
 		return nil, nil
 	}
-	commands := slices.Clone(o.commands)
+	commands := slices.Clone(o.Commands)
 	rendering.AssignNames(commands)
 
 	defer console.DelayExit(ctx)()
 	root := new(checkout.Scope).Of("any file") // of the working directory
-	rendered, err := o.siteIn("").RunInCopy(ctx, commands, root)
+	rendered, err := o.SiteIn("").RunInCopy(ctx, commands, root)
 	if err != nil {
 		return nil, fmt.Errorf("--render: %w", err)
 	}
 	return rendered, rendered.Err()
 }
 
-func (o *inputOptions) siteIn(dir string) rendering.Site {
-	return rendering.Site{Catalog: rendering.NewCatalog(input.Disk(nil), dir, nil), Dir: dir, MaxBytes: o.maxBytes}
+func (o *Files) SiteIn(dir string) rendering.Site {
+	return rendering.Site{Catalog: rendering.NewCatalog(input.Disk(nil), dir, nil), Dir: dir, MaxBytes: o.MaxBytes}
 }

@@ -1,4 +1,4 @@
-package cli
+package fileflags
 
 import (
 	"context"
@@ -16,14 +16,14 @@ import (
 
 // variableOptions are the flags that fill in the placeholders of templates.
 type variableOptions struct {
-	vars     []map[string]string
-	envFiles []workspace.EnvFile
+	Vars     []map[string]string
+	EnvFiles []workspace.EnvFile
 }
 
 func (o *variableOptions) bind(flags *pflag.FlagSet) {
-	flagset.ListVar(flags, &o.vars, "var", "NAME=VALUE", "value of a placeholder in a template (repeatable)", parseVariable)
+	flagset.ListVar(flags, &o.Vars, "var", "NAME=VALUE", "value of a placeholder in a template (repeatable)", parseVariable)
 	flagset.HasCommas(flags, "var")
-	flagset.ListVar(flags, &o.envFiles, "env-file", "FILE", "file of NAME=VALUE lines for placeholders (repeatable)", readEnvFile)
+	flagset.ListVar(flags, &o.EnvFiles, "env-file", "FILE", "file of NAME=VALUE lines for placeholders (repeatable)", readEnvFile)
 	flagset.NoEnv(flags, "env-file") // a repository must not choose the file whose values appear in messages
 }
 
@@ -47,7 +47,7 @@ func readEnvFile(name string) (workspace.EnvFile, error) {
 	return workspace.EnvFile{Name: name, Values: values}, err
 }
 
-// values returns the variables, or nil if neither flag was given. --var overrides the files, and later flags override earlier ones.
-func (o *variableOptions) values() map[string]string {
-	return workspace.MergeVariables(o.envFiles, o.vars)
+// Values returns the variables, or nil if neither flag was given. --var overrides the files, and later flags override earlier ones.
+func (o *variableOptions) Values() map[string]string {
+	return workspace.MergeVariables(o.EnvFiles, o.Vars)
 }

@@ -1,4 +1,4 @@
-package cli
+package fileflags
 
 import (
 	"cmp"
@@ -24,21 +24,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// profile is how one file is read and judged: the flags that a project's file may set for some paths only.
-type profile struct {
-	inputFormat, inputShape, apiVersion   string
-	client, source, origin                string
+// Profile is how one file is read and judged: the flags that a project's file may set for some paths only.
+type Profile struct {
+	inputFormat, InputShape, apiVersion   string
+	Client, source, origin                string
 	envoyVersion, expectName, unknownKeys string
 	scope                                 string
 	asDocumented                          bool
 	customTypes                           []string
-	rules                                 map[string]diag.Severity
-	maxFindings                           *uint // nil for commands without the flag
+	Rules                                 map[string]diag.Severity
+	MaxFindings                           *uint // nil for commands without the flag
 }
 
-const documentedFlag = "as-documented"
+const DocumentedFlag = "as-documented"
 
-const defaultMaxFindings uint = 25_000
+const DefaultMaxFindings uint = 25_000
 
 // profileFlag is one flag of a profile. Without allowed values it takes any text.
 type profileFlag struct {
@@ -65,24 +65,24 @@ func clientWord(text string) string {
 	return text
 }
 
-func (p *profile) flags() []profileFlag {
+func (p *Profile) flags() []profileFlag {
 	return []profileFlag{
 		{"input-format", "", "input format (detected by default)", []string{"yaml", "json", "jsonl", "pb", "textpb"}, &p.inputFormat},
 		{"input-shape", "", "input shape (detected by default)", []string{"assignment", "list", "response", "delta-response", "any", "resource",
-			"cluster", "cds", "bootstrap", "config-dump", "embedded"}, &p.inputShape},
+			"cluster", "cds", "bootstrap", "config-dump", "embedded"}, &p.InputShape},
 		{"api-version", "v3", "API version to assume", []string{"v2", "v3alpha", "v3"}, &p.apiVersion},
-		{"client", diag.Envoy.String(), "client to check for", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.client},
+		{"client", diag.Envoy.String(), "client to check for", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.Client},
 		{"source", "", "how the assignment reaches Envoy (inferred by default)", []string{"bootstrap", "cds", "file", "sotw", "delta", "rest"}, &p.source},
 		{"cluster-origin", "", "where the EDS cluster is defined (inferred by default)", []string{"bootstrap", "cds"}, &p.origin},
-		{"envoy-version", envoyVersions()[0], "Envoy version", envoyVersions(), &p.envoyVersion},
+		{"envoy-version", EnvoyVersions()[0], "Envoy version", EnvoyVersions(), &p.envoyVersion},
 		{"expect-name", "", "name that the EDS cluster asks for", nil, &p.expectName},
 		{"scope", "all", "what to check: the whole configuration, or only assignments and their clusters", []string{"all", "assignments"}, &p.scope},
 		{"unknown-fields", "default", "how Envoy is configured to treat unknown fields", []string{"default", "strict", "warn", "ignore"}, &p.unknownKeys},
 	}
 }
 
-// bind declares the named flags of the profile on a command, all when none is named, and gives every value its default.
-func (p *profile) bind(cmd *cobra.Command, names ...string) {
+// Bind declares the named flags of the profile on a command, all when none is named, and gives every value its default.
+func (p *Profile) Bind(cmd *cobra.Command, names ...string) {
 	for _, f := range p.flags() {
 		*f.value = f.byDefault
 		if len(names) > 0 && !slices.Contains(names, f.name) {
@@ -100,9 +100,9 @@ func (p *profile) bind(cmd *cobra.Command, names ...string) {
 	if len(names) == 0 || slices.Contains(names, "custom-type") {
 		flagset.ListVar(cmd.Flags(), &p.customTypes, "custom-type", "TYPE", "type that your build adds to Envoy, or a prefix that ends in * (repeatable)", parseCustomType)
 	}
-	if len(names) == 0 || slices.Contains(names, documentedFlag) {
-		cmd.Flags().BoolVar(&p.asDocumented, documentedFlag, false, "accept the parts of the original API that today's clients lack")
-		flagset.NoEnv(cmd.Flags(), documentedFlag) // a setting that was meant for simulate must not make a check pass
+	if len(names) == 0 || slices.Contains(names, DocumentedFlag) {
+		cmd.Flags().BoolVar(&p.asDocumented, DocumentedFlag, false, "accept the parts of the original API that today's clients lack")
+		flagset.NoEnv(cmd.Flags(), DocumentedFlag) // a setting that was meant for simulate must not make a check pass
 	}
 }
 
@@ -115,25 +115,25 @@ func parseCustomType(s string) (string, error) {
 	return s, nil
 }
 
-// pathFlags names the flags that an override of a project's file may set.
-func pathFlags() (names []string) {
-	for _, f := range new(profile).flags() {
+// PathFlags names the flags that an override of a project's file may set.
+func PathFlags() (names []string) {
+	for _, f := range new(Profile).flags() {
 		names = append(names, f.name)
 	}
-	return append(names, documentedFlag)
+	return append(names, DocumentedFlag)
 }
 
-// with returns the profile for one file: the overrides of the project's file in their order, where neither the command
+// With returns the profile for one file: the overrides of the project's file in their order, where neither the command
 // line nor the environment gave the flag a value. Rules given by flag stay on top of those of the overrides.
-func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRules map[string]diag.Severity) (profile, error) {
+func (p Profile) With(overrides []config.Override, flags *pflag.FlagSet, flagRules map[string]diag.Severity) (Profile, error) {
 	if len(overrides) == 0 {
 		return p, nil
 	}
-	p.rules = maps.Clone(p.rules)
+	p.Rules = maps.Clone(p.Rules)
 	for _, o := range overrides {
 		for id, level := range o.Rules {
 			if _, ok := flagRules[id]; !ok {
-				p.rules[id] = level
+				p.Rules[id] = level
 			}
 		}
 		for _, f := range p.flags() {
@@ -154,7 +154,7 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 			}
 			*f.value = text
 		}
-		if setting, ok := o.Flags[documentedFlag]; ok && canOverride(flags, documentedFlag) {
+		if setting, ok := o.Flags[DocumentedFlag]; ok && canOverride(flags, DocumentedFlag) {
 			text := strings.Join(setting.Values, ",")
 			var err error
 			if p.asDocumented, err = strconv.ParseBool(text); err != nil {
@@ -170,30 +170,30 @@ func canOverride(flags *pflag.FlagSet, name string) bool {
 	return declared != nil && !flagset.IsExplicit(declared)
 }
 
-// documentedFiles returns the value of --as-documented for each file, for the commands that take no other override.
-func (p *profile) documentedFiles(cmd *cobra.Command, env *console.Process) (func(file string) bool, error) {
+// DocumentedFiles returns the value of --as-documented for each file, for the commands that take no other override.
+func (p *Profile) DocumentedFiles(cmd *cobra.Command, env *console.Process) (func(file string) bool, error) {
 	project, err := env.ProjectConfig()
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
 
-	base := profile{asDocumented: p.asDocumented, rules: map[string]diag.Severity{}}
-	if _, err := base.with(project.All(), cmd.Flags(), nil); err != nil {
+	base := Profile{asDocumented: p.asDocumented, Rules: map[string]diag.Severity{}}
+	if _, err := base.With(project.All(), cmd.Flags(), nil); err != nil {
 		return nil, err
 	}
 	return func(file string) bool {
-		own, _ := base.with(project.For(file), cmd.Flags(), nil) // checked above
+		own, _ := base.With(project.For(file), cmd.Flags(), nil) // checked above
 		return own.asDocumented
 	}, nil
 }
 
-// clients are those that --client selects.
-func (p *profile) clients() []diag.Client {
-	if p.client == clientAll {
+// Clients are those that --client selects.
+func (p *Profile) Clients() []diag.Client {
+	if p.Client == clientAll {
 		return diag.Clients[:]
 	}
 	for _, c := range diag.Clients {
-		if c.String() == p.client {
+		if c.String() == p.Client {
 			return []diag.Client{c}
 		}
 	}
@@ -201,21 +201,21 @@ func (p *profile) clients() []diag.Client {
 }
 
 // minorVersion is the minor version of Envoy.
-func (p *profile) minorVersion() int {
+func (p *Profile) minorVersion() int {
 	if minor, err := strconv.Atoi(strings.TrimPrefix(p.envoyVersion, "1.")); err == nil {
 		return minor
 	}
 	return validate.NewestEnvoy
 }
 
-// resolve converts the flag values to what the workspace needs.
-func (p *profile) resolve(getenv func(string) string) workspace.Profile {
+// Resolve converts the flag values to what the workspace needs.
+func (p *Profile) Resolve(getenv func(string) string) workspace.Profile {
 	return workspace.Profile{
-		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.inputShape), APIVersion: eds.APIVersion(p.apiVersion),
+		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.InputShape), APIVersion: eds.APIVersion(p.apiVersion),
 		Validation: validate.Options{
-			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
-			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.rules, Getenv: getenv,
-			MaxFindings:     int(*cmp.Or(p.maxFindings, new(defaultMaxFindings))),
+			Clients: p.Clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
+			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.Rules, Getenv: getenv,
+			MaxFindings:     int(*cmp.Or(p.MaxFindings, new(DefaultMaxFindings))),
 			CustomTypes:     p.customTypes,
 			AsDocumented:    p.asDocumented,
 			AssignmentsOnly: p.scope == "assignments",
@@ -223,8 +223,8 @@ func (p *profile) resolve(getenv func(string) string) workspace.Profile {
 	}
 }
 
-// envoyVersions lists the values of --envoy-version, newest first.
-func envoyVersions() []string {
+// EnvoyVersions lists the values of --envoy-version, newest first.
+func EnvoyVersions() []string {
 	var out []string
 	for minor := envoyapi.NewestEnvoy; minor >= envoyapi.OldestEnvoy; minor-- {
 		out = append(out, fmt.Sprintf("1.%d", minor))

@@ -1,4 +1,4 @@
-package cli
+package fileflags
 
 import (
 	"testing"
@@ -17,7 +17,7 @@ func TestExcludeGlobs(t *testing.T) {
 		workspace.AbsPath("../**/old"):  true,
 		workspace.AbsPath("old"):        false,
 	} {
-		excluded := (&inputOptions{exclude: []string{glob}}).excluded()
+		excluded := (&Files{exclude: []string{glob}}).Excluded()
 		for _, name := range []string{file, workspace.AbsPath(file)} {
 			if got := excluded(name); got != want {
 				t.Errorf("--exclude %s for %s: got %t, want %t", glob, name, got, want)
