@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
@@ -90,7 +91,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	flagset.ListVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
 	flagset.ListVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
 	fs.StringVar(&o.dnsServer, "dns-server", "", "DNS server as HOST:PORT (default: the system's)")
-	fs.DurationVar(&o.timeout, "timeout", defaultTimeout, "time limit for all DNS lookups, and for each request to Kubernetes")
+	fs.DurationVar(&o.timeout, "timeout", connect.DefaultTimeout, "time limit for all DNS lookups, and for each request to Kubernetes")
 	flagset.LimitFlag(fs, "timeout", "a positive duration, such as 15s", func() bool { return o.timeout > 0 })
 	flagset.ListVar(fs, &o.drops, "drop", "CATEGORY=PERCENT", "share of requests to drop (repeatable)", author.ParseDrop)
 	flagset.ListVar(fs, &o.weights, "locality-weight", "LOCALITY=WEIGHT", "weight of a locality: ZONE=N, REGION/ZONE/SUB_ZONE=N, ZONE=auto or auto for the number of endpoints (repeatable)", author.ParseLocalityWeight)

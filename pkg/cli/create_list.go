@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -20,13 +21,13 @@ import (
 // listOptions are the flags with which create and sync read a list of hosts.
 type listOptions struct {
 	slice author.SliceOptions
-	kube  *kubeFlags
+	kube  *connect.KubeFlags
 }
 
 // bind declares the flags. Their descriptions start with prefix, and typedSources have addresses of several types.
 func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
 	fs := cmd.Flags()
-	o.kube = bindKubeFlags(fs)
+	o.kube = connect.BindKubeFlags(fs)
 	fs.StringVar(&o.slice.Service, "service", "", prefix+"use the rows or slices of this service: NAME or NAMESPACE/NAME")
 	fs.StringVar(&o.slice.Port, "port", "", prefix+"port for addresses without one; for EndpointSlices, the name or number of the port to use")
 	flagset.EnumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, prefix+"address type to use from "+typedSources)
@@ -35,7 +36,7 @@ func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
 // readSource returns the contents of a file, standard input or a k8s:// source.
 func (o *listOptions) readSource(ctx context.Context, env *console.Process, name string, maxBytes int64) ([]byte, error) {
 	if source.IsKubernetes(name) {
-		return o.kube.session(env).EndpointSlices(ctx, name)
+		return o.kube.Session(env).EndpointSlices(ctx, name)
 	}
 	return flagset.ReadNamed(ctx, env, name, maxBytes)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -29,7 +30,7 @@ import (
 )
 
 type fetchOptions struct {
-	xdsFlags
+	connect.Flags
 	xdsCheck
 	clientFlags
 	timeout       time.Duration
@@ -66,12 +67,12 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runFetch(cmd, env, &o, args) },
 	}
-	o.xdsFlags.bind(cmd)
-	o.bindClusterWait(cmd)
+	o.Flags.Bind(cmd)
+	o.BindClusterWait(cmd)
 	o.xdsCheck.bind(cmd)
 	o.clientFlags.bind(cmd)
 	o.bindFailOn(cmd)
-	timeoutVar(cmd, &o.timeout, "maximum time to wait for all responses")
+	connect.TimeoutVar(cmd, &o.timeout, "maximum time to wait for all responses")
 	cmd.Flags().BoolVar(&o.retry, "retry", false, "reconnect until --timeout if the connection fails")
 	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	cmd.Flags().StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
@@ -83,7 +84,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 }
 
 func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []string) error {
-	given, err := o.chooseSource(cmd.Context(), env, &o.xdsFlags, args)
+	given, err := o.chooseSource(cmd.Context(), env, &o.Flags, args)
 	if err != nil {
 		return err
 	}
@@ -94,8 +95,8 @@ func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []
 	case o.withClusters:
 		return exit.Usagef("--with-clusters needs --output yaml or json")
 	}
-	say := newRemarks(env, cmd, o.verbose)
-	via := connector{xdsFlags: &o.xdsFlags, waitsForServer: o.retry}
+	say := connect.NewRemarks(env, cmd, o.verbose)
+	via := connect.Connector{Flags: &o.Flags, WaitsForServer: o.retry}
 	finding, cancel := limitIfBare(cmd.Context(), given.url, o.timeout)
 	defer cancel()
 	from, err := o.locate(finding, env, say, via, given, o.record)
@@ -109,9 +110,9 @@ func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []
 	}
 
 	err = o.fetchFromClient(ctx, env, say, from.client)
-	if rest, ok := via.restFallback(from.url, from.client); ok {
-		say.address = rest.Address
-		return o.fetchFromServer(ctx, env, say, via, from.server.at(rest), given.names)
+	if rest, ok := via.RestFallback(from.url, from.client); ok {
+		say.Address = rest.Address
+		return o.fetchFromServer(ctx, env, say, via, from.server.At(rest), given.names)
 	}
 	return err
 }
@@ -124,13 +125,13 @@ func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (c
 	return context.WithCancel(ctx)
 }
 
-func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process, say *remarks, via connector, server xdsServer, names []string) error {
-	sub, err := via.subscription(ctx, env, say, server, names, o.withListeners)
+func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, server connect.Server, names []string) error {
+	sub, err := via.Subscription(ctx, env, say, server, names, o.withListeners)
 	if err != nil {
 		return err
 	}
 	sub.Reconnect = o.retry
-	if !o.printsDump() && o.record == "" && !o.flags.Changed("cluster-wait") {
+	if !o.printsDump() && o.record == "" && !o.FlagSet.Changed("cluster-wait") {
 		sub.ClusterWait = 0 // the output has no place for clusters
 	}
 	check := o.checker(env, &sub.Options)
@@ -140,24 +141,24 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process
 	}
 	var recordErr error
 	waited := o.showWait(env, say)
-	if say.progress != nil {
-		sub.OnSilence = say.progress.HintAtSilence
-		sub.OnWait = say.progress.Note
+	if say.Progress != nil {
+		sub.OnSilence = say.Progress.HintAtSilence
+		sub.OnWait = say.Progress.Note
 	}
 	fetched, fetchErr := sub.Fetch(ctx, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
 			return xds.Stop(nil)
 		}
-		say.event(ev)
+		say.Event(ev)
 		return check.Event(ev)
 	})
 	waited()
-	if err := errors.Join(recordErr, recorder.Close(), say.cmd.Context().Err()); err != nil {
+	if err := errors.Join(recordErr, recorder.Close(), say.Cmd.Context().Err()); err != nil {
 		return err
 	}
 	if set := fetched.Served; set != nil {
 		for _, name := range slices.Sorted(maps.Keys(set.Shadowed)) {
-			say.note(set.Shadowed[name].Message)
+			say.Note(set.Shadowed[name].Message)
 		}
 	}
 	hasNoEDS := len(fetched.Tracker.Names()) == 0
@@ -175,10 +176,10 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process
 	if hasTable && !check.Off {
 		noteUnseenClusters(say, fetched.Snapshot, len(sub.Names) > 0 && sub.ClusterWait == 0)
 	}
-	say.notesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
+	say.NotesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
 	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
 		s.Cause = fetched.LikelyCause(s)
-		say.silence(s, sub.Names)
+		say.Silence(s, sub.Names)
 	}
 	var missing error
 	if followsTargets := len(sub.Targets) > 0; (o.printsDump() || followsTargets) && fetched.Served != nil {
@@ -186,7 +187,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process
 			if m.Type == served.Assignments && err != nil { // it is explained above
 				continue
 			}
-			say.note(m.Problem().Message)
+			say.Note(m.Problem().Message)
 			if o.failOn != output.FailNever && !check.Off {
 				missing = exit.FindingsError()
 			}
@@ -197,7 +198,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process
 }
 
 // noteUnseenClusters names the assignments whose locality weights were judged without their cluster.
-func noteUnseenClusters(say *remarks, s *source.Snapshot, canRequest bool) {
+func noteUnseenClusters(say *connect.Remarks, s *source.Snapshot, canRequest bool) {
 	isWeighted := func(l *endpointv3.LocalityLbEndpoints) bool { return l.GetLoadBalancingWeight() != nil }
 	var names []string
 	for _, held := range s.Assignments {
@@ -213,21 +214,21 @@ func noteUnseenClusters(say *remarks, s *source.Snapshot, canRequest bool) {
 	if canRequest {
 		text += "; --cluster-wait 1s requests it"
 	}
-	say.note(text)
+	say.Note(text)
 }
 
 func (o *fetchOptions) printsDump() bool { return o.withClusters || o.withListeners }
 
 // showWait shows progress until its result is called. With -v, the log of messages is the progress.
-func (o *fetchOptions) showWait(env *console.Process, say *remarks) (done func()) {
+func (o *fetchOptions) showWait(env *console.Process, say *connect.Remarks) (done func()) {
 	if o.verbose > 0 {
 		return func() {}
 	}
-	say.progress = console.NewProgress(env, "waiting for the server")
-	return say.progress.Countdown(o.timeout)
+	say.Progress = console.NewProgress(env, "waiting for the server")
+	return say.Progress.Countdown(o.timeout)
 }
 
-func (o *fetchOptions) print(env *console.Process, say *remarks, s *source.Snapshot) error {
+func (o *fetchOptions) print(env *console.Process, say *connect.Remarks, s *source.Snapshot) error {
 	switch {
 	case o.withListeners:
 		return printFullDump(env, say, o.output, s)
@@ -251,11 +252,11 @@ func printAssignments(env *console.Process, format string, s *source.Snapshot) e
 	return eventview.Assignments(env.DocumentOutput(), format, list, layout.Options{Width: env.Width(env.Stdout)})
 }
 
-func printConfigDump(env *console.Process, say *remarks, format string, s *source.Snapshot) error {
+func printConfigDump(env *console.Process, say *connect.Remarks, format string, s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
-	say.noCluster(s.WithoutCluster()...)
+	say.NoCluster(s.WithoutCluster()...)
 	dump, err := s.ConfigDump()
 	if err != nil {
 		return err
@@ -263,20 +264,20 @@ func printConfigDump(env *console.Process, say *remarks, format string, s *sourc
 	return printMessage(env, format, dump)
 }
 
-func printFullDump(env *console.Process, say *remarks, format string, s *source.Snapshot) error {
+func printFullDump(env *console.Process, say *connect.Remarks, format string, s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
-	say.noCluster(s.WithoutCluster()...)
+	say.NoCluster(s.WithoutCluster()...)
 	if s.Served == nil && s.Dump == nil {
-		say.note("listeners and routes are left out, because assignments were named")
+		say.Note("listeners and routes are left out, because assignments were named")
 	}
 	dump, unknownTypes, err := s.FullDump()
 	if err != nil {
 		return err
 	}
 	if len(unknownTypes) > 0 {
-		say.note("the settings of these unknown types are left out: " + phrase.List(unknownTypes, phrase.Many))
+		say.Note("the settings of these unknown types are left out: " + phrase.List(unknownTypes, phrase.Many))
 	}
 	return printMessage(env, format, dump)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
@@ -40,14 +41,14 @@ func (c *xdsCheck) bindFailOn(cmd *cobra.Command) {
 
 // checker returns the checker that the flags describe, and updates o to match.
 func (c *xdsCheck) checker(env *console.Process, o *xds.Options) *monitor.Checker {
-	check := newChecker(c.Resolve(env.ClientGetenv()).Validation, c.clientFlag.Changed, o)
+	check := connect.NewChecker(c.Resolve(env.ClientGetenv()).Validation, c.clientFlag.Changed, o)
 	check.Off = c.validate == "off"
 	return check
 }
 
 // report prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
 // for those that reach --fail-on.
-func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
+func (c *xdsCheck) report(say *connect.Remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
 	v := &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients}
 	failed := output.FailOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != output.FailNever {
@@ -57,11 +58,11 @@ func (c *xdsCheck) report(say *remarks, check *monitor.Checker, least diag.Sever
 		least = min(least, threshold)
 	}
 	v.Findings = slices.DeleteFunc(v.Findings, func(f diag.Finding) bool { return f.Severity < least })
-	say.notesAbout("", v.Report.Notes(v.Clients))
+	say.NotesAbout("", v.Report.Notes(v.Clients))
 
 	hasVerdict := !check.Off && check.Rejection() == nil
 	if len(v.Findings) > 0 || needsVerdict && hasVerdict {
-		say.findings(v, c.failOn)
+		say.Findings(v, c.failOn)
 	}
 	return failed
 }

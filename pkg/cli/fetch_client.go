@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -36,20 +37,20 @@ func (c *clientFlags) bind(cmd *cobra.Command) {
 type locatedSource struct {
 	client *source.Client
 	url    *source.Ref // of the client, unless a flag names it
-	server xdsServer
+	server connect.Server
 }
 
 // locate finds out what kind of source was given. record is the value of --record.
-func (c *clientFlags) locate(ctx context.Context, env *console.Process, say *remarks, via connector, given givenSource, record string) (*locatedSource, error) {
+func (c *clientFlags) locate(ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, given givenSource, record string) (*locatedSource, error) {
 	url := given.url
 	if url != nil && url.Bare {
-		ref, err := via.identify(ctx, env, say, *url)
+		ref, err := via.Identify(ctx, env, say, *url)
 		if err != nil {
 			return nil, err
 		}
-		say.address = ref.Address
+		say.Address = ref.Address
 		if ref.Scheme == source.XDS {
-			return &locatedSource{server: given.server.at(ref)}, nil
+			return &locatedSource{server: given.server.At(ref)}, nil
 		}
 		url = &ref.Ref
 	}
@@ -62,18 +63,18 @@ func (c *clientFlags) locate(ctx context.Context, env *console.Process, say *rem
 		return &locatedSource{server: given.server}, nil
 	case record != "":
 		return nil, exit.Usagef("--record saves what a management server sends: it cannot be combined with %s", at.label)
-	case given.server.address != "" || given.server.bootstrap.name != "":
+	case given.server.Address != "" || given.server.Bootstrap.Name != "":
 		return nil, exit.Usagef("%s cannot be combined with --server or --bootstrap", at.label)
 	}
 
-	s := via.resolver(env).ResolveFlag(ctx, at.label, at.scheme, at.address, given.names)
-	say.notesAbout(s.Arg, s.Notes)
+	s := via.Resolver(env).ResolveFlag(ctx, at.label, at.scheme, at.address, given.names)
+	say.NotesAbout(s.Arg, s.Notes)
 	return &locatedSource{client: s.Client, url: url, server: given.server}, s.Err
 }
 
 // fetchFromClient prints the assignments of a running client.
-func (o *fetchOptions) fetchFromClient(ctx context.Context, env *console.Process, say *remarks, c *source.Client) error {
-	if c.Kind == diag.GRPC && !o.printsDump() && (o.output == "table" || !o.flags.Changed("output")) {
+func (o *fetchOptions) fetchFromClient(ctx context.Context, env *console.Process, say *connect.Remarks, c *source.Client) error {
+	if c.Kind == diag.GRPC && !o.printsDump() && (o.output == "table" || !o.FlagSet.Changed("output")) {
 		return o.printClientStatus(ctx, env, say, c)
 	}
 	snapshot, err := c.Read(ctx)
@@ -87,7 +88,7 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *console.Process
 			return err
 		}
 	}
-	say.clientState(snapshot)
+	say.ClientState(snapshot)
 	least := diag.Info
 	if c.Kind == diag.Envoy && o.verbose == 0 {
 		least = diag.Warning // Envoy rebuilds what it dumps, so advice about the form is useless
@@ -98,12 +99,12 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *console.Process
 }
 
 // printClientStatus prints a table of all resource types of a gRPC process.
-func (o *fetchOptions) printClientStatus(ctx context.Context, env *console.Process, say *remarks, c *source.Client) error {
+func (o *fetchOptions) printClientStatus(ctx context.Context, env *console.Process, say *connect.Remarks, c *source.Client) error {
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if err := eventview.ClientConfigs(env.Stdout, configs, c.Names, layout.Options{Color: console.UseColor(say.cmd, env, env.Stdout)}); err != nil {
+	if err := eventview.ClientConfigs(env.Stdout, configs, c.Names, layout.Options{Color: console.UseColor(say.Cmd, env, env.Stdout)}); err != nil {
 		return err
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -25,24 +26,24 @@ a REST server's URL, a pod (k8s://NAMESPACE/POD) or a gRPC client
 // givenSource is what the command line of fetch or watch asks for.
 type givenSource struct {
 	url    *source.Ref // the source among the arguments, if any
-	server xdsServer
+	server connect.Server
 	names  []string // of the assignments
 }
 
 // chooseSource separates the source from the names. A source among the arguments overrides --server, --admin and --csds.
-func (c *clientFlags) chooseSource(ctx context.Context, env *console.Process, f *xdsFlags, args []string) (givenSource, error) {
-	url, names, err := takeURL(f.flags, args)
+func (c *clientFlags) chooseSource(ctx context.Context, env *console.Process, f *connect.Flags, args []string) (givenSource, error) {
+	url, names, err := takeURL(f.FlagSet, args)
 	if err != nil {
 		return givenSource{}, err
 	}
 
-	given := givenSource{url: url, server: f.givenServer(), names: names}
+	given := givenSource{url: url, server: f.GivenServer(), names: names}
 	switch {
 	case url != nil:
 		if given.server, err = serverForURL(f, *url); err != nil {
 			return givenSource{}, err
 		}
-	case given.server.address == "" && c.admin.Value == "" && c.csds.Value == "":
+	case given.server.Address == "" && c.admin.Value == "" && c.csds.Value == "":
 		given = takeBareAddress(ctx, env, given.server, names)
 	}
 
@@ -80,7 +81,7 @@ func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []stri
 
 // takeBareAddress removes HOST:PORT from the names if the bootstrap names no server, or names that one. If several
 // look like an address, a local one is the likeliest.
-func takeBareAddress(ctx context.Context, env *console.Process, server xdsServer, args []string) givenSource {
+func takeBareAddress(ctx context.Context, env *console.Process, server connect.Server, args []string) givenSource {
 	isAddress := func(arg string) bool {
 		_, ok := source.ParseBare(arg)
 		return ok
@@ -90,8 +91,8 @@ func takeBareAddress(ctx context.Context, env *console.Process, server xdsServer
 		return givenSource{server: server, names: args}
 	}
 
-	b, file, err := server.readBootstrap(ctx, env)
-	server.bootstrap = file
+	b, file, err := server.ReadBootstrap(ctx, env)
+	server.Bootstrap = file
 	if err != nil { // it is reported later
 		return givenSource{server: server, names: args}
 	}
@@ -110,15 +111,15 @@ func takeBareAddress(ctx context.Context, env *console.Process, server xdsServer
 
 // takeBootstrapServer removes the address of the bootstrap's own server from the names. Any other HOST:PORT stays, because
 // that is also the form of a gRPC target.
-func takeBootstrapServer(server xdsServer, b *xds.Bootstrap, args []string) givenSource {
-	list := source.NewProxy(b.Node, server.bootstrap.envoyText).Subscriptions
+func takeBootstrapServer(server connect.Server, b *xds.Bootstrap, args []string) givenSource {
+	list := source.NewProxy(b.Node, server.Bootstrap.EnvoyText).Subscriptions
 	for i, arg := range args {
 		switch ref, isAddress := source.ParseBare(arg); {
 		case !isAddress:
 		case subscription.Address(ref.Address) == subscription.Address(b.Target):
 			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
-		case server.bootstrap.name != "" && list.IsHostOfMainServer(ref.Address): // a replica other than the first
-			server.address = ref.Address
+		case server.Bootstrap.Name != "" && list.IsHostOfMainServer(ref.Address): // a replica other than the first
+			server.Address = ref.Address
 			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
 		}
 	}
@@ -126,18 +127,18 @@ func takeBootstrapServer(server xdsServer, b *xds.Bootstrap, args []string) give
 }
 
 // serverForURL returns the server that goes with a source URL, which overrides variables and configuration files.
-func serverForURL(f *xdsFlags, url source.Ref) (xdsServer, error) {
+func serverForURL(f *connect.Flags, url source.Ref) (connect.Server, error) {
 	switch {
 	case url.Scheme == source.XDS && url.Address == "":
-		return f.givenServer(), nil
+		return f.GivenServer(), nil
 	case url.Scheme == source.XDS:
-		return f.serverOf(string(source.XDS), probedRef{Ref: url})
+		return f.ServerOf(string(source.XDS), connect.ProbedRef{Ref: url})
 	case url.Address == "":
-		return xdsServer{}, exit.Usagef("%s must be followed by HOST:PORT or unix:PATH", url.Scheme)
-	case flagset.IsOnCommandLine(f.flags.Lookup("bootstrap")):
-		return xdsServer{bootstrap: f.givenServer().bootstrap}, nil
+		return connect.Server{}, exit.Usagef("%s must be followed by HOST:PORT or unix:PATH", url.Scheme)
+	case flagset.IsOnCommandLine(f.FlagSet.Lookup("bootstrap")):
+		return connect.Server{Bootstrap: f.GivenServer().Bootstrap}, nil
 	}
-	return xdsServer{}, nil
+	return connect.Server{}, nil
 }
 
 // clientAddress is where a running client is, and how the user said so.

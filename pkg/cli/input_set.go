@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
@@ -45,7 +46,7 @@ type inputSet struct {
 	rendered rendering.Outputs
 	istio    *istio.Options // nil without --workload
 
-	connection  connector
+	connection  connect.Connector
 	onlyFiles   bool                  // no source is live
 	live        map[string]*liveInput // by the name of the source
 	heldServers []*source.Source

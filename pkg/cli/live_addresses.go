@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -46,11 +47,11 @@ func (set *inputSet) probeServers(servers []*source.Source) (names []string) {
 	quiet := *set.env
 	quiet.Stderr = io.Discard // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.connection.controlPlane(ctx, &quiet, string(source.XDS), probedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
+		if _, err := set.connection.ControlPlane(ctx, &quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
 			continue
 		}
 		in := &liveInput{Source: s}
-		if set.read(ctx, &remarks{cmd: set.cmd, w: io.Discard}, in) == nil {
+		if set.read(ctx, &connect.Remarks{Cmd: set.cmd, Out: io.Discard}, in) == nil {
 			// What is missing is no error yet, because the server is asked again.
 			set.live[s.Name] = &liveInput{Source: s, snapshot: in.snapshot, fetched: in.fetched, grpc: in.grpc}
 			names = append(names, s.Name)

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -25,7 +26,7 @@ import (
 
 // liveOptions let a command that reads files also read servers, running clients and recordings.
 type liveOptions struct {
-	xdsFlags
+	connect.Flags
 	timeout         time.Duration
 	connectionFlags []string // those without effect on files
 }
@@ -33,13 +34,13 @@ type liveOptions struct {
 // bind declares the connection flags, except those to skip and those that the command already has.
 func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 	all := &cobra.Command{}
-	o.xdsFlags.bind(all)
-	o.bindClusterWait(all)
-	timeoutVar(all, &o.timeout, "how long to wait for a server or proxy")
-	o.readFrom(cmd.Flags())
+	o.Flags.Bind(all)
+	o.BindClusterWait(all)
+	connect.TimeoutVar(all, &o.timeout, "how long to wait for a server or proxy")
+	o.ReadFrom(cmd.Flags())
 	all.Flags().VisitAll(func(f *pflag.Flag) {
-		if o.flags.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
-			o.flags.AddFlag(f)
+		if o.FlagSet.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
+			o.FlagSet.AddFlag(f)
 			if f.Name != "node-id" && f.Name != "node-cluster" {
 				o.connectionFlags = append(o.connectionFlags, f.Name)
 			}
@@ -59,15 +60,15 @@ func (o *liveOptions) withServer(args []string) []string {
 		ref, _ := source.Parse(arg)
 		return ref.Scheme == source.XDS && ref.Address == ""
 	}
-	if !flagset.IsOnCommandLine(o.flags.Lookup("server")) || slices.ContainsFunc(args, isServer) {
+	if !flagset.IsOnCommandLine(o.FlagSet.Lookup("server")) || slices.ContainsFunc(args, isServer) {
 		return args
 	}
 	return append(slices.Clip(args), string(source.XDS))
 }
 
 // connectionFor returns how the sources in args are reached.
-func (o *liveOptions) connectionFor(args []string) connector {
-	return connector{xdsFlags: &o.xdsFlags, besideControlPlane: slices.ContainsFunc(args, source.IsControlPlane)}
+func (o *liveOptions) connectionFor(args []string) connect.Connector {
+	return connect.Connector{Flags: &o.Flags, BesideControlPlane: slices.ContainsFunc(args, source.IsControlPlane)}
 }
 
 // liveInput is the result of reading a source that the workspace cannot read as a file.
@@ -85,7 +86,7 @@ type liveInput struct {
 // readSources resolves the sources of the request, and reads those that it does not hold back.
 func (set *inputSet) readSources() {
 	ctx := set.cmd.Context()
-	resolver := set.connection.resolver(set.env)
+	resolver := set.connection.Resolver(set.env)
 	resolver.BareAddresses = set.request.bareAddresses
 	sources := resolver.Resolve(ctx, set.request.args...)
 	for _, s := range sources {
@@ -141,9 +142,9 @@ func (set *inputSet) readLive(sources []*source.Source) {
 	done := console.ReadingProgress(set.env, sources)
 	waiting := console.NewProgress(set.env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
-		if s := sources[i]; s.Kind != source.Path || s.Err != nil || isRecording(s.Name) {
+		if s := sources[i]; s.Kind != source.Path || s.Err != nil || connect.IsRecording(s.Name) {
 			in := &liveInput{Source: s}
-			in.err = set.read(set.cmd.Context(), &remarks{cmd: set.cmd, w: &in.notes, progress: waiting}, in)
+			in.err = set.read(set.cmd.Context(), &connect.Remarks{Cmd: set.cmd, Out: &in.notes, Progress: waiting}, in)
 			inputs[i] = in
 		}
 	})
@@ -181,13 +182,13 @@ func (set *inputSet) addLiveInputs(c *workspace.Config) {
 	}
 }
 
-func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err error) {
-	say.notesAbout(in.Arg, in.Notes)
+func (set *inputSet) read(ctx context.Context, say *connect.Remarks, in *liveInput) (err error) {
+	say.NotesAbout(in.Arg, in.Notes)
 	if in.Err != nil {
 		return in.Err
 	}
 
-	ref := probedRef{Ref: in.Ref}
+	ref := connect.ProbedRef{Ref: in.Ref}
 	if in.Kind == source.Unidentified {
 		if ref, err = set.identifySource(ctx, say, in.Source); err != nil {
 			return err
@@ -198,7 +199,7 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 	case source.Objects, source.Slices:
 		var notes diag.Notes
 		in.objects, notes, err = in.ReadObjects(ctx)
-		say.notesAbout(in.Arg, notes)
+		say.NotesAbout(in.Arg, notes)
 		return err
 	case source.ControlPlane:
 		err = set.readServer(ctx, say, ref, in)
@@ -207,13 +208,13 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 		if err == nil && set.request.wantsState && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
-		if rest, ok := set.connection.restFallback(&in.Ref, in.Client); ok && !set.request.holdsServers {
+		if rest, ok := set.connection.RestFallback(&in.Ref, in.Client); ok && !set.request.holdsServers {
 			in.Ref = rest.Ref
 			in.Kind, in.Client = source.ControlPlane, nil
 			err = set.readServer(ctx, say, rest, in)
 		}
 	case source.Path:
-		in.snapshot, err = readRecording(in.Name)
+		in.snapshot, err = connect.ReadRecording(in.Name)
 	}
 
 	if err == nil && in.snapshot.IsEmpty() {
@@ -223,46 +224,46 @@ func (set *inputSet) read(ctx context.Context, say *remarks, in *liveInput) (err
 }
 
 // identifySource makes an address without a scheme a control plane or a running Envoy. Its name stays as it was given.
-func (set *inputSet) identifySource(ctx context.Context, say *remarks, s *source.Source) (probedRef, error) {
+func (set *inputSet) identifySource(ctx context.Context, say *connect.Remarks, s *source.Source) (connect.ProbedRef, error) {
 	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
-	ref, err := set.connection.identify(ctx, set.env, say, s.Ref)
+	ref, err := set.connection.Identify(ctx, set.env, say, s.Ref)
 	s.Ref = ref.Ref
 	if err != nil {
 		return ref, err
 	}
 	s.Kind = source.ControlPlane
 	if s.Scheme == source.Admin {
-		proxy := set.connection.resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
+		proxy := set.connection.Resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
 		s.Kind, s.Client = source.Running, proxy.Client
 		return ref, proxy.Err
 	}
 	return ref, nil
 }
 
-func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef, in *liveInput) error {
+func (set *inputSet) readServer(ctx context.Context, say *connect.Remarks, ref connect.ProbedRef, in *liveInput) error {
 	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
 
-	server, err := set.connection.serverOf(string(source.XDS), ref)
+	server, err := set.connection.ServerOf(string(source.XDS), ref)
 	if err != nil {
 		return err
 	}
-	sub, err := set.connection.subscription(ctx, set.env, say, server, in.Names, true)
+	sub, err := set.connection.Subscription(ctx, set.env, say, server, in.Names, true)
 	if err != nil {
 		return err
 	}
 	in.grpc = sub.Client == diag.GRPC
-	if say.progress != nil {
-		sub.OnSilence = say.progress.HintAtSilence
-		sub.OnWait = say.progress.Note
+	if say.Progress != nil {
+		sub.OnSilence = say.Progress.HintAtSilence
+		sub.OnWait = say.Progress.Note
 	}
 
 	validation := set.profile().Resolve(set.env.ClientGetenv()).Validation
-	check := newChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
+	check := connect.NewChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
-		say.event(ev)
+		say.Event(ev)
 		return check.Event(ev)
 	})
 
@@ -276,9 +277,9 @@ func (set *inputSet) readServer(ctx context.Context, say *remarks, ref probedRef
 
 	in.unanswered = err
 	in.snapshot = in.fetched.Snapshot
-	say.notesAbout("", sub.Skipped(in.fetched, true))
+	say.NotesAbout("", sub.Skipped(in.fetched, true))
 	if set.options.clusterFile == "" {
-		say.noCluster(in.snapshot.WithoutCluster()...)
+		say.NoCluster(in.snapshot.WithoutCluster()...)
 	}
 	return nil
 }
@@ -295,7 +296,7 @@ func (set *inputSet) unreadTypes() (nouns []string) {
 }
 
 // readClient reads an Envoy or a gRPC process.
-func (set *inputSet) readClient(ctx context.Context, say *remarks, in *liveInput) (err error) {
+func (set *inputSet) readClient(ctx context.Context, say *connect.Remarks, in *liveInput) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
 	defer cancel()
 	c := in.Client
@@ -310,6 +311,6 @@ func (set *inputSet) readClient(ctx context.Context, say *remarks, in *liveInput
 	if served := in.snapshot.Served; served != nil && set.request.wantsState {
 		served.Missing = nil // the client's state has the same facts, with their evidence
 	}
-	say.clientState(in.snapshot)
+	say.ClientState(in.snapshot)
 	return c.MissingError(layout.OneLine(in.Name), in.snapshot.Missing(c.Names))
 }

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -91,7 +92,7 @@ func TestLiveSourcesPrintNoSecrets(t *testing.T) {
 	if stdout, stderr, _ := runMain(t, "simulate", admin, "--route", "web.example/"); !strings.Contains(stdout, "192.0.2.1:80") {
 		t.Errorf("the route does not reach the endpoint: %s%s", stdout, stderr)
 	}
-	recorded, err := readRecording(recording)
+	recorded, err := connect.ReadRecording(recording)
 	if err != nil {
 		t.Fatal(err)
 	}

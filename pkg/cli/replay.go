@@ -110,8 +110,8 @@ func replayEvents(in io.Reader, out *watchOutput, until time.Time) (history moni
 		}
 		out.watcher.Checker.Source = h.Server
 		out.watcher.Resubscribe(h.Names)
-		if out.say.verbose > 0 {
-			out.say.note(fmt.Sprintf("run %d: %s over %s from %q at %s", runs, h.Transport, h.Service, h.Server, h.Time.Format(time.RFC3339)))
+		if out.say.Verbose > 0 {
+			out.say.Note(fmt.Sprintf("run %d: %s over %s from %q at %s", runs, h.Transport, h.Service, h.Server, h.Time.Format(time.RFC3339)))
 		}
 		return nil
 	}, func(ev *xds.Event) error {
@@ -123,7 +123,7 @@ func replayEvents(in io.Reader, out *watchOutput, until time.Time) (history moni
 			return xds.Stop(nil)
 		}
 		history.Add(ev)
-		out.say.event(ev)
+		out.say.Event(ev)
 		_, _ = out.watcher.Handle(ev) // a rejected response is no reason to stop reading
 		return nil
 	})

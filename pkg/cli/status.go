@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -24,7 +25,7 @@ import (
 
 type statusOptions struct {
 	sourceOptions
-	xdsFlags
+	connect.Flags
 	names            []string
 	observe, timeout time.Duration
 	concurrency      int
@@ -80,7 +81,7 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 	}
 	o.Files.Bind(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "custom-type") // for --against
-	o.xdsFlags.bind(cmd)
+	o.Flags.Bind(cmd)
 	fs := cmd.Flags()
 	fs.Lookup("server").Hidden = true // --against names the server
 	asText := func(s string) (string, error) { return s, nil }
@@ -88,9 +89,9 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 	flagset.ListVar(fs, &o.names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
 	fs.DurationVar(&o.observe, "observe", 0, "count requests for this long and compare with the prediction")
 	fs.IntVar(&o.concurrency, "concurrency", 8, "number of proxies to read at a time")
-	allowLockoutVar(fs, &o.allowLockout)
+	connect.AllowLockoutVar(fs, &o.allowLockout)
 	fs.Bool("show-all", false, "do not shorten long lists")
-	timeoutVar(cmd, &o.timeout, "time limit for each proxy and each query of the control plane")
+	connect.TimeoutVar(cmd, &o.timeout, "time limit for each proxy and each query of the control plane")
 	flagset.LimitFlag(fs, "observe", "a duration like 10s", func() bool { return o.observe >= 0 })
 	flagset.LimitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.concurrency > 0 })
 	flagset.NoProject(fs, "against")

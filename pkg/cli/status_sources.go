@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
@@ -17,7 +18,7 @@ import (
 
 // resolveReference returns what --against names, or nil, and the names of the assignments in its address.
 func (o *statusOptions) resolveReference(cmd *cobra.Command, env *console.Process, files *inputSet) (drift.Reference, []string, error) {
-	resolver := connector{xdsFlags: &o.xdsFlags}.resolver(env)
+	resolver := connect.Connector{Flags: &o.Flags}.Resolver(env)
 	resolver.Pods = source.EndpointSlices
 	sources := resolver.Resolve(cmd.Context(), o.against...)
 	for _, s := range sources {
@@ -59,7 +60,7 @@ func (o *statusOptions) fileReference(ctx context.Context, env *console.Process,
 		}
 		objects[s.Name] = data
 		routes = append(routes, func(ctx context.Context, kind string) ([]byte, error) {
-			return o.kube.session(env).Routes(ctx, s.Address, kind)
+			return o.Kube.Session(env).Routes(ctx, s.Address, kind)
 		})
 	}
 
@@ -77,12 +78,12 @@ func (o *statusOptions) fileReference(ctx context.Context, env *console.Process,
 
 // serverReference returns the control plane that --against names, with or without a scheme.
 func (o *statusOptions) serverReference(cmd *cobra.Command, env *console.Process, s *source.Source) (_ drift.Reference, names []string, err error) {
-	via := connector{xdsFlags: &o.xdsFlags}
-	ref := probedRef{Ref: s.Ref}
+	via := connect.Connector{Flags: &o.Flags}
+	ref := connect.ProbedRef{Ref: s.Ref}
 	if s.Kind == source.Unidentified {
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
-		if ref, err = via.identify(ctx, env, &remarks{cmd: cmd, w: io.Discard}, s.Ref); err != nil {
+		if ref, err = via.Identify(ctx, env, &connect.Remarks{Cmd: cmd, Out: io.Discard}, s.Ref); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -90,17 +91,17 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *console.Process
 		return nil, nil, exit.Usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
 	}
 
-	server, err := via.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
+	server, err := via.ControlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
 	return server, ref.Names, err
 }
 
 // resolveProxies returns the live proxies in the order of the arguments, followed by the saved ones.
 func (o *statusOptions) resolveProxies(ctx context.Context, env *console.Process, files *inputSet, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
 	_, hasControlPlane := reference.(*drift.ControlPlane)
-	resolver := connector{xdsFlags: &o.xdsFlags, besideControlPlane: hasControlPlane}.resolver(env)
+	resolver := connect.Connector{Flags: &o.Flags, BesideControlPlane: hasControlPlane}.Resolver(env)
 	resolver.BareAddresses = true
 	sources := resolver.Resolve(ctx, args...)
-	o.warnOfPlaintext(env.Stderr, sources)
+	o.WarnOfPlaintext(env.Stderr, sources)
 
 	var paths []string
 	hasEnvoy := false

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -21,7 +22,7 @@ import (
 )
 
 type watchOptions struct {
-	xdsFlags
+	connect.Flags
 	xdsCheck
 	clientFlags
 	maxUpdates int
@@ -53,8 +54,8 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
-	o.xdsFlags.bind(cmd)
-	o.bindClusterWait(cmd)
+	o.Flags.Bind(cmd)
+	o.BindClusterWait(cmd)
 	o.xdsCheck.bind(cmd)
 	o.clientFlags.bind(cmd)
 	fs := cmd.Flags()
@@ -78,14 +79,14 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	if err != nil {
 		return err
 	}
-	given, err := o.chooseSource(cmd.Context(), env, &o.xdsFlags, args)
+	given, err := o.chooseSource(cmd.Context(), env, &o.Flags, args)
 	if err != nil {
 		return err
 	}
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
 		return exit.UsageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	via := connector{xdsFlags: &o.xdsFlags, waitsForServer: true}
+	via := connect.Connector{Flags: &o.Flags, WaitsForServer: true}
 	ctx, cancel := o.limit(cmd.Context())
 	defer cancel()
 	w := &monitor.Watcher{Names: given.names, Until: until, MaxUpdates: o.maxUpdates}
@@ -100,8 +101,8 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	case err != nil:
 	case from.client != nil:
 		err = o.watchClient(ctx, env, out.say, w, from.client)
-		if rest, ok := via.restFallback(from.url, from.client); ok {
-			err = o.watchServer(ctx, env, out.say, w, via, from.server.at(rest))
+		if rest, ok := via.RestFallback(from.url, from.client); ok {
+			err = o.watchServer(ctx, env, out.say, w, via, from.server.At(rest))
 		}
 	default:
 		err = o.watchServer(ctx, env, out.say, w, via, from.server)
@@ -130,23 +131,23 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 	return context.WithCancel(ctx)
 }
 
-func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, say *remarks, w *monitor.Watcher, c *source.Client) error {
+func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, say *connect.Remarks, w *monitor.Watcher, c *source.Client) error {
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
-	w.SparesClient = o.refresh == 0 || !o.flags.Changed("refresh-delay")
-	if err := w.Poll(ctx, c.Poll, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
+	w.SparesClient = o.Refresh == 0 || !o.FlagSet.Changed("refresh-delay")
+	if err := w.Poll(ctx, c.Poll, cmp.Or(o.Refresh, xds.DefaultRefreshDelay), say.Event); err != nil {
 		return c.Explain(ctx, err)
 	}
 	return nil
 }
 
-func (o *watchOptions) watchServer(ctx context.Context, env *console.Process, say *remarks, w *monitor.Watcher, via connector, server xdsServer) error {
-	sub, err := via.subscription(ctx, env, say, server, w.Names, false)
+func (o *watchOptions) watchServer(ctx context.Context, env *console.Process, say *connect.Remarks, w *monitor.Watcher, via connect.Connector, server connect.Server) error {
+	sub, err := via.Subscription(ctx, env, say, server, w.Names, false)
 	if err != nil {
 		return err
 	}
 	sub.Reconnect = true
-	if err := sub.ResolveTargets(ctx, say.note); err != nil {
+	if err := sub.ResolveTargets(ctx, say.Note); err != nil {
 		return err
 	}
 	w.Preset = sub.Preset
@@ -174,7 +175,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *console.Process, sa
 		if ev.Kind == xds.Sent {
 			w.Transport = sub.Transport
 		}
-		say.event(ev)
+		say.Event(ev)
 		sub.Proxy.Attach(ev)
 		done, nack := w.Handle(ev)
 		hints.explainClose(ev)

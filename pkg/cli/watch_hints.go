@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -15,7 +16,7 @@ import (
 // watchHints gives the hints of fetch, each once, while a watch has never had an answer.
 type watchHints struct {
 	server    *source.Server
-	say       *remarks
+	say       *connect.Remarks
 	hasAnswer bool
 	given     []string
 }
@@ -48,7 +49,7 @@ func (h *watchHints) give(hints ...string) {
 	for _, text := range hints {
 		if !slices.Contains(h.given, text) {
 			h.given = append(h.given, text)
-			h.say.hints(text)
+			h.say.Hints(text)
 		}
 	}
 }

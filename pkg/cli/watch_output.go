@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -18,7 +19,7 @@ import (
 // watchOutput prints the events of watch and replay.
 type watchOutput struct {
 	stdout  io.Writer
-	say     *remarks
+	say     *connect.Remarks
 	watcher *monitor.Watcher
 	format  string
 	options layout.Options
@@ -30,7 +31,7 @@ type watchOutput struct {
 
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
 	return &watchOutput{
-		stdout: env.Stdout, say: newRemarks(env, cmd, verbose), watcher: w, format: format,
+		stdout: env.Stdout, say: connect.NewRemarks(env, cmd, verbose), watcher: w, format: format,
 		options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
 	}
 }
@@ -59,7 +60,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 	if ev.Report != nil {
 		for _, note := range ev.Report.Notes(o.watcher.Checker.Options.Clients) {
 			if o.noted.Add(note) {
-				o.say.note(note.Text)
+				o.say.Note(note.Text)
 			}
 		}
 	}
@@ -73,7 +74,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 		l := o.watcher.Subscriptions
 		needsNote := c.NoCluster && ev.First
 		if needsNote && (l == nil || !l.WantsAllAssignments()) { // else one note covers all
-			o.say.noCluster(ev.Name)
+			o.say.NoCluster(ev.Name)
 		}
 	}
 

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -101,7 +102,7 @@ only possible.`,
 	bindNodeFlags(flags)
 	o.bindWorkload(cmd)
 	o.live.bindOnce(cmd)
-	allowLockoutVar(flags, &o.allowLockout)
+	connect.AllowLockoutVar(flags, &o.allowLockout)
 	return cmd
 }
 
@@ -139,10 +140,10 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 		q.Live[name] = in.Client
 		read = append(read, in.Source)
 	}
-	o.live.warnOfPlaintext(env.Stderr, read)
+	o.live.WarnOfPlaintext(env.Stderr, read)
 
 	q.Container = o.firstContainer(set.names, q.Live)
-	for _, arg := range o.live.kube.kubectlArgs() {
+	for _, arg := range o.live.Kube.KubectlArgs() {
 		q.KubectlFlags += " " + arg
 	}
 
@@ -201,7 +202,7 @@ func nameEvidence(report *diagnose.Report, rendered rendering.Outputs) {
 func (o *whyOptions) firstContainer(names []string, live map[string]*source.Client) string {
 	for _, name := range names {
 		if c := live[name]; c != nil && c.Container != nil {
-			return strings.Join(slices.Concat(c.Container, o.live.kube.kubectlArgs()), " ")
+			return strings.Join(slices.Concat(c.Container, o.live.Kube.KubectlArgs()), " ")
 		}
 	}
 	return ""

@@ -18,10 +18,10 @@ func addAccessFlags(gaps []diagnose.Gap, set *inputSet) {
 			continue
 		}
 
-		flags := set.connection.accessFlags()
-		if set.connection.besideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
+		flags := set.connection.AccessFlags()
+		if set.connection.BesideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
 			// Beside a control plane, credentials are for that server, so repeating them would send them elsewhere.
-			flags = flagset.TypedFlags(set.connection.flags, "kubeconfig", "context")
+			flags = flagset.TypedFlags(set.connection.FlagSet, "kubeconfig", "context")
 		}
 		if len(flags) > 0 {
 			gaps[i].Command += " " + flagset.ShellWords(flags)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -36,8 +37,8 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		{"edsctl why admin://ADMIN", false, ""},
 	} {
 		set := &inputSet{live: map[string]*liveInput{"k8s://shop/web": {}}}
-		set.connection.xdsFlags = &xdsFlags{flags: flags}
-		set.connection.besideControlPlane = tt.besideControlPlane
+		set.connection.Flags = &connect.Flags{FlagSet: flags}
+		set.connection.BesideControlPlane = tt.besideControlPlane
 
 		gaps := []diagnose.Gap{{Command: tt.command}}
 		addAccessFlags(gaps, set)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
@@ -34,7 +35,7 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 
 	progress := console.NewProgress(env, "waiting for the control plane")
 	for _, s := range set.heldServers {
-		reference, err := set.connection.controlPlane(cmd.Context(), env, string(source.XDS), probedRef{Ref: s.Ref}, o.allowLockout)
+		reference, err := set.connection.ControlPlane(cmd.Context(), env, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, o.allowLockout)
 		if err != nil {
 			return nil, sources, err
 		}

@@ -103,7 +103,7 @@ func (o *sourceOptions) workloadCommand(command string, paths []string) string {
 		}
 		words = append(words, path)
 	}
-	if flags := flagset.TypedFlags(o.live.flags, append(flagset.ReadingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
+	if flags := flagset.TypedFlags(o.live.FlagSet, append(flagset.ReadingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
 		words = append(words, flagset.ShellWords(flags))
 	}
 	if renders {

@@ -34,7 +34,7 @@ type ruleLevel struct {
 	level diag.Severity
 }
 
-// bindNodeFlags declares the flags that override a bootstrap's node. xdsFlags includes them.
+// bindNodeFlags declares the flags that override a bootstrap's node. connect.Flags includes them.
 func bindNodeFlags(flags *pflag.FlagSet) {
 	flags.String("node-id", "", "node id, like Envoy's --service-node")
 	flags.String("node-cluster", "", "node cluster, like Envoy's --service-cluster")

@@ -29,6 +29,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -143,7 +144,7 @@ func replayOnTheWire(t *testing.T, name, file string) {
 func defaultChecker(o *xds.Options) *monitor.Checker {
 	var defaults fileflags.Profile
 	defaults.Bind(&cobra.Command{})
-	return newChecker(defaults.Resolve(func(string) string { return "" }).Validation, false, o)
+	return connect.NewChecker(defaults.Resolve(func(string) string { return "" }).Validation, false, o)
 }
 
 // TestRefusalsOfGRPC compares the texts with which grpc-go refused responses with those predicted for a NACK.

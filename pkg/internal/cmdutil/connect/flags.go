@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"encoding/json"
@@ -15,8 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// xdsFlags say which management server to ask, as whom and how: the flags that fetch and watch share.
-type xdsFlags struct {
+// Flags say which management server to ask, as whom and how: the flags that fetch and watch share.
+type Flags struct {
 	server, bootstrap, as              string
 	transport, service                 string
 	transportVersion, resourceVersion  string
@@ -26,13 +26,13 @@ type xdsFlags struct {
 	serverName, authority              string
 	headers                            []xds.Header
 	tokenFile                          string
-	connectTimeout, keepalive, refresh time.Duration
+	connectTimeout, keepalive, Refresh time.Duration
 	clusterWait                        time.Duration
 	maxMsgSize                         int
 	ack                                string
 
-	flags *pflag.FlagSet
-	kube  *kubeFlags
+	FlagSet *pflag.FlagSet
+	Kube    *KubeFlags
 }
 
 // nodeField is one --node-metadata.
@@ -41,9 +41,9 @@ type nodeField struct {
 	value *structpb.Value
 }
 
-func (f *xdsFlags) bind(cmd *cobra.Command) {
+func (f *Flags) Bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	f.flags, f.kube = fs, bindKubeFlags(fs)
+	f.FlagSet, f.Kube = fs, BindKubeFlags(fs)
 	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL, unix:PATH or k8s://NAMESPACE/service/NAME:PORT")
 	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node, credentials, keepalive and size limit (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string
@@ -72,11 +72,11 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	fs.StringVar(&f.tokenFile, "bearer-token-file", "", "file with a token, read for every stream and sent as authorization: Bearer")
 	fs.DurationVar(&f.connectTimeout, "connect-timeout", 10*time.Second, "maximum time to wait for a connection")
 	fs.DurationVar(&f.keepalive, "keepalive", xds.DefaultKeepalive, "idle time before a keepalive ping; negative: never")
-	fs.DurationVar(&f.refresh, "refresh-delay", xds.DefaultRefreshDelay, "polling interval for rest, unary, --admin and --csds; at least 100ms; by default a slow proxy is polled less often")
+	fs.DurationVar(&f.Refresh, "refresh-delay", xds.DefaultRefreshDelay, "polling interval for rest, unary, --admin and --csds; at least 100ms; by default a slow proxy is polled less often")
 	fs.IntVar(&f.maxMsgSize, "max-msg-size", 256<<20, "maximum response size in bytes")
 	flagset.LimitFlag(fs, "connect-timeout", "a duration like 10s, or 0 for the default of 10s", func() bool { return f.connectTimeout >= 0 })
 	flagset.LimitFlag(fs, "refresh-delay", "a duration from 100ms to 24h, or 0 for the default of 1s", func() bool {
-		return f.refresh == 0 || f.refresh >= 100*time.Millisecond && f.refresh <= 24*time.Hour
+		return f.Refresh == 0 || f.Refresh >= 100*time.Millisecond && f.Refresh <= 24*time.Hour
 	})
 	flagset.LimitFlag(fs, "max-msg-size", "a number of bytes, at least 1", func() bool { return f.maxMsgSize > 0 })
 	flagset.EnumVar(cmd, &f.ack, "ack", string(xds.AckAlways), texts(xds.AckModes), "which responses to acknowledge: all, those that the client would accept, or none")
@@ -85,25 +85,25 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 		"keepalive", "refresh-delay", "max-msg-size", "ack")
 }
 
-// readFrom names the set that is parsed, for a command that takes over only some of the flags that bind has declared.
-func (f *xdsFlags) readFrom(flags *pflag.FlagSet) {
-	f.flags = flags
-	f.kube.flags = flags
+// ReadFrom names the set that is parsed, for a command that takes over only some of the flags that bind has declared.
+func (f *Flags) ReadFrom(flags *pflag.FlagSet) {
+	f.FlagSet = flags
+	f.Kube.flags = flags
 }
 
-// bindClusterWait declares --cluster-wait for a command that needs the clusters of named assignments.
-func (f *xdsFlags) bindClusterWait(cmd *cobra.Command) {
+// BindClusterWait declares --cluster-wait for a command that needs the clusters of named assignments.
+func (f *Flags) BindClusterWait(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.DurationVar(&f.clusterWait, "cluster-wait", 500*time.Millisecond, "how long to wait for the clusters of named assignments (0: do not request them), and for listeners if there is no bootstrap")
 	flagset.LimitFlag(fs, "cluster-wait", "a duration like 5s, or 0", func() bool { return f.clusterWait >= 0 })
 	flagset.NoProject(fs, "cluster-wait")
 }
 
-const defaultTimeout = 15 * time.Second
+const DefaultTimeout = 15 * time.Second
 
-// timeoutVar declares --timeout.
-func timeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
-	cmd.Flags().DurationVar(timeout, "timeout", defaultTimeout, help)
+// TimeoutVar declares --timeout.
+func TimeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
+	cmd.Flags().DurationVar(timeout, "timeout", DefaultTimeout, help)
 	flagset.LimitFlag(cmd.Flags(), "timeout", "a positive duration, such as 15s", func() bool { return *timeout > 0 })
 }
 

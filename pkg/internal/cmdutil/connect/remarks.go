@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"fmt"
@@ -20,73 +20,73 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// remarks are what a run says about itself on standard error.
-type remarks struct {
-	cmd      *cobra.Command
-	w        io.Writer
-	verbose  int
+// Remarks are what a run says about itself on standard error.
+type Remarks struct {
+	Cmd      *cobra.Command
+	Out      io.Writer
+	Verbose  int
 	options  layout.Options
-	progress *console.Progress // may be nil; a note clears its bar
-	address  string            // of the source, if it was given without a scheme
+	Progress *console.Progress // may be nil; a note clears its bar
+	Address  string            // of the source, if it was given without a scheme
 }
 
-func newRemarks(env *console.Process, cmd *cobra.Command, verbose int) *remarks {
-	return &remarks{cmd: cmd, w: env.RawStderr(), verbose: verbose, options: layout.Options{Color: console.UseColor(cmd, env, env.Stderr)}}
+func NewRemarks(env *console.Process, cmd *cobra.Command, verbose int) *Remarks {
+	return &Remarks{Cmd: cmd, Out: env.RawStderr(), Verbose: verbose, options: layout.Options{Color: console.UseColor(cmd, env, env.Stderr)}}
 }
 
-// note says something that the user should know, in one line.
-func (r *remarks) note(text string) { r.line("note", text) }
+// Note says something that the user should know, in one line.
+func (r *Remarks) Note(text string) { r.line("note", text) }
 
 // warn reports a problem that is not a finding, in one line.
-func (r *remarks) warn(text string) { r.line("warning", text) }
+func (r *Remarks) warn(text string) { r.line("warning", text) }
 
-// hints says what to do about a failure that does not end the run.
-func (r *remarks) hints(texts ...string) {
+// Hints says what to do about a failure that does not end the run.
+func (r *Remarks) Hints(texts ...string) {
 	for _, text := range texts {
 		r.line("hint", text)
 	}
 }
 
-func (r *remarks) line(label, text string) {
-	if r.progress != nil {
-		r.progress.Finish()
+func (r *Remarks) line(label, text string) {
+	if r.Progress != nil {
+		r.Progress.Finish()
 	}
-	fmt.Fprintf(r.w, "%s: %s\n", label, layout.OneLine(text))
+	fmt.Fprintf(r.Out, "%s: %s\n", label, layout.OneLine(text))
 }
 
-func (r *remarks) notes(texts []string) {
+func (r *Remarks) notes(texts []string) {
 	for _, text := range texts {
-		r.note(text)
+		r.Note(text)
 	}
 }
 
-// event says what happened: notes always, the rest with -v.
-func (r *remarks) event(ev *xds.Event) {
+// Event says what happened: notes always, the rest with -v.
+func (r *Remarks) Event(ev *xds.Event) {
 	switch {
 	case ev.Kind == monitor.Tick:
-	case ev.Kind == xds.Note && r.verbose == 0:
-		r.note(ev.Text)
-	case r.verbose > 0:
-		eventview.EventLine(r.w, ev, r.verbose > 1)
+	case ev.Kind == xds.Note && r.Verbose == 0:
+		r.Note(ev.Text)
+	case r.Verbose > 0:
+		eventview.EventLine(r.Out, ev, r.Verbose > 1)
 	}
-	if ev.Kind == xds.Received && ev.Refused != nil && r.verbose == 0 {
-		r.note(fmt.Sprintf("the client rejects response %q: %s", ev.Version, eventview.Reason(ev.Refused.Error())))
+	if ev.Kind == xds.Received && ev.Refused != nil && r.Verbose == 0 {
+		r.Note(fmt.Sprintf("the client rejects response %q: %s", ev.Version, eventview.Reason(ev.Refused.Error())))
 	}
 }
 
-// silence explains one name without an answer.
-func (r *remarks) silence(s xds.Silence, names []string) {
+// Silence explains one name without an answer.
+func (r *Remarks) Silence(s xds.Silence, names []string) {
 	name := "clusters"
 	if s.Name != "" {
 		name = fmt.Sprintf("%q", s.Name)
 	}
-	fmt.Fprintf(r.w, "%s: requested %s; received %s\n", layout.OneLine(name), layout.OneLine(s.Asked), escape.Text(s.Came))
-	fmt.Fprintf(r.w, "  likely cause: %s\n", escape.Text(s.Cause))
+	fmt.Fprintf(r.Out, "%s: requested %s; received %s\n", layout.OneLine(name), layout.OneLine(s.Asked), escape.Text(s.Came))
+	fmt.Fprintf(r.Out, "  likely cause: %s\n", escape.Text(s.Cause))
 	for _, a := range s.Try {
-		if isCurrent(r.cmd, a) {
+		if isCurrent(r.Cmd, a) {
 			continue
 		}
-		fmt.Fprintf(r.w, "  try: %s\n", escape.Text(commandWith(r.cmd, r.address, names, a)))
+		fmt.Fprintf(r.Out, "  try: %s\n", escape.Text(commandWith(r.Cmd, r.Address, names, a)))
 	}
 }
 
@@ -121,29 +121,29 @@ func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attem
 	return flagset.Rerun(cmd, append(args, names...)...).Without("name").With(a.Flag, a.Value).String()
 }
 
-func (r *remarks) findings(v *validateview.Validation, failOn string) {
+func (r *Remarks) Findings(v *validateview.Validation, failOn string) {
 	options := r.options
 	options.FailOn = failOn
-	options.Verbose = r.verbose > 0
-	if err := v.Write(r.w, validateview.Formats()[0], options); err != nil {
-		r.note(err.Error())
+	options.Verbose = r.Verbose > 0
+	if err := v.Write(r.Out, validateview.Formats()[0], options); err != nil {
+		r.Note(err.Error())
 	}
 }
 
-// noCluster warns that traffic is computed without the cluster's settings.
-func (r *remarks) noCluster(names ...string) {
+// NoCluster warns that traffic is computed without the cluster's settings.
+func (r *Remarks) NoCluster(names ...string) {
 	if len(names) == 0 {
 		return
 	}
 	text := fmt.Sprintf("no cluster was received for %s, so its load balancing settings are unknown", phrase.QuotedList(names, phrase.Many))
-	if r.cmd.Flags().Lookup("cluster-wait") != nil {
+	if r.Cmd.Flags().Lookup("cluster-wait") != nil {
 		text += " (raise --cluster-wait, or define it in --bootstrap)"
 	}
-	r.note(text)
+	r.Note(text)
 }
 
-// clientState reports what the assignments of a running client do not show.
-func (r *remarks) clientState(s *source.Snapshot) {
+// ClientState reports what the assignments of a running client do not show.
+func (r *Remarks) ClientState(s *source.Snapshot) {
 	var updating, warming, neverReceived, removed []string
 	for _, name := range s.Warming {
 		if slices.ContainsFunc(s.Assignments, func(h source.Held) bool { return h.ClusterName() == name }) {
@@ -161,12 +161,12 @@ func (r *remarks) clientState(s *source.Snapshot) {
 		}
 	}
 	for _, similar := range [][]string{updating, warming, neverReceived, removed} {
-		if len(similar) > phrase.Few && r.verbose == 0 {
+		if len(similar) > phrase.Few && r.Verbose == 0 {
 			similar = []string{fmt.Sprintf("%s; 'edsctl fetch -v' lists %d more like this", similar[0], len(similar)-1)}
 		}
 		r.notes(similar)
 	}
 	for _, rejected := range s.Rejections {
-		r.note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, eventview.Reason(rejected.Reason)))
+		r.Note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, eventview.Reason(rejected.Reason)))
 	}
 }

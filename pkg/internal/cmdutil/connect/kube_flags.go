@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"cmp"
@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/kube"
 )
 
-// kubeFlags select the cluster that k8s:// refers to.
-type kubeFlags struct {
+// KubeFlags select the cluster that k8s:// refers to.
+type KubeFlags struct {
 	config kube.Config
 	flags  *pflag.FlagSet
 
@@ -20,20 +20,20 @@ type kubeFlags struct {
 	current *kube.Session
 }
 
-func bindKubeFlags(fs *pflag.FlagSet) *kubeFlags {
-	k := &kubeFlags{flags: fs}
+func BindKubeFlags(fs *pflag.FlagSet) *KubeFlags {
+	k := &KubeFlags{flags: fs}
 	fs.StringVar(&k.config.Kubeconfig, "kubeconfig", "", "kubeconfig file for k8s:// (default: $KUBECONFIG, then ~/.kube/config)")
 	fs.StringVar(&k.config.Context, "context", "", "kubeconfig context for k8s:// (default: the current one)")
 	flagset.NoProject(fs, "kubeconfig", "context") // a kubeconfig can run programs
 	return k
 }
 
-// session returns the session of the run, so that the user logs in only once.
-func (k *kubeFlags) session(env *console.Process) *kube.Session {
+// Session returns the session of the run, so that the user logs in only once.
+func (k *KubeFlags) Session(env *console.Process) *kube.Session {
 	k.once.Do(func() {
 		timeout, _ := k.flags.GetDuration("timeout") // that of watch is 0 by default
 		config := k.config
-		config.Timeout = cmp.Or(timeout, defaultTimeout)
+		config.Timeout = cmp.Or(timeout, DefaultTimeout)
 		config.Getenv = env.Getenv
 		config.UserAgent = "edsctl/" + env.Version.Number
 		k.current = kube.NewSession(config)
@@ -41,8 +41,8 @@ func (k *kubeFlags) session(env *console.Process) *kube.Session {
 	return k.current
 }
 
-// kubectlArgs returns the flags with which kubectl selects the same cluster.
-func (k *kubeFlags) kubectlArgs() []string {
+// KubectlArgs returns the flags with which kubectl selects the same cluster.
+func (k *KubeFlags) KubectlArgs() []string {
 	var args []string
 	if k.config.Kubeconfig != "" {
 		args = append(args, "--kubeconfig", flagset.ShellQuoted(k.config.Kubeconfig))

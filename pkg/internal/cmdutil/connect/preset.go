@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"cmp"
@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-func (f *xdsFlags) defaultNodeID() string {
+func (f *Flags) defaultNodeID() string {
 	if controlplane.PresetFor(f.as).UniqueNodeID {
 		return "edsctl-" + strings.ToLower(rand.Text()[:10])
 	}
@@ -25,7 +25,7 @@ func (f *xdsFlags) defaultNodeID() string {
 
 // acceptPresetCertificate lets a server behind a forwarded port present its control plane's default certificate, which is not
 // valid for a loopback address.
-func (f *xdsFlags) acceptPresetCertificate(d *xds.Dial) {
+func (f *Flags) acceptPresetCertificate(d *xds.Dial) {
 	name := controlplane.PresetFor(f.as).CertificateName
 	if name == "" || d.Plaintext || f.serverName != "" {
 		return

@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -7,9 +7,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// newChecker validates for the client of --client, or else for the one in o, which a preset, a gRPC bootstrap or --csds may
+// NewChecker validates for the client of --client, or else for the one in o, which a preset, a gRPC bootstrap or --csds may
 // have set. It updates o to match.
-func newChecker(options validate.Options, isClientGiven bool, o *xds.Options) *monitor.Checker {
+func NewChecker(options validate.Options, isClientGiven bool, o *xds.Options) *monitor.Checker {
 	switch {
 	case !isClientGiven && o.Client == diag.GRPC:
 		options.Clients = []diag.Client{diag.GRPC}

@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"context"
@@ -49,8 +49,8 @@ func TestNoPlaintextToAnotherMachine(t *testing.T) {
 		}
 		for _, found := range []*source.Found{&found, nil} { // without and with a scheme
 			o := o
-			c := connector{xdsFlags: &xdsFlags{flags: pflag.NewFlagSet("", pflag.ContinueOnError)}}
-			_, err := c.fallBackToPlaintext(t.Context(), &remarks{w: io.Discard}, &o, found, false)
+			c := Connector{Flags: &Flags{FlagSet: pflag.NewFlagSet("", pflag.ContinueOnError)}}
+			_, err := c.fallBackToPlaintext(t.Context(), &Remarks{Out: io.Discard}, &o, found, false)
 			namesFlag := strings.Contains(strings.Join(hint.Of(err), " "), "--plaintext")
 			if o.Dial.Plaintext != isLocal || namesFlag != (!isLocal && found != nil) {
 				t.Errorf("%s: plaintext is %t, with the error %v", target, o.Dial.Plaintext, err)
@@ -61,7 +61,7 @@ func TestNoPlaintextToAnotherMachine(t *testing.T) {
 
 func TestPresetCertificateOfARemoteServer(t *testing.T) {
 	remote := xds.Dial{Target: "xds.example.com:8001"}
-	(&xdsFlags{as: "contour"}).acceptPresetCertificate(&remote)
+	(&Flags{as: "contour"}).acceptPresetCertificate(&remote)
 	if remote.TLS != nil {
 		t.Errorf("a remote server may have other names: %v", remote.TLS)
 	}
@@ -69,7 +69,7 @@ func TestPresetCertificateOfARemoteServer(t *testing.T) {
 
 func TestPresetNodeID(t *testing.T) {
 	for as, isUnique := range map[string]bool{"envoy-gateway": true, "envoy": false, "": false} {
-		f := &xdsFlags{as: as}
+		f := &Flags{as: as}
 		if first, second := f.defaultNodeID(), f.defaultNodeID(); (first != second) != isUnique {
 			t.Errorf("--as %q gives the ids %q and %q", as, first, second)
 		}

@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"context"
@@ -23,22 +23,22 @@ import (
 // probeInterval is the pause between attempts to find a server that is not up yet.
 const probeInterval = 500 * time.Millisecond
 
-// identify finds out what is at an address without a scheme, and returns the source with its scheme.
-func (c connector) identify(ctx context.Context, env *console.Process, say *remarks, ref source.Ref) (probedRef, error) {
-	d, err := c.resolver(env).Dial(source.Ref{Arg: ref.Address})
+// Identify finds out what is at an address without a scheme, and returns the source with its scheme.
+func (c Connector) Identify(ctx context.Context, env *console.Process, say *Remarks, ref source.Ref) (ProbedRef, error) {
+	d, err := c.Resolver(env).Dial(source.Ref{Arg: ref.Address})
 	if err != nil {
-		return probedRef{Ref: ref}, err
+		return ProbedRef{Ref: ref}, err
 	}
-	if c.besideControlPlane {
+	if c.BesideControlPlane {
 		d.Plaintext = false // the flag is for the control plane
 	}
 	found, err := c.probe(ctx, say, d)
 	if err != nil {
-		return probedRef{Ref: ref}, err
+		return ProbedRef{Ref: ref}, err
 	}
 	if !found.IsAdmin {
 		ref.Scheme = source.XDS
-		return probedRef{Ref: ref, discovery: discovery{found: &found}}, nil
+		return ProbedRef{Ref: ref, discovery: discovery{found: &found}}, nil
 	}
 
 	ref.Scheme = source.Admin
@@ -47,35 +47,35 @@ func (c connector) identify(ctx context.Context, env *console.Process, say *rema
 	case !found.LacksTLS:
 		ref.Address = "https://" + ref.Address
 		same = append([]string{ref.Address}, ref.Names...)
-	case d.Plaintext, c.besideControlPlane:
+	case d.Plaintext, c.BesideControlPlane:
 	case hasCredentials(d):
-		return probedRef{Ref: ref}, c.plaintextError(ref.Address, keepsCredentials)
-	case c.flags.Changed("plaintext"):
-		return probedRef{Ref: ref}, c.plaintextError(ref.Address, obeysFlags)
+		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, keepsCredentials)
+	case c.FlagSet.Changed("plaintext"):
+		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, obeysFlags)
 	}
-	if !c.besideControlPlane {
-		same = append(same, c.accessFlags()...)
+	if !c.BesideControlPlane {
+		same = append(same, c.AccessFlags()...)
 	}
-	say.note("found an Envoy; this is the same as " + flagset.ShellWords(same))
-	return probedRef{Ref: ref}, nil
+	say.Note("found an Envoy; this is the same as " + flagset.ShellWords(same))
+	return ProbedRef{Ref: ref}, nil
 }
 
 // probe is source.Identify. If there is no sign of a server, it either waits for one, or leaves the explanation to the request
 // that follows.
-func (c connector) probe(ctx context.Context, say *remarks, d xds.Dial) (source.Found, error) {
+func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial) (source.Found, error) {
 	for isFirst := true; ; isFirst = false {
 		found, err := source.Identify(ctx, d)
 		failed, isAbsent := errors.AsType[*xds.StreamError](err)
 		switch {
 		case !isAbsent:
 			return found, err
-		case !c.waitsForServer:
+		case !c.WaitsForServer:
 			return found, nil
 		}
 		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, failed)
 		if isFirst {
-			say.note(err.Error() + "; retrying")
-			say.hints(hint.Of(err)...)
+			say.Note(err.Error() + "; retrying")
+			say.Hints(hint.Of(err)...)
 		}
 		select {
 		case <-time.After(probeInterval):
@@ -87,7 +87,7 @@ func (c connector) probe(ctx context.Context, say *remarks, d xds.Dial) (source.
 
 // fallBackToPlaintext turns TLS off if the server has none and that is safe: nothing has asked for TLS, the server is on this
 // machine, and no credential would be sent. It reports whether it has done so. known is nil if the server was not probed yet.
-func (c connector) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds.Options, known *source.Found, asksForTLS bool) (bool, error) {
+func (c Connector) fallBackToPlaintext(ctx context.Context, say *Remarks, o *xds.Options, known *source.Found, asksForTLS bool) (bool, error) {
 	d := o.Dial
 	if d.Plaintext {
 		return false, nil
@@ -125,12 +125,12 @@ func (c connector) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 }
 
 // asksForTLS reports whether anything but the default would be the reason for a connection to use TLS.
-func (f *xdsFlags) asksForTLS(server xdsServer, b *xds.Bootstrap) bool {
+func (f *Flags) asksForTLS(server Server, b *xds.Bootstrap) bool {
 	bootstrapHasTLS := b.Target != "" && !b.Plaintext
-	return f.hasTLSFlags() || f.flags.Changed("plaintext") || bootstrapHasTLS || strings.Contains(server.address, "://")
+	return f.hasTLSFlags() || f.FlagSet.Changed("plaintext") || bootstrapHasTLS || strings.Contains(server.Address, "://")
 }
 
-func (f *xdsFlags) hasTLSFlags() bool {
+func (f *Flags) hasTLSFlags() bool {
 	return f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
 }
 
@@ -147,21 +147,21 @@ const (
 	keepsCredentials = "edsctl sends no header or token in plaintext unasked"
 )
 
-func (f *xdsFlags) plaintextError(target, obstacle string) error {
+func (f *Flags) plaintextError(target, obstacle string) error {
 	remedy := connfail.Failure{HasTLSFlags: f.hasTLSFlags()}.UsePlaintext()
 	return hint.With(fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle), "to connect without TLS, "+remedy)
 }
 
-// accessFlags returns the typed flags without which the server cannot be reached.
-func (f *xdsFlags) accessFlags() []string {
-	return flagset.TypedFlags(f.flags, "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "kubeconfig", "context")
+// AccessFlags returns the typed flags without which the server cannot be reached.
+func (f *Flags) AccessFlags() []string {
+	return flagset.TypedFlags(f.FlagSet, "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "kubeconfig", "context")
 }
 
 // proxyCommand returns the command that asks the same server with a proxy's bootstrap. It names the server, because a
 // bootstrap often has the address that a container sees, and a bare address beside --bootstrap may be taken for a name.
-func (f *xdsFlags) proxyCommand(conn *connection) string {
-	protocol := flagset.TypedFlags(f.flags, "as", "transport", "service", "transport-version", "resource-version")
-	words := slices.Concat([]string{"edsctl", "fetch"}, conn.serverWords(), f.accessFlags(), protocol)
+func (f *Flags) proxyCommand(conn *connection) string {
+	protocol := flagset.TypedFlags(f.FlagSet, "as", "transport", "service", "transport-version", "resource-version")
+	words := slices.Concat([]string{"edsctl", "fetch"}, conn.serverWords(), f.AccessFlags(), protocol)
 	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}

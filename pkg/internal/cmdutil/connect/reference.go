@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"context"
@@ -15,33 +15,33 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// allowLockoutVar declares --allow-lockout, which only the command line can set.
-func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
+// AllowLockoutVar declares --allow-lockout, which only the command line can set.
+func AllowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 	fs.BoolVar(allow, "allow-lockout", false, "ask Kuma as each proxy, although that can lock the proxy out")
 	flagset.NoProject(fs, "allow-lockout")
 	flagset.NoEnv(fs, "allow-lockout")
 }
 
-// controlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *xdsFlags) controlPlane(ctx context.Context, env *console.Process, label string, ref probedRef, allowLockout bool) (*drift.ControlPlane, error) {
-	say := &remarks{w: env.Stderr}
-	server, err := f.serverOf(label, ref)
+// ControlPlane returns the server that proxies are compared with. label begins an error in its address.
+func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, label string, ref ProbedRef, allowLockout bool) (*drift.ControlPlane, error) {
+	say := &Remarks{Out: env.Stderr}
+	server, err := f.ServerOf(label, ref)
 	if err != nil {
 		return nil, err
 	}
-	conn, err := connector{xdsFlags: f}.connection(ctx, env, say, server)
+	conn, err := Connector{Flags: f}.connection(ctx, env, say, server)
 	if err != nil {
 		return nil, err
 	}
 	if conn.hasFallenBack {
-		say.note("found a server without TLS; this is the same as " + flagset.ShellWords(f.sameServer(conn, ref.Names)))
+		say.Note("found a server without TLS; this is the same as " + flagset.ShellWords(f.sameServer(conn, ref.Names)))
 	}
 	if source.IsKuma(f.as, conn.Node) && !allowLockout {
 		return nil, exit.UsageError(drift.ErrLockout)
 	}
 
 	options := conn.Options
-	if options.Transport == xds.SotW && !f.flags.Changed("transport") {
+	if options.Transport == xds.SotW && !f.FlagSet.Changed("transport") {
 		options.Transport = "" // that of each proxy
 	}
 	cp := &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: f.overrides()}

@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
-// warnOfPlaintext warns if headers or a token go without TLS to addresses that have no scheme, unless the user has asked for that.
+// WarnOfPlaintext warns if headers or a token go without TLS to addresses that have no scheme, unless the user has asked for that.
 // Scripts rely on their being sent.
-func (f *xdsFlags) warnOfPlaintext(w io.Writer, sources []*source.Source) {
+func (f *Flags) WarnOfPlaintext(w io.Writer, sources []*source.Source) {
 	var addresses []string
 	for _, s := range sources {
 		if !s.Bare || s.Err != nil || s.Client == nil {

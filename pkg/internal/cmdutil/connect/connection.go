@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"cmp"
@@ -25,20 +25,20 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// connector applies the connection flags in the circumstances of one run.
-type connector struct {
-	*xdsFlags
-	// besideControlPlane is set when a command reads a control plane as well as proxies. The TLS flags, headers and token
+// Connector applies the connection flags in the circumstances of one run.
+type Connector struct {
+	*Flags
+	// BesideControlPlane is set when a command reads a control plane as well as proxies. The TLS flags, headers and token
 	// are then for the control plane alone.
-	besideControlPlane bool
-	// waitsForServer is set if a server that is not up yet is no error.
-	waitsForServer bool
+	BesideControlPlane bool
+	// WaitsForServer is set if a server that is not up yet is no error.
+	WaitsForServer bool
 }
 
 // connection says how a management server is asked.
 type connection struct {
 	xds.Options
-	server         xdsServer
+	server         Server
 	notes          []string // what the user should know
 	open           source.OpenChoices
 	envoyBootstrap []byte // see bootstrapFile
@@ -46,20 +46,20 @@ type connection struct {
 	hasFallenBack  bool   // to plaintext
 }
 
-// resolver returns the resolver for a command's arguments.
-func (c connector) resolver(env *console.Process) source.Resolver {
+// Resolver returns the resolver for a command's arguments.
+func (c Connector) Resolver(env *console.Process) source.Resolver {
 	dial := func(ref source.Ref) (xds.Dial, error) {
-		flags := c.xdsFlags
-		if c.besideControlPlane {
-			flags = &xdsFlags{flags: c.flags, maxMsgSize: c.maxMsgSize, connectTimeout: c.connectTimeout}
+		flags := c.Flags
+		if c.BesideControlPlane {
+			flags = &Flags{FlagSet: c.FlagSet, maxMsgSize: c.maxMsgSize, connectTimeout: c.connectTimeout}
 		}
-		return flags.dial(xdsServer{}, &xds.Bootstrap{Target: ref.Arg}, env)
+		return flags.dial(Server{}, &xds.Bootstrap{Target: ref.Arg}, env)
 	}
-	return source.Resolver{Dial: dial, Cluster: c.kube.session(env)}
+	return source.Resolver{Dial: dial, Cluster: c.Kube.Session(env)}
 }
 
-// subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
-func (c connector) subscription(ctx context.Context, env *console.Process, say *remarks, server xdsServer, names []string, withRouting bool) (*source.Server, error) {
+// Subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
+func (c Connector) Subscription(ctx context.Context, env *console.Process, say *Remarks, server Server, names []string, withRouting bool) (*source.Server, error) {
 	conn, err := c.connection(ctx, env, say, server)
 	if err != nil {
 		return nil, err
@@ -67,19 +67,19 @@ func (c connector) subscription(ctx context.Context, env *console.Process, say *
 	say.notes(conn.notes)
 
 	s := &source.Server{Options: conn.Options, Names: names, Preset: c.as, Proxy: source.NewProxy(conn.Node, conn.envoyBootstrap), SkipRouting: !withRouting}
-	s.Focus, _ = c.flags.GetString("name") // in fetch and watch it is a list, and among the names
+	s.Focus, _ = c.FlagSet.GetString("name") // in fetch and watch it is a list, and among the names
 	s.Open = conn.open
 	s.LacksAdminPages = server.lacksAdminPages
 	s.HasDefaultNode = conn.hasDefaultNode
 	s.ProxyCommand = c.proxyCommand(conn)
 	s.IsFirstAttempt = server.found != nil
-	s.GivesUpOnNames = server.found != nil && !c.waitsForServer && !c.flags.Changed("timeout")
+	s.GivesUpOnNames = server.found != nil && !c.WaitsForServer && !c.FlagSet.Changed("timeout")
 	s.SkipClusters = c.clusterWait == 0
 	s.OnSlowPoll = say.warn
 	s.OnFound = func(p source.Protocol) {
-		verbosity, _ := c.flags.GetCount("verbose")
+		verbosity, _ := c.FlagSet.GetCount("verbose")
 		if text := c.foundNote(conn, s, p, verbosity > 0); text != "" {
-			say.note(text)
+			say.Note(text)
 		}
 	}
 	s.Proxy.Subscriptions.Overrides = c.overrides()
@@ -89,21 +89,21 @@ func (c connector) subscription(ctx context.Context, env *console.Process, say *
 }
 
 // overrides returns what --service and --transport impose on every subscription.
-func (f *xdsFlags) overrides() subscription.Overrides {
-	return subscription.Overrides{OneStream: xds.Service(f.service) == xds.ServiceADS, OneTransport: f.flags.Changed("transport")}
+func (f *Flags) overrides() subscription.Overrides {
+	return subscription.Overrides{OneStream: xds.Service(f.service) == xds.ServiceADS, OneTransport: f.FlagSet.Changed("transport")}
 }
 
 // connection puts flags, preset and bootstrap together, in this order of precedence.
-func (c connector) connection(ctx context.Context, env *console.Process, say *remarks, server xdsServer) (*connection, error) {
-	b, file, err := server.readBootstrap(ctx, env)
+func (c Connector) connection(ctx context.Context, env *console.Process, say *Remarks, server Server) (*connection, error) {
+	b, file, err := server.ReadBootstrap(ctx, env)
 	if err != nil {
 		return nil, err
 	}
 	asksForTLS := c.asksForTLS(server, b)
-	b = withoutForeignSettings(b, file.envoyText, server.address)
+	b = withoutForeignSettings(b, file.EnvoyText, server.Address)
 
 	o := xds.Options{
-		Transport: xds.Transport(c.transport), Service: xds.Service(c.service), Ack: xds.AckMode(c.ack), RefreshDelay: c.refresh,
+		Transport: xds.Transport(c.transport), Service: xds.Service(c.service), Ack: xds.AckMode(c.ack), RefreshDelay: c.Refresh,
 		TransportVersion: xds.Version(c.transportVersion), ResourceVersion: xds.Version(c.resourceVersion),
 		NodeOnce: b.NodeOnce, StaticClusters: b.StaticClusters, ClusterWait: c.clusterWait,
 	}
@@ -134,8 +134,8 @@ func (c connector) connection(ctx context.Context, env *console.Process, say *re
 		return nil, err
 	}
 
-	if source.IsKubernetes(server.address) {
-		if err := c.kube.session(env).Forward(ctx, server.address, &o.Dial); err != nil {
+	if source.IsKubernetes(server.Address) {
+		if err := c.Kube.Session(env).Forward(ctx, server.Address, &o.Dial); err != nil {
 			return nil, err
 		}
 	}
@@ -154,7 +154,7 @@ func (c connector) connection(ctx context.Context, env *console.Process, say *re
 		b.Notes = append(b.Notes, fmt.Sprintf("Kuma allows one stream per node id: while edsctl is connected as %q, that proxy cannot reconnect", o.Node.GetId()))
 	}
 	return &connection{
-		Options: o, server: server, notes: b.Notes, open: open, envoyBootstrap: file.envoyText,
+		Options: o, server: server, notes: b.Notes, open: open, envoyBootstrap: file.EnvoyText,
 		hasDefaultNode: hasDefaultNode, hasFallenBack: hasFallenBack,
 	}, nil
 }
@@ -170,11 +170,11 @@ func withoutForeignSettings(b *xds.Bootstrap, envoyText []byte, server string) *
 	return &xds.Bootstrap{Node: b.Node, StaticClusters: b.StaticClusters, Service: xds.ServiceEDS, Notes: []string{note}}
 }
 
-func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *console.Process) (n *corev3.Node, hasDefaultID bool, err error) {
+func (f *Flags) node(base *corev3.Node, preset *xds.Preset, env *console.Process) (n *corev3.Node, hasDefaultID bool, err error) {
 	// The command may have declared these flags itself.
-	id, _ := f.flags.GetString("node-id")
-	cluster, _ := f.flags.GetString("node-cluster")
-	locality, _ := f.flags.GetString("node-locality")
+	id, _ := f.FlagSet.GetString("node-id")
+	cluster, _ := f.FlagSet.GetString("node-cluster")
+	locality, _ := f.FlagSet.GetString("node-locality")
 
 	n = &corev3.Node{}
 	if base != nil {
@@ -216,29 +216,29 @@ func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *console.Proc
 	return n, hasDefaultID, nil
 }
 
-func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
+func (f *Flags) dial(server Server, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
 	d := xds.Dial{
 		Target: b.Target, Plaintext: b.Plaintext, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
 		ReadFile: flagset.NewFlagFiles(flagset.MaxCredentials).Read, TLS: b.TLS, RawToken: b.RawToken,
 	}
-	if b.MaxMsgSize > 0 && !f.flags.Changed("max-msg-size") {
+	if b.MaxMsgSize > 0 && !f.FlagSet.Changed("max-msg-size") {
 		d.MaxMsgSize = b.MaxMsgSize
 	}
-	if b.Keepalive > 0 && !f.flags.Changed("keepalive") {
+	if b.Keepalive > 0 && !f.FlagSet.Changed("keepalive") {
 		d.Keepalive = b.Keepalive
 	}
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)
 	}
 	hasTLSFlags := f.hasTLSFlags()
-	if source.IsKubernetes(server.address) {
-		d.Target, d.Plaintext = server.address, false
-	} else if server.address != "" {
-		target, plaintext, err := xds.ParseServer(server.address)
+	if source.IsKubernetes(server.Address) {
+		d.Target, d.Plaintext = server.Address, false
+	} else if server.Address != "" {
+		target, plaintext, err := xds.ParseServer(server.Address)
 		if err != nil {
-			return d, exit.Usagef("--server: value %q: %w", source.RedactURL(server.address), err)
+			return d, exit.Usagef("--server: value %q: %w", source.RedactURL(server.Address), err)
 		}
 		d.Target = target
 		d.Plaintext = b.Plaintext && subscription.Address(target) == subscription.Address(b.Target) && !hasTLSFlags
@@ -249,7 +249,7 @@ func (f *xdsFlags) dial(server xdsServer, b *xds.Bootstrap, env *console.Process
 	if d.Target == "" {
 		return d, exit.UsageError(f.noServerError(b.Notes))
 	}
-	if f.flags.Changed("plaintext") {
+	if f.FlagSet.Changed("plaintext") {
 		d.Plaintext = f.plaintext
 	}
 	for value, field := range map[*string]*string{&f.caCert: &d.CACert, &f.cert: &d.Cert, &f.key: &d.Key, &f.serverName: &d.ServerName, &f.authority: &d.Authority, &f.tokenFile: &d.TokenFile} {
@@ -277,7 +277,7 @@ func proxySecrets(proxy string) []string {
 }
 
 // noServerError says how to name a server. notes are those about the bootstrap.
-func (f *xdsFlags) noServerError(notes []string) error {
+func (f *Flags) noServerError(notes []string) error {
 	how := "name it in the argument: xds://HOST:PORT"
 	if f.bootstrap != "" {
 		return hint.With(fmt.Errorf("no management server found in %s", f.bootstrap), append(notes, how)...)

@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"bytes"
@@ -13,7 +13,7 @@ import (
 // recordingMark begins the first line of a recording.
 const recordingMark = `{"edsctl_recording":`
 
-func isRecording(file string) bool {
+func IsRecording(file string) bool {
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 		return false // the next reader reports the error; a pipe can be read only once
 	}
@@ -27,8 +27,8 @@ func isRecording(file string) bool {
 	return bytes.Equal(head[:n], []byte(recordingMark))
 }
 
-// readRecording returns the latest version of each assignment in a recording.
-func readRecording(file string) (*source.Snapshot, error) {
+// ReadRecording returns the latest version of each assignment in a recording.
+func ReadRecording(file string) (*source.Snapshot, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return nil, err

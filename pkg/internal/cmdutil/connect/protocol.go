@@ -1,4 +1,4 @@
-package cli
+package connect
 
 import (
 	"slices"
@@ -11,7 +11,7 @@ import (
 )
 
 // chooseProtocol applies the preset, the bootstrap and a REST URL to the protocol in o, and returns what they leave open.
-func (f *xdsFlags) chooseProtocol(o *xds.Options, server xdsServer, preset xds.Preset, b *xds.Bootstrap) (source.OpenChoices, error) {
+func (f *Flags) chooseProtocol(o *xds.Options, server Server, preset xds.Preset, b *xds.Bootstrap) (source.OpenChoices, error) {
 	f.choose("transport-version", "", string(b.Version), func(s string) { o.TransportVersion = xds.Version(s) })
 	f.choose("resource-version", "", string(b.Version), func(s string) { o.ResourceVersion = xds.Version(s) })
 	f.choose("transport", string(preset.Transport), string(b.Transport), func(s string) { o.Transport = xds.Transport(s) })
@@ -19,9 +19,9 @@ func (f *xdsFlags) chooseProtocol(o *xds.Options, server xdsServer, preset xds.P
 
 	isKnownClient := f.as != "" || b.Service != "" // a client speaks only one version
 	open := source.OpenChoices{
-		TransportVersion: !f.flags.Changed("transport-version") && !isKnownClient,
-		ResourceVersion:  !f.flags.Changed("resource-version"),
-		Transport:        !f.flags.Changed("transport") && preset.Transport == "" && b.Transport == "",
+		TransportVersion: !f.FlagSet.Changed("transport-version") && !isKnownClient,
+		ResourceVersion:  !f.FlagSet.Changed("resource-version"),
+		Transport:        !f.FlagSet.Changed("transport") && preset.Transport == "" && b.Transport == "",
 		Service:          o.Service == xds.ServiceAuto,
 	}
 	if server.lacksAdminPages && open.Transport {
@@ -29,16 +29,16 @@ func (f *xdsFlags) chooseProtocol(o *xds.Options, server xdsServer, preset xds.P
 		open.Transport = false
 	}
 
-	if prefix, version, isREST := source.ParseRESTURL(server.address); isREST {
+	if prefix, version, isREST := source.ParseRESTURL(server.Address); isREST {
 		return source.OpenChoices{}, f.applyRESTURL(o, prefix, version)
 	}
 	return open, nil
 }
 
 // choose takes a value from the preset or the bootstrap when the user gave the flag none.
-func (f *xdsFlags) choose(flag, preset, bootstrap string, set func(string)) {
+func (f *Flags) choose(flag, preset, bootstrap string, set func(string)) {
 	switch {
-	case f.flags.Changed(flag):
+	case f.FlagSet.Changed(flag):
 	case preset != "":
 		set(preset)
 	case bootstrap != "":
@@ -47,12 +47,12 @@ func (f *xdsFlags) choose(flag, preset, bootstrap string, set func(string)) {
 }
 
 // applyRESTURL sets the transport, and the path and version that the URL of a REST server has.
-func (f *xdsFlags) applyRESTURL(o *xds.Options, prefix string, version xds.Version) error {
+func (f *Flags) applyRESTURL(o *xds.Options, prefix string, version xds.Version) error {
 	hasVersion := strings.HasPrefix(string(o.TransportVersion)+"-", string(version)+"-") // v3alpha-late has the path of v3alpha
 	switch {
-	case o.Transport != xds.REST && flagset.IsOnCommandLine(f.flags.Lookup("transport")):
+	case o.Transport != xds.REST && flagset.IsOnCommandLine(f.FlagSet.Lookup("transport")):
 		return exit.Usagef("--transport %s cannot be combined with the URL of a REST server", o.Transport)
-	case !hasVersion && flagset.IsOnCommandLine(f.flags.Lookup("transport-version")):
+	case !hasVersion && flagset.IsOnCommandLine(f.FlagSet.Lookup("transport-version")):
 		return exit.Usagef("--transport-version %s cannot be combined with a URL for %s", o.TransportVersion, version)
 	case !hasVersion:
 		o.TransportVersion = version
@@ -64,23 +64,23 @@ func (f *xdsFlags) applyRESTURL(o *xds.Options, prefix string, version xds.Versi
 	return nil
 }
 
-// restFallback returns a URL as a management server, if reading it as an Envoy has shown that it is none. ref may be nil.
-func (c connector) restFallback(ref *source.Ref, client *source.Client) (probedRef, bool) {
+// RestFallback returns a URL as a management server, if reading it as an Envoy has shown that it is none. ref may be nil.
+func (c Connector) RestFallback(ref *source.Ref, client *source.Client) (ProbedRef, bool) {
 	if ref == nil || !ref.MayBeRESTServer(client) {
-		return probedRef{}, false
+		return ProbedRef{}, false
 	}
-	if c.besideControlPlane && c.mayHaveCredentials() { // they are meant for that one
-		return probedRef{}, false
+	if c.BesideControlPlane && c.mayHaveCredentials() { // they are meant for that one
+		return ProbedRef{}, false
 	}
 
-	rest := probedRef{Ref: *ref, discovery: discovery{lacksAdminPages: true}}
+	rest := ProbedRef{Ref: *ref, discovery: discovery{lacksAdminPages: true}}
 	rest.Scheme = source.XDS
 	rest.Address = source.WithoutQuery(ref.Address)
 	return rest, true
 }
 
 // mayHaveCredentials reports whether a flag sets up TLS, or can add a secret to a request.
-func (f *xdsFlags) mayHaveCredentials() bool {
+func (f *Flags) mayHaveCredentials() bool {
 	hasHeaders := len(f.headers) > 0 || f.tokenFile != ""
 	hasMetadata := len(f.nodeMetadata) > 0 || f.bootstrap != ""
 	return hasHeaders || hasMetadata || f.hasTLSFlags()
@@ -88,7 +88,7 @@ func (f *xdsFlags) mayHaveCredentials() bool {
 
 // foundNote says how a server has answered, as arguments that the user can repeat. It returns "" if that is what conn asks for
 // first, unless isVerbose is set and anything was left to find.
-func (f *xdsFlags) foundNote(conn *connection, s *source.Server, p source.Protocol, isVerbose bool) string {
+func (f *Flags) foundNote(conn *connection, s *source.Server, p source.Protocol, isVerbose bool) string {
 	isNews := p.Transport != conn.Transport || p.TransportVersion != conn.TransportVersion || conn.server.lacksAdminPages
 	hasSearched := conn.open.Transport || conn.server.found != nil || conn.hasFallenBack
 	if isShown := isNews || isVerbose && hasSearched; !isShown {
@@ -102,19 +102,19 @@ func (f *xdsFlags) foundNote(conn *connection, s *source.Server, p source.Protoc
 	if s.Focus != "" {
 		words = append(words, "--name", s.Focus)
 	}
-	client := flagset.TypedFlags(f.flags, "service", "as", "bootstrap", "node-id", "node-cluster", "node-locality", "node-metadata")
+	client := flagset.TypedFlags(f.FlagSet, "service", "as", "bootstrap", "node-id", "node-cluster", "node-locality", "node-metadata")
 	return "found a control plane; this is the same as " + flagset.ShellWords(append(words, client...))
 }
 
 // sameServer returns the arguments that reach some assignments of a server, or all, without a search for TLS.
-func (f *xdsFlags) sameServer(conn *connection, names []string) []string {
+func (f *Flags) sameServer(conn *connection, names []string) []string {
 	server := conn.serverWords()
 	words := slices.Concat(server, names)
 	if ref, _ := source.Parse(server[0] + "/" + strings.Join(names, ",")); len(names) > 0 && slices.Equal(ref.Names, names) {
 		words = []string{ref.Arg}
 	}
 
-	words = append(words, f.accessFlags()...)
+	words = append(words, f.AccessFlags()...)
 	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
@@ -123,8 +123,8 @@ func (f *xdsFlags) sameServer(conn *connection, names []string) []string {
 
 // serverWords returns the source that names a server, or --server if none does.
 func (c *connection) serverWords() []string {
-	if source.IsControlPlane(c.server.address) {
-		return []string{source.WithoutQuery(c.server.address)}
+	if source.IsControlPlane(c.server.Address) {
+		return []string{source.WithoutQuery(c.server.Address)}
 	}
 	if ref, _ := source.Parse(string(source.XDS) + c.Dial.Target); ref.Address == c.Dial.Target {
 		return []string{ref.Arg}
