@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 )
 
 func newCompletionCmd(env *console.Process) *cobra.Command {
@@ -73,7 +74,7 @@ func completeSelectors(cmd *cobra.Command, env *console.Process) {
 			return
 		}
 		flagset.CompleteFlag(cmd, f.Name, func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			out, directive := selectorCompletions(cmd, env, args, prefix)
+			out, directive := inputs.SelectorCompletions(cmd, env, args, prefix)
 			if strings.HasPrefix(form, selectorWord+"=") { // a value must follow
 				directive |= cobra.ShellCompDirectiveNoSpace
 			}
@@ -87,7 +88,7 @@ func completeSelectors(cmd *cobra.Command, env *console.Process) {
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		takesSelector := func(v editVerb) bool { return v.name == args[1] && strings.HasPrefix(v.args, selectorWord) }
 		if len(args) == 2 && slices.ContainsFunc(editVerbs(), takesSelector) {
-			return selectorCompletions(cmd, env, args[:1], prefix)
+			return inputs.SelectorCompletions(cmd, env, args[:1], prefix)
 		}
 		return others(cmd, args, prefix)
 	}

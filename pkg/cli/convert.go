@@ -19,13 +19,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 type convertOptions struct {
-	sourceOptions
+	inputs.Options
 	writeOptions
 	drop  bool
 	split string
@@ -60,7 +61,7 @@ A result that Envoy would reject gets a warning, but is still written.
 	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "drop unsupported fields and list them")
 	cmd.Flags().StringVar(&o.split, "split", "", "write one file per assignment into this directory")
 	cmd.Flags().StringVar(&o.name, "name", "", "convert only the assignment or cluster with this name")
-	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	flagset.NoEnv(cmd.Flags(), "drop-unsupported", "split", "name")
 	return cmd
 }
@@ -142,7 +143,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 // readConversion reads the files of the arguments.
 func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) ([]convert.Input, error) {
 	ctx := cmd.Context()
-	ws, err := workspace.Open(ctx, o.openFiles(cmd, env).flagConfig())
+	ws, err := workspace.Open(ctx, o.OpenFiles(cmd, env).FlagConfig())
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +169,7 @@ func readConversion(cmd *cobra.Command, env *console.Process, o *convertOptions,
 		return nil, err
 	}
 	if len(in) == 0 {
-		return nil, noneFound("convert", escape.Count(len(files), "file"))
+		return nil, inputs.NoneFound("convert", escape.Count(len(files), "file"))
 	}
 	return in, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -33,7 +34,7 @@ const (
 )
 
 type diffOptions struct {
-	sourceOptions
+	inputs.Options
 	callerOptions
 	gateOptions
 	name, policy, scope string
@@ -106,16 +107,16 @@ than doubles the load of a host.`,
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.callerOptions.bind(cmd)
 	flagset.NoProject(cmd.Flags(), "node-locality")
-	o.bindWorkload(cmd)
-	o.bindVerbose(cmd)
+	o.BindWorkload(cmd)
+	o.BindVerbose(cmd)
 	cmd.Flags().Lookup("verbose").Usage = "print every edit, host and note, what to check, and the files that were used or skipped"
-	o.live.bind(cmd)
-	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
+	o.Live.Bind(cmd)
+	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
 	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,
 		"whether Envoy uses locality weights where the cluster is not in the input (default: compare both ways)")
-	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	output.TargetsVar(cmd, &o.outputs, diffview.Formats())
 	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
 	return cmd
@@ -146,31 +147,31 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *console.Process, base 
 	if err != nil {
 		return nil, err
 	}
-	compared.inputs.omitNodeLocality(shared)
+	compared.inputs.OmitNodeLocality(shared)
 
 	var localityMode *bool
 	if cmd.Flags().Changed("locality-weighted") {
 		localityMode = &o.localityWeighted
 	}
 	return &diffRun{
-		diffOptions: o, comparison: compared, acceptances: accepted, outcome: compared.inputs.newOutcome(),
+		diffOptions: o, comparison: compared, acceptances: accepted, outcome: compared.inputs.NewOutcome(),
 		shared: shared, render: output.RenderOptions(cmd, env), localityMode: localityMode,
 	}, nil
 }
 
 // resolveSides opens the inputs and divides them into the two sides.
 func (o *diffOptions) resolveSides(cmd *cobra.Command, env *console.Process, base *gittree.Tree, args []string) (*comparison, error) {
-	mesh, err := o.resolveWorkload(cmd, istio.AllZones)
+	mesh, err := o.ResolveWorkload(cmd, istio.AllZones)
 	if err != nil {
 		return nil, err
 	}
 	if base != nil {
-		set := o.openInputs(cmd, env, inputRequest{filesOnly: true, istio: mesh})
+		set := o.Open(cmd, env, inputs.Request{FilesOnly: true, Istio: mesh})
 		return o.revisionSides(cmd.Context(), set, base, args)
 	}
 
 	args = withoutQueries(args)
-	set := o.openInputs(cmd, env, inputRequest{singles: args, istio: mesh})
+	set := o.Open(cmd, env, inputs.Request{Singles: args, Istio: mesh})
 	return o.argumentSides(cmd.Context(), set, args)
 }
 
@@ -206,7 +207,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	progress := console.NewProgress(env, "comparing")
 	report, err := impact.CompareAll(before, after, impact.Options{
-		Name: r.name, Profile: r.inputs.profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
+		Name: r.name, Profile: r.inputs.Profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: r.assignmentOptions, Checkout: r.checkout,
@@ -225,7 +226,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	out = redact.HideConfidential(impact.WithPlaceholders(out, before, after), env.Confidential)
 	brief := out
-	if r.verbose == 0 {
+	if r.Verbose == 0 {
 		brief = new(*out)
 		notes := report.RelevantNotes(out.Gate, passes).WithAdvice(r.shared.Advice)
 		brief.InputNotes = nil
@@ -254,10 +255,10 @@ func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) di
 	notes := slices.DeleteFunc(slices.Clone(before.Mesh.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
 	notes = append(notes, after.Mesh.Notes...)
 	if r.base == "" {
-		return append(notes, after.Mesh.Unevaluated.Notes(r.workloadCommand("diff", []string{r.sides[0].name, r.sides[1].name}))...)
+		return append(notes, after.Mesh.Unevaluated.Notes(r.WorkloadCommand("diff", []string{r.sides[0].name, r.sides[1].name}))...)
 	}
 	if slices.ContainsFunc(report.Results, (*impact.Result).ChangesMeshObjects) {
-		command := r.workloadCommand("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
+		command := r.WorkloadCommand("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
 		return append(notes, after.Mesh.Unevaluated.Notes(command)...)
 	}
 	return notes
@@ -282,7 +283,7 @@ func diffFailure(d *diffview.Diff) (failure string, isQuiet bool) {
 
 // inputFiles returns the files that a report must not overwrite.
 func (r *diffRun) inputFiles(sides ...impact.Side) []string {
-	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.clusterFile, r.localCluster})
+	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.ClusterFile, r.localCluster})
 	for _, side := range sides {
 		for _, f := range side.Files {
 			if !f.Skipped || len(f.Configs) > 0 {
@@ -330,14 +331,14 @@ func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assig
 }
 
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
-func (o *diffOptions) simulation(cmd *cobra.Command, env *console.Process, set *inputSet) (*simulate.Options, error) {
+func (o *diffOptions) simulation(cmd *cobra.Command, env *console.Process, set *inputs.Set) (*simulate.Options, error) {
 	for _, r := range o.runtime {
 		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
 		}
 	}
 	shared := &simulate.Options{Policy: o.policy, Advice: flagset.AdviceFor(cmd), Cache: &simulate.Cache{}}
-	return shared, o.describeCaller(cmd.Context(), set.flagConfig(), shared)
+	return shared, o.describeCaller(cmd.Context(), set.FlagConfig(), shared)
 }
 
 func withoutQueries(args []string) []string {

@@ -15,14 +15,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
 // revisionSides compares the base revision with the working tree.
-func (o *diffOptions) revisionSides(ctx context.Context, set *inputSet, base *gittree.Tree, paths []string) (*comparison, error) {
-	c, err := set.projectConfig()
+func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *gittree.Tree, paths []string) (*comparison, error) {
+	c, err := set.ProjectConfig()
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -27,7 +28,7 @@ type diffSide struct {
 
 // comparison says what a run compares.
 type comparison struct {
-	inputs *inputSet
+	inputs *inputs.Set
 	sides  [2]diffSide
 
 	// The rest is empty without --base.
@@ -53,8 +54,8 @@ func (o *diffOptions) checkSides(args []string) error {
 }
 
 // argumentSides returns the sides of a diff without --base. For two directories, the commands run in each.
-func (o *diffOptions) argumentSides(ctx context.Context, set *inputSet, args []string) (*comparison, error) {
-	c, err := set.projectConfig()
+func (o *diffOptions) argumentSides(ctx context.Context, set *inputs.Set, args []string) (*comparison, error) {
+	c, err := set.ProjectConfig()
 	if err != nil {
 		return nil, err
 	}
@@ -78,15 +79,15 @@ func (o *diffOptions) argumentSides(ctx context.Context, set *inputSet, args []s
 }
 
 // renderedSides returns the sides for fewer than two arguments. The outputs of the commands stand for the missing ones.
-func renderedSides(set *inputSet, c workspace.Config, args []string) (*comparison, error) {
-	set, err := set.withRenderings()
+func renderedSides(set *inputs.Set, c workspace.Config, args []string) (*comparison, error) {
+	set, err := set.WithRenderings()
 	if err != nil {
 		return nil, err
 	}
 
-	sides := pathSides(c, slices.Concat(args, set.rendered.Names()))
+	sides := pathSides(c, slices.Concat(args, set.Rendered.Names()))
 	for i := range sides {
-		if out := set.rendered.Named(sides[i].name); out != nil {
+		if out := set.Rendered.Named(sides[i].name); out != nil {
 			sides[i].Config.Renderings = rendering.Outputs{out}
 			sides[i].whole = true
 		}
@@ -133,7 +134,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 	}
 	for _, side := range sides {
 		if side.Inventory != nil {
-			r.listSkipped(env, side.Skipped)
+			r.ListSkipped(env, side.Skipped)
 		}
 	}
 	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
@@ -144,7 +145,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 	}
 	// One side may be empty in a new or abandoned deployment, but a comparison of nothing with nothing proves nothing.
 	if empty := [2]bool{r.isEmpty(sides[0]), r.isEmpty(sides[1])}; empty[0] && empty[1] || (empty[0] || empty[1]) && !r.reviews() {
-		err = noneFound("diff", escape.Count(max(len(r.sides[0].Paths), len(r.sides[1].Paths)), "path"))
+		err = inputs.NoneFound("diff", escape.Count(max(len(r.sides[0].Paths), len(r.sides[1].Paths)), "path"))
 	}
 	return sides[0], sides[1], err
 }
@@ -152,7 +153,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 // loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison
 // of less than everything could not say that it rests on a sample.
 func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (side impact.Side, err error) {
-	if len(r.inputs.live) == 0 && r.scope == scopeAll && r.name == "" {
+	if len(r.inputs.Live) == 0 && r.scope == scopeAll && r.name == "" {
 		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
 	side.Path = s.name
@@ -161,9 +162,9 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 	if side.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
 		return side, err
 	}
-	if in := r.inputs.live[s.name]; in != nil {
+	if in := r.inputs.Live[s.name]; in != nil {
 		side.Live = in.Ref
-		side.HasNoListeners = in.fetched != nil && !in.grpc && in.fetched.HasNoListeners()
+		side.HasNoListeners = in.Fetched != nil && !in.GRPC && in.Fetched.HasNoListeners()
 	}
 	side.Inventory, err = side.Workspace.Inventory(ctx, s.Paths)
 	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(side.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {

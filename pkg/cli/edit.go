@@ -12,10 +12,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 )
 
 type editOptions struct {
-	sourceOptions
+	inputs.Options
 	verb   verbOptions
 	whatIf whatIfOptions // only those that describe the client
 	dryRun bool
@@ -92,14 +93,14 @@ errors, the editor reopens and shows them.`,
 	flags := cmd.Flags()
 	o.Files.BindFile(cmd)
 	o.Profile.Bind(cmd)
-	bindNodeFlags(flags)
+	inputs.BindNodeFlags(flags)
 	o.verb.bind(cmd)
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
-	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
+	flags.StringVar(&o.ClusterFile, "cluster", "", "file with the cluster that uses the assignment")
 	bindEditClient(cmd, &o.whatIf)
-	flags.CountVarP(&o.verbose, "verbose", "v", "list every change, host and table, and the files that were used")
+	flags.CountVarP(&o.Verbose, "verbose", "v", "list every change, host and table, and the files that were used")
 	flagset.NoEnv(flags, "dry-run")
-	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	return cmd
 }
 
@@ -172,8 +173,8 @@ func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []st
 
 // newEditRequest finds the files at the paths, and reads those that describe the client.
 func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, paths []string) (*editRequest, error) {
-	set := o.openFiles(cmd, env)
-	ws, err := set.openWorkspace()
+	set := o.OpenFiles(cmd, env)
+	ws, err := set.OpenWorkspace()
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +182,7 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 	if err != nil {
 		return nil, err
 	}
-	simulation, err := o.whatIf.simulation(cmd, env, set.flagConfig())
+	simulation, err := o.whatIf.simulation(cmd, env, set.FlagConfig())
 	if err != nil {
 		return nil, err
 	}
@@ -195,6 +196,6 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 		simulation: simulation,
 		maxBytes:   o.MaxBytes,
 		dryRun:     o.dryRun,
-		verbose:    o.verbose > 0,
+		verbose:    o.Verbose > 0,
 	}, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
@@ -33,7 +34,7 @@ func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.Shell
 // completeSetting completes the FIELD=VALUE of set: fields of the API from its descriptors, and labels from the files at a path.
 func completeSetting(cmd *cobra.Command, env *console.Process, path, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if strings.HasPrefix(prefix, "metadata.") {
-		return selectorCompletions(cmd, env, []string{path}, prefix)
+		return inputs.SelectorCompletions(cmd, env, []string{path}, prefix)
 	}
 	isLocality, _ := cmd.Flags().GetBool("locality") // edit declares it
 	owner := fieldOwner(isLocality)

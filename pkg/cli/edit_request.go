@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -70,7 +71,7 @@ func (r *editRequest) applyTo(ctx context.Context, verb string, selectors rewrit
 	chosen, warnings, err := r.flags.choice(verb).Files(ctx, r.scope, selectors)
 	defer func() { err = explainLeftOut(err, warnings) }()
 	if errors.Is(err, rewrite.ErrNoAssignment) {
-		return noneFound("edit", r.scope.Name())
+		return inputs.NoneFound("edit", r.scope.Name())
 	}
 	if err != nil {
 		return explainChoice(err)

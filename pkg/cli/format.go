@@ -13,11 +13,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 type formatOptions struct {
-	sourceOptions
+	inputs.Options
 	check, diff, write, dryRun bool
 }
 
@@ -61,7 +62,7 @@ func runFormat(cmd *cobra.Command, env *console.Process, o *formatOptions, args 
 		return exit.Usagef("--write: cannot be combined with --check or --diff")
 	}
 	ctx := cmd.Context()
-	ws, err := o.openWorkspace(cmd, env)
+	ws, err := o.OpenWorkspace(cmd, env)
 	if err != nil {
 		return err
 	}
@@ -88,7 +89,7 @@ func runFormat(cmd *cobra.Command, env *console.Process, o *formatOptions, args 
 	if err := errors.Join(errs...); err != nil || found {
 		return err
 	}
-	return noneFound("format", escape.Count(len(files), "file"))
+	return inputs.NoneFound("format", escape.Count(len(files), "file"))
 }
 
 func hasAssignment(t *editedFile) bool {

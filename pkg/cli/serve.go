@@ -22,6 +22,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -30,7 +31,7 @@ import (
 )
 
 type serveOptions struct {
-	sourceOptions
+	inputs.Options
 	listen              string
 	cert, key, clientCA string
 	force, noWatch      bool
@@ -62,7 +63,7 @@ a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 	o.Files.Bind(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "envoy-version", fileflags.DocumentedFlag)
 	fs := cmd.Flags()
-	fs.StringVar(&o.clusterFile, "cluster", "", "file with the clusters to serve with the assignments")
+	fs.StringVar(&o.ClusterFile, "cluster", "", "file with the clusters to serve with the assignments")
 	fs.StringVar(&o.listen, "listen", "127.0.0.1:18000", "address to listen on, HOST:PORT or unix:PATH; port 0 picks a free port")
 	fs.StringVar(&o.cert, "cert", "", "server certificate file; enables TLS")
 	fs.StringVar(&o.key, "key", "", "private key file for --cert")
@@ -82,7 +83,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 	show := &serveLog{env: env, format: o.output, options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
-	config := reload.Config{Workspace: o.openFiles(cmd, env).flagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
+	config := reload.Config{Workspace: o.OpenFiles(cmd, env).FlagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
 	if config.AsDocumented, err = o.DocumentedFiles(cmd, env); err != nil {
 		return err
 	}

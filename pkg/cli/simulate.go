@@ -5,13 +5,14 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
 
 type simulateOptions struct {
-	sourceOptions
+	inputs.Options
 	whatIfOptions
 	fleetOptions
 	routeOptions
@@ -90,17 +91,17 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
 	flags.Lookup("client").Usage = "client to simulate"
-	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
+	flags.StringVar(&o.ClusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
-	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	output.TargetsVar(cmd, &o.outputs, simulateview.Formats())
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
-	o.bindVerbose(cmd)
-	bindNodeFlags(flags)
+	o.BindVerbose(cmd)
+	inputs.BindNodeFlags(flags)
 	o.whatIfOptions.bind(cmd)
 	o.fleetOptions.bind(cmd)
 	o.routeOptions.bind(cmd)
-	o.bindWorkload(cmd)
+	o.BindWorkload(cmd)
 	flags.Int64Var(&o.requests, "requests", 0, "also simulate `N` requests")
 	flags.Uint64Var(&o.seed, "seed", 1, "random seed for --requests")
 	flags.Float64Var(&o.rps, "rps", 0, "total requests per second; shows rates next to shares")
@@ -116,6 +117,6 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.Var(&o.maxFailed, "max-failed", "exit 1 if more than `PERCENT` of requests fail, now or after any of --failures")
 	flagset.ListVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
 	flagset.HasCommas(flags, "assert")
-	o.live.bindOnce(cmd)
+	o.Live.BindOnce(cmd)
 	return cmd
 }

@@ -61,7 +61,7 @@ func (o *fleetOptions) callerPaths() []string {
 
 // loadFleets is like loadSubjects, but each subject sums over all callers.
 func (l *subjectLoader) loadFleets(paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if l.inputs.istio != nil {
+	if l.inputs.Istio != nil {
 		return l.loadSidecarFleets(paths)
 	}
 	files := l.callerFiles
@@ -88,7 +88,7 @@ func (l *subjectLoader) loadFleets(paths []string) ([]scenario.Subject, []worksp
 
 // proxyFiles treats the inputs as callers if they are running proxies, dumps or bootstraps in at least two localities.
 func (l *subjectLoader) proxyFiles(paths []string) []callerFile {
-	config, err := l.inputs.projectConfig()
+	config, err := l.inputs.ProjectConfig()
 	if err != nil { // like the errors below, reported when the paths are loaded together
 		return nil
 	}
@@ -101,7 +101,7 @@ func (l *subjectLoader) proxyFiles(paths []string) []callerFile {
 	var names []string
 	for _, input := range inputs {
 		path := input.Name
-		if info, err := os.Stat(path); l.inputs.live[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
+		if info, err := os.Stat(path); l.inputs.Live[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
 			return nil
 		}
 		names = append(names, path)
@@ -113,7 +113,7 @@ func (l *subjectLoader) proxyFiles(paths []string) []callerFile {
 		for _, page := range group {
 			pages = append(pages, names[page.Index])
 		}
-		in, err := l.inputs.loadAssignments("", pages)
+		in, err := l.inputs.LoadAssignments("", pages)
 		if err != nil {
 			return nil
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -26,7 +27,7 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 	result := *loaded.result
 	result.Failure = outcome.Failure
 	result.IsQuiet = len(outcome.Violations) > 0 // they are printed in any case
-	notes := outcome.InputNotes(loaded.gaps.notes)
+	notes := outcome.InputNotes(loaded.gaps.Notes)
 
 	write := r.writeResults
 	if r.sweep != "" {
@@ -39,9 +40,9 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 	r.noteBesideCSV(r.env, outcome.Reported())
 	reportViolations(r.env, outcome)
 
-	gaps := inputGaps{notes: notes.All, skipped: loaded.gaps.skipped}
+	gaps := inputs.Gaps{Notes: notes.All, Skipped: loaded.gaps.Skipped}
 	if r.printsTable() { // which names the obstacles itself
-		gaps.notes = notes.ForPeople
+		gaps.Notes = notes.ForPeople
 	}
 	return r.finish(gaps, &result, err)
 }

@@ -41,7 +41,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	}
 	if l.allRoutes && l.rps > 0 {
 		const text = "each route is assumed to receive the whole --rps, and a host's load is not summed over routes"
-		l.gaps.addNotes(diag.Note{Code: "rps-per-route", Text: text})
+		l.gaps.AddNotes(diag.Note{Code: "rps-per-route", Text: text})
 	}
 	if err := resolveNodeLocality(l.shared, inv.Assignments); err != nil {
 		return nil, nil, err
@@ -94,6 +94,6 @@ func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*ro
 	if flow == nil {
 		return nil, nil
 	}
-	l.gaps.addNotes(p.ExplainCatchAll(*request, flow)...)
+	l.gaps.AddNotes(p.ExplainCatchAll(*request, flow)...)
 	return []*route.Flow{flow}, nil
 }

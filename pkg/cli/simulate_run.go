@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -31,7 +32,7 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 	}
 	r, err := newSimulateRun(cmd, env, o, set)
 	if err != nil {
-		return set.newOutcome().Exit(err)
+		return set.NewOutcome().Exit(err)
 	}
 
 	loaded, err := r.load(set)
@@ -46,8 +47,8 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 }
 
 // openArguments opens the paths, the files of the callers and the renderings.
-func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process, args []string) (*inputSet, error) {
-	args = o.live.withServer(args)
+func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process, args []string) (*inputs.Set, error) {
+	args = o.Live.WithServer(args)
 	if len(args) == 0 && len(o.callerFiles) == 0 {
 		args = env.AssumeDirectory()
 	}
@@ -56,19 +57,19 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process
 		return nil, err
 	}
 
-	request := inputRequest{args: args, singles: o.callerPaths(), istio: mesh}
+	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh}
 	if !o.usesRoutes() {
-		request.focus = o.name
+		request.Focus = o.name
 	}
-	set := o.openInputs(cmd, env, request)
-	if err := o.checkHeader(cmd.Flags(), set.onlyFiles); err != nil {
+	set := o.Open(cmd, env, request)
+	if err := o.checkHeader(cmd.Flags(), set.OnlyFiles); err != nil {
 		return nil, err
 	}
-	return set.withRenderings()
+	return set.WithRenderings()
 }
 
-func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions, set *inputSet) (*simulateRun, error) {
-	if err := o.check(set.names); err != nil {
+func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions, set *inputs.Set) (*simulateRun, error) {
+	if err := o.check(set.Names); err != nil {
 		return nil, err
 	}
 
@@ -80,7 +81,7 @@ func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions
 		warnOfUncheckedFailures(env, o.assertions)
 	}
 
-	settings, err := o.simulationSettings(cmd, env, set.flagConfig())
+	settings, err := o.simulationSettings(cmd, env, set.FlagConfig())
 	if err != nil {
 		return nil, err
 	}
@@ -114,8 +115,8 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 }
 
 // finish prints the gaps and returns the result of the command. stopped is the error that ended it early, or nil.
-func (r *simulateRun) finish(gaps inputGaps, result *output.Outcome, stopped error) error {
-	r.listSkipped(r.env, gaps.skipped)
-	gaps.printNotes(r.env, flagset.AdviceFor(r.cmd))
+func (r *simulateRun) finish(gaps inputs.Gaps, result *output.Outcome, stopped error) error {
+	r.ListSkipped(r.env, gaps.Skipped)
+	gaps.PrintNotes(r.env, flagset.AdviceFor(r.cmd))
 	return result.Exit(stopped)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -13,26 +14,26 @@ import (
 // loadedSubjects is what a set of inputs has to simulate, and what it lacks.
 type loadedSubjects struct {
 	subjects []scenario.Subject
-	gaps     inputGaps
+	gaps     inputs.Gaps
 	result   *output.Outcome // has the inputs that were not read
 }
 
 // subjectLoader collects the gaps during one call of load.
 type subjectLoader struct {
 	*simulateRun
-	inputs *inputSet
+	inputs *inputs.Set
 	shared *simulate.Options // the run's, with the cache and the resolved locality of these inputs
-	gaps   inputGaps
+	gaps   inputs.Gaps
 	result *output.Outcome
 }
 
 // load reads a set of inputs. It returns their gaps even with an error, which they may explain.
-func (r *simulateRun) load(set *inputSet) (loadedSubjects, error) {
+func (r *simulateRun) load(set *inputs.Set) (loadedSubjects, error) {
 	shared := *r.settings
 	shared.Cache = &simulate.Cache{}
-	set.omitNodeLocality(&shared)
+	set.OmitNodeLocality(&shared)
 
-	l := &subjectLoader{simulateRun: r, inputs: set, shared: &shared, result: set.newOutcome()}
+	l := &subjectLoader{simulateRun: r, inputs: set, shared: &shared, result: set.NewOutcome()}
 	subjects, err := l.loadAndCheck()
 	return loadedSubjects{subjects: subjects, gaps: l.gaps, result: l.result}, err
 }
@@ -43,7 +44,7 @@ func (l *subjectLoader) loadAndCheck() ([]scenario.Subject, error) {
 	if l.wantsFleet() {
 		load = l.loadFleets
 	}
-	subjects, in, err := load(l.inputs.names)
+	subjects, in, err := load(l.inputs.Names)
 	if err != nil {
 		return nil, err
 	}
@@ -51,13 +52,13 @@ func (l *subjectLoader) loadAndCheck() ([]scenario.Subject, error) {
 	if err := l.unknownHosts(in); err != nil {
 		return nil, err
 	}
-	read := slices.Concat(simulatedFiles(in), l.inputs.names, []string{l.clusterFile, l.localCluster, l.hashKeysFile})
+	read := slices.Concat(simulatedFiles(in), l.inputs.Names, []string{l.ClusterFile, l.localCluster, l.hashKeysFile})
 	return subjects, output.OverInput(l.outputs, read)
 }
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
 func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	inv, err := l.inputs.loadInventory(paths, &l.gaps, l.result)
+	inv, err := l.inputs.LoadInventory(paths, &l.gaps, l.result)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -71,7 +72,7 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 	if l.usesRoutes() {
 		return l.routeSubjects(inv)
 	}
-	in, err := named(l.cmd, inv.Assignments, l.name, paths)
+	in, err := inputs.Named(l.cmd, inv.Assignments, l.name, paths)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -80,7 +81,7 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 	}
 	if len(in) > 1 && l.rps > 0 {
 		const text = "each cluster is assumed to receive the whole --rps; to divide it as a route does, use --route"
-		l.gaps.addNotes(diag.Note{Code: "rps-per-cluster", Text: text})
+		l.gaps.AddNotes(diag.Note{Code: "rps-per-cluster", Text: text})
 	}
 
 	var subjects []scenario.Subject

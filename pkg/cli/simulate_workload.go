@@ -13,19 +13,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// resolveCallers is resolveWorkload with one sidecar for each caller of a fleet.
+// resolveCallers is ResolveWorkload with one sidecar for each caller of a fleet.
 func (o *simulateOptions) resolveCallers(cmd *cobra.Command) (*istio.Options, error) {
-	if len(o.workloads) > 1 {
+	if len(o.Workloads) > 1 {
 		return nil, exit.Usagef("--workload: simulate answers for one caller")
 	}
-	if len(o.workloads) > 0 && len(o.callerFiles) > 0 {
+	if len(o.Workloads) > 0 && len(o.callerFiles) > 0 {
 		return nil, hint.With(exit.Usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
 	}
 	callers := istio.FirstReplica
 	if o.wantsFleet() {
 		callers = istio.AllReplicas
 	}
-	mesh, err := o.resolveWorkload(cmd, callers)
+	mesh, err := o.ResolveWorkload(cmd, callers)
 	if err != nil || mesh == nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, [
 	if err := l.checkOwnPriorities(); err != nil {
 		return nil, nil, err
 	}
-	inv, err := l.inputs.loadInventory(paths, &l.gaps, l.result)
+	inv, err := l.inputs.LoadInventory(paths, &l.gaps, l.result)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -74,7 +74,7 @@ func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, [
 	if len(callers) == 0 {
 		callers = replicas
 		const text = "every caller is assumed to send the same number of requests"
-		l.gaps.addNotes(diag.Note{Code: "equal-callers", Text: text, Needs: diag.NeedsCallers})
+		l.gaps.AddNotes(diag.Note{Code: "equal-callers", Text: text, Needs: diag.NeedsCallers})
 	}
 
 	subjects, err := fleet.FromViews(views, callers)

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -24,7 +25,7 @@ import (
 )
 
 type statusOptions struct {
-	sourceOptions
+	inputs.Options
 	connect.Flags
 	names            []string
 	observe, timeout time.Duration
@@ -108,7 +109,7 @@ func (o *statusOptions) resolveRun(cmd *cobra.Command, env *console.Process, arg
 		return nil, err
 	}
 
-	files := o.openFiles(cmd, env)
+	files := o.OpenFiles(cmd, env)
 	reference, names, err := o.resolveReference(cmd, env, files)
 	if err != nil {
 		return nil, err

@@ -11,13 +11,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // resolveReference returns what --against names, or nil, and the names of the assignments in its address.
-func (o *statusOptions) resolveReference(cmd *cobra.Command, env *console.Process, files *inputSet) (drift.Reference, []string, error) {
+func (o *statusOptions) resolveReference(cmd *cobra.Command, env *console.Process, files *inputs.Set) (drift.Reference, []string, error) {
 	resolver := connect.Connector{Flags: &o.Flags}.Resolver(env)
 	resolver.Pods = source.EndpointSlices
 	sources := resolver.Resolve(cmd.Context(), o.against...)
@@ -47,7 +48,7 @@ func (o *statusOptions) resolveReference(cmd *cobra.Command, env *console.Proces
 }
 
 // fileReference returns the assignments and EndpointSlices that --against names.
-func (o *statusOptions) fileReference(ctx context.Context, env *console.Process, files *inputSet, sources []*source.Source) (drift.Reference, error) {
+func (o *statusOptions) fileReference(ctx context.Context, env *console.Process, files *inputs.Set, sources []*source.Source) (drift.Reference, error) {
 	var routes []drift.RouteLister
 	objects := map[string][]byte{}
 	for _, s := range sources {
@@ -64,7 +65,7 @@ func (o *statusOptions) fileReference(ctx context.Context, env *console.Process,
 		})
 	}
 
-	config, err := files.workspaceConfig()
+	config, err := files.WorkspaceConfig()
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +97,7 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *console.Process
 }
 
 // resolveProxies returns the live proxies in the order of the arguments, followed by the saved ones.
-func (o *statusOptions) resolveProxies(ctx context.Context, env *console.Process, files *inputSet, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
+func (o *statusOptions) resolveProxies(ctx context.Context, env *console.Process, files *inputs.Set, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
 	_, hasControlPlane := reference.(*drift.ControlPlane)
 	resolver := connect.Connector{Flags: &o.Flags, BesideControlPlane: hasControlPlane}.Resolver(env)
 	resolver.BareAddresses = true
@@ -134,6 +135,6 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *console.Process
 	if o.observe > 0 && !hasEnvoy {
 		return nil, nil, exit.Usagef("--observe needs the admin interface of a running Envoy")
 	}
-	proxies = append(proxies, drift.SavedProxies(ctx, paths, files.flagConfig().Input)...)
+	proxies = append(proxies, drift.SavedProxies(ctx, paths, files.FlagConfig().Input)...)
 	return proxies, skipped, nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -30,7 +31,7 @@ import (
 )
 
 type validateOptions struct {
-	sourceOptions
+	inputs.Options
 	outputs    []output.Target
 	name       string
 	allowEmpty bool
@@ -45,7 +46,7 @@ type validateOptions struct {
 // validateRun is a validation whose inputs are open.
 type validateRun struct {
 	*validateOptions
-	inputs    *inputSet
+	inputs    *inputs.Set
 	workspace *workspace.Workspace
 	outcome   *output.Outcome
 
@@ -83,16 +84,16 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.Files.Bind(cmd)
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd)
-	bindNodeFlags(cmd.Flags())
-	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
+	inputs.BindNodeFlags(cmd.Flags())
+	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file with the clusters that use the assignments")
 	output.TargetsVar(cmd, &o.outputs, validateview.Formats())
 	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", output.FailNever}, "exit 1 for findings of this severity or higher")
 	o.MaxFindings = cmd.Flags().Uint("max-findings", fileflags.DefaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
-	flagset.ListVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
+	flagset.ListVar(cmd.Flags(), &o.RuleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
 	cmd.Flags().StringVar(&o.name, "name", "", "check only the assignment or cluster with this name")
 	flagset.NoEnv(cmd.Flags(), "name") // a name configured for simulate must not narrow a CI check
-	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	flagset.CompleteFlag(cmd, "rule", completeRuleLevels)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
 	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
@@ -101,33 +102,33 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.baseline.bind(cmd)
 	cmd.Flags().BoolVar(&o.showAll, "show-all", false, "show repeated findings and those for other clients")
 	cmd.Flags().BoolVarP(&o.quiet, "quiet", "q", false, "print only findings that fail the run")
-	o.bindVerbose(cmd)
+	o.BindVerbose(cmd)
 	cmd.Flags().Lookup("verbose").Usage = "list skipped files, Envoy's whole messages, and the findings that are only counted or left out"
 	flagset.NoEnv(cmd.Flags(), "fix", "diff", "dry-run", "stdin-filename")
-	flagset.CompleteFlag(cmd, "expect-name", completeNames(env))
-	o.bindWorkload(cmd)
-	o.live.bindOnce(cmd)
+	flagset.CompleteFlag(cmd, "expect-name", inputs.CompleteNames(env))
+	o.BindWorkload(cmd)
+	o.Live.BindOnce(cmd)
 	return cmd
 }
 
-func parseRuleLevel(s string) (ruleLevel, error) {
+func parseRuleLevel(s string) (inputs.RuleLevel, error) {
 	id, text, err := flagset.SplitPair(s, "ID=LEVEL")
 	if err != nil {
-		return ruleLevel{}, err
+		return inputs.RuleLevel{}, err
 	}
 	if _, err := flagset.LookupRule(id); err != nil {
-		return ruleLevel{}, err
+		return inputs.RuleLevel{}, err
 	}
 	if _, err := flagset.OneOf(text, flagset.SeverityNames()); err != nil {
-		return ruleLevel{}, fmt.Errorf("level %q: %w", text, err)
+		return inputs.RuleLevel{}, fmt.Errorf("level %q: %w", text, err)
 	}
 	level, err := diag.ParseSeverity(strings.ToLower(text))
-	return ruleLevel{id: id, level: level}, err
+	return inputs.RuleLevel{ID: id, Level: level}, err
 }
 
 // checkArgs checks the flags against each other and the arguments, and returns the sources to read.
 func (o *validateOptions) checkArgs(env *console.Process, args []string) ([]string, error) {
-	args = o.live.withServer(args)
+	args = o.Live.WithServer(args)
 	switch {
 	case o.diff && !o.fix:
 		return nil, exit.Usagef("--diff and --dry-run require --fix")
@@ -153,40 +154,40 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 	if err != nil {
 		return nil, err
 	}
-	mesh, err := o.resolveWorkload(cmd, istio.PossibleReplicas)
+	mesh, err := o.ResolveWorkload(cmd, istio.PossibleReplicas)
 	if err != nil {
 		return nil, err
 	}
 
 	hasBaseline := o.baseline.readFrom != "" || o.baseline.writeTo != ""
-	request := inputRequest{args: args, stdinName: o.stdinName, istio: mesh, focus: o.name, allFindings: hasBaseline}
+	request := inputs.Request{Args: args, StdinName: o.stdinName, Istio: mesh, Focus: o.name, AllFindings: hasBaseline}
 	if o.name != "" { // comments about the other resources would look unused
-		request.rulesOff = []string{"unused-ignore"}
+		request.RulesOff = []string{"unused-ignore"}
 	}
-	set := o.openInputs(cmd, env, request)
-	if o.fix && len(set.live) > 0 {
+	set := o.Open(cmd, env, request)
+	if o.fix && len(set.Live) > 0 {
 		return nil, exit.Usagef("--fix: cannot change a live source or a recording")
 	}
 	if hasBaseline && *o.MaxFindings > 0 && cmd.Flags().Changed("max-findings") {
 		fmt.Fprintln(env.Stderr, "note: --max-findings has no effect with a baseline, which needs every finding")
 	}
 
-	set, err = set.withRenderings()
+	set, err = set.WithRenderings()
 	if err != nil {
 		return nil, err
 	}
-	ws, err := set.openWorkspace()
+	ws, err := set.OpenWorkspace()
 	if err != nil {
 		return nil, err
 	}
 	return &validateRun{
-		validateOptions: o, inputs: set, workspace: ws, outcome: set.newOutcome(),
+		validateOptions: o, inputs: set, workspace: ws, outcome: set.NewOutcome(),
 		color: console.UseColor(cmd, env, env.Stdout), advice: flagset.AdviceFor(cmd), canFix: flagset.CanAdd(cmd, "fix"),
 	}, nil
 }
 
 func runValidate(ctx context.Context, env *console.Process, r *validateRun) error {
-	ws, paths := r.workspace, r.inputs.names
+	ws, paths := r.workspace, r.inputs.Names
 	if r.fix {
 		if err := fixAll(ctx, env, ws, paths, r.diff); err != nil || r.diff {
 			return err
@@ -198,16 +199,16 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	}
 	checked, inputErr := ws.Validate(ctx, paths, names...)
 	r.outcome.AddGaps(inputErr)
-	if !r.fix && len(r.inputs.live) == 0 {
+	if !r.fix && len(r.inputs.Live) == 0 {
 		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(paths), rendering.IsName), checked.Findings)
 	}
 	result := &validateview.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: r.inputs.profile().Clients(), Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
+		Clients: r.inputs.Profile().Clients(), Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
 		AssumedDirectory: env.AssumedDirectory && len(r.Commands) == 0, HasBareFile: checked.HasBareFile,
 	}
-	result.Coverage.Unchecked = append(r.inputs.unreadTypes(), result.Coverage.Unchecked...)
-	result.Coverage.UncheckedGRPC = append(r.inputs.unreadTypes(), result.Coverage.UncheckedGRPC...)
+	result.Coverage.Unchecked = append(r.inputs.UnreadTypes(), result.Coverage.Unchecked...)
+	result.Coverage.UncheckedGRPC = append(r.inputs.UnreadTypes(), result.Coverage.UncheckedGRPC...)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -224,9 +225,9 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	if err := output.OverInput(r.outputs, files); err != nil {
 		return err
 	}
-	noteUnmatched(env, r.clusterFile, result.Resources)
-	r.listSkipped(env, checked.Skipped)
-	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.workloadCommand("validate", paths)))
+	noteUnmatched(env, r.ClusterFile, result.Resources)
+	r.ListSkipped(env, checked.Skipped)
+	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.WorkloadCommand("validate", paths)))
 	for _, note := range notes.Format(r.advice) {
 		console.PrintLine(env.Stderr, "note: %s", note)
 	}
@@ -266,7 +267,7 @@ func (r *validateRun) report(ctx context.Context, env *console.Process, targets 
 	err := r.outcome.WriteReports(ctx, env, targets, r.reportWriter(result), func(t output.Target) layout.Options {
 		return layout.Options{
 			Color: t.File == "" && r.color, Width: t.Width(env), Version: env.Version.Number,
-			FailOn: r.failOn, ShowAll: r.showAll, Quiet: r.quiet, Verbose: r.verbose > 0,
+			FailOn: r.failOn, ShowAll: r.showAll, Quiet: r.quiet, Verbose: r.Verbose > 0,
 		}
 	})
 	if err != nil {
@@ -295,7 +296,7 @@ func foundNone(v *validateview.Validation) error {
 	if slices.ContainsFunc(v.Findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
 		return errors.New("validate: nothing could be checked, because the Envoy configuration is in templates that need rendering")
 	}
-	return noneFound("validate", escape.Count(v.Files+v.Skipped, "file"))
+	return inputs.NoneFound("validate", escape.Count(v.Files+v.Skipped, "file"))
 }
 
 // noteUnmatched names the assignments that no cluster of --cluster asks for, which usually means a misspelt name.

@@ -22,7 +22,7 @@ func (r *validateRun) reportWriter(v *validateview.Validation) func(io.Writer, s
 				shown.Findings[i].Fix = nil
 			}
 		}
-		return withOrigins(&shown, r.inputs.rendered)(w, format, options)
+		return withOrigins(&shown, r.inputs.Rendered)(w, format, options)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -77,7 +78,7 @@ func (o *callerOptions) describeCaller(ctx context.Context, c workspace.Config, 
 	if o.localCluster == "" {
 		return nil
 	}
-	resources, err := loadFile(ctx, c, o.localCluster)
+	resources, err := inputs.LoadFile(ctx, c, o.localCluster)
 	if err != nil {
 		return fmt.Errorf("--local-cluster: %w", err)
 	}

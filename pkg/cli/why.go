@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -31,7 +32,7 @@ import (
 )
 
 type whyOptions struct {
-	sourceOptions
+	inputs.Options
 	routeOptions
 	name, endpoint string
 	allowLockout   bool
@@ -41,7 +42,7 @@ type whyOptions struct {
 
 // whyRun is a question whose live sources have been read.
 type whyRun struct {
-	inputs   *inputSet
+	inputs   *inputs.Set
 	outputs  []output.Target
 	outcome  *output.Outcome
 	question diagnose.Question
@@ -89,9 +90,9 @@ only possible.`,
 	o.Files.Bind(cmd)
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "custom-type")
-	flags.StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
+	flags.StringVar(&o.ClusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "ask only about the cluster or assignment with this name")
-	flagset.CompleteFlag(cmd, "name", completeNames(env))
+	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	flags.StringVar(&o.endpoint, "endpoint", "", "explain the share of the hosts that match `SELECTOR`")
 	o.bindRequest(cmd)
 	flags.StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route")
@@ -99,9 +100,9 @@ only possible.`,
 	output.TextOrJSONVar(cmd, &o.outputs, "text")
 	flags.Bool("show-all", false, "do not shorten long lists")
 	o.bindObserve(cmd)
-	bindNodeFlags(flags)
-	o.bindWorkload(cmd)
-	o.live.bindOnce(cmd)
+	inputs.BindNodeFlags(flags)
+	o.BindWorkload(cmd)
+	o.Live.BindOnce(cmd)
 	connect.AllowLockoutVar(flags, &o.allowLockout)
 	return cmd
 }
@@ -112,12 +113,12 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	if err != nil {
 		return nil, err
 	}
-	mesh, err := o.resolveWorkload(cmd, istio.FirstReplica)
+	mesh, err := o.ResolveWorkload(cmd, istio.FirstReplica)
 	if err != nil {
 		return nil, err
 	}
 
-	args = o.live.withServer(args)
+	args = o.Live.WithServer(args)
 	if len(args) == 0 {
 		args = env.AssumeDirectory()
 	}
@@ -133,43 +134,43 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	q.Sources = sources
 	q.Live = map[string]*source.Client{}
 	var read []*source.Source
-	for name, in := range set.live {
+	for name, in := range set.Live {
 		if in.Bare && exit.CodeOf(in.Err) == exit.Usage {
 			return nil, in.Err
 		}
 		q.Live[name] = in.Client
 		read = append(read, in.Source)
 	}
-	o.live.WarnOfPlaintext(env.Stderr, read)
+	o.Live.WarnOfPlaintext(env.Stderr, read)
 
-	q.Container = o.firstContainer(set.names, q.Live)
-	for _, arg := range o.live.Kube.KubectlArgs() {
+	q.Container = o.firstContainer(set.Names, q.Live)
+	for _, arg := range o.Live.Kube.KubectlArgs() {
 		q.KubectlFlags += " " + arg
 	}
 
-	set, err = set.withRenderings()
+	set, err = set.WithRenderings()
 	if err != nil {
 		return nil, err
 	}
-	config, err := set.workspaceConfig()
+	config, err := set.WorkspaceConfig()
 	if err != nil {
 		return nil, err
 	}
 
 	q.Observed = o.observe(cmd, env, set, config, &q)
 	return &whyRun{
-		inputs: set, outputs: o.outputs, outcome: set.newOutcome(),
+		inputs: set, outputs: o.outputs, outcome: set.NewOutcome(),
 		question: q, config: config, render: output.RenderOptions(cmd, env),
 	}, nil
 }
 
 func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
-	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.names, r.question)
+	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.Names, r.question)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):
 		return exit.UsageError(err)
 	case errors.Is(err, diagnose.ErrNothingFound):
-		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(r.inputs.names), "source")),
+		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(r.inputs.Names), "source")),
 			"pass a whole bootstrap, listener, route configuration or cluster of the v3 API, or the proxy's admin address")
 	case report == nil:
 		return err
@@ -180,7 +181,7 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 		r.outcome.Failure = "found a cause of failing requests or updates"
 	}
 
-	nameEvidence(report, r.inputs.rendered)
+	nameEvidence(report, r.inputs.Rendered)
 	addAccessFlags(report.Unchecked, r.inputs)
 	report = redact.HideConfidential(report, env.Confidential)
 	write := func(w io.Writer, format string, options layout.Options) error {
@@ -202,7 +203,7 @@ func nameEvidence(report *diagnose.Report, rendered rendering.Outputs) {
 func (o *whyOptions) firstContainer(names []string, live map[string]*source.Client) string {
 	for _, name := range names {
 		if c := live[name]; c != nil && c.Container != nil {
-			return strings.Join(slices.Concat(c.Container, o.live.Kube.KubectlArgs()), " ")
+			return strings.Join(slices.Concat(c.Container, o.Live.Kube.KubectlArgs()), " ")
 		}
 	}
 	return ""
@@ -210,7 +211,7 @@ func (o *whyOptions) firstContainer(names []string, live map[string]*source.Clie
 
 func (o *whyOptions) parseQuestion(cmd *cobra.Command) (q diagnose.Question, err error) {
 	q = diagnose.Question{Name: o.name, Listener: o.listener, Advice: flagset.AdviceFor(cmd), VersionKnown: cmd.Flags().Changed("envoy-version")}
-	if len(o.workloads) == 0 && !o.allWorkloads {
+	if len(o.Workloads) == 0 && !o.AllWorkloads {
 		delete(q.Advice, diag.NeedsLocality) // the flag then describes only the node that asks a control plane
 	}
 	switch {

@@ -5,23 +5,24 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
 // addAccessFlags gives the commands that read a live source again the flags with which this run has reached it.
-func addAccessFlags(gaps []diagnose.Gap, set *inputSet) {
-	isLive := func(word string) bool { return set.live[word] != nil }
+func addAccessFlags(gaps []diagnose.Gap, set *inputs.Set) {
+	isLive := func(word string) bool { return set.Live[word] != nil }
 	for i, gap := range gaps {
 		words := strings.Fields(gap.Command)
 		if !strings.HasPrefix(gap.Command, "edsctl why ") || !slices.ContainsFunc(words, isLive) {
 			continue
 		}
 
-		flags := set.connection.AccessFlags()
-		if set.connection.BesideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
+		flags := set.Connection.AccessFlags()
+		if set.Connection.BesideControlPlane || slices.ContainsFunc(words, source.IsControlPlane) {
 			// Beside a control plane, credentials are for that server, so repeating them would send them elsewhere.
-			flags = flagset.TypedFlags(set.connection.FlagSet, "kubeconfig", "context")
+			flags = flagset.TypedFlags(set.Connection.FlagSet, "kubeconfig", "context")
 		}
 		if len(flags) > 0 {
 			gaps[i].Command += " " + flagset.ShellWords(flags)

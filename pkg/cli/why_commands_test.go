@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -36,9 +37,9 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		{"edsctl why k8s://shop/web xds://SERVER:PORT", false, " --context prod"},
 		{"edsctl why admin://ADMIN", false, ""},
 	} {
-		set := &inputSet{live: map[string]*liveInput{"k8s://shop/web": {}}}
-		set.connection.Flags = &connect.Flags{FlagSet: flags}
-		set.connection.BesideControlPlane = tt.besideControlPlane
+		set := &inputs.Set{Live: map[string]*inputs.Live{"k8s://shop/web": {}}}
+		set.Connection.Flags = &connect.Flags{FlagSet: flags}
+		set.Connection.BesideControlPlane = tt.besideControlPlane
 
 		gaps := []diagnose.Gap{{Command: tt.command}}
 		addAccessFlags(gaps, set)

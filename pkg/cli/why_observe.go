@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -23,15 +24,15 @@ func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.
-func (o *whyOptions) observe(cmd *cobra.Command, env *console.Process, set *inputSet, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
+func (o *whyOptions) observe(cmd *cobra.Command, env *console.Process, set *inputs.Set, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
 	envoys := map[string]*source.Client{}
-	for name, in := range set.live {
-		if in.err == nil && in.Client != nil && in.Client.Kind == diag.Envoy {
+	for name, in := range set.Live {
+		if in.ReadErr == nil && in.Client != nil && in.Client.Kind == diag.Envoy {
 			envoys[name] = in.Client
 		}
 	}
 
-	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
+	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.Live.Timeout}
 	isNarrowQuestion := q.Request != nil || q.Endpoints != nil
 	if isNarrowQuestion && observer.Extend && len(envoys) > 0 {
 		observer.Narrowed = true

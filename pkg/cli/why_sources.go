@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -17,25 +18,25 @@ import (
 
 // readInputs reads the live sources. Beside a proxy, a control plane is read later, because it must be asked as
 // that proxy's node.
-func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args []string, mesh *istio.Options) (*inputSet, diagnose.Sources, error) {
-	request := inputRequest{args: args, istio: mesh, bareAddresses: true, wantsState: true, holdsServers: true}
+func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args []string, mesh *istio.Options) (*inputs.Set, diagnose.Sources, error) {
+	request := inputs.Request{Args: args, Istio: mesh, BareAddresses: true, WantsState: true, HoldsServers: true}
 	if o.route == "" {
-		request.focus = o.name
+		request.Focus = o.name
 	}
-	set := o.openInputs(cmd, env, request)
-	if err := o.checkHeader(cmd.Flags(), set.onlyFiles); err != nil {
+	set := o.Open(cmd, env, request)
+	if err := o.checkHeader(cmd.Flags(), set.OnlyFiles); err != nil {
 		return nil, diagnose.Sources{}, err
 	}
 
-	sources := diagnose.Sources{Timeout: o.live.timeout, Settle: drift.DefaultSettle}
-	others := set.withoutHeldServers()
-	if len(set.heldServers) == 0 || !hasProxy(cmd.Context(), others) {
-		return set.withHeldServers(), sources, nil
+	sources := diagnose.Sources{Timeout: o.Live.Timeout, Settle: drift.DefaultSettle}
+	others := set.WithoutHeldServers()
+	if len(set.HeldServers) == 0 || !hasProxy(cmd.Context(), others) {
+		return set.WithHeldServers(), sources, nil
 	}
 
 	progress := console.NewProgress(env, "waiting for the control plane")
-	for _, s := range set.heldServers {
-		reference, err := set.connection.ControlPlane(cmd.Context(), env, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, o.allowLockout)
+	for _, s := range set.HeldServers {
+		reference, err := set.Connection.ControlPlane(cmd.Context(), env, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, o.allowLockout)
 		if err != nil {
 			return nil, sources, err
 		}
@@ -44,23 +45,23 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 		reference.OnSilence = progress.HintAtSilence
 		sources.Servers = append(sources.Servers, diagnose.Server{Name: s.Name, Reference: reference, Names: s.Names})
 	}
-	sources.Wait = func() func() { return progress.Countdown(o.live.timeout) }
+	sources.Wait = func() func() { return progress.Countdown(o.Live.Timeout) }
 	return others, sources, nil
 }
 
 // hasProxy reports whether any of the inputs is a running proxy or its saved pages.
-func hasProxy(ctx context.Context, set *inputSet) bool {
-	for _, in := range set.live {
-		isDown := in.err != nil && exit.CodeOf(in.err) != exit.Usage // the server is then examined alone
+func hasProxy(ctx context.Context, set *inputs.Set) bool {
+	for _, in := range set.Live {
+		isDown := in.ReadErr != nil && exit.CodeOf(in.ReadErr) != exit.Usage // the server is then examined alone
 		if in.Kind == source.Running && !isDown {
 			return true
 		}
 	}
-	if len(set.names) == 0 {
+	if len(set.Names) == 0 {
 		return false
 	}
-	config, err := set.projectConfig()
-	return err == nil && hasSavedProxy(ctx, config, set.names)
+	config, err := set.ProjectConfig()
+	return err == nil && hasSavedProxy(ctx, config, set.Names)
 }
 
 // hasSavedProxy ignores errors, which the command reports when it loads the same inputs.

@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"context"
@@ -16,39 +16,39 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// inputGaps collects what a run's input lacked, to be reported after the results.
-type inputGaps struct {
-	notes   diag.Notes
-	skipped []*workspace.File
+// Gaps collects what a run's input lacked, to be reported after the results.
+type Gaps struct {
+	Notes   diag.Notes
+	Skipped []*workspace.File
 }
 
-func (g *inputGaps) addNotes(notes ...diag.Note) {
+func (g *Gaps) AddNotes(notes ...diag.Note) {
 	for _, note := range notes {
-		g.notes.Add(note)
+		g.Notes.Add(note)
 	}
 }
 
-func (g *inputGaps) printNotes(env *console.Process, advice diag.Advice) {
-	for _, note := range g.notes.Format(advice) {
+func (g *Gaps) PrintNotes(env *console.Process, advice diag.Advice) {
+	for _, note := range g.Notes.Format(advice) {
 		fmt.Fprintf(env.Stderr, "note: %s\n", escape.Line(note))
 	}
 }
 
-// loadInventory reads the paths. An unreadable file does not hide the others: its error goes to result, and notes go to gaps.
-func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *output.Outcome) (*workspace.Inventory, error) {
+// LoadInventory reads the paths. An unreadable file does not hide the others: its error goes to result, and notes go to gaps.
+func (set *Set) LoadInventory(args []string, gaps *Gaps, result *output.Outcome) (*workspace.Inventory, error) {
 	cmd := set.cmd
-	ws, err := set.openWorkspace()
+	ws, err := set.OpenWorkspace()
 	if err != nil {
 		return nil, err
 	}
 	inv, err := ws.Inventory(cmd.Context(), args)
-	if set.istio == nil { // gateways have no part in a sidecar's requests
-		gaps.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller(set.options.workloadCommand(cmd.Name(), args))...)
+	if set.Istio == nil { // gateways have no part in a sidecar's requests
+		gaps.AddNotes(inv.Mesh.Unevaluated.NotesForOneCaller(set.options.WorkloadCommand(cmd.Name(), args))...)
 	}
 	if err != nil && len(inv.Assignments) == 0 {
 		for _, note := range inv.Notes {
 			if obstacle.IsRejection(note) {
-				gaps.addNotes(note)
+				gaps.AddNotes(note)
 			}
 		}
 		return nil, err
@@ -56,26 +56,26 @@ func (set *inputSet) loadInventory(args []string, gaps *inputGaps, result *outpu
 	if len(inv.Templates) > 0 && len(inv.Assignments) == 0 && len(inv.Proxies()) == 0 {
 		return nil, hint.With(fmt.Errorf("%s: no assignment found outside templates", cmd.Name()), inv.Notes.Format(flagset.AdviceFor(cmd))...)
 	}
-	gaps.notes = append(gaps.notes, inv.Notes...)
-	gaps.skipped = append(gaps.skipped, inv.Skipped...)
+	gaps.Notes = append(gaps.Notes, inv.Notes...)
+	gaps.Skipped = append(gaps.Skipped, inv.Skipped...)
 	result.AddGaps(err)
 	return inv, nil
 }
 
-// loadAssignments reads the assignments that the arguments name, or those with one name. Finding none is an error.
+// LoadAssignments reads the assignments that the arguments name, or those with one name. Finding none is an error.
 // It collects no notes or gaps, so a command can look at inputs before it loads them.
-func (set *inputSet) loadAssignments(name string, args []string) ([]workspace.Assignment, error) {
-	inv, err := set.loadInventory(args, &inputGaps{}, &output.Outcome{})
+func (set *Set) LoadAssignments(name string, args []string) ([]workspace.Assignment, error) {
+	inv, err := set.LoadInventory(args, &Gaps{}, &output.Outcome{})
 	if err != nil {
 		return nil, err
 	}
-	return named(set.cmd, inv.Assignments, name, args)
+	return Named(set.cmd, inv.Assignments, name, args)
 }
 
-// named keeps the assignments with a name; all when it is empty.
-func named(cmd *cobra.Command, all []workspace.Assignment, name string, args []string) ([]workspace.Assignment, error) {
+// Named keeps the assignments with a name; all when it is empty.
+func Named(cmd *cobra.Command, all []workspace.Assignment, name string, args []string) ([]workspace.Assignment, error) {
 	if len(all) == 0 {
-		return nil, noneFound(cmd.Name(), escape.Count(len(args), "path"))
+		return nil, NoneFound(cmd.Name(), escape.Count(len(args), "path"))
 	}
 	if name == "" {
 		return all, nil
@@ -94,8 +94,8 @@ func named(cmd *cobra.Command, all []workspace.Assignment, name string, args []s
 	return out, nil
 }
 
-// loadFile reads the assignments in the file that a flag names.
-func loadFile(ctx context.Context, c workspace.Config, name string) ([]workspace.Assignment, error) {
+// LoadFile reads the assignments in the file that a flag names.
+func LoadFile(ctx context.Context, c workspace.Config, name string) ([]workspace.Assignment, error) {
 	c.ClusterFile = ""
 	ws, err := workspace.Open(ctx, c)
 	if err != nil {
@@ -104,8 +104,8 @@ func loadFile(ctx context.Context, c workspace.Config, name string) ([]workspace
 	return ws.Assignments(ctx, []string{name})
 }
 
-// noneFound tells that a command found no assignment, and what that is.
-func noneFound(command, where string) error {
+// NoneFound tells that a command found no assignment, and what that is.
+func NoneFound(command, where string) error {
 	return hint.With(fmt.Errorf("%s: no assignment found in %s", command, where),
 		"an assignment is a ClusterLoadAssignment: alone, in a cluster's load_assignment, or in a discovery response")
 }

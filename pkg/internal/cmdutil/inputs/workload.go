@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"errors"
@@ -20,20 +20,20 @@ import (
 
 // workloadOptions are the flags that have Kubernetes and Istio objects translated by istiod.
 type workloadOptions struct {
-	workloads    []istio.Workload
-	allWorkloads bool
+	Workloads    []istio.Workload
+	AllWorkloads bool
 	zones        [][]simulate.LocalityID
 	istiodEnv    []string
 }
 
-func (o *workloadOptions) bindWorkload(cmd *cobra.Command) {
+func (o *workloadOptions) BindWorkload(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	help := "translate Istio objects for this sidecar, or for NAMESPACE/gateway/NAME; needs edsctl-istio"
 	if cmd.Name() != "simulate" { // its shares are those of one caller
 		help += " (repeatable)"
-		flags.BoolVar(&o.allWorkloads, "all-workloads", false, "translate Istio objects for every gateway and sidecar; needs edsctl-istio")
+		flags.BoolVar(&o.AllWorkloads, "all-workloads", false, "translate Istio objects for every gateway and sidecar; needs edsctl-istio")
 	}
-	flagset.ListVar(flags, &o.workloads, "workload", "NAMESPACE[/NAME]", help, istio.ParseWorkload)
+	flagset.ListVar(flags, &o.Workloads, "workload", "NAMESPACE[/NAME]", help, istio.ParseWorkload)
 	flagset.ListVar(flags, &o.zones, "zones", "REGION/ZONE,...", "zones for the replicas of Deployments whose Pods are not in the input", parseZones)
 	flagset.ListVar(flags, &o.istiodEnv, "istiod-env", "NAME=VALUE", "set a feature variable of istiod (repeatable)", func(s string) (string, error) {
 		_, _, err := flagset.SplitPair(s, "NAME=VALUE")
@@ -54,10 +54,10 @@ func parseZones(s string) ([]simulate.LocalityID, error) {
 	return zones, nil
 }
 
-// resolveWorkload checks the flags and finds the companion program. It returns nil without --workload.
-func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Callers) (*istio.Options, error) {
+// ResolveWorkload checks the flags and finds the companion program. It returns nil without --workload.
+func (o *Options) ResolveWorkload(cmd *cobra.Command, callers istio.Callers) (*istio.Options, error) {
 	flags := cmd.Flags()
-	if len(o.workloads) == 0 && !o.allWorkloads {
+	if len(o.Workloads) == 0 && !o.AllWorkloads {
 		return nil, flagset.RefuseFlags(flags, "needs --workload", "zones", "istiod-env")
 	}
 	if o.Client == diag.GRPC.String() {
@@ -68,7 +68,7 @@ func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Caller
 		return nil, err
 	}
 
-	mesh := &istio.Options{Companion: companion, Workloads: o.workloads, All: o.allWorkloads, Callers: callers, Env: o.istiodEnv}
+	mesh := &istio.Options{Companion: companion, Workloads: o.Workloads, All: o.AllWorkloads, Callers: callers, Env: o.istiodEnv}
 	mesh.Zones = slices.Concat(o.zones...)
 	if mesh.Several() {
 		request, _ := flags.GetString("route")
@@ -81,15 +81,15 @@ func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Caller
 	return mesh, nil
 }
 
-// omitNodeLocality leaves --node-locality to the translation, which has applied it and put it in the sidecar's bootstrap.
-func (set *inputSet) omitNodeLocality(options *simulate.Options) {
-	if set.istio != nil {
+// OmitNodeLocality leaves --node-locality to the translation, which has applied it and put it in the sidecar's bootstrap.
+func (set *Set) OmitNodeLocality(options *simulate.Options) {
+	if set.Istio != nil {
 		options.NodeLocality = nil
 	}
 }
 
-// workloadCommand returns a command that reads the same objects, for advice about another flag.
-func (o *sourceOptions) workloadCommand(command string, paths []string) string {
+// WorkloadCommand returns a command that reads the same objects, for advice about another flag.
+func (o *Options) WorkloadCommand(command string, paths []string) string {
 	renders := slices.ContainsFunc(paths, rendering.IsName)
 	paths = slices.DeleteFunc(slices.Clone(paths), rendering.IsName)
 	if len(paths) > 3 {
@@ -103,7 +103,7 @@ func (o *sourceOptions) workloadCommand(command string, paths []string) string {
 		}
 		words = append(words, path)
 	}
-	if flags := flagset.TypedFlags(o.live.FlagSet, append(flagset.ReadingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
+	if flags := flagset.TypedFlags(o.Live.FlagSet, append(flagset.ReadingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
 		words = append(words, flagset.ShellWords(flags))
 	}
 	if renders {

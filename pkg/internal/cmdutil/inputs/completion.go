@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"context"
@@ -17,9 +17,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// completeNames completes the names of the assignments in the files that are named so far. It works on what it can
+// CompleteNames completes the names of the assignments in the files that are named so far. It works on what it can
 // read and is silent about the rest.
-func completeNames(env *console.Process) cobra.CompletionFunc {
+func CompleteNames(env *console.Process) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		ws, err := workspace.Open(cmd.Context(), workspace.Config{Input: input.Options{Stdin: env.Stdin}})
 		if err != nil {
@@ -44,8 +44,8 @@ func completeNames(env *console.Process) cobra.CompletionFunc {
 // completionTime limits the reading of files while the shell waits.
 const completionTime = 2 * time.Second
 
-// selectorCompletions completes a selector from the files among the paths. It contacts no live source.
-func selectorCompletions(cmd *cobra.Command, env *console.Process, paths []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+// SelectorCompletions completes a selector from the files among the paths. It contacts no live source.
+func SelectorCompletions(cmd *cobra.Command, env *console.Process, paths []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if len(paths) == 0 {
 		paths = []string{"."}
 	}

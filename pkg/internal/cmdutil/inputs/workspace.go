@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"fmt"
@@ -17,36 +17,36 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// sourceOptions are the flags that choose a command's files and say how they are read.
-type sourceOptions struct {
+// Options are the flags that choose a command's files and say how they are read.
+type Options struct {
 	fileflags.Files
 	fileflags.Profile
 	workloadOptions
-	clusterFile string
-	verbose     int // a count, as in the other commands that share EDSCTL_VERBOSE
-	ruleLevels  []ruleLevel
-	live        liveOptions
+	ClusterFile string
+	Verbose     int // a count, as in the other commands that share EDSCTL_VERBOSE
+	RuleLevels  []RuleLevel
+	Live        LiveOptions
 }
 
-// ruleLevel is one --rule.
-type ruleLevel struct {
-	id    string
-	level diag.Severity
+// RuleLevel is one --rule.
+type RuleLevel struct {
+	ID    string
+	Level diag.Severity
 }
 
-// bindNodeFlags declares the flags that override a bootstrap's node. connect.Flags includes them.
-func bindNodeFlags(flags *pflag.FlagSet) {
+// BindNodeFlags declares the flags that override a bootstrap's node. connect.Flags includes them.
+func BindNodeFlags(flags *pflag.FlagSet) {
 	flags.String("node-id", "", "node id, like Envoy's --service-node")
 	flags.String("node-cluster", "", "node cluster, like Envoy's --service-cluster")
 	flagset.NoProject(flags, "node-id", "node-cluster")
 }
 
-func (o *sourceOptions) bindVerbose(cmd *cobra.Command) {
-	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list every host, and the files that were used or skipped")
+func (o *Options) BindVerbose(cmd *cobra.Command) {
+	cmd.Flags().CountVarP(&o.Verbose, "verbose", "v", "list every host, and the files that were used or skipped")
 }
 
-func (o *sourceOptions) listSkipped(env *console.Process, skipped []*workspace.File) {
-	if o.verbose == 0 {
+func (o *Options) ListSkipped(env *console.Process, skipped []*workspace.File) {
+	if o.Verbose == 0 {
 		return
 	}
 	for _, f := range skipped {
@@ -54,27 +54,27 @@ func (o *sourceOptions) listSkipped(env *console.Process, skipped []*workspace.F
 	}
 }
 
-// flagConfig returns the workspace configuration that the flags alone describe.
-func (set *inputSet) flagConfig() workspace.Config {
+// FlagConfig returns the workspace configuration that the flags alone describe.
+func (set *Set) FlagConfig() workspace.Config {
 	o, env := set.options, set.env
 	c := workspace.Config{
 		Input:        input.Options{Stdin: env.Stdin, Tree: set.disk, Include: o.Include, Exclude: o.Excluded(), MaxBytes: o.MaxBytes},
 		PathMap:      o.PathMap,
 		Variables:    o.Variables.Values(),
-		ClusterFile:  o.clusterFile,
+		ClusterFile:  o.ClusterFile,
 		Confidential: env.Confidential,
-		Renderings:   set.rendered,
-		Profile:      set.profile().Resolve(env.ClientGetenv()),
+		Renderings:   set.Rendered,
+		Profile:      set.Profile().Resolve(env.ClientGetenv()),
 	}
 	set.addLiveInputs(&c)
 	return c
 }
 
-// projectConfig is flagConfig with the excludes, rule levels and per-path overrides of the configuration files.
-func (set *inputSet) projectConfig() (workspace.Config, error) {
+// ProjectConfig is FlagConfig with the excludes, rule levels and per-path overrides of the configuration files.
+func (set *Set) ProjectConfig() (workspace.Config, error) {
 	flags := set.cmd.Flags()
-	c := set.flagConfig()
-	c.Istio = set.istio
+	c := set.FlagConfig()
+	c.Istio = set.Istio
 	c.Node.ID, _ = flags.GetString("node-id") // empty for commands without these flags
 	c.Node.Cluster, _ = flags.GetString("node-cluster")
 
@@ -88,13 +88,13 @@ func (set *inputSet) projectConfig() (workspace.Config, error) {
 	}
 
 	flagRules := map[string]diag.Severity{}
-	for _, r := range set.options.ruleLevels {
-		flagRules[r.id] = r.level
+	for _, r := range set.options.RuleLevels {
+		flagRules[r.ID] = r.Level
 	}
-	for _, id := range set.request.rulesOff {
+	for _, id := range set.request.RulesOff {
 		flagRules[id] = diag.Off
 	}
-	base, getenv := set.profile(), c.Profile.Validation.Getenv
+	base, getenv := set.Profile(), c.Profile.Validation.Getenv
 	base.Rules = map[string]diag.Severity{}
 	for _, rules := range []map[string]diag.Severity{user.RuleLevels(), project.RuleLevels(), flagRules} {
 		maps.Copy(base.Rules, rules)
@@ -115,9 +115,9 @@ func (set *inputSet) projectConfig() (workspace.Config, error) {
 	return c, nil
 }
 
-// workspaceConfig is projectConfig with a display of the progress.
-func (set *inputSet) workspaceConfig() (workspace.Config, error) {
-	c, err := set.projectConfig()
+// WorkspaceConfig is ProjectConfig with a display of the progress.
+func (set *Set) WorkspaceConfig() (workspace.Config, error) {
+	c, err := set.ProjectConfig()
 	c.Progress = func(total int) (step, done func()) {
 		p := console.NewProgress(set.env, "reading files")
 		return p.Counter(total), p.Finish
@@ -129,16 +129,16 @@ func (set *inputSet) workspaceConfig() (workspace.Config, error) {
 	return c, err
 }
 
-// openWorkspace returns the workspace of a command that reads its files once.
-func (set *inputSet) openWorkspace() (*workspace.Workspace, error) {
-	c, err := set.workspaceConfig()
+// OpenWorkspace returns the workspace of a command that reads its files once.
+func (set *Set) OpenWorkspace() (*workspace.Workspace, error) {
+	c, err := set.WorkspaceConfig()
 	if err != nil {
 		return nil, err
 	}
 	return workspace.Open(set.cmd.Context(), c)
 }
 
-// openWorkspace returns the workspace of a command that needs nothing else of its inputs.
-func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *console.Process) (*workspace.Workspace, error) {
-	return o.openFiles(cmd, env).openWorkspace()
+// OpenWorkspace returns the workspace of a command that needs nothing else of its inputs.
+func (o *Options) OpenWorkspace(cmd *cobra.Command, env *console.Process) (*workspace.Workspace, error) {
+	return o.OpenFiles(cmd, env).OpenWorkspace()
 }

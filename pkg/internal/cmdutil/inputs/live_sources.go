@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"bytes"
@@ -24,19 +24,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// liveOptions let a command that reads files also read servers, running clients and recordings.
-type liveOptions struct {
+// LiveOptions let a command that reads files also read servers, running clients and recordings.
+type LiveOptions struct {
 	connect.Flags
-	timeout         time.Duration
+	Timeout         time.Duration
 	connectionFlags []string // those without effect on files
 }
 
-// bind declares the connection flags, except those to skip and those that the command already has.
-func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
+// Bind declares the connection flags, except those to skip and those that the command already has.
+func (o *LiveOptions) Bind(cmd *cobra.Command, skip ...string) {
 	all := &cobra.Command{}
 	o.Flags.Bind(all)
 	o.BindClusterWait(all)
-	connect.TimeoutVar(all, &o.timeout, "how long to wait for a server or proxy")
+	connect.TimeoutVar(all, &o.Timeout, "how long to wait for a server or proxy")
 	o.ReadFrom(cmd.Flags())
 	all.Flags().VisitAll(func(f *pflag.Flag) {
 		if o.FlagSet.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
@@ -49,13 +49,13 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 	console.ReleaseUnused(all, cmd)
 }
 
-// bindOnce is bind without the flags that do not matter for a single read.
-func (o *liveOptions) bindOnce(cmd *cobra.Command) {
-	o.bind(cmd, "ack", "keepalive", "refresh-delay")
+// BindOnce is bind without the flags that do not matter for a single read.
+func (o *LiveOptions) BindOnce(cmd *cobra.Command) {
+	o.Bind(cmd, "ack", "keepalive", "refresh-delay")
 }
 
-// withServer adds the source for --server to the arguments, unless an xds:// without an address already stands for it.
-func (o *liveOptions) withServer(args []string) []string {
+// WithServer adds the source for --server to the arguments, unless an xds:// without an address already stands for it.
+func (o *LiveOptions) WithServer(args []string) []string {
 	isServer := func(arg string) bool {
 		ref, _ := source.Parse(arg)
 		return ref.Scheme == source.XDS && ref.Address == ""
@@ -67,36 +67,36 @@ func (o *liveOptions) withServer(args []string) []string {
 }
 
 // connectionFor returns how the sources in args are reached.
-func (o *liveOptions) connectionFor(args []string) connect.Connector {
+func (o *LiveOptions) connectionFor(args []string) connect.Connector {
 	return connect.Connector{Flags: &o.Flags, BesideControlPlane: slices.ContainsFunc(args, source.IsControlPlane)}
 }
 
-// liveInput is the result of reading a source that the workspace cannot read as a file.
-type liveInput struct {
+// Live is the result of reading a source that the workspace cannot read as a file.
+type Live struct {
 	*source.Source
 	snapshot   *source.Snapshot
-	fetched    *source.Fetched // set for a control plane
+	Fetched    *source.Fetched // set for a control plane
 	objects    []byte          // a Kubernetes List, in place of a snapshot
-	grpc       bool            // the source is a gRPC client, or was asked as one
+	GRPC       bool            // the source is a gRPC client, or was asked as one
 	notes      bytes.Buffer
-	err        error
+	ReadErr    error
 	unanswered error // says what the snapshot of a control plane lacks
 }
 
 // readSources resolves the sources of the request, and reads those that it does not hold back.
-func (set *inputSet) readSources() {
+func (set *Set) readSources() {
 	ctx := set.cmd.Context()
-	resolver := set.connection.Resolver(set.env)
-	resolver.BareAddresses = set.request.bareAddresses
-	sources := resolver.Resolve(ctx, set.request.args...)
+	resolver := set.Connection.Resolver(set.env)
+	resolver.BareAddresses = set.request.BareAddresses
+	sources := resolver.Resolve(ctx, set.request.Args...)
 	for _, s := range sources {
-		set.names = append(set.names, s.Name)
+		set.Names = append(set.Names, s.Name)
 	}
 	resolver.Pods = source.FirstProxy
-	sources = append(sources, resolver.Resolve(ctx, set.request.singles...)...)
+	sources = append(sources, resolver.Resolve(ctx, set.request.Singles...)...)
 
-	set.onlyFiles = !slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind != source.Path || s.Err != nil })
-	if set.onlyFiles {
+	set.OnlyFiles = !slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind != source.Path || s.Err != nil })
+	if set.OnlyFiles {
 		set.noteUnusedFlags()
 	}
 
@@ -106,8 +106,8 @@ func (set *inputSet) readSources() {
 		switch {
 		case s.Bare:
 			bare = append(bare, s)
-		case s.Kind == source.ControlPlane && set.request.holdsServers:
-			set.heldServers = append(set.heldServers, s)
+		case s.Kind == source.ControlPlane && set.request.HoldsServers:
+			set.HeldServers = append(set.HeldServers, s)
 			if len(bare) == 0 {
 				leading = append(leading, s)
 			}
@@ -124,9 +124,9 @@ func (set *inputSet) readSources() {
 }
 
 // noteUnusedFlags names the connection flags of a run that reads only files.
-func (set *inputSet) noteUnusedFlags() {
-	names := set.options.live.connectionFlags
-	if set.istio != nil { // the translation uses the locality
+func (set *Set) noteUnusedFlags() {
+	names := set.options.Live.connectionFlags
+	if set.Istio != nil { // the translation uses the locality
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "node-locality" })
 	}
 
@@ -137,14 +137,14 @@ func (set *inputSet) noteUnusedFlags() {
 }
 
 // readLive adds the sources that are not plain files to a set that is being built.
-func (set *inputSet) readLive(sources []*source.Source) {
-	inputs := make([]*liveInput, len(sources))
+func (set *Set) readLive(sources []*source.Source) {
+	inputs := make([]*Live, len(sources))
 	done := console.ReadingProgress(set.env, sources)
 	waiting := console.NewProgress(set.env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
 		if s := sources[i]; s.Kind != source.Path || s.Err != nil || connect.IsRecording(s.Name) {
-			in := &liveInput{Source: s}
-			in.err = set.read(set.cmd.Context(), &connect.Remarks{Cmd: set.cmd, Out: &in.notes, Progress: waiting}, in)
+			in := &Live{Source: s}
+			in.ReadErr = set.read(set.cmd.Context(), &connect.Remarks{Cmd: set.cmd, Out: &in.notes, Progress: waiting}, in)
 			inputs[i] = in
 		}
 	})
@@ -153,26 +153,26 @@ func (set *inputSet) readLive(sources []*source.Source) {
 		if in == nil {
 			continue
 		}
-		set.live[in.Name] = in
+		set.Live[in.Name] = in
 		if in.unanswered != nil {
 			set.gaps = append(set.gaps, in.unanswered)
 		}
 		fmt.Fprint(set.env.Stderr, in.notes.String())
-		if in.grpc && !set.cmd.Flags().Changed("client") {
+		if in.GRPC && !set.cmd.Flags().Changed("client") {
 			set.client = diag.GRPC.String()
 		}
 	}
 }
 
 // addLiveInputs hands the results of readLive to a workspace.
-func (set *inputSet) addLiveInputs(c *workspace.Config) {
+func (set *Set) addLiveInputs(c *workspace.Config) {
 	c.External = map[string]func() (*eds.File, error){}
-	c.Subject = set.request.focus
+	c.Subject = set.request.Focus
 	c.Documents = map[string][]byte{}
-	for name, in := range set.live {
+	for name, in := range set.Live {
 		switch {
-		case in.err != nil:
-			c.External[name] = func() (*eds.File, error) { return nil, in.err }
+		case in.ReadErr != nil:
+			c.External[name] = func() (*eds.File, error) { return nil, in.ReadErr }
 		case in.objects != nil:
 			c.Documents[name] = in.objects
 		default:
@@ -182,7 +182,7 @@ func (set *inputSet) addLiveInputs(c *workspace.Config) {
 	}
 }
 
-func (set *inputSet) read(ctx context.Context, say *connect.Remarks, in *liveInput) (err error) {
+func (set *Set) read(ctx context.Context, say *connect.Remarks, in *Live) (err error) {
 	say.NotesAbout(in.Arg, in.Notes)
 	if in.Err != nil {
 		return in.Err
@@ -205,10 +205,10 @@ func (set *inputSet) read(ctx context.Context, say *connect.Remarks, in *liveInp
 		err = set.readServer(ctx, say, ref, in)
 	case source.Running:
 		err = set.readClient(ctx, say, in)
-		if err == nil && set.request.wantsState && len(in.Client.State().Facts) > 0 {
+		if err == nil && set.request.WantsState && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
-		if rest, ok := set.connection.RestFallback(&in.Ref, in.Client); ok && !set.request.holdsServers {
+		if rest, ok := set.Connection.RestFallback(&in.Ref, in.Client); ok && !set.request.HoldsServers {
 			in.Ref = rest.Ref
 			in.Kind, in.Client = source.ControlPlane, nil
 			err = set.readServer(ctx, say, rest, in)
@@ -224,69 +224,69 @@ func (set *inputSet) read(ctx context.Context, say *connect.Remarks, in *liveInp
 }
 
 // identifySource makes an address without a scheme a control plane or a running Envoy. Its name stays as it was given.
-func (set *inputSet) identifySource(ctx context.Context, say *connect.Remarks, s *source.Source) (connect.ProbedRef, error) {
-	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
+func (set *Set) identifySource(ctx context.Context, say *connect.Remarks, s *source.Source) (connect.ProbedRef, error) {
+	ctx, cancel := context.WithTimeout(ctx, set.options.Live.Timeout)
 	defer cancel()
-	ref, err := set.connection.Identify(ctx, set.env, say, s.Ref)
+	ref, err := set.Connection.Identify(ctx, set.env, say, s.Ref)
 	s.Ref = ref.Ref
 	if err != nil {
 		return ref, err
 	}
 	s.Kind = source.ControlPlane
 	if s.Scheme == source.Admin {
-		proxy := set.connection.Resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
+		proxy := set.Connection.Resolver(set.env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
 		s.Kind, s.Client = source.Running, proxy.Client
 		return ref, proxy.Err
 	}
 	return ref, nil
 }
 
-func (set *inputSet) readServer(ctx context.Context, say *connect.Remarks, ref connect.ProbedRef, in *liveInput) error {
-	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
+func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connect.ProbedRef, in *Live) error {
+	ctx, cancel := context.WithTimeout(ctx, set.options.Live.Timeout)
 	defer cancel()
 
-	server, err := set.connection.ServerOf(string(source.XDS), ref)
+	server, err := set.Connection.ServerOf(string(source.XDS), ref)
 	if err != nil {
 		return err
 	}
-	sub, err := set.connection.Subscription(ctx, set.env, say, server, in.Names, true)
+	sub, err := set.Connection.Subscription(ctx, set.env, say, server, in.Names, true)
 	if err != nil {
 		return err
 	}
-	in.grpc = sub.Client == diag.GRPC
+	in.GRPC = sub.Client == diag.GRPC
 	if say.Progress != nil {
 		sub.OnSilence = say.Progress.HintAtSilence
 		sub.OnWait = say.Progress.Note
 	}
 
-	validation := set.profile().Resolve(set.env.ClientGetenv()).Validation
+	validation := set.Profile().Resolve(set.env.ClientGetenv()).Validation
 	check := connect.NewChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
-	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
+	in.Fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
 		say.Event(ev)
 		return check.Event(ev)
 	})
 
-	silences, err := sub.Outcome(layout.OneLine(in.Name), in.fetched, set.options.live.timeout, err)
-	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
-		err = hint.With(err, append([]string{"likely cause: " + in.fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
+	silences, err := sub.Outcome(layout.OneLine(in.Name), in.Fetched, set.options.Live.Timeout, err)
+	if len(silences) > 0 && (in.Fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
+		err = hint.With(err, append([]string{"likely cause: " + in.Fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
 	}
-	if err != nil && (exit.CodeOf(err) != exit.Unanswered || in.fetched.IsEmpty()) {
+	if err != nil && (exit.CodeOf(err) != exit.Unanswered || in.Fetched.IsEmpty()) {
 		return err
 	}
 
 	in.unanswered = err
-	in.snapshot = in.fetched.Snapshot
-	say.NotesAbout("", sub.Skipped(in.fetched, true))
-	if set.options.clusterFile == "" {
+	in.snapshot = in.Fetched.Snapshot
+	say.NotesAbout("", sub.Skipped(in.Fetched, true))
+	if set.options.ClusterFile == "" {
 		say.NoCluster(in.snapshot.WithoutCluster()...)
 	}
 	return nil
 }
 
-// unreadTypes names the types of resources that the servers did not supply.
-func (set *inputSet) unreadTypes() (nouns []string) {
-	for _, in := range set.live {
+// UnreadTypes names the types of resources that the servers did not supply.
+func (set *Set) UnreadTypes() (nouns []string) {
+	for _, in := range set.Live {
 		if in.snapshot != nil && !in.snapshot.Loading.AssignmentsOnly {
 			nouns = append(nouns, in.snapshot.UnreadTypes()...)
 		}
@@ -296,19 +296,19 @@ func (set *inputSet) unreadTypes() (nouns []string) {
 }
 
 // readClient reads an Envoy or a gRPC process.
-func (set *inputSet) readClient(ctx context.Context, say *connect.Remarks, in *liveInput) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, set.options.live.timeout)
+func (set *Set) readClient(ctx context.Context, say *connect.Remarks, in *Live) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, set.options.Live.Timeout)
 	defer cancel()
 	c := in.Client
-	in.grpc = c.Kind == diag.GRPC
-	if set.request.focus != "" {
-		c.Focus = []string{set.request.focus}
+	in.GRPC = c.Kind == diag.GRPC
+	if set.request.Focus != "" {
+		c.Focus = []string{set.request.Focus}
 	}
 	in.snapshot, err = c.ReadWithState(ctx)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if served := in.snapshot.Served; served != nil && set.request.wantsState {
+	if served := in.snapshot.Served; served != nil && set.request.WantsState {
 		served.Missing = nil // the client's state has the same facts, with their evidence
 	}
 	say.ClientState(in.snapshot)

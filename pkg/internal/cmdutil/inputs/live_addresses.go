@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"context"
@@ -23,7 +23,7 @@ import (
 
 // readBareAddresses reads the sources without a scheme, except those that are endpoints of the inputs named by known.
 // The user probably asks about such an endpoint, and it must not receive requests that are meant for a proxy.
-func (set *inputSet) readBareAddresses(bare []*source.Source, known []string) {
+func (set *Set) readBareAddresses(bare []*source.Source, known []string) {
 	// The first may be the proxy that has the others as endpoints.
 	for _, group := range [][]*source.Source{bare[:1], bare[1:]} {
 		if len(group) > 0 && len(known) > 0 {
@@ -41,19 +41,19 @@ func (set *inputSet) readBareAddresses(bare []*source.Source, known []string) {
 
 // probeServers reads the control planes that come before a bare address, which may then be one of their endpoints, and returns
 // their names. It does not wait long, because a server may answer only the proxy's node, which is not known yet.
-func (set *inputSet) probeServers(servers []*source.Source) (names []string) {
+func (set *Set) probeServers(servers []*source.Source) (names []string) {
 	ctx, cancel := context.WithTimeout(set.cmd.Context(), 2*time.Second)
 	defer cancel()
 	quiet := *set.env
 	quiet.Stderr = io.Discard // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.connection.ControlPlane(ctx, &quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
+		if _, err := set.Connection.ControlPlane(ctx, &quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
 			continue
 		}
-		in := &liveInput{Source: s}
+		in := &Live{Source: s}
 		if set.read(ctx, &connect.Remarks{Cmd: set.cmd, Out: io.Discard}, in) == nil {
 			// What is missing is no error yet, because the server is asked again.
-			set.live[s.Name] = &liveInput{Source: s, snapshot: in.snapshot, fetched: in.fetched, grpc: in.grpc}
+			set.Live[s.Name] = &Live{Source: s, snapshot: in.snapshot, Fetched: in.Fetched, GRPC: in.GRPC}
 			names = append(names, s.Name)
 		}
 	}
@@ -61,8 +61,8 @@ func (set *inputSet) probeServers(servers []*source.Source) (names []string) {
 }
 
 // readableAssignments ignores errors, which the command reports when it loads the same inputs.
-func (set *inputSet) readableAssignments(names []string) []workspace.Assignment {
-	config, err := set.projectConfig()
+func (set *Set) readableAssignments(names []string) []workspace.Assignment {
+	config, err := set.ProjectConfig()
 	if err != nil {
 		return nil
 	}

@@ -1,0 +1,133 @@
+package inputs
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+)
+
+// Request says what a command wants of its inputs, beyond what the shared flags say.
+type Request struct {
+	Args      []string       // a k8s:// argument stands for all its proxies
+	Singles   []string       // further sources, in which k8s:// stands for one proxy
+	StdinName string         // the path that stands for standard input
+	Istio     *istio.Options // from ResolveWorkload
+
+	FilesOnly     bool   // the command finds its own files, so no source is resolved
+	Focus         string // see source.Client
+	BareAddresses bool   // see source.Resolver
+	WantsState    bool   // a client without assignments is no error if it says why
+	HoldsServers  bool   // control planes are not read, but returned in HeldServers
+
+	AllFindings bool     // whatever --max-findings says
+	RulesOff    []string // whatever --rule says
+}
+
+// Set is the opened inputs of a run. Commands only read it: a method that adds inputs returns another set.
+type Set struct {
+	cmd     *cobra.Command
+	env     *console.Process
+	options *Options
+	request Request
+
+	Names    []string   // of the sources in the request's args, and of the renderings
+	disk     input.Tree // shared by all workspaces of a run, because a pipe can be read only once
+	Rendered rendering.Outputs
+	Istio    *istio.Options // nil without --workload
+
+	Connection  connect.Connector
+	OnlyFiles   bool             // no source is live
+	Live        map[string]*Live // by the name of the source
+	HeldServers []*source.Source
+	gaps        []error // what control planes have left unanswered
+	client      string  // the value of --client, or the default that a gRPC source implies
+}
+
+// Open resolves the sources and reads the live ones. A failure counts as that of a file, so a workspace reports it.
+func (o *Options) Open(cmd *cobra.Command, env *console.Process, request Request) *Set {
+	set := &Set{
+		cmd: cmd, env: env, options: o, request: request,
+		disk: input.Disk(env.Stdin), Istio: request.Istio,
+		OnlyFiles: true, Live: map[string]*Live{}, client: o.Client,
+	}
+	if !request.FilesOnly {
+		set.Connection = o.Live.connectionFor(slices.Concat(request.Args, request.Singles))
+		set.readSources()
+	}
+
+	if request.StdinName != "" {
+		set.disk = workspace.StdinAs(input.Disk(env.Stdin), request.StdinName)
+		for i, name := range set.Names {
+			if name == "-" {
+				set.Names[i] = request.StdinName
+			}
+		}
+	}
+	return set
+}
+
+// OpenFiles is Open for a command without live sources.
+func (o *Options) OpenFiles(cmd *cobra.Command, env *console.Process) *Set {
+	return o.Open(cmd, env, Request{FilesOnly: true})
+}
+
+// WithRenderings adds the outputs of --render. It is apart from Open so that a usage error can come before any program runs.
+func (set *Set) WithRenderings() (*Set, error) {
+	rendered, err := set.options.RunRenderings(set.cmd.Context())
+	if err != nil {
+		return nil, err
+	}
+
+	out := *set
+	out.Rendered = rendered
+	out.Names = slices.Concat(set.Names, rendered.Names())
+	return &out, nil
+}
+
+// WithHeldServers reads the control planes that were held back.
+func (set *Set) WithHeldServers() *Set {
+	out := *set
+	out.HeldServers = nil
+	out.Live = maps.Clone(set.Live)
+	out.gaps = slices.Clone(set.gaps)
+	out.readLive(set.HeldServers)
+	return &out
+}
+
+// WithoutHeldServers leaves the control planes to a command that asks them itself.
+func (set *Set) WithoutHeldServers() *Set {
+	out := *set
+	out.HeldServers = nil
+	out.Names = slices.DeleteFunc(slices.Clone(set.Names), source.IsControlPlane)
+	return &out
+}
+
+// Profile returns that of the flags, with what the sources and the request imply.
+func (set *Set) Profile() *fileflags.Profile {
+	p := set.options.Profile
+	p.Client = set.client
+	if set.request.AllFindings {
+		p.MaxFindings = new(uint(0))
+	}
+	return &p
+}
+
+// NewOutcome begins the outcome of a run with the gaps of its inputs.
+func (set *Set) NewOutcome() *output.Outcome {
+	result := &output.Outcome{}
+	for _, err := range set.gaps {
+		result.AddGaps(err)
+	}
+	return result
+}
