@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -35,7 +36,7 @@ const (
 
 type diffOptions struct {
 	inputs.Options
-	callerOptions
+	whatif.CallerFlags
 	gateOptions
 	name, policy, scope string
 	outputs             []output.Target
@@ -105,7 +106,7 @@ than doubles the load of a host.`,
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type", fileflags.DocumentedFlag)
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
-	o.callerOptions.bind(cmd)
+	o.CallerFlags.Bind(cmd)
 	flagset.NoProject(cmd.Flags(), "node-locality")
 	o.BindWorkload(cmd)
 	o.BindVerbose(cmd)
@@ -177,7 +178,7 @@ func (o *diffOptions) resolveSides(cmd *cobra.Command, env *console.Process, bas
 
 // assignmentOptions lets a cluster decide its own locality mode, because overriding it would hide a change of the mode.
 func (r *diffRun) assignmentOptions(a *workspace.Assignment) *simulate.Options {
-	o := r.optionsFor(a, r.shared)
+	o := r.OptionsFor(a, r.shared)
 	if a != nil && a.Cluster == nil {
 		o.LocalityWeighted = r.localityMode
 	}
@@ -196,13 +197,13 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	if err := r.checkName(all); err != nil {
 		return err
 	}
-	if err := resolveNodeLocality(r.shared, all); err != nil {
+	if err := whatif.ResolveNodeLocality(r.shared, all); err != nil {
 		return err
 	}
 	if r.localityMode != nil && !slices.ContainsFunc(all, func(a workspace.Assignment) bool { return a.Cluster == nil }) {
 		_, _ = fmt.Fprintln(env.Stderr, "warning: --locality-weighted has no effect, because every assignment has its cluster")
 	}
-	if err := r.unknownHosts(all); err != nil {
+	if err := r.UnknownHosts(all); err != nil {
 		_, _ = fmt.Fprintf(env.Stderr, "warning: %v\n", err)
 	}
 	progress := console.NewProgress(env, "comparing")
@@ -283,7 +284,7 @@ func diffFailure(d *diffview.Diff) (failure string, isQuiet bool) {
 
 // inputFiles returns the files that a report must not overwrite.
 func (r *diffRun) inputFiles(sides ...impact.Side) []string {
-	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.ClusterFile, r.localCluster})
+	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.ClusterFile, r.LocalCluster})
 	for _, side := range sides {
 		for _, f := range side.Files {
 			if !f.Skipped || len(f.Configs) > 0 {
@@ -326,19 +327,19 @@ func diffOutput(oldName, newName string, compared *impact.Report, advice diag.Ad
 
 // routeOptions adapts the options to routes, which --lb-policy does not apply to.
 func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assignment) *simulate.Options {
-	shared.Policy, shared.MetadataMatch = "", o.matchForAll(in)
+	shared.Policy, shared.MetadataMatch = "", o.MatchForAll(in)
 	return &shared
 }
 
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
 func (o *diffOptions) simulation(cmd *cobra.Command, env *console.Process, set *inputs.Set) (*simulate.Options, error) {
-	for _, r := range o.runtime {
-		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
-			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
+	for _, r := range o.Runtime {
+		if !slices.Contains(simulate.RuntimeKeys(), r.Key) {
+			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.Key)
 		}
 	}
 	shared := &simulate.Options{Policy: o.policy, Advice: flagset.AdviceFor(cmd), Cache: &simulate.Cache{}}
-	return shared, o.describeCaller(cmd.Context(), set.FlagConfig(), shared)
+	return shared, o.DescribeCaller(cmd.Context(), set.FlagConfig(), shared)
 }
 
 func withoutQueries(args []string) []string {

@@ -13,12 +13,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 )
 
 type editOptions struct {
 	inputs.Options
 	verb   verbOptions
-	whatIf whatIfOptions // only those that describe the client
+	whatIf whatif.Flags // only those that describe the client
 	dryRun bool
 }
 
@@ -182,7 +183,7 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 	if err != nil {
 		return nil, err
 	}
-	simulation, err := o.whatIf.simulation(cmd, env, set.FlagConfig())
+	simulation, err := o.whatIf.Simulation(cmd, env, set.FlagConfig())
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +193,7 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 		env:        env,
 		flags:      &o.verb,
 		scope:      scope,
-		caller:     &o.whatIf.callerOptions,
+		caller:     &o.whatIf.CallerFlags,
 		simulation: simulation,
 		maxBytes:   o.MaxBytes,
 		dryRun:     o.dryRun,

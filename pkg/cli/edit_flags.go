@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -38,9 +39,9 @@ func (o *verbOptions) bind(cmd *cobra.Command) {
 var editClientFlags = []string{"lb-policy", "locality-weighted", "node-locality", "local-cluster", "metadata-match", "runtime", "resolve"}
 
 // bindEditClient declares those of the what-if flags that describe the client.
-func bindEditClient(cmd *cobra.Command, o *whatIfOptions) {
+func bindEditClient(cmd *cobra.Command, o *whatif.Flags) {
 	all := &cobra.Command{}
-	o.bind(all)
+	o.Bind(all)
 	for _, name := range editClientFlags {
 		cmd.Flags().AddFlag(all.Flags().Lookup(name))
 	}

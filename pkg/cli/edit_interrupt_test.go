@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -21,7 +22,7 @@ func TestInterruptedEdit(t *testing.T) {
 			return err
 		}
 
-		r := &editRequest{env: env, flags: &verbOptions{allowInvalid: true}, scope: scope, caller: &callerOptions{}, simulation: &simulate.Options{}}
+		r := &editRequest{env: env, flags: &verbOptions{allowInvalid: true}, scope: scope, caller: &whatif.CallerFlags{}, simulation: &simulate.Options{}}
 		return r.run(t.Context(), []string{"rename", "b"}, func(edits []*plannedEdit) error { return writeEdits(ctx, r, edits) })
 	})
 	checkInterrupted(t, func(ctx context.Context, _ *console.Process, f *editedFile) error {

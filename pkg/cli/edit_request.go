@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -25,7 +26,7 @@ type editRequest struct {
 	scope *rewrite.Scope
 
 	// caller and simulation describe the client whose shares count.
-	caller     *callerOptions
+	caller     *whatif.CallerFlags
 	simulation *simulate.Options
 
 	maxBytes int64 // of the list of sync
@@ -98,7 +99,7 @@ func (r *editRequest) targets(files editedFiles, choice rewrite.Choice, selector
 		return nil, explainChoice(err)
 	}
 	simulation := *r.simulation
-	if err := resolveNodeLocality(&simulation, files.assignments()); err != nil {
+	if err := whatif.ResolveNodeLocality(&simulation, files.assignments()); err != nil {
 		return nil, err
 	}
 
@@ -110,5 +111,5 @@ func (r *editRequest) targets(files editedFiles, choice rewrite.Choice, selector
 }
 
 func (r *editRequest) settings(shared *simulate.Options) rewrite.Settings {
-	return func(a *workspace.Assignment) *simulate.Options { return r.caller.optionsFor(a, shared) }
+	return func(a *workspace.Assignment) *simulate.Options { return r.caller.OptionsFor(a, shared) }
 }

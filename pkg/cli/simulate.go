@@ -7,15 +7,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/simulateview"
 )
 
 type simulateOptions struct {
 	inputs.Options
-	whatIfOptions
+	whatif.Flags
 	fleetOptions
-	routeOptions
+	whatif.RouteFlags
 	name    string
 	outputs []output.Target
 
@@ -98,9 +99,9 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
 	o.BindVerbose(cmd)
 	inputs.BindNodeFlags(flags)
-	o.whatIfOptions.bind(cmd)
+	o.Flags.Bind(cmd)
 	o.fleetOptions.bind(cmd)
-	o.routeOptions.bind(cmd)
+	o.RouteFlags.Bind(cmd)
 	o.BindWorkload(cmd)
 	flags.Int64Var(&o.requests, "requests", 0, "also simulate `N` requests")
 	flags.Uint64Var(&o.seed, "seed", 1, "random seed for --requests")

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -36,13 +37,13 @@ func (o *simulateOptions) check(args []string) error {
 		return exit.Usagef("--sweep: cannot be combined with --assert, --compare, --requests, --explain, --rps, --failures or hash keys")
 	case o.sweep != "" && o.maxFailed.IsSet:
 		return exit.Usagef("--sweep: cannot be combined with --max-failed")
-	case o.wantsFleet() && (o.nodeLocality != "" || o.hasHashKeys()):
+	case o.wantsFleet() && (o.NodeLocality != "" || o.hasHashKeys()):
 		return exit.Usagef("--fleet: cannot be combined with --node-locality or hash keys, which describe a single caller")
 	case len(o.callerFiles) > 0 && len(args) > 0:
 		return hint.With(exit.Usagef("--caller-file: cannot be combined with path arguments"), "pass clusters that all callers share with --cluster")
 	}
 
-	if o.usesRoutes() {
+	if o.UsesRoutes() {
 		if _, err := o.request(); err != nil {
 			return err
 		}
@@ -87,19 +88,19 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *console.Proce
 	}
 
 	hasOtherStates := o.sweep != "" || o.failures != "" || o.compare
-	for _, r := range o.runtime {
-		known := slices.Contains(simulate.RuntimeKeys(), r.key)
+	for _, r := range o.Runtime {
+		known := slices.Contains(simulate.RuntimeKeys(), r.Key)
 		if known && hasOtherStates {
 			continue // it may matter in one of the other states
 		}
 
-		matters, err := outcome.RuntimeKeyMatters(subjects, r.key)
+		matters, err := outcome.RuntimeKeyMatters(subjects, r.Key)
 		if err != nil {
 			return err
 		}
-		message := []string{fmt.Sprintf("--runtime %s=%s has no effect on the result", r.key, r.value)}
+		message := []string{fmt.Sprintf("--runtime %s=%s has no effect on the result", r.Key, r.Value)}
 		if !known {
-			message = append(message, flagset.DidYouMean(r.key, simulate.RuntimeKeys(), "")...)
+			message = append(message, flagset.DidYouMean(r.Key, simulate.RuntimeKeys(), "")...)
 		}
 		warnIf(!matters, strings.Join(message, "; "))
 	}
@@ -114,7 +115,7 @@ func warnOfUncheckedFailures(env *console.Process, texts []string) {
 	const warning = "this covers only the state before --failures; to check each failure, use a form such as " + assertFailuresExample
 	for _, text := range texts {
 		if !expression.Uses(text, "failures") {
-			warnOfAssertion(env, "--assert", text, warning)
+			whatif.WarnOfAssertion(env, "--assert", text, warning)
 		}
 	}
 }

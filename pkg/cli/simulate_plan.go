@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -19,7 +20,7 @@ import (
 
 // simulationSettings turns the flags into the options that all subjects start from. c says how to read --local-cluster.
 func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Process, c workspace.Config) (*simulate.Options, error) {
-	out, err := o.withoutCaller(cmd, env)
+	out, err := o.WithoutCaller(cmd, env)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +37,7 @@ func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Pr
 		}
 		out.HashKeys = slices.Concat(o.hashKeys, keys)
 	}
-	return out, o.describeCaller(cmd.Context(), c, out)
+	return out, o.DescribeCaller(cmd.Context(), c, out)
 }
 
 // plan turns the flags into what is computed and checked for each subject.
@@ -46,9 +47,9 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 		Failures:   scenario.Domain(o.failures),
 		Capacity:   o.capacity,
 		Assertions: assertions,
-		Question:   o.question(flags, o.compare),
+		Question:   o.Question(flags, o.compare),
 		ForPeople:  slices.ContainsFunc(o.outputs, func(t output.Target) bool { return !isForPrograms(t.Format) }),
-		WhatIfs:    describeWhatIfs(flags),
+		WhatIfs:    whatif.AsTyped(flags),
 	}
 	if o.maxFailed.IsSet {
 		plan.MaxFailed = &o.maxFailed.Fraction

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -19,18 +20,18 @@ import (
 // request checks the flags and returns the request to follow, or nil for --routes.
 func (o *simulateOptions) request() (*route.Request, error) {
 	switch {
-	case o.route == "" && o.describesRequest():
+	case o.Route == "" && o.DescribesRequest():
 		return nil, exit.Usagef("--method and --request-header need --route")
-	case o.route == "" && !o.allRoutes:
+	case o.Route == "" && !o.AllRoutes:
 		return nil, exit.Usagef("--listener needs --route or --routes")
-	case o.route != "" && o.allRoutes:
+	case o.Route != "" && o.AllRoutes:
 		return nil, exit.Usagef("--route cannot be combined with --routes")
 	case o.name != "":
 		return nil, exit.Usagef("--name cannot be combined with --route or --routes")
-	case o.allRoutes:
+	case o.AllRoutes:
 		return nil, nil
 	}
-	return o.parseRequest()
+	return o.ParseRequest()
 }
 
 // routeSubjects is subjectsIn for --route and --routes.
@@ -39,15 +40,15 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	if err != nil {
 		return nil, nil, err
 	}
-	if l.allRoutes && l.rps > 0 {
+	if l.AllRoutes && l.rps > 0 {
 		const text = "each route is assumed to receive the whole --rps, and a host's load is not summed over routes"
 		l.gaps.AddNotes(diag.Note{Code: "rps-per-route", Text: text})
 	}
-	if err := resolveNodeLocality(l.shared, inv.Assignments); err != nil {
+	if err := whatif.ResolveNodeLocality(l.shared, inv.Assignments); err != nil {
 		return nil, nil, err
 	}
 
-	match := l.matchForAll(inv.Assignments)
+	match := l.MatchForAll(inv.Assignments)
 	var subjects []scenario.Subject
 	var listeners []string
 	for _, p := range inv.Proxies() {
@@ -72,9 +73,9 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	switch {
 	case len(subjects) > 0:
 		return subjects, inv.Assignments, nil
-	case l.listener != "" && len(listeners) > 0 && !slices.Contains(listeners, l.listener):
-		return nil, nil, exit.Usagef("--listener: unknown listener %q; available listeners: %s", l.listener, phrase.List(listeners, phrase.Many))
-	case l.listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
+	case l.Listener != "" && len(listeners) > 0 && !slices.Contains(listeners, l.Listener):
+		return nil, nil, exit.Usagef("--listener: unknown listener %q; available listeners: %s", l.Listener, phrase.List(listeners, phrase.Many))
+	case l.Listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
 		return nil, nil, hint.With(errors.New("the input has no routes for user traffic"), "to follow the others, give --listener one of "+phrase.List(listeners, phrase.Many))
 	}
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
@@ -82,9 +83,9 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 
 func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
 	if request == nil {
-		return p.Flows(l.listener), nil
+		return p.Flows(l.Listener), nil
 	}
-	flow, err := p.Find(*request, l.listener)
+	flow, err := p.Find(*request, l.Listener)
 	if errors.Is(err, istio.ErrNoListener) || errors.Is(err, route.ErrNoHost) {
 		return nil, exit.Usagef("--route: %w", err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
@@ -58,11 +59,11 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process
 	}
 
 	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh}
-	if !o.usesRoutes() {
+	if !o.UsesRoutes() {
 		request.Focus = o.name
 	}
 	set := o.Open(cmd, env, request)
-	if err := o.checkHeader(cmd.Flags(), set.OnlyFiles); err != nil {
+	if err := o.CheckHeader(cmd.Flags(), set.OnlyFiles); err != nil {
 		return nil, err
 	}
 	return set.WithRenderings()
@@ -73,7 +74,7 @@ func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions
 		return nil, err
 	}
 
-	compiled, err := compileAssertions(env, "--assert", o.assertions)
+	compiled, err := whatif.CompileAssertions(env, "--assert", o.assertions)
 	if err != nil {
 		return nil, err
 	}

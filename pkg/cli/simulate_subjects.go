@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -49,10 +50,10 @@ func (l *subjectLoader) loadAndCheck() ([]scenario.Subject, error) {
 		return nil, err
 	}
 
-	if err := l.unknownHosts(in); err != nil {
+	if err := l.UnknownHosts(in); err != nil {
 		return nil, err
 	}
-	read := slices.Concat(simulatedFiles(in), l.inputs.Names, []string{l.ClusterFile, l.localCluster, l.hashKeysFile})
+	read := slices.Concat(simulatedFiles(in), l.inputs.Names, []string{l.ClusterFile, l.LocalCluster, l.hashKeysFile})
 	return subjects, output.OverInput(l.outputs, read)
 }
 
@@ -69,14 +70,14 @@ func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []work
 }
 
 func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if l.usesRoutes() {
+	if l.UsesRoutes() {
 		return l.routeSubjects(inv)
 	}
 	in, err := inputs.Named(l.cmd, inv.Assignments, l.name, paths)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := resolveNodeLocality(l.shared, in); err != nil {
+	if err := whatif.ResolveNodeLocality(l.shared, in); err != nil {
 		return nil, nil, err
 	}
 	if len(in) > 1 && l.rps > 0 {
@@ -87,7 +88,7 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
-			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.optionsFor(&in[i], l.shared)))
+			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.OptionsFor(&in[i], l.shared)))
 			s.Obstacle = in[i].Obstacle()
 			subjects = append(subjects, s)
 		}

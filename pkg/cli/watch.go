@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -194,5 +195,5 @@ func compileUntil(env *console.Process, expr string) ([]*assertion.Assertion, er
 	if expr == "" {
 		return nil, nil
 	}
-	return compileAssertions(env, "--until", []string{expr})
+	return whatif.CompileAssertions(env, "--until", []string{expr})
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -33,7 +34,7 @@ import (
 
 type whyOptions struct {
 	inputs.Options
-	routeOptions
+	whatif.RouteFlags
 	name, endpoint string
 	allowLockout   bool
 	window         time.Duration
@@ -94,8 +95,8 @@ only possible.`,
 	flags.StringVar(&o.name, "name", "", "ask only about the cluster or assignment with this name")
 	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	flags.StringVar(&o.endpoint, "endpoint", "", "explain the share of the hosts that match `SELECTOR`")
-	o.bindRequest(cmd)
-	flags.StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route")
+	o.BindRequest(cmd)
+	flags.StringVar(&o.Listener, "listener", "", "`NAME`, address or port of the listener for --route")
 	flagset.NoEnv(flags, "name", "endpoint")
 	output.TextOrJSONVar(cmd, &o.outputs, "text")
 	flags.Bool("show-all", false, "do not shorten long lists")
@@ -210,17 +211,17 @@ func (o *whyOptions) firstContainer(names []string, live map[string]*source.Clie
 }
 
 func (o *whyOptions) parseQuestion(cmd *cobra.Command) (q diagnose.Question, err error) {
-	q = diagnose.Question{Name: o.name, Listener: o.listener, Advice: flagset.AdviceFor(cmd), VersionKnown: cmd.Flags().Changed("envoy-version")}
+	q = diagnose.Question{Name: o.name, Listener: o.Listener, Advice: flagset.AdviceFor(cmd), VersionKnown: cmd.Flags().Changed("envoy-version")}
 	if len(o.Workloads) == 0 && !o.AllWorkloads {
 		delete(q.Advice, diag.NeedsLocality) // the flag then describes only the node that asks a control plane
 	}
 	switch {
-	case o.route != "":
-		q.Request, err = o.parseRequest()
+	case o.Route != "":
+		q.Request, err = o.ParseRequest()
 		if err != nil {
 			return q, err
 		}
-	case o.usesRoutes():
+	case o.UsesRoutes():
 		return q, exit.Usagef("--listener, --method and --request-header need --route")
 	}
 	if o.endpoint != "" {

@@ -20,11 +20,11 @@ import (
 // that proxy's node.
 func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args []string, mesh *istio.Options) (*inputs.Set, diagnose.Sources, error) {
 	request := inputs.Request{Args: args, Istio: mesh, BareAddresses: true, WantsState: true, HoldsServers: true}
-	if o.route == "" {
+	if o.Route == "" {
 		request.Focus = o.name
 	}
 	set := o.Open(cmd, env, request)
-	if err := o.checkHeader(cmd.Flags(), set.OnlyFiles); err != nil {
+	if err := o.CheckHeader(cmd.Flags(), set.OnlyFiles); err != nil {
 		return nil, diagnose.Sources{}, err
 	}
 

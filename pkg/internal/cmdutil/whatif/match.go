@@ -1,4 +1,4 @@
-package cli
+package whatif
 
 import (
 	"encoding/json"
@@ -16,8 +16,8 @@ import (
 // parseMatch takes a list or an object for JSON.
 func parseMatch(s string) (keyValue, error) {
 	match, err := parseKeyValue(s)
-	if err == nil && isJSON(match.value) && !json.Valid([]byte(match.value)) {
-		return keyValue{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", match.value, strconv.Quote(match.value))
+	if err == nil && isJSON(match.Value) && !json.Valid([]byte(match.Value)) {
+		return keyValue{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", match.Value, strconv.Quote(match.Value))
 	}
 	return match, err
 }
@@ -27,15 +27,15 @@ func isJSON(s string) bool { return strings.HasPrefix(s, "[") || strings.HasPref
 
 // matchFor are the criteria of --metadata-match for an assignment. A value is text where an endpoint has that text under
 // the key, else what it looks like: a number, true or false, a list or an object in JSON, or text. Quotes make it text.
-func (o *callerOptions) matchFor(cla *endpointv3.ClusterLoadAssignment) map[string]any {
+func (o *CallerFlags) matchFor(cla *endpointv3.ClusterLoadAssignment) map[string]any {
 	if len(o.metadataMatch) == 0 {
 		return nil
 	}
 	out := map[string]any{}
 	for _, m := range o.metadataMatch {
-		out[m.key] = metadataValue(m.value)
-		if hasLabel(cla, m.key, m.value) {
-			out[m.key] = m.value
+		out[m.Key] = metadataValue(m.Value)
+		if hasLabel(cla, m.Key, m.Value) {
+			out[m.Key] = m.Value
 		}
 	}
 	return out
@@ -70,8 +70,8 @@ func metadataValue(s string) any {
 	return s
 }
 
-// matchForAll returns the metadata match for a route, which may lead to any of the assignments.
-func (o *callerOptions) matchForAll(in []workspace.Assignment) map[string]any {
+// MatchForAll returns the metadata match for a route, which may lead to any of the assignments.
+func (o *CallerFlags) MatchForAll(in []workspace.Assignment) map[string]any {
 	all := &endpointv3.ClusterLoadAssignment{}
 	for _, a := range in {
 		all.Endpoints = append(all.Endpoints, a.Assignment.GetEndpoints()...)

@@ -1,4 +1,4 @@
-package cli
+package whatif
 
 import (
 	"context"
@@ -22,22 +22,22 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// callerOptions supply what the input does not say about the proxy and its requests.
-type callerOptions struct {
-	nodeLocality, localCluster string
-	metadataMatch, runtime     []keyValue
+// CallerFlags supply what the input does not say about the proxy and its requests.
+type CallerFlags struct {
+	NodeLocality, LocalCluster string
+	metadataMatch, Runtime     []keyValue
 	resolve                    []keyValue
 }
 
 // keyValue is one KEY=VALUE.
-type keyValue struct{ key, value string }
+type keyValue struct{ Key, Value string }
 
-func (o *callerOptions) bind(cmd *cobra.Command) {
+func (o *CallerFlags) Bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or zone=ZONE, for zone-aware routing")
-	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
+	flags.StringVar(&o.NodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or zone=ZONE, for zone-aware routing")
+	flags.StringVar(&o.LocalCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
 	flagset.ListVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
-	flagset.ListVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
+	flagset.ListVar(flags, &o.Runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
 	flagset.ListVar(flags, &o.resolve, "resolve", "HOST=IP[,IP]", "addresses of a host name in a DNS cluster (repeatable)", parseResolve)
 	flagset.HasCommas(flags, "resolve")
 }
@@ -63,34 +63,34 @@ func parseResolve(s string) (keyValue, error) {
 	return keyValue{host, addresses}, nil
 }
 
-// describeCaller sets the options that are the same for every assignment. c says how to read --local-cluster.
-func (o *callerOptions) describeCaller(ctx context.Context, c workspace.Config, out *simulate.Options) error {
+// DescribeCaller sets the options that are the same for every assignment. c says how to read --local-cluster.
+func (o *CallerFlags) DescribeCaller(ctx context.Context, c workspace.Config, out *simulate.Options) error {
 	out.Runtime, out.Resolve = map[string]string{}, map[string][]string{}
-	if o.nodeLocality != "" {
-		out.NodeLocality = canonical.ParseLocalityArgument(o.nodeLocality)
+	if o.NodeLocality != "" {
+		out.NodeLocality = canonical.ParseLocalityArgument(o.NodeLocality)
 	}
-	for _, r := range o.runtime {
-		out.Runtime[r.key] = r.value
+	for _, r := range o.Runtime {
+		out.Runtime[r.Key] = r.Value
 	}
 	for _, r := range o.resolve {
-		out.Resolve[r.key] = append(out.Resolve[r.key], strings.Split(r.value, ",")...)
+		out.Resolve[r.Key] = append(out.Resolve[r.Key], strings.Split(r.Value, ",")...)
 	}
-	if o.localCluster == "" {
+	if o.LocalCluster == "" {
 		return nil
 	}
-	resources, err := inputs.LoadFile(ctx, c, o.localCluster)
+	resources, err := inputs.LoadFile(ctx, c, o.LocalCluster)
 	if err != nil {
 		return fmt.Errorf("--local-cluster: %w", err)
 	}
 	if len(resources) != 1 {
-		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.localCluster, escape.Count(len(resources), "assignment"))
+		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.LocalCluster, escape.Count(len(resources), "assignment"))
 	}
 	out.LocalCluster = resources[0].Assignment
 	return nil
 }
 
-// resolveNodeLocality expands a bare zone in the options' node locality, as for --caller. The name of a region stays one.
-func resolveNodeLocality(options *simulate.Options, in []workspace.Assignment) error {
+// ResolveNodeLocality expands a bare zone in the options' node locality, as for --caller. The name of a region stays one.
+func ResolveNodeLocality(options *simulate.Options, in []workspace.Assignment) error {
 	if options.NodeLocality == nil {
 		return nil
 	}
@@ -110,8 +110,8 @@ func resolveNodeLocality(options *simulate.Options, in []workspace.Assignment) e
 	return nil
 }
 
-// unknownHosts is the error for a host name of --resolve that no DNS cluster has, also the local one of zone-aware routing.
-func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
+// UnknownHosts is the error for a host name of --resolve that no DNS cluster has, also the local one of zone-aware routing.
+func (o *CallerFlags) UnknownHosts(in []workspace.Assignment) error {
 	if len(o.resolve) == 0 {
 		return nil
 	}
@@ -123,8 +123,8 @@ func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
 		}
 	}
 	for _, r := range o.resolve {
-		if !slices.Contains(hosts, r.key) {
-			return hint.With(exit.Usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), flagset.DidYouMean(r.key, hosts, "")...)
+		if !slices.Contains(hosts, r.Key) {
+			return hint.With(exit.Usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.Key), flagset.DidYouMean(r.Key, hosts, "")...)
 		}
 	}
 	return nil
@@ -147,8 +147,8 @@ func dnsHosts(r *eds.Resource) []string {
 	return hosts
 }
 
-// optionsFor completes the options of the run for one assignment.
-func (o *callerOptions) optionsFor(a *workspace.Assignment, shared *simulate.Options) *simulate.Options {
+// OptionsFor completes the options of the run for one assignment.
+func (o *CallerFlags) OptionsFor(a *workspace.Assignment, shared *simulate.Options) *simulate.Options {
 	out := a.SimulationOptions(shared)
 	if a != nil {
 		out.MetadataMatch = o.matchFor(a.Assignment)

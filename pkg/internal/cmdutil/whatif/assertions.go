@@ -1,4 +1,4 @@
-package cli
+package whatif
 
 import (
 	"fmt"
@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// compileAssertions compiles the expressions of a flag, and warns of comparisons whose result is always the same.
-func compileAssertions(env *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
+// CompileAssertions compiles the expressions of a flag, and warns of comparisons whose result is always the same.
+func CompileAssertions(env *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
 		return nil, exit.Usagef("%s: %w", flag, err)
@@ -20,12 +20,12 @@ func compileAssertions(env *console.Process, flag string, texts []string) ([]*as
 
 	for _, text := range texts {
 		for _, warning := range expression.Warnings(text) {
-			warnOfAssertion(env, flag, text, warning)
+			WarnOfAssertion(env, flag, text, warning)
 		}
 	}
 	return assertions, nil
 }
 
-func warnOfAssertion(env *console.Process, flag, text, warning string) {
+func WarnOfAssertion(env *console.Process, flag, text, warning string) {
 	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(flagset.ShellQuoted(text)), warning)
 }

@@ -1,4 +1,4 @@
-package cli
+package whatif
 
 import (
 	"slices"
@@ -15,8 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// whatIfOptions are the flags that change what is simulated.
-type whatIfOptions struct {
+// Flags are the flags that change what is simulated.
+type Flags struct {
 	policy                                       string
 	setHealth, setWeight, fail, unreachable, age []simulate.Change
 	setLocalityWeight                            []simulate.Change
@@ -24,10 +24,10 @@ type whatIfOptions struct {
 	panicThreshold                               float64
 	overprovisioningFactor                       uint32
 	localityWeighted, asDocumented, force        bool
-	callerOptions
+	CallerFlags
 }
 
-func (o *whatIfOptions) bind(cmd *cobra.Command) {
+func (o *Flags) Bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "override the cluster's load balancing policy")
 	flagset.ListVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "set the health_status of endpoints (repeatable)", simulate.ParseSetHealth)
@@ -43,7 +43,7 @@ func (o *whatIfOptions) bind(cmd *cobra.Command) {
 	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
 	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "override overprovisioning_factor (percent)")
 	flags.BoolVar(&o.localityWeighted, "locality-weighted", false, "override whether Envoy uses locality weights")
-	o.callerOptions.bind(cmd)
+	o.CallerFlags.Bind(cmd)
 	flagset.HasCommas(flags, "set-health", "set-weight", "set-locality-weight", "fail", "unreachable", "age")
 	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
 	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
@@ -57,17 +57,17 @@ func expandFail(text string) string {
 	return text
 }
 
-// simulation turns the flags into options, but for the verdicts, which depend on the file. c says how to read --local-cluster.
-func (o *whatIfOptions) simulation(cmd *cobra.Command, env *console.Process, c workspace.Config) (*simulate.Options, error) {
-	out, err := o.withoutCaller(cmd, env)
+// Simulation turns the flags into options, but for the verdicts, which depend on the file. c says how to read --local-cluster.
+func (o *Flags) Simulation(cmd *cobra.Command, env *console.Process, c workspace.Config) (*simulate.Options, error) {
+	out, err := o.WithoutCaller(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	return out, o.describeCaller(cmd.Context(), c, out)
+	return out, o.DescribeCaller(cmd.Context(), c, out)
 }
 
-// withoutCaller is simulation without what describeCaller sets. It reads no file.
-func (o *whatIfOptions) withoutCaller(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
+// WithoutCaller is simulation without what DescribeCaller sets. It reads no file.
+func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
 	out := &simulate.Options{
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: flagset.AdviceFor(cmd),
 		Cache: &simulate.Cache{},

@@ -1,4 +1,4 @@
-package cli
+package whatif
 
 import (
 	"fmt"
@@ -20,8 +20,8 @@ var whatIfFlags = []string{
 	"lb-policy", "locality-weighted", "panic-threshold", "overprovisioning-factor", "as-documented", "force",
 }
 
-// describeWhatIfs returns the what-ifs of a run as they would be typed.
-func describeWhatIfs(flags *pflag.FlagSet) []string { return describeFlags(flags, whatIfFlags) }
+// AsTyped returns the what-ifs of a run as they would be typed.
+func AsTyped(flags *pflag.FlagSet) []string { return describeFlags(flags, whatIfFlags) }
 
 func describeFlags(flags *pflag.FlagSet, names []string) []string {
 	var all []string
@@ -45,8 +45,8 @@ func describeFlags(flags *pflag.FlagSet, names []string) []string {
 	return all
 }
 
-// question describes the what-ifs for a report. --force needs no words, because the rejection has them.
-func (o *whatIfOptions) question(flags *pflag.FlagSet, compares bool) scenario.Question {
+// Question describes the what-ifs for a report. --force needs no words, because the rejection has them.
+func (o *Flags) Question(flags *pflag.FlagSet, compares bool) scenario.Question {
 	q := scenario.Question{WhatIfs: o.whatIfsInWords(flags), AsDocumented: o.asDocumented}
 
 	weighting := "locality-weighted"
@@ -64,7 +64,7 @@ func (o *whatIfOptions) question(flags *pflag.FlagSet, compares bool) scenario.Q
 }
 
 // whatIfsInWords returns a clause for each what-if, in the order in which they are applied.
-func (o *whatIfOptions) whatIfsInWords(flags *pflag.FlagSet) []string {
+func (o *Flags) whatIfsInWords(flags *pflag.FlagSet) []string {
 	clauses := grouping.Map(slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight), changeInWords)
 	for _, drop := range o.setDrop {
 		amount := "nothing"
