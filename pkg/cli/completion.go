@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 )
@@ -86,8 +87,8 @@ func completeSelectors(cmd *cobra.Command, env *console.Process) {
 	}
 	others := cmd.ValidArgsFunction
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		takesSelector := func(v editVerb) bool { return v.name == args[1] && strings.HasPrefix(v.args, selectorWord) }
-		if len(args) == 2 && slices.ContainsFunc(editVerbs(), takesSelector) {
+		takesSelector := func(v editing.Verb) bool { return v.Name == args[1] && strings.HasPrefix(v.Args, selectorWord) }
+		if len(args) == 2 && slices.ContainsFunc(editing.Verbs(), takesSelector) {
 			return inputs.SelectorCompletions(cmd, env, args[:1], prefix)
 		}
 		return others(cmd, args, prefix)

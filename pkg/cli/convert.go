@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
@@ -130,11 +131,11 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 		return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.File), "write to another file")
 	}
 	warnOfRejections(env, c, out)
-	loader, err := findReferrer(cmd.Context(), env, o.File, o.PathMap, out.Data)
+	loader, err := editing.FindReferrer(cmd.Context(), env, o.File, o.PathMap, out.Data)
 	if err != nil {
 		return err
 	}
-	if loader != nil && loader.isMisshapen {
+	if loader != nil && loader.IsMisshapen {
 		warnOfShape(env, loader, o.File)
 	}
 	return o.Write(cmd.Context(), env, c.Format, out.Data)

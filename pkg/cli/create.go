@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -31,7 +32,7 @@ import (
 type createOptions struct {
 	writeOptions
 	fileflags.Profile
-	listOptions
+	editing.ListOptions
 	endpoints       []*hostlist.Host
 	tables, slices  []string
 	hosts, services []string
@@ -85,7 +86,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
 	flagset.ListVar(fs, &o.tables, "csv", "FILE", "CSV file or lines of IP[:PORT], - for standard input (repeatable)", asIs)
 	flagset.ListVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
-	o.listOptions.bind(cmd, "", "slices and DNS")
+	o.ListOptions.Bind(cmd, "", "slices and DNS")
 	o.maxBytes = input.DefaultMaxBytes
 	fs.Var((*fileflags.ByteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
 	flagset.ListVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
@@ -175,7 +176,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	rewrite.WriteHosts(c.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
 		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.File)
-		return exit.WithCode(exit.Findings, hint.With(empty, emptyListHint+plainEdit(o.File, "remove", "all").String()))
+		return exit.WithCode(exit.Findings, hint.With(empty, editing.EmptyListHint+editing.PlainEdit(o.File, "remove", "all").String()))
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
@@ -208,7 +209,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	err = o.Write(cmd.Context(), env, t.Format, data)
 	if err == nil && replaced != nil && !o.DryRun {
 		o.reportReplaced(env, replaced, c.Name, shape)
-		warnOfLink(env, o.File)
+		editing.WarnOfLink(env, o.File)
 	}
 	return err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -58,26 +59,26 @@ func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, na
 		return shape, nil, err
 	}
 	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
-	r, err := findReferrer(cmd.Context(), env, o.File, pathMap, []byte(`{"cluster_name": "any"}`))
+	r, err := editing.FindReferrer(cmd.Context(), env, o.File, pathMap, []byte(`{"cluster_name": "any"}`))
 	if r == nil {
 		return shape, nil, err
 	}
 	switch {
-	case shape == r.shape:
+	case shape == r.Shape:
 	case cmd.Flags().Changed("to-shape"):
 		warnOfShape(env, r, o.File)
 	default:
-		shape = r.shape
-		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.file, o.File, r.shape)
+		shape = r.Shape
+		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.File, o.File, r.Shape)
 	}
-	if r.asksFor != "" && r.asksFor != name {
-		console.PrintLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.file, r.asksFor, name)
+	if r.AsksFor != "" && r.AsksFor != name {
+		console.PrintLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.File, r.AsksFor, name)
 	}
-	return shape, r.clusters, nil
+	return shape, r.Clusters, nil
 }
 
-func warnOfShape(env *console.Process, r *referrer, output string) {
-	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy can read only with --to-shape %s", r.file, output, r.shape)
+func warnOfShape(env *console.Process, r *editing.Referrer, output string) {
+	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy can read only with --to-shape %s", r.File, output, r.Shape)
 }
 
 // hasHosts reports whether a file, which may be nil, has any endpoint.
@@ -90,5 +91,5 @@ func hasHosts(f *eds.File) bool {
 // reportReplaced says that a file was replaced, and names the other assignments that it held.
 func (o *createOptions) reportReplaced(env *console.Process, old *eds.File, name string, shape eds.Shape) {
 	console.PrintLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.File, shape)
-	warnOfLostAssignments(env, old, []string{name})
+	editing.WarnOfLostAssignments(env, old, []string{name})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -33,14 +34,14 @@ func (o *createOptions) readHosts(args []string) ([]*hostlist.Host, error) {
 	if address, _, _ := strings.Cut(args[0], ","); hostlist.IsIP(address) {
 		return nil, fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0])
 	}
-	hosts, err := parseHosts(args[1:], nil)
+	hosts, err := editing.ParseHosts(args[1:], nil)
 	return append(hosts, o.endpoints...), err
 }
 
 // gatherHosts adds the hosts of the command line. One without a port gets that of --port, or else that of the others.
 func (o *createOptions) gatherHosts(c *gathered, given []*hostlist.Host) error {
-	if o.slice.Port != "" {
-		if err := (&hostlist.List{Hosts: given}).FillPort(o.slice.Port); err != nil {
+	if o.Slice.Port != "" {
+		if err := (&hostlist.List{Hosts: given}).FillPort(o.Slice.Port); err != nil {
 			return err
 		}
 	}
@@ -87,18 +88,18 @@ func (o *createOptions) gather(cmd *cobra.Command, env *console.Process, args []
 }
 
 func (o *createOptions) gatherList(cmd *cobra.Command, env *console.Process, c *gathered, name string) error {
-	list, isSlices, err := o.readList(cmd.Context(), env, name, o.maxBytes)
+	list, isSlices, err := o.ReadList(cmd.Context(), env, name, o.maxBytes)
 	if err != nil {
 		return err
 	}
-	name = listName(name)
+	name = editing.ListName(name)
 	if !isSlices && !list.HasServices && len(o.slices) == 0 {
-		if err := flagset.RefuseFlags(cmd.Flags(), needsServices, "service"); err != nil {
+		if err := flagset.RefuseFlags(cmd.Flags(), editing.NeedsServices, "service"); err != nil {
 			return err
 		}
 	}
 
-	list, err = list.Select(o.tableService(list), c.Name)
+	list, err = list.Select(o.TableService(list), c.Name)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -131,15 +132,15 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *console.Process, c
 	}
 	var texts []author.SliceText
 	for _, name := range o.slices {
-		data, err := o.readSource(cmd.Context(), env, name, o.maxBytes)
+		data, err := o.ReadSource(cmd.Context(), env, name, o.maxBytes)
 		if err != nil {
 			return err
 		}
 		texts = append(texts, author.SliceText{Name: name, Data: data})
 	}
-	found, err := author.ReadSlices(texts, o.slice)
+	found, err := author.ReadSlices(texts, o.Slice)
 	if err != nil {
-		return hint.With(err, sliceHint(err)...)
+		return hint.With(err, editing.SliceHint(err)...)
 	}
 	for _, note := range found.Notes {
 		console.PrintLine(env.Stderr, "note: %s", note)
@@ -157,7 +158,7 @@ func (o *createOptions) gatherDNS(ctx context.Context, c *gathered) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	dns := author.NewDNS(o.dnsServer, o.slice.AddressType)
+	dns := author.NewDNS(o.dnsServer, o.Slice.AddressType)
 	for _, host := range o.hosts {
 		found, err := dns.Hosts(ctx, host)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
@@ -18,7 +19,7 @@ import (
 
 type editOptions struct {
 	inputs.Options
-	verb   verbOptions
+	verb   editing.VerbOptions
 	whatIf whatif.Flags // only those that describe the client
 	dryRun bool
 }
@@ -95,10 +96,10 @@ errors, the editor reopens and shows them.`,
 	o.Files.BindFile(cmd)
 	o.Profile.Bind(cmd)
 	inputs.BindNodeFlags(flags)
-	o.verb.bind(cmd)
+	o.verb.Bind(cmd)
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
 	flags.StringVar(&o.ClusterFile, "cluster", "", "file with the cluster that uses the assignment")
-	bindEditClient(cmd, &o.whatIf)
+	editing.BindClient(cmd, &o.whatIf)
 	flags.CountVarP(&o.Verbose, "verbose", "v", "list every change, host and table, and the files that were used")
 	flagset.NoEnv(flags, "dry-run")
 	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
@@ -112,7 +113,7 @@ func splitEditArgs(args []string) (paths, verb []string) {
 		return nil, nil
 	}
 
-	at := slices.IndexFunc(args[1:], isVerb)
+	at := slices.IndexFunc(args[1:], editing.IsVerb)
 	if at < 0 {
 		at = slices.IndexFunc(args[1:], func(word string) bool {
 			_, err := os.Stat(word)
@@ -132,14 +133,14 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 		return errors.New("no file given")
 	case len(args) == 1:
 		return nil
-	case len(paths) > 1 && isVerb(args[0]): // the verb came first
+	case len(paths) > 1 && editing.IsVerb(args[0]): // the verb came first
 		verb = args[1:]
 	case len(verb) == 0:
 		return errors.New("several files need a verb, because the editor opens only one")
 	}
 
-	err := checkVerb(verb)
-	if errors.Is(err, errUnknownVerb) && isVerb(args[0]) {
+	err := editing.CheckVerb(verb)
+	if errors.Is(err, editing.ErrUnknownVerb) && editing.IsVerb(args[0]) {
 		return hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(verb[0]) + " " + args[0] + " ..."})...)
 	}
 	return err
@@ -148,15 +149,15 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 func editVerbsHelp() string {
 	var b strings.Builder
 	b.WriteString("Verbs:\n")
-	for _, v := range editVerbs() {
-		fmt.Fprintf(&b, "\n  %-13s  %s\n  %-13s    %s", v.name, v.args, "", v.help)
+	for _, v := range editing.Verbs() {
+		fmt.Fprintf(&b, "\n  %-13s  %s\n  %-13s    %s", v.Name, v.Args, "", v.Help)
 	}
 	return b.String()
 }
 
 func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []string) error {
 	paths, verb := splitEditArgs(args)
-	if err := o.verb.check(cmd.Flags(), paths, verb); err != nil {
+	if err := o.verb.Check(cmd.Flags(), paths, verb); err != nil {
 		return err
 	}
 	r, err := newEditRequest(cmd, env, o, paths)
@@ -169,17 +170,17 @@ func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []st
 		return runEditor(ctx, r)
 	}
 	defer console.ExitSoon(ctx, env)() // there is no editor to wait for
-	return r.run(ctx, verb, func(edits []*plannedEdit) error { return writeEdits(ctx, r, edits) })
+	return r.Run(ctx, verb, func(edits []*editing.Planned) error { return writeEdits(ctx, r, edits) })
 }
 
 // newEditRequest finds the files at the paths, and reads those that describe the client.
-func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, paths []string) (*editRequest, error) {
+func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, paths []string) (*editing.Request, error) {
 	set := o.OpenFiles(cmd, env)
 	ws, err := set.OpenWorkspace()
 	if err != nil {
 		return nil, err
 	}
-	scope, err := findEditScope(cmd.Context(), ws, paths)
+	scope, err := editing.FindScope(cmd.Context(), ws, paths)
 	if err != nil {
 		return nil, err
 	}
@@ -188,15 +189,15 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 		return nil, err
 	}
 
-	return &editRequest{
-		cmd:        cmd,
-		env:        env,
-		flags:      &o.verb,
-		scope:      scope,
-		caller:     &o.whatIf.CallerFlags,
-		simulation: simulation,
-		maxBytes:   o.MaxBytes,
-		dryRun:     o.dryRun,
-		verbose:    o.Verbose > 0,
+	return &editing.Request{
+		Cmd:        cmd,
+		Env:        env,
+		Flags:      &o.verb,
+		Scope:      scope,
+		Caller:     &o.whatIf.CallerFlags,
+		Simulation: simulation,
+		MaxBytes:   o.MaxBytes,
+		DryRun:     o.dryRun,
+		Verbose:    o.Verbose > 0,
 	}, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
@@ -20,9 +21,9 @@ func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.Shell
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	var out []cobra.Completion
-	for _, v := range editVerbs() {
-		if strings.HasPrefix(v.name, prefix) {
-			out = append(out, cobra.CompletionWithDesc(v.name, v.help))
+	for _, v := range editing.Verbs() {
+		if strings.HasPrefix(v.Name, prefix) {
+			out = append(out, cobra.CompletionWithDesc(v.Name, v.Help))
 		}
 	}
 	if len(out) == 0 { // a further path
@@ -37,7 +38,7 @@ func completeSetting(cmd *cobra.Command, env *console.Process, path, prefix stri
 		return inputs.SelectorCompletions(cmd, env, []string{path}, prefix)
 	}
 	isLocality, _ := cmd.Flags().GetBool("locality") // edit declares it
-	owner := fieldOwner(isLocality)
+	owner := editing.FieldOwner(isLocality)
 	directive := cobra.ShellCompDirectiveNoFileComp
 	var candidates []cobra.Completion
 	if name, _, hasName := strings.Cut(prefix, "="); !hasName {

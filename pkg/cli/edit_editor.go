@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
@@ -27,15 +28,15 @@ import (
 const remark = "#~ "
 
 // runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
-func runEditor(ctx context.Context, r *editRequest) error {
-	if !r.scope.IsSingle {
-		return exit.Usagef("%s: a directory cannot be opened in an editor; give a file or a verb", r.scope.Name())
+func runEditor(ctx context.Context, r *editing.Request) error {
+	if !r.Scope.IsSingle {
+		return exit.Usagef("%s: a directory cannot be opened in an editor; give a file or a verb", r.Scope.Name())
 	}
-	t, err := r.openSingle(ctx)
+	t, err := r.OpenSingle(ctx)
 	if err != nil {
 		return err
 	}
-	if t.isStdin() {
+	if t.IsStdin() {
 		return exit.Usagef("edit: standard input cannot be opened in an editor")
 	}
 
@@ -56,8 +57,8 @@ func runEditor(ctx context.Context, r *editRequest) error {
 }
 
 // editLoop lets the user edit; kept tells that the copy holds work that is not in the file.
-func editLoop(ctx context.Context, r *editRequest, t *editedFile, copyPath string) (kept bool, err error) {
-	env := r.env
+func editLoop(ctx context.Context, r *editing.Request, t *editing.OpenFile, copyPath string) (kept bool, err error) {
+	env := r.Env
 	text, remarks := t.Data, ""
 	for {
 		if err := os.WriteFile(copyPath, append([]byte(remarks), text...), 0o600); err != nil {
@@ -83,33 +84,33 @@ func editLoop(ctx context.Context, r *editRequest, t *editedFile, copyPath strin
 		}
 		text = saved
 		edited := t.Parse(text)
-		findings, ok := t.Review(edited, r.flags.allowInvalid)
+		findings, ok := t.Review(edited, r.Flags.AllowInvalid)
 		if !ok {
 			remarks = editorRemarks(t, findings, text)
 			continue
 		}
-		t.printFindings(env.Stderr, findings, text)
+		t.PrintFindings(env.Stderr, findings, text)
 		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
 		unlock, err := output.LockFile(ctx, env, t.Name, env.Scope.Anywhere(t.Name))
 		if err == nil {
-			err = t.write(ctx, text, r.dryRun)
+			err = t.Write(ctx, text, r.DryRun)
 			unlock()
 		}
 		if err == nil {
-			report := r.describeText(t, text, edited)
+			report := r.DescribeText(t, text, edited)
 			report.Effects = nil // an editor session ends silently unless something is wrong
-			t.printReport(report, r.verbose)
+			t.PrintReport(report, r.Verbose)
 		}
 		return err != nil, err
 	}
 }
 
 // editorRemarks are the findings for which a text cannot be written, as lines for the top of the copy.
-func editorRemarks(t *editedFile, findings []diag.Finding, text []byte) string {
+func editorRemarks(t *editing.OpenFile, findings []diag.Finding, text []byte) string {
 	var b bytes.Buffer
 	b.WriteString("Fix these errors, or save without changes to cancel. These lines will be removed.\n")
 	// The lines above the text do not count in the positions.
-	t.printFindings(&b, findings, text)
+	t.PrintFindings(&b, findings, text)
 	lines := strings.SplitAfter(strings.TrimSuffix(b.String(), "\n"), "\n")
 	return remark + strings.Join(lines, remark) + "\n"
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -253,25 +254,25 @@ func TestEditAndDiffPrintTheSameShares(t *testing.T) {
 			if p.onlySubsets {
 				t.Skip("diff has a table for each route instead of each subset")
 			}
-			for _, verb := range editVerbs() {
-				args := strings.Fields(arguments[verb.name])
-				if verb.name == "sync" {
+			for _, verb := range editing.Verbs() {
+				args := strings.Fields(arguments[verb.Name])
+				if verb.Name == "sync" {
 					args = []string{p.list(append(p.hosts[:2:2], p.drawHost(50), p.drawHost(51)))}
 				}
-				report, _ := p.edit(append([]string{"-v", verb.name}, args...)...)
+				report, _ := p.edit(append([]string{"-v", verb.Name}, args...)...)
 				stdout, _, _ := runMain(t, "diff", "-v", "--name", "web", p.previous, p.dir)
 				got, want := shareRows(subsetTable.ReplaceAllString(report, "")), shareRows(stdout)
 				if len(got) == 0 { // edit prints no table if nothing moves
 					want = slices.DeleteFunc(want, func(row string) bool { return strings.Fields(row)[1] == strings.Fields(row)[2] })
 				}
 				if !slices.Equal(got, want) {
-					t.Errorf("%s: edit prints %q, and diff %q", verb.name, got, want)
+					t.Errorf("%s: edit prints %q, and diff %q", verb.Name, got, want)
 				}
-				compared[verb.name] += len(want)
+				compared[verb.Name] += len(want)
 			}
 		})
 	}
-	if len(compared) != len(editVerbs()) {
+	if len(compared) != len(editing.Verbs()) {
 		t.Errorf("only %d verbs were compared", len(compared))
 	}
 	for verb, rows := range compared {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
@@ -15,7 +16,7 @@ func reviewFetched(ctx context.Context, env *console.Process, file string, docum
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
 		old, _ := os.ReadFile(file) // a file that cannot be read can still be replaced
 		loader := eds.NewLoader(eds.Options{})
-		warnOfLostAssignments(env, loader.Load(file, old, true), assignmentNamesIn(loader.Load(file, document, true)))
+		editing.WarnOfLostAssignments(env, loader.Load(file, old, true), editing.AssignmentNamesIn(loader.Load(file, document, true)))
 	}
 	return warnIfUnloadable(ctx, env, file, document)
 }
@@ -26,12 +27,12 @@ func warnIfUnloadable(ctx context.Context, env *console.Process, file string, do
 	if err != nil {
 		return err
 	}
-	loader, err := findReferrer(ctx, env, file, pathMap, document)
-	if loader == nil || !loader.isMisshapen {
+	loader, err := editing.FindReferrer(ctx, env, file, pathMap, document)
+	if loader == nil || !loader.IsMisshapen {
 		return err
 	}
 
-	command := flagset.ShellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.shape), "-o", file})
-	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.file, file, command)
+	command := flagset.ShellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.Shape), "-o", file})
+	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.File, file, command)
 	return nil
 }

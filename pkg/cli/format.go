@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
@@ -73,12 +74,12 @@ func runFormat(cmd *cobra.Command, env *console.Process, o *formatOptions, args 
 	}
 	found, changed := false, false
 	for _, file := range files {
-		t, err := readEdited(ctx, env, ws, file, o.rewrites())
+		t, err := editing.Open(ctx, env, ws, file, o.rewrites())
 		if err == nil {
 			found = found || hasAssignment(t)
 			var different bool
 			different, err = o.formatFile(ctx, env, t)
-			t.unlock()
+			t.Unlock()
 			changed = changed || different
 		}
 		errs = append(errs, err)
@@ -92,12 +93,12 @@ func runFormat(cmd *cobra.Command, env *console.Process, o *formatOptions, args 
 	return inputs.NoneFound("format", escape.Count(len(files), "file"))
 }
 
-func hasAssignment(t *editedFile) bool {
+func hasAssignment(t *editing.OpenFile) bool {
 	return slices.ContainsFunc(t.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment })
 }
 
 // formatFile writes, shows or compares the formatted text, and tells whether it differs.
-func (o *formatOptions) formatFile(ctx context.Context, env *console.Process, t *editedFile) (changed bool, err error) {
+func (o *formatOptions) formatFile(ctx context.Context, env *console.Process, t *editing.OpenFile) (changed bool, err error) {
 	if err := ctx.Err(); err != nil {
 		return false, err
 	}
@@ -118,15 +119,15 @@ func (o *formatOptions) formatFile(ctx context.Context, env *console.Process, t 
 	}
 	changed = string(data) != string(t.Data)
 	switch {
-	case !o.check && !o.showsDiff() && !o.rewrites(), o.rewrites() && t.isStdin():
+	case !o.check && !o.showsDiff() && !o.rewrites(), o.rewrites() && t.IsStdin():
 		_, err = env.DocumentOutput().Write(data)
 	case !changed:
 	case o.showsDiff():
-		err = t.write(ctx, data, true)
+		err = t.Write(ctx, data, true)
 	case o.check:
 		_, err = fmt.Fprintln(env.Stdout, escape.Line(t.Name))
 	default:
-		if err = t.write(ctx, data, false); err == nil {
+		if err = t.Write(ctx, data, false); err == nil {
 			console.PrintLine(env.Stderr, "%s: formatted", t.Name)
 		}
 	}

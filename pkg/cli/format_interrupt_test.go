@@ -5,15 +5,16 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 )
 
 func TestInterruptedFormat(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		_, err := (&formatOptions{write: true}).formatFile(ctx, env, f)
 		return err
 	})
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		_, err := (&formatOptions{}).formatFile(ctx, env, f)
 		return err
 	})

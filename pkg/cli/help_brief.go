@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
@@ -79,8 +80,8 @@ func briefCommands(root *cobra.Command) string {
 // briefVerbs lists the verbs of edit with their arguments, in two columns.
 func briefVerbs() string {
 	var usages []string
-	for _, v := range editVerbs() {
-		usages = append(usages, v.name+" "+strings.Replace(v.args, ",zone=Z,priority=P,...", ",zone=Z", 1))
+	for _, v := range editing.Verbs() {
+		usages = append(usages, v.Name+" "+strings.Replace(v.Args, ",zone=Z,priority=P,...", ",zone=Z", 1))
 	}
 	rows := make([][2]string, (len(usages)+1)/2)
 	for i, usage := range usages {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
@@ -68,9 +69,9 @@ func TestBriefHelpListsCommandsAndVerbs(t *testing.T) {
 		}
 	}
 	help = briefHelp(findSub(root, "edit"))
-	for _, v := range editVerbs() {
-		if !strings.Contains(help, "  "+v.name+" ") {
-			t.Errorf("edit -h lacks %s", v.name)
+	for _, v := range editing.Verbs() {
+		if !strings.Contains(help, "  "+v.Name+" ") {
+			t.Errorf("edit -h lacks %s", v.Name)
 		}
 	}
 }

@@ -8,13 +8,14 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // checkInterrupted ends the context of a run that has read its file: nothing is written or printed, and the exit code is that
 // of an interrupt.
-func checkInterrupted(t *testing.T, write func(context.Context, *console.Process, *editedFile) error) {
+func checkInterrupted(t *testing.T, write func(context.Context, *console.Process, *editing.OpenFile) error) {
 	t.Helper()
 	const text = "cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, health_status: healthy}]}]\n"
 	path := filepath.Join(t.TempDir(), "a.yaml")
@@ -32,7 +33,7 @@ func checkInterrupted(t *testing.T, write func(context.Context, *console.Process
 	if err != nil {
 		t.Fatal(err)
 	}
-	opened, err := readEdited(t.Context(), env, ws, files[0], false)
+	opened, err := editing.Open(t.Context(), env, ws, files[0], false)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,15 +5,16 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 func TestInterruptedOutput(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		return output.WriteWhole(ctx, env, f.Name, []byte("x"))
 	})
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editedFile) error {
+	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		return output.WriteWhole(ctx, env, "", []byte("x"))
 	})
 }

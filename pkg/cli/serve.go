@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -149,7 +150,7 @@ func serveState(s reload.State) eventview.ServeState {
 	}
 	for _, u := range s.Unapplied {
 		out.Findings = append(out.Findings, eventview.ServeFinding{
-			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: remedy(&u.Finding, u.Assignment, plainEdit),
+			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: editing.Remedy(&u.Finding, u.Assignment, editing.PlainEdit),
 		})
 	}
 	for _, k := range s.Kept {

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
@@ -234,9 +235,9 @@ func selectorUses(t *testing.T, file string) []selectorUse {
 			uses = append(uses, use)
 		})
 	}
-	for _, v := range editVerbs() {
-		if words := strings.Fields(v.args); strings.TrimSuffix(words[0], "...") == selectorWord {
-			use := selectorUse{before: []string{"edit", file, v.name}, after: []string{"--dry-run"}}
+	for _, v := range editing.Verbs() {
+		if words := strings.Fields(v.Args); strings.TrimSuffix(words[0], "...") == selectorWord {
+			use := selectorUse{before: []string{"edit", file, v.Name}, after: []string{"--dry-run"}}
 			for _, word := range words[1:] {
 				use.after = append(use.after, value(word))
 			}

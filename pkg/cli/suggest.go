@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
@@ -27,9 +28,9 @@ var commandGuesses = map[string][]string{
 // suggestCommand returns the hint for a command that does not exist, if there is one.
 func suggestCommand(word string, commands []string) []string {
 	meant := commandGuesses[word]
-	for _, v := range editVerbs() {
-		if v.name == word {
-			meant = []string{"edit FILE " + v.name + " " + v.args}
+	for _, v := range editing.Verbs() {
+		if v.Name == word {
+			meant = []string{"edit FILE " + v.Name + " " + v.Args}
 		}
 	}
 	if len(meant) == 0 {

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -36,7 +37,7 @@ func fixAll(ctx context.Context, env *console.Process, ws *workspace.Workspace, 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		t, err := readEdited(ctx, env, ws, file, !preview)
+		t, err := editing.Open(ctx, env, ws, file, !preview)
 		if preview || isLockFailure(err) {
 			errs = append(errs, err)
 		}
@@ -44,7 +45,7 @@ func fixAll(ctx context.Context, env *console.Process, ws *workspace.Workspace, 
 			continue
 		}
 		fixed, err := fixFile(ctx, env, t, preview)
-		t.unlock()
+		t.Unlock()
 		if errors.Is(err, checkout.ErrLeaves) { // its findings are reported as usual
 			console.PrintLine(env.Stderr, "note: not fixed: %s", err)
 			continue
@@ -79,12 +80,12 @@ func errFixStdin() error {
 }
 
 // fixFile makes the fixes of one file.
-func fixFile(ctx context.Context, env *console.Process, t *editedFile, preview bool) (changed bool, err error) {
+func fixFile(ctx context.Context, env *console.Process, t *editing.OpenFile, preview bool) (changed bool, err error) {
 	result := t.Fix()
 	if len(result.Fixes) == 0 {
 		return false, nil
 	}
-	if err := t.write(ctx, result.Data, preview); err != nil {
+	if err := t.Write(ctx, result.Data, preview); err != nil {
 		return false, err
 	}
 	for _, f := range result.Fixes {

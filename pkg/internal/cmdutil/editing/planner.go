@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 
 // editTarget is an open file, with what was decided for all files of its edit.
 type editTarget struct {
-	*editedFile
+	*OpenFile
 	choice   rewrite.Choice
 	settings rewrite.Settings
 	// shortLabels has the same result for all files of an edit, so that its arguments mean the same in each.
@@ -24,11 +24,11 @@ type editTarget struct {
 }
 
 // planner applies a verb to the assignments of a file.
-type planner func(editTarget) (*plannedEdit, error)
+type planner func(editTarget) (*Planned, error)
 
 // withWarnings adds warnings to the report of the first file.
 func (plan planner) withWarnings(warnings diag.Notes) planner {
-	return func(t editTarget) (*plannedEdit, error) {
+	return func(t editTarget) (*Planned, error) {
 		e, err := plan(t)
 		if err != nil {
 			return nil, err
@@ -42,7 +42,7 @@ func (plan planner) withWarnings(warnings diag.Notes) planner {
 
 // withClusterNames plans anew for a file in which a selector names an assignment by its cluster. args begin with the selectors.
 func (plan planner) withClusterNames(selectors rewrite.Selectors, args []string, newPlanner func(args []string) (planner, error)) planner {
-	return func(t editTarget) (*plannedEdit, error) {
+	return func(t editTarget) (*Planned, error) {
 		spelled := slices.Clone(args)
 		for i, s := range selectors {
 			spelled[i] = t.Spell(s).String()
@@ -59,7 +59,7 @@ func (plan planner) withClusterNames(selectors rewrite.Selectors, args []string,
 	}
 }
 
-func (r *editRequest) planner(ctx context.Context, name string, args []string) (planner, error) {
+func (r *Request) planner(ctx context.Context, name string, args []string) (planner, error) {
 	switch name {
 	case "shift":
 		return r.shiftPlanner(args)
@@ -72,11 +72,11 @@ func (r *editRequest) planner(ctx context.Context, name string, args []string) (
 	case "sync":
 		return r.syncPlanner(ctx, args[0])
 	}
-	if _, err := parseVerb(r.flags, name, args); err != nil {
+	if _, err := parseVerb(r.Flags, name, args); err != nil {
 		return nil, exit.UsageError(fmt.Errorf("%s: %w", name, err))
 	}
-	return func(t editTarget) (*plannedEdit, error) {
-		verb, _ := parseVerb(r.flags, name, args) // for each file, because a verb keeps state between its steps
+	return func(t editTarget) (*Planned, error) {
+		verb, _ := parseVerb(r.Flags, name, args) // for each file, because a verb keeps state between its steps
 		e, err := r.plan(t, verb)
 		if err != nil && name == "set-drop" && t.HasPlainPercentages() {
 			err = hint.With(err, "to rewrite the plain percentages first, run: "+r.fixCommand(t))
@@ -84,7 +84,7 @@ func (r *editRequest) planner(ctx context.Context, name string, args []string) (
 		if err != nil || name != "scale-weights" {
 			return e, err
 		}
-		if !r.flags.locality {
+		if !r.Flags.locality {
 			e.remarks = localityRemarks(e.Edited, args[0])
 		}
 		return e, t.CheckComputedWeights(e.Data)

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"slices"
@@ -9,15 +9,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// describe says what changes, how the traffic moves and what that result assumes.
-func (r *editRequest) describe(e *plannedEdit) *rewrite.Report {
-	t := e.file
+// Describe says what changes, how the traffic moves and what that result assumes.
+func (r *Request) Describe(e *Planned) *rewrite.Report {
+	t := e.Target
 	report := &rewrite.Report{File: t.Name, Notes: slices.Clone(t.contextNotes)}
 	for _, c := range e.Changes {
 		report.Changes = append(report.Changes, rewrite.Changes{Name: c.Name, Notes: c.TypedNotes()})
 	}
 	report.AddShares(e.shares)
-	if e.isEmpty() {
+	if e.IsEmpty() {
 		report.Remarks = e.remarks
 		return report
 	}
@@ -32,15 +32,15 @@ func (r *editRequest) describe(e *plannedEdit) *rewrite.Report {
 	if isRejected := len(report.Remarks) > 0; !isRejected { // or a running Envoy applies no part of the edit
 		report.Unapplied = r.unapplied(judged, after)
 	}
-	judged.Judge(report, after, t.settings, r.flags.sync.limit())
+	judged.Judge(report, after, t.settings, r.Flags.sync.limit())
 
 	otherProxies := t.choice.OtherProxyWarnings(t.File, e.File, t.otherBootstraps)
 	report.Remarks = slices.Concat(report.Remarks, grouping.Map(otherProxies, rewrite.Warning), e.remarks)
 	return report
 }
 
-// describeText is describe for a text that no verb has made.
-func (r *editRequest) describeText(t *editedFile, text []byte, parsed *eds.File) *rewrite.Report {
-	target := editTarget{editedFile: t, choice: r.flags.choice(""), settings: r.settings(r.simulation)}
-	return r.describe(&plannedEdit{Edited: &author.Edited{Data: text, File: parsed}, file: target})
+// DescribeText is describe for a text that no verb has made.
+func (r *Request) DescribeText(t *OpenFile, text []byte, parsed *eds.File) *rewrite.Report {
+	target := editTarget{OpenFile: t, choice: r.Flags.choice(""), settings: r.settings(r.Simulation)}
+	return r.Describe(&Planned{Edited: &author.Edited{Data: text, File: parsed}, Target: target})
 }

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 )
 
 // runReplace replaces one address with another. It is meant to be repeated, so it also succeeds if only the new one is left.
-func (r *editRequest) runReplace(ctx context.Context, old, next string, use editConsumer) error {
+func (r *Request) runReplace(ctx context.Context, old, next string, use editConsumer) error {
 	for _, address := range []string{old, next} {
 		isSelector := address == "all" || strings.ContainsAny(address, "=,/*")
 		if isSelector && !strings.HasPrefix(address, "unix:") {
@@ -32,7 +32,7 @@ func (r *editRequest) runReplace(ctx context.Context, old, next string, use edit
 		return exit.UsageError(fmt.Errorf("replace: %w", err))
 	}
 
-	replace := func(t editTarget) (*plannedEdit, error) {
+	replace := func(t editTarget) (*Planned, error) {
 		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: t.PlanningSettings(t.settings)}
 		e, err := r.plan(t, selectors.RefuseNamed(t.ReplaceVerb(request)))
 		if err == nil {
@@ -49,7 +49,7 @@ func (r *editRequest) runReplace(ctx context.Context, old, next string, use edit
 		_, err := selectors[1].Select(cla)
 		return &author.Outcome{Messages: []string{fmt.Sprintf("%s is already an endpoint, and %s is not", next, old)}}, err
 	}}}
-	confirm := func(t editTarget) (*plannedEdit, error) { return r.plan(t, findNew) }
+	confirm := func(t editTarget) (*Planned, error) { return r.plan(t, findNew) }
 	if r.applyTo(ctx, "replace", selectors[1:], confirm, use) != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"slices"
@@ -14,23 +14,23 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// verbOptions are the flags that say where a verb applies and what it may do.
-type verbOptions struct {
+// VerbOptions are the flags that say where a verb applies and what it may do.
+type VerbOptions struct {
 	name         string
 	all          bool
 	locality     bool
 	prune        bool
-	allowInvalid bool
+	AllowInvalid bool
 	sync         syncOptions
 }
 
-func (o *verbOptions) bind(cmd *cobra.Command) {
+func (o *VerbOptions) Bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&o.name, "name", "", "edit the assignment, cluster or route with this name")
 	flags.BoolVar(&o.all, "all", false, "edit every assignment or route that the selector matches")
 	flags.BoolVar(&o.locality, "locality", false, "set, set-weight, scale-weights: change localities instead of endpoints")
 	flags.BoolVar(&o.prune, "prune", false, "remove, move, sync: delete localities that become empty")
-	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
+	flags.BoolVar(&o.AllowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	o.sync.bind(cmd)
 	flagset.NoEnv(flags, "allow-invalid")
 }
@@ -38,8 +38,8 @@ func (o *verbOptions) bind(cmd *cobra.Command) {
 // editClientFlags are the flags of simulate that describe the client, and so apply to the shares of an edit.
 var editClientFlags = []string{"lb-policy", "locality-weighted", "node-locality", "local-cluster", "metadata-match", "runtime", "resolve"}
 
-// bindEditClient declares those of the what-if flags that describe the client.
-func bindEditClient(cmd *cobra.Command, o *whatif.Flags) {
+// BindClient declares those of the what-if flags that describe the client.
+func BindClient(cmd *cobra.Command, o *whatif.Flags) {
 	all := &cobra.Command{}
 	o.Bind(all)
 	for _, name := range editClientFlags {
@@ -48,8 +48,8 @@ func bindEditClient(cmd *cobra.Command, o *whatif.Flags) {
 	console.ReleaseUnused(all, cmd)
 }
 
-// check refuses flags that do not suit each other or the verb, which is empty for an editor.
-func (o *verbOptions) check(flags *pflag.FlagSet, paths, verb []string) error {
+// Check refuses flags that do not suit each other or the verb, which is empty for an editor.
+func (o *VerbOptions) Check(flags *pflag.FlagSet, paths, verb []string) error {
 	if o.all && o.name != "" {
 		return exit.Usagef("--all: cannot be combined with --name")
 	}
@@ -90,7 +90,7 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 }
 
 // choice returns where the flags send a verb.
-func (o *verbOptions) choice(verb string) rewrite.Choice {
+func (o *VerbOptions) choice(verb string) rewrite.Choice {
 	if verb == "sync" { // --all can only be a default from the environment or a configuration file
 		return rewrite.Choice{Name: o.name, NeedsOne: true}
 	}

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"context"
@@ -18,34 +18,34 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// editRequest is what a verb needs besides its arguments.
-type editRequest struct {
-	cmd   *cobra.Command // declares the flags; hints repeat its name and those that were typed
-	env   *console.Process
-	flags *verbOptions
-	scope *rewrite.Scope
+// Request is what a verb needs besides its arguments.
+type Request struct {
+	Cmd   *cobra.Command // declares the flags; hints repeat its name and those that were typed
+	Env   *console.Process
+	Flags *VerbOptions
+	Scope *rewrite.Scope
 
-	// caller and simulation describe the client whose shares count.
-	caller     *whatif.CallerFlags
-	simulation *simulate.Options
+	// Caller and simulation describe the client whose shares count.
+	Caller     *whatif.CallerFlags
+	Simulation *simulate.Options
 
-	maxBytes int64 // of the list of sync
-	dryRun   bool  // nothing will be saved, so no file is locked
-	verbose  bool
+	MaxBytes int64 // of the list of sync
+	DryRun   bool  // nothing will be saved, so no file is locked
+	Verbose  bool
 }
 
 // editConsumer takes the new versions of the files, while these are still locked.
-type editConsumer func([]*plannedEdit) error
+type editConsumer func([]*Planned) error
 
-// run applies a verb in memory, and calls use if all results are valid. The verb and the flags must have been checked.
-func (r *editRequest) run(ctx context.Context, verb []string, use editConsumer) error {
-	choice := r.flags.choice(verb[0])
+// Run applies a verb in memory, and calls use if all results are valid. The verb and the flags must have been checked.
+func (r *Request) Run(ctx context.Context, verb []string, use editConsumer) error {
+	choice := r.Flags.choice(verb[0])
 	if err := r.checkUnparsed(choice); err != nil {
 		return err
 	}
 
 	if cluster, ok := weightedCluster(verb); ok {
-		return r.runRouteShift(ctx, r.scope.RoutedName(ctx, cluster), verb[2], use)
+		return r.runRouteShift(ctx, r.Scope.RoutedName(ctx, cluster), verb[2], use)
 	}
 	if verb[0] == "replace" {
 		return r.runReplace(ctx, verb[1], verb[2], use)
@@ -54,7 +54,7 @@ func (r *editRequest) run(ctx context.Context, verb []string, use editConsumer) 
 }
 
 // runVerb applies a verb to the assignments that the flags and its selectors choose.
-func (r *editRequest) runVerb(ctx context.Context, verb string, args []string, use editConsumer) error {
+func (r *Request) runVerb(ctx context.Context, verb string, args []string, use editConsumer) error {
 	newPlanner := func(args []string) (planner, error) { return r.planner(ctx, verb, args) }
 	plan, err := newPlanner(args)
 	if err != nil {
@@ -68,11 +68,11 @@ func (r *editRequest) runVerb(ctx context.Context, verb string, args []string, u
 }
 
 // applyTo opens the files in which the selectors match, and edits them.
-func (r *editRequest) applyTo(ctx context.Context, verb string, selectors rewrite.Selectors, plan planner, use editConsumer) (err error) {
-	chosen, warnings, err := r.flags.choice(verb).Files(ctx, r.scope, selectors)
+func (r *Request) applyTo(ctx context.Context, verb string, selectors rewrite.Selectors, plan planner, use editConsumer) (err error) {
+	chosen, warnings, err := r.Flags.choice(verb).Files(ctx, r.Scope, selectors)
 	defer func() { err = explainLeftOut(err, warnings) }()
 	if errors.Is(err, rewrite.ErrNoAssignment) {
-		return inputs.NoneFound("edit", r.scope.Name())
+		return inputs.NoneFound("edit", r.Scope.Name())
 	}
 	if err != nil {
 		return explainChoice(err)
@@ -93,23 +93,23 @@ func (r *editRequest) applyTo(ctx context.Context, verb string, selectors rewrit
 }
 
 // targets decides what depends on all the open files.
-func (r *editRequest) targets(files editedFiles, choice rewrite.Choice, selectors rewrite.Selectors) ([]editTarget, error) {
+func (r *Request) targets(files editedFiles, choice rewrite.Choice, selectors rewrite.Selectors) ([]editTarget, error) {
 	choice, err := choice.Settle(files.originals(), selectors)
 	if err != nil {
 		return nil, explainChoice(err)
 	}
-	simulation := *r.simulation
+	simulation := *r.Simulation
 	if err := whatif.ResolveNodeLocality(&simulation, files.assignments()); err != nil {
 		return nil, err
 	}
 
 	settings := r.settings(&simulation)
 	shortLabels := sync.OnceValue(func() hostfield.ShortLabels { return choice.ShortLabels(files.originals(), selectors) })
-	return grouping.Map(files, func(t *editedFile) editTarget {
-		return editTarget{editedFile: t, choice: choice, settings: settings, shortLabels: shortLabels}
+	return grouping.Map(files, func(t *OpenFile) editTarget {
+		return editTarget{OpenFile: t, choice: choice, settings: settings, shortLabels: shortLabels}
 	}), nil
 }
 
-func (r *editRequest) settings(shared *simulate.Options) rewrite.Settings {
-	return func(a *workspace.Assignment) *simulate.Options { return r.caller.OptionsFor(a, shared) }
+func (r *Request) settings(shared *simulate.Options) rewrite.Settings {
+	return func(a *workspace.Assignment) *simulate.Options { return r.Caller.OptionsFor(a, shared) }
 }

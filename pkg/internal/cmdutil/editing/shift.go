@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ import (
 )
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
-func (r *editRequest) shiftPlanner(args []string) (planner, error) {
+func (r *Request) shiftPlanner(args []string) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := rewrite.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
@@ -28,7 +28,7 @@ func (r *editRequest) shiftPlanner(args []string) (planner, error) {
 	if err := cmp.Or(selectorErr, err); err != nil {
 		return nil, exit.UsageError(fmt.Errorf("shift: %w", err))
 	}
-	return func(t editTarget) (*plannedEdit, error) {
+	return func(t editTarget) (*Planned, error) {
 		request := &rewrite.Shift{Selector: selection, Share: share, Settings: t.PlanningSettings(t.settings)}
 		e, err := r.plan(t, t.ShiftVerb(request))
 		if err != nil {
@@ -44,7 +44,7 @@ func (r *editRequest) shiftPlanner(args []string) (planner, error) {
 }
 
 // drainHints returns the command that gives a selection none or all of the traffic, if there is one.
-func (r *editRequest) drainHints(selection string, share float64) []string {
+func (r *Request) drainHints(selection string, share float64) []string {
 	if share == 0 {
 		return []string{"to send them no traffic, run: " + r.commandLine("drain", selection)}
 	}
@@ -59,13 +59,13 @@ func (r *editRequest) drainHints(selection string, share float64) []string {
 
 const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
 
-func (r *editRequest) shiftError(err error, selection, share string) error {
+func (r *Request) shiftError(err error, selection, share string) error {
 	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
 		hints := unreachable.Notes
 		if unreachable.DependsOnMode {
 			hints = []string{localityModeHint}
 		}
-		if rejected := unreachable.Rejected; rejected != nil && r.verbose {
+		if rejected := unreachable.Rejected; rejected != nil && r.Verbose {
 			hints = []string{rejected.Client + " reports: " + phrase.ClientMessage(rejected.Message)}
 		}
 		return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...))
@@ -80,8 +80,8 @@ func weightedCluster(verb []string) (string, bool) {
 }
 
 // runRouteShift sets the weights of the routes that split their requests between a cluster and others.
-func (r *editRequest) runRouteShift(ctx context.Context, cluster, percent string, use editConsumer) (err error) {
-	if err := flagset.RefuseFlags(r.cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
+func (r *Request) runRouteShift(ctx context.Context, cluster, percent string, use editConsumer) (err error) {
+	if err := flagset.RefuseFlags(r.Cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
 		return err
 	}
 	share, err := rewrite.ParseShare(percent)
@@ -89,8 +89,8 @@ func (r *editRequest) runRouteShift(ctx context.Context, cluster, percent string
 		return exit.UsageError(fmt.Errorf("shift: %w", err))
 	}
 
-	choice := r.flags.choice("shift")
-	chosen, warnings, err := choice.RouteFiles(ctx, r.scope, cluster)
+	choice := r.Flags.choice("shift")
+	chosen, warnings, err := choice.RouteFiles(ctx, r.Scope, cluster)
 	defer func() { err = explainLeftOut(err, warnings) }()
 	if err != nil {
 		return explainChoice(err)
@@ -107,7 +107,7 @@ func (r *editRequest) runRouteShift(ctx context.Context, cluster, percent string
 		return err
 	}
 
-	plan := planner(func(t editTarget) (*plannedEdit, error) {
+	plan := planner(func(t editTarget) (*Planned, error) {
 		if err := choice.CheckRoutes(t.File, cluster); err != nil {
 			return nil, explainChoice(err)
 		}
@@ -117,7 +117,7 @@ func (r *editRequest) runRouteShift(ctx context.Context, cluster, percent string
 		}
 
 		unchecked := diag.Notef("hosts-unchecked", "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests")
-		return &plannedEdit{Edited: edited, file: t, remarks: []rewrite.Remark{{Note: unchecked}}}, nil
+		return &Planned{Edited: edited, Target: t, remarks: []rewrite.Remark{{Note: unchecked}}}, nil
 	})
 	return r.apply(ctx, targets, plan.withWarnings(warnings), use)
 }

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"cmp"
@@ -14,9 +14,9 @@ import (
 )
 
 // addPlanner returns the function that adds hosts to a file.
-func (r *editRequest) addPlanner(args []string) planner {
-	return func(t editTarget) (*plannedEdit, error) {
-		hosts, err := parseHosts(args, t.shortLabels())
+func (r *Request) addPlanner(args []string) planner {
+	return func(t editTarget) (*Planned, error) {
+		hosts, err := ParseHosts(args, t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(args)); err != nil {
 			return nil, exit.UsageError(fmt.Errorf("add: %w", err))
 		}
@@ -41,8 +41,8 @@ func addressSelectors(args []string) (all rewrite.Selectors) {
 	return all
 }
 
-// parseHosts reads the arguments of add and create.
-func parseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.Host, err error) {
+// ParseHosts reads the arguments of add and create.
+func ParseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.Host, err error) {
 	for _, arg := range args {
 		spec, err := labels.ExpandHost(arg)
 		if err != nil {
@@ -57,7 +57,7 @@ func parseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.
 	return hosts, nil
 }
 
-func fieldOwner(isLocality bool) hostfield.Owner {
+func FieldOwner(isLocality bool) hostfield.Owner {
 	if isLocality {
 		return hostfield.Group
 	}
@@ -65,9 +65,9 @@ func fieldOwner(isLocality bool) hostfield.Owner {
 }
 
 // setPlanner returns the function that writes fields in a file, for set and the verbs that stand for one of its fields.
-func (r *editRequest) setPlanner(verb, selection string, fields []string) planner {
-	return func(t editTarget) (*plannedEdit, error) {
-		request, err := parseSet(selection, fields, fieldOwner(r.flags.locality && verb != "set-health"), t.shortLabels())
+func (r *Request) setPlanner(verb, selection string, fields []string) planner {
+	return func(t editTarget) (*Planned, error) {
+		request, err := parseSet(selection, fields, FieldOwner(r.Flags.locality && verb != "set-health"), t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(fields)); err != nil {
 			return nil, exit.UsageError(fmt.Errorf("%s: %w", verb, err))
 		}
@@ -81,7 +81,7 @@ func (r *editRequest) setPlanner(verb, selection string, fields []string) planne
 		}
 
 		setsWeight := slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Weight })
-		if setsWeight && !r.flags.locality {
+		if setsWeight && !r.Flags.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
 		return e, nil

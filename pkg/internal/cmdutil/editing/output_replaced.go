@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"slices"
@@ -8,15 +8,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 )
 
-// warnOfLostAssignments names the assignments of a replaced file that are not among the written ones.
-func warnOfLostAssignments(env *console.Process, old *eds.File, written []string) {
-	lost := slices.DeleteFunc(assignmentNamesIn(old), func(name string) bool { return slices.Contains(written, name) })
+// WarnOfLostAssignments names the assignments of a replaced file that are not among the written ones.
+func WarnOfLostAssignments(env *console.Process, old *eds.File, written []string) {
+	lost := slices.DeleteFunc(AssignmentNamesIn(old), func(name string) bool { return slices.Contains(written, name) })
 	if len(lost) > 0 {
 		console.PrintLine(env.Stderr, "warning: %s no longer contains %s", old.Name, phrase.Names(lost))
 	}
 }
 
-func assignmentNamesIn(f *eds.File) (names []string) {
+func AssignmentNamesIn(f *eds.File) (names []string) {
 	for _, r := range f.Resources {
 		if r.Kind() == eds.KindAssignment && r.Name != "" {
 			names = append(names, r.Name)

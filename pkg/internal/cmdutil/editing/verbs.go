@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"errors"
@@ -14,26 +14,26 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// editVerb is one verb of edit.
-type editVerb struct {
-	name, args, help string
+// Verb is one verb of edit.
+type Verb struct {
+	Name, Args, Help string
 	n                int // of arguments; -n: n or more
-	// parse is nil for a verb that needs more than the assignment; see editRequest.planner.
-	parse func(o *verbOptions, args []string) (author.Verb, error)
+	// parse is nil for a verb that needs more than the assignment; see Request.planner.
+	parse func(o *VerbOptions, args []string) (author.Verb, error)
 }
 
-func (v editVerb) check(args []string) error {
+func (v Verb) check(args []string) error {
 	if len(args) == v.n || v.n < 0 && len(args) >= -v.n {
 		return nil
 	}
-	return fmt.Errorf("wrong number of arguments; expected %s %s", v.name, v.args)
+	return fmt.Errorf("wrong number of arguments; expected %s %s", v.Name, v.Args)
 }
 
-// editVerbs are the verbs in the order of the help.
-func editVerbs() []editVerb {
-	return []editVerb{
+// Verbs are the verbs in the order of the help.
+func Verbs() []Verb {
+	return []Verb{
 		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints, with the settings that their neighbours share", -1, nil},
-		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *verbOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
+		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *VerbOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
 		{"replace", "OLD NEW", "give a new address the port, locality, weight and labels of an old one", 2, nil},
 		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil},
 		{"set", "SELECTOR FIELD=VALUE|none...", "set any field of endpoints, or of their localities with --locality", -2, nil},
@@ -41,25 +41,25 @@ func editVerbs() []editVerb {
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
 		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil},
 		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, nil},
-		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *verbOptions, s selector.Selector) author.Verb { return rewrite.Drain(s) })},
-		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *verbOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
+		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *VerbOptions, s selector.Selector) author.Verb { return rewrite.Drain(s) })},
+		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *VerbOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
 		{"move", "SELECTOR PLACE", "move endpoints to another priority or locality", 2, parseMove},
 		{"set-drop", "CATEGORY=PERCENT|none...", "change drop_overloads", -1, parseSetDrop},
 		{"set-policy", "FIELD=VALUE|none...", "change a field of the policy", -1, parseSetPolicy},
-		{"rename", "NAME", "change cluster_name", 1, func(_ *verbOptions, args []string) (author.Verb, error) { return author.Rename(args[0]), nil }},
+		{"rename", "NAME", "change cluster_name", 1, func(_ *VerbOptions, args []string) (author.Verb, error) { return author.Rename(args[0]), nil }},
 	}
 }
 
-// isVerb reports whether a word is the name of a verb.
-func isVerb(word string) bool {
-	return slices.ContainsFunc(editVerbs(), func(v editVerb) bool { return v.name == word })
+// IsVerb reports whether a word is the name of a verb.
+func IsVerb(word string) bool {
+	return slices.ContainsFunc(Verbs(), func(v Verb) bool { return v.Name == word })
 }
 
-// errUnknownVerb is the error for a word that is not the name of a verb.
-var errUnknownVerb = errors.New("unknown verb")
+// ErrUnknownVerb is the error for a word that is not the name of a verb.
+var ErrUnknownVerb = errors.New("unknown verb")
 
-// checkVerb fails unless the words, of which there is at least one, are a verb and the right number of arguments.
-func checkVerb(words []string) error {
+// CheckVerb fails unless the words, of which there is at least one, are a verb and the right number of arguments.
+func CheckVerb(words []string) error {
 	for _, word := range words {
 		if err := author.CheckText(word); err != nil {
 			return err
@@ -67,14 +67,14 @@ func checkVerb(words []string) error {
 	}
 
 	var names []string
-	for _, v := range editVerbs() {
-		if v.name == words[0] {
+	for _, v := range Verbs() {
+		if v.Name == words[0] {
 			return v.check(words[1:])
 		}
-		names = append(names, v.name)
+		names = append(names, v.Name)
 	}
 
-	err := fmt.Errorf("%w %q: must be one of %s", errUnknownVerb, words[0], strings.Join(names, ", "))
+	err := fmt.Errorf("%w %q: must be one of %s", ErrUnknownVerb, words[0], strings.Join(names, ", "))
 	return hint.With(err, suggestVerb(words[0], names)...)
 }
 
@@ -90,31 +90,31 @@ func suggestVerb(word string, verbs []string) []string {
 }
 
 // parseVerb makes the edit of a command line.
-func parseVerb(o *verbOptions, name string, args []string) (author.Verb, error) {
-	for _, v := range editVerbs() {
-		if v.name == name {
+func parseVerb(o *VerbOptions, name string, args []string) (author.Verb, error) {
+	for _, v := range Verbs() {
+		if v.Name == name {
 			return v.parse(o, args)
 		}
 	}
-	return author.Verb{}, errUnknownVerb // checked with the arguments
+	return author.Verb{}, ErrUnknownVerb // checked with the arguments
 }
 
 // selectorArgs returns those arguments of a verb that are selectors.
 func selectorArgs(name string, args []string) []string {
-	for _, v := range editVerbs() {
+	for _, v := range Verbs() {
 		switch {
-		case v.name != name:
-		case v.args == "SELECTOR...":
+		case v.Name != name:
+		case v.Args == "SELECTOR...":
 			return args
-		case strings.HasPrefix(v.args, "SELECTOR "):
+		case strings.HasPrefix(v.Args, "SELECTOR "):
 			return args[:1]
 		}
 	}
 	return nil
 }
 
-func withSelectors(verb func(*verbOptions, selector.Selector) author.Verb) func(*verbOptions, []string) (author.Verb, error) {
-	return func(o *verbOptions, args []string) (author.Verb, error) {
+func withSelectors(verb func(*VerbOptions, selector.Selector) author.Verb) func(*VerbOptions, []string) (author.Verb, error) {
+	return func(o *VerbOptions, args []string) (author.Verb, error) {
 		selectors, err := parseSelectors(args)
 		if err != nil {
 			return author.Verb{}, err
@@ -123,7 +123,7 @@ func withSelectors(verb func(*verbOptions, selector.Selector) author.Verb) func(
 	}
 }
 
-func parseScaleWeights(o *verbOptions, args []string) (author.Verb, error) {
+func parseScaleWeights(o *VerbOptions, args []string) (author.Verb, error) {
 	s, err := selector.Parse(args[0])
 	if err != nil {
 		return author.Verb{}, err
@@ -139,7 +139,7 @@ func parseScaleWeights(o *verbOptions, args []string) (author.Verb, error) {
 	return author.ScaleWeights(s, factor, o.locality), nil
 }
 
-func parseMove(o *verbOptions, args []string) (author.Verb, error) {
+func parseMove(o *VerbOptions, args []string) (author.Verb, error) {
 	s, err := selector.Parse(args[0])
 	if err != nil {
 		return author.Verb{}, err
@@ -151,7 +151,7 @@ func parseMove(o *verbOptions, args []string) (author.Verb, error) {
 	return author.Move(s, to, o.prune), nil
 }
 
-func parseSetDrop(_ *verbOptions, args []string) (author.Verb, error) {
+func parseSetDrop(_ *VerbOptions, args []string) (author.Verb, error) {
 	var settings []author.DropSetting
 	for i := 0; i < len(args); i++ {
 		arg := args[i]
@@ -168,7 +168,7 @@ func parseSetDrop(_ *verbOptions, args []string) (author.Verb, error) {
 	return author.SetDrop(settings), nil
 }
 
-func parseSetPolicy(_ *verbOptions, args []string) (author.Verb, error) {
+func parseSetPolicy(_ *VerbOptions, args []string) (author.Verb, error) {
 	var settings []author.PolicySetting
 	for _, arg := range args {
 		s, err := author.ParsePolicySetting(arg)

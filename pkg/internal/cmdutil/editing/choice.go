@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"context"
@@ -16,8 +16,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// findEditScope finds the files that the paths of an edit name.
-func findEditScope(ctx context.Context, ws *workspace.Workspace, paths []string) (*rewrite.Scope, error) {
+// FindScope finds the files that the paths of an edit name.
+func FindScope(ctx context.Context, ws *workspace.Workspace, paths []string) (*rewrite.Scope, error) {
 	scope, err := rewrite.FindScope(ctx, ws, paths)
 	return scope, explainChoice(err)
 }
@@ -48,14 +48,14 @@ func explainLeftOut(err error, warnings diag.Notes) error {
 }
 
 // checkUnparsed names the files of a directory that cannot be parsed. They are an error with --all, which changes all files or none.
-func (r *editRequest) checkUnparsed(choice rewrite.Choice) error {
+func (r *Request) checkUnparsed(choice rewrite.Choice) error {
 	if !choice.All {
-		warnOfUnparsed(r.env, r.scope.Loaded)
+		warnOfUnparsed(r.Env, r.Scope.Loaded)
 		return nil
 	}
 
 	var errs []error
-	for _, cause := range rewrite.Unparsed(r.scope.Loaded) {
+	for _, cause := range rewrite.Unparsed(r.Scope.Loaded) {
 		errs = append(errs, hint.With(fmt.Errorf("%w; nothing was written", cause), "correct the file, or name the others one by one"))
 	}
 	return errors.Join(errs...)

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"cmp"
@@ -14,16 +14,16 @@ import (
 )
 
 // editedFiles are the files of one edit.
-type editedFiles []*editedFile
+type editedFiles []*OpenFile
 
 func (files editedFiles) unlock() {
 	for _, t := range files {
-		t.unlock()
+		t.Unlock()
 	}
 }
 
 func (files editedFiles) originals() []*rewrite.File {
-	return grouping.Map(files, func(t *editedFile) *rewrite.File { return t.File })
+	return grouping.Map(files, func(t *OpenFile) *rewrite.File { return t.File })
 }
 
 func (files editedFiles) assignments() (all []workspace.Assignment) {
@@ -37,8 +37,8 @@ func (files editedFiles) assignments() (all []workspace.Assignment) {
 
 // open reads the chosen files of an edit. If linked is set, their assignments are validated with the clusters that use
 // them in other files. The caller must unlock the result.
-func (r *editRequest) open(ctx context.Context, chosen []*input.File, linked bool) (editedFiles, error) {
-	nearby := r.scope.Neighbours(ctx, chosen)
+func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (editedFiles, error) {
+	nearby := r.Scope.Neighbours(ctx, chosen)
 	var files editedFiles
 	var opened []os.FileInfo
 	for _, in := range chosen {
@@ -48,7 +48,7 @@ func (r *editRequest) open(ctx context.Context, chosen []*input.File, linked boo
 			}
 			opened = append(opened, info)
 		}
-		t, err := r.openOne(ctx, in, nearby, linked, !r.dryRun)
+		t, err := r.openOne(ctx, in, nearby, linked, !r.DryRun)
 		if err != nil {
 			files.unlock()
 			return nil, err
@@ -56,28 +56,28 @@ func (r *editRequest) open(ctx context.Context, chosen []*input.File, linked boo
 		files = append(files, t)
 	}
 
-	otherBootstraps := r.scope.OtherBootstraps(ctx, files.originals())
+	otherBootstraps := r.Scope.OtherBootstraps(ctx, files.originals())
 	for _, t := range files {
 		t.otherBootstraps = otherBootstraps[t.Name]
 	}
 	return files, nil
 }
 
-// openSingle reads the only file of the scope, without locking it.
-func (r *editRequest) openSingle(ctx context.Context) (*editedFile, error) {
-	inputs := r.scope.Inputs
-	return r.openOne(ctx, inputs[0], r.scope.Neighbours(ctx, inputs), false, false)
+// OpenSingle reads the only file of the scope, without locking it.
+func (r *Request) OpenSingle(ctx context.Context) (*OpenFile, error) {
+	inputs := r.Scope.Inputs
+	return r.openOne(ctx, inputs[0], r.Scope.Neighbours(ctx, inputs), false, false)
 }
 
 // tolerateOldAPI takes --allow-invalid if a bootstrap uses the file, because the edit would then never reach that Envoy.
-func (r *editRequest) tolerateOldAPI(t *editedFile) {
-	if r.flags.allowInvalid || !cmp.Or(t.linked, t.File).HasBootstrap() {
+func (r *Request) tolerateOldAPI(t *OpenFile) {
+	if r.Flags.AllowInvalid || !cmp.Or(t.linked, t.File).HasBootstrap() {
 		t.TolerateOldAPI()
 	}
 }
 
-func (r *editRequest) openOne(ctx context.Context, in *input.File, nearby workspace.Neighbourhood, linked, lock bool) (*editedFile, error) {
-	s := r.scope
+func (r *Request) openOne(ctx context.Context, in *input.File, nearby workspace.Neighbourhood, linked, lock bool) (*OpenFile, error) {
+	s := r.Scope
 	if _, err := s.Workspace.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
@@ -85,7 +85,7 @@ func (r *editRequest) openOne(ctx context.Context, in *input.File, nearby worksp
 	ws, linkErr := s.Workspace.WithClustersFor(ctx, in.Name, slices.Concat(s.Loaded, nearby.Files))
 	if s.IsSingle && in.Named { // one of them may have the cluster
 		others := slices.DeleteFunc(slices.Clone(nearby.Files), func(f *workspace.File) bool { return f.Name == in.Name })
-		warnOfUnparsed(r.env, others)
+		warnOfUnparsed(r.Env, others)
 	}
 
 	validating := s.Workspace
@@ -95,12 +95,12 @@ func (r *editRequest) openOne(ctx context.Context, in *input.File, nearby worksp
 		}
 		validating = ws
 	}
-	t, err := readEdited(ctx, r.env, validating, in, lock)
+	t, err := Open(ctx, r.Env, validating, in, lock)
 	if err != nil {
 		return nil, err
 	}
 
-	t.isImplied = !s.IsSingle || !in.Named
+	t.IsImplied = !s.IsSingle || !in.Named
 	t.FillPlaceholders()
 	if linked {
 		t.HasNeighbours = ws != s.Workspace

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"context"
@@ -21,15 +21,15 @@ import (
 // syncFlags are the flags of edit that only sync uses.
 var syncFlags = []string{"max-load", "port", "service", "address-type", "kubeconfig", "context"}
 
-const emptyListHint = "check the command that produces the list; to remove every host, run: "
+const EmptyListHint = "check the command that produces the list; to remove every host, run: "
 
 type syncOptions struct {
-	listOptions
+	ListOptions
 	maxLoad flagset.LoadFlag
 }
 
 func (o *syncOptions) bind(cmd *cobra.Command) {
-	o.listOptions.bind(cmd, "sync: ", "EndpointSlices")
+	o.ListOptions.Bind(cmd, "sync: ", "EndpointSlices")
 	cmd.Flags().Var(&o.maxLoad, "max-load", "sync: refuse to multiply a host's load by more (default 2)")
 }
 
@@ -41,41 +41,41 @@ func (o *syncOptions) limit() float64 {
 }
 
 // syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
-func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, error) {
+func (r *Request) syncPlanner(ctx context.Context, name string) (planner, error) {
 	if !source.IsKubernetes(name) {
-		if err := flagset.RefuseFlags(r.cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
+		if err := flagset.RefuseFlags(r.Cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
 			return nil, err
 		}
 	}
 
-	list, isSlices, err := r.flags.sync.readList(ctx, r.env, name, r.maxBytes)
+	list, isSlices, err := r.Flags.sync.ReadList(ctx, r.Env, name, r.MaxBytes)
 	if err != nil {
 		return nil, err
 	}
 	if !isSlices {
-		if err := flagset.RefuseFlags(r.cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
+		if err := flagset.RefuseFlags(r.Cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
 			return nil, err
 		}
 	}
 	if !isSlices && !list.HasServices && len(list.Hosts) > 0 {
-		if err := flagset.RefuseFlags(r.cmd.Flags(), needsServices, "service"); err != nil {
+		if err := flagset.RefuseFlags(r.Cmd.Flags(), NeedsServices, "service"); err != nil {
 			return nil, err
 		}
 	}
 
-	name = listName(name)
+	name = ListName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
-		return nil, exit.WithCode(exit.Findings, hint.With(empty, emptyListHint+r.commandLine("remove", "all")))
+		return nil, exit.WithCode(exit.Findings, hint.With(empty, EmptyListHint+r.commandLine("remove", "all")))
 	}
 
-	return func(t editTarget) (*plannedEdit, error) {
+	return func(t editTarget) (*Planned, error) {
 		request := &rewrite.Sync{
 			List:     list,
 			ListName: name,
-			Service:  r.flags.sync.tableService(list),
-			MaxLoad:  r.flags.sync.limit(),
-			Prune:    r.flags.prune,
+			Service:  r.Flags.sync.TableService(list),
+			MaxLoad:  r.Flags.sync.limit(),
+			Prune:    r.Flags.prune,
 			Settings: t.PlanningSettings(t.settings),
 		}
 		allHosts := rewrite.Selectors{{}}
@@ -84,9 +84,9 @@ func (r *editRequest) syncPlanner(ctx context.Context, name string) (planner, er
 			return nil, syncError(err, "nothing was written")
 		}
 		if request.Refused != nil {
-			e.refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), "the hosts that are down were taken out of service, but the others stay")
+			e.Refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), "the hosts that are down were taken out of service, but the others stay")
 		}
-		e.quietIfEmpty = !console.IsTerminal(r.env.Stderr)
+		e.QuietIfEmpty = !console.IsTerminal(r.Env.Stderr)
 		e.remarks = request.Remarks
 		return e, nil
 	}, nil

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"bytes"
@@ -16,23 +16,23 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// plannedEdit is the new version of a file, before it is written.
-type plannedEdit struct {
+// Planned is the new version of a file, before it is written.
+type Planned struct {
 	*author.Edited
-	file     editTarget
+	Target   editTarget
 	shares   []rewrite.Traffic // that a shift has reached
 	remarks  []rewrite.Remark  // printed after the effect
-	warnings []diag.Finding    // that the file did not have before
-	// quietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
-	quietIfEmpty bool
-	// refusal is returned after the write, if the edit does only a part of what was asked.
-	refusal error
+	Warnings []diag.Finding    // that the file did not have before
+	// QuietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
+	QuietIfEmpty bool
+	// Refusal is returned after the write, if the edit does only a part of what was asked.
+	Refusal error
 }
 
-func (e *plannedEdit) isEmpty() bool { return bytes.Equal(e.Data, e.file.Data) }
+func (e *Planned) IsEmpty() bool { return bytes.Equal(e.Data, e.Target.Data) }
 
 // plan applies a verb to the selected assignments of a file.
-func (r *editRequest) plan(t editTarget, verb author.Verb) (*plannedEdit, error) {
+func (r *Request) plan(t editTarget, verb author.Verb) (*Planned, error) {
 	verb.Optional = t.choice.All
 	chosen, err := t.choice.Pick(t.File, t.linked)
 	if err != nil {
@@ -46,30 +46,30 @@ func (r *editRequest) plan(t editTarget, verb author.Verb) (*plannedEdit, error)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", t.Name, err)
 	}
-	return &plannedEdit{Edited: edited, file: t}, nil
+	return &Planned{Edited: edited, Target: t}, nil
 }
 
-func (r *editRequest) namedEndpointHint(t editTarget) string {
+func (r *Request) namedEndpointHint(t editTarget) string {
 	if t.Profile.Validation.AsDocumented { // --fix would either keep the names or remove all of the original API
 		return "change named_endpoints by hand, or replace each endpoint_name with its endpoint"
 	}
 	return "to put named endpoints in place, run: " + r.fixCommand(t)
 }
 
-func (r *editRequest) fixCommand(t editTarget) string {
+func (r *Request) fixCommand(t editTarget) string {
 	words := []string{"edsctl", "validate", "--fix", t.Name}
-	if t.isStdin() {
+	if t.IsStdin() {
 		words[len(words)-1] = "-"
 	}
-	if r.dryRun {
+	if r.DryRun {
 		words = append(words, "--dry-run")
 	}
 	return flagset.ShellWords(words)
 }
 
 // apply plans an edit of each file, and calls use if all results are valid. A selector must match in one of them.
-func (r *editRequest) apply(ctx context.Context, targets []editTarget, plan planner, use editConsumer) error {
-	var edits []*plannedEdit
+func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner, use editConsumer) error {
+	var edits []*Planned
 	var noMatch error
 	for _, t := range targets {
 		e, err := plan(t)
@@ -78,7 +78,7 @@ func (r *editRequest) apply(ctx context.Context, targets []editTarget, plan plan
 			continue
 		}
 		if err == nil {
-			err = e.review(ctx, r.flags.allowInvalid)
+			err = e.review(ctx, r.Flags.AllowInvalid)
 		}
 		if err != nil {
 			return err
@@ -94,17 +94,17 @@ func (r *editRequest) apply(ctx context.Context, targets []editTarget, plan plan
 }
 
 // review records the new warnings, or prints the findings that prevent the edit and fails.
-func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
-	if ctx.Err() != nil || e.isEmpty() {
+func (e *Planned) review(ctx context.Context, allowInvalid bool) error {
+	if ctx.Err() != nil || e.IsEmpty() {
 		return ctx.Err()
 	}
-	t := e.file
+	t := e.Target
 	findings, ok := t.Review(e.File, allowInvalid)
 	if ok {
-		e.warnings = findings
+		e.Warnings = findings
 		return nil
 	}
-	t.printFindings(t.env.Stderr, findings, e.Data)
+	t.PrintFindings(t.Env.Stderr, findings, e.Data)
 	if _, tolerable := t.Review(e.File, true); !tolerable {
 		return exit.WithCode(exit.Findings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name))
 	}

@@ -1,4 +1,4 @@
-package cli
+package editing
 
 import (
 	"slices"
@@ -16,9 +16,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment, and edit
+// Remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment, and edit
 // proposes that command with some arguments.
-func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(args ...string) flagset.HintCommand) string {
+func Remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(args ...string) flagset.HintCommand) string {
 	if f.Rule != lint.DropAloneRule || f.File == input.Stdin {
 		return f.Hint
 	}
@@ -30,19 +30,19 @@ func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(ar
 	return "to apply it without moving traffic, run: " + command.String()
 }
 
-// plainEdit proposes an edit without flags.
-func plainEdit(args ...string) flagset.HintCommand {
+// PlainEdit proposes an edit without flags.
+func PlainEdit(args ...string) flagset.HintCommand {
 	return flagset.HintCommand{Words: append([]string{"edit"}, args...)}
 }
 
 // nextEdit proposes an edit with the flags of this one, except those that belong to its verb.
-func (r *editRequest) nextEdit(args ...string) flagset.HintCommand {
-	return flagset.Rerun(r.cmd, args...).Without("locality", "prune").Without(syncFlags...)
+func (r *Request) nextEdit(args ...string) flagset.HintCommand {
+	return flagset.Rerun(r.Cmd, args...).Without("locality", "prune").Without(syncFlags...)
 }
 
 // commandLine returns another edit of the same assignments.
-func (r *editRequest) commandLine(verb string, args ...string) string {
-	return r.nextEdit(slices.Concat(r.scope.Paths, []string{verb}, args)...).String()
+func (r *Request) commandLine(verb string, args ...string) string {
+	return r.nextEdit(slices.Concat(r.Scope.Paths, []string{verb}, args)...).String()
 }
 
 // neutralFactor returns a factor that changes every weight and no share, or "" if there are no endpoints. It halves the
@@ -61,10 +61,10 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 }
 
 // unapplied returns the parts of an edit that a running Envoy does not apply, with their remedies as hints.
-func (r *editRequest) unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
+func (r *Request) unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
 	for _, u := range f.Unapplied(after) {
 		if u.Hint != "" {
-			u.Hint = remedy(&u.Finding, u.Assignment.Assignment, r.nextEdit)
+			u.Hint = Remedy(&u.Finding, u.Assignment.Assignment, r.nextEdit)
 		}
 		findings = append(findings, u.Finding)
 	}
