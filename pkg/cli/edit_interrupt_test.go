@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing/editingtest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -13,7 +14,7 @@ import (
 
 func TestInterruptedEdit(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		ws, err := workspace.Open(t.Context(), workspace.Config{})
 		if err != nil {
 			return err
@@ -26,7 +27,7 @@ func TestInterruptedEdit(t *testing.T) {
 		r := &editing.Request{Env: env, Flags: &editing.VerbOptions{AllowInvalid: true}, Scope: scope, Caller: &whatif.CallerFlags{}, Simulation: &simulate.Options{}}
 		return r.Run(t.Context(), []string{"rename", "b"}, func(edits []*editing.Planned) error { return writeEdits(ctx, r, edits) })
 	})
-	checkInterrupted(t, func(ctx context.Context, _ *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, _ *console.Process, f *editing.OpenFile) error {
 		return f.Write(ctx, []byte("x"), true)
 	})
 }

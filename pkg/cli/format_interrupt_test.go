@@ -6,15 +6,16 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing/editingtest"
 )
 
 func TestInterruptedFormat(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		_, err := (&formatOptions{write: true}).formatFile(ctx, env, f)
 		return err
 	})
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		_, err := (&formatOptions{}).formatFile(ctx, env, f)
 		return err
 	})

@@ -6,15 +6,16 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing/editingtest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
 func TestInterruptedOutput(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		return output.WriteWhole(ctx, env, f.Name, []byte("x"))
 	})
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		return output.WriteWhole(ctx, env, "", []byte("x"))
 	})
 }

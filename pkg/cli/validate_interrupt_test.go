@@ -6,11 +6,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing/editingtest"
 )
 
 func TestInterruptedFix(t *testing.T) {
 	t.Parallel()
-	checkInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
+	editingtest.CheckInterrupted(t, func(ctx context.Context, env *console.Process, f *editing.OpenFile) error {
 		_, err := fixFile(ctx, env, f, false)
 		return err
 	})

@@ -1,4 +1,4 @@
-package cli
+package editingtest
 
 import (
 	"bytes"
@@ -13,9 +13,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// checkInterrupted ends the context of a run that has read its file: nothing is written or printed, and the exit code is that
+// CheckInterrupted ends the context of a run that has read its file: nothing is written or printed, and the exit code is that
 // of an interrupt.
-func checkInterrupted(t *testing.T, write func(context.Context, *console.Process, *editing.OpenFile) error) {
+func CheckInterrupted(t *testing.T, write func(context.Context, *console.Process, *editing.OpenFile) error) {
 	t.Helper()
 	const text = "cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, health_status: healthy}]}]\n"
 	path := filepath.Join(t.TempDir(), "a.yaml")
