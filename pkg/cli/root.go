@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 )
 
 // Main runs one command line and returns the exit code.
@@ -92,7 +93,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	newConvertCmd,
 	newEditCmd,
 	newFormatCmd,
-	newSchemaCmd,
+	schema.NewCommand,
 	newRulesCmd,
 	newVersionCmd,
 	newCompletionCmd,

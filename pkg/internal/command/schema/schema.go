@@ -1,4 +1,4 @@
-package cli
+package schema
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 )
 
-func newSchemaCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var version string
 	var out output.FileOptions
 	var strict bool
