@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 )
 
@@ -94,7 +95,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	newEditCmd,
 	newFormatCmd,
 	schema.NewCommand,
-	newRulesCmd,
+	rules.NewCommand,
 	newVersionCmd,
 	newCompletionCmd,
 }

@@ -1,4 +1,4 @@
-package cli
+package rules
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-func newRulesCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var outputs []output.Target
 	cmd := &cobra.Command{
 		Use:   "rules [ID]...",
