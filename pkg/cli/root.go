@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/command/format"
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 )
@@ -93,7 +94,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	newCreateCmd,
 	newConvertCmd,
 	newEditCmd,
-	newFormatCmd,
+	format.NewCommand,
 	schema.NewCommand,
 	rules.NewCommand,
 	newVersionCmd,

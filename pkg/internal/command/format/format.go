@@ -1,4 +1,4 @@
-package cli
+package format
 
 import (
 	"context"
@@ -26,7 +26,7 @@ type formatOptions struct {
 func (o *formatOptions) showsDiff() bool { return o.diff || o.dryRun }
 func (o *formatOptions) rewrites() bool  { return o.write && !o.dryRun }
 
-func newFormatCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o formatOptions
 	cmd := &cobra.Command{
 		Use:     "format PATH...",
