@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/command/format"
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
+	"github.com/edsctl/edsctl/pkg/internal/command/serve"
 )
 
 // Main runs one command line and returns the exit code.
@@ -90,7 +91,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	newWatchCmd,
 	newStatusCmd,
 	newReplayCmd,
-	newServeCmd,
+	serve.NewCommand,
 	newCreateCmd,
 	newConvertCmd,
 	newEditCmd,

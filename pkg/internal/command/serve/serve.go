@@ -1,4 +1,4 @@
-package cli
+package serve
 
 import (
 	"context"
@@ -39,7 +39,7 @@ type serveOptions struct {
 	output              string
 }
 
-func newServeCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve PATH...",
