@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 	"github.com/edsctl/edsctl/pkg/internal/command/serve"
+	"github.com/edsctl/edsctl/pkg/internal/command/status"
 )
 
 // Main runs one command line and returns the exit code.
@@ -89,7 +90,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	newDiffCmd,
 	newFetchCmd,
 	newWatchCmd,
-	newStatusCmd,
+	status.NewCommand,
 	newReplayCmd,
 	serve.NewCommand,
 	newCreateCmd,

@@ -1,4 +1,4 @@
-package cli
+package status
 
 import (
 	"context"
@@ -46,7 +46,7 @@ type statusRun struct {
 	outcome     output.Outcome
 }
 
-func newStatusCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o statusOptions
 	cmd := &cobra.Command{
 		Use:   "status SOURCE...",
