@@ -22,6 +22,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 	"github.com/edsctl/edsctl/pkg/internal/command/serve"
 	"github.com/edsctl/edsctl/pkg/internal/command/status"
+	"github.com/edsctl/edsctl/pkg/internal/command/why"
 )
 
 // Main runs one command line and returns the exit code.
@@ -86,7 +87,7 @@ func endsItself(root *cobra.Command, args []string) bool {
 var constructors = []func(*console.Process) *cobra.Command{
 	newValidateCmd,
 	newSimulateCmd,
-	newWhyCmd,
+	why.NewCommand,
 	newDiffCmd,
 	newFetchCmd,
 	newWatchCmd,

@@ -1,4 +1,4 @@
-package cli
+package why
 
 import (
 	"context"
@@ -51,7 +51,7 @@ type whyRun struct {
 	render   func(output.Target) layout.Options
 }
 
-func newWhyCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o whyOptions
 	cmd := &cobra.Command{
 		Use:   "why [SOURCE...]",
