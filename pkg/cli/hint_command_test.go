@@ -15,11 +15,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/command/validate"
 )
 
 func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
 	t.Parallel()
-	cmd := newValidateCmd(console.NewProcess(&Env{}))
+	cmd := validate.NewCommand(console.NewProcess(&Env{}))
 	args := "--fix --plaintext=false -H x-id:hunter2x --var DB_PASSWORD=hunter2x --var PORT=80 --server https://me:hunter2x@cp --name a --timeout 1s"
 	if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 	"github.com/edsctl/edsctl/pkg/internal/command/serve"
 	"github.com/edsctl/edsctl/pkg/internal/command/status"
+	"github.com/edsctl/edsctl/pkg/internal/command/validate"
 	"github.com/edsctl/edsctl/pkg/internal/command/why"
 )
 
@@ -85,7 +86,7 @@ func endsItself(root *cobra.Command, args []string) bool {
 }
 
 var constructors = []func(*console.Process) *cobra.Command{
-	newValidateCmd,
+	validate.NewCommand,
 	newSimulateCmd,
 	why.NewCommand,
 	newDiffCmd,

@@ -1,4 +1,4 @@
-package cli
+package validate
 
 import (
 	"context"
@@ -55,7 +55,7 @@ type validateRun struct {
 	canFix bool // no other flag excludes --fix
 }
 
-func newValidateCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o validateOptions
 	cmd := &cobra.Command{
 		Use:     "validate [PATH...]",
