@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/command/edit"
 	"github.com/edsctl/edsctl/pkg/internal/command/format"
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
@@ -97,7 +98,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	serve.NewCommand,
 	newCreateCmd,
 	newConvertCmd,
-	newEditCmd,
+	edit.NewCommand,
 	format.NewCommand,
 	schema.NewCommand,
 	rules.NewCommand,

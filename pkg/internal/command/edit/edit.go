@@ -1,4 +1,4 @@
-package cli
+package edit
 
 import (
 	"errors"
@@ -24,7 +24,7 @@ type editOptions struct {
 	dryRun bool
 }
 
-func newEditCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o editOptions
 	cmd := &cobra.Command{
 		Use:   "edit PATH... [VERB ARG...]",
