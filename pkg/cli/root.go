@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/command/diff"
 	"github.com/edsctl/edsctl/pkg/internal/command/edit"
 	"github.com/edsctl/edsctl/pkg/internal/command/format"
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
@@ -90,7 +91,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 	validate.NewCommand,
 	newSimulateCmd,
 	why.NewCommand,
-	newDiffCmd,
+	diff.NewCommand,
 	newFetchCmd,
 	newWatchCmd,
 	status.NewCommand,

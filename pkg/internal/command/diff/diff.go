@@ -1,4 +1,4 @@
-package cli
+package diff
 
 import (
 	"context"
@@ -44,7 +44,7 @@ type diffOptions struct {
 	base                string
 }
 
-func newDiffCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o diffOptions
 	var base *gittree.Tree // nil without --base
 	cmd := &cobra.Command{
