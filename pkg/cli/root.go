@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/command/create"
 	"github.com/edsctl/edsctl/pkg/internal/command/diff"
 	"github.com/edsctl/edsctl/pkg/internal/command/edit"
 	"github.com/edsctl/edsctl/pkg/internal/command/format"
@@ -97,8 +98,8 @@ var constructors = []func(*console.Process) *cobra.Command{
 	status.NewCommand,
 	newReplayCmd,
 	serve.NewCommand,
-	newCreateCmd,
-	newConvertCmd,
+	create.NewCommand,
+	create.NewConvertCommand,
 	edit.NewCommand,
 	format.NewCommand,
 	schema.NewCommand,

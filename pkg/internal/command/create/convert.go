@@ -1,4 +1,4 @@
-package cli
+package create
 
 import (
 	"context"
@@ -34,7 +34,7 @@ type convertOptions struct {
 	name  string
 }
 
-func newConvertCmd(env *console.Process) *cobra.Command {
+func NewConvertCommand(env *console.Process) *cobra.Command {
 	var o convertOptions
 	cmd := &cobra.Command{
 		Use:   "convert PATH...",

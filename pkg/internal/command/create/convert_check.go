@@ -1,4 +1,4 @@
-package cli
+package create
 
 import (
 	"github.com/edsctl/edsctl/pkg/author/convert"

@@ -1,4 +1,4 @@
-package cli
+package create
 
 import (
 	"cmp"
@@ -46,7 +46,7 @@ type createOptions struct {
 	allowInvalid    bool
 }
 
-func newCreateCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o createOptions
 	cmd := &cobra.Command{
 		Use:   "create [NAME [HOST...]]",
