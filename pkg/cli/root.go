@@ -24,6 +24,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
 	"github.com/edsctl/edsctl/pkg/internal/command/serve"
+	"github.com/edsctl/edsctl/pkg/internal/command/simulate"
 	"github.com/edsctl/edsctl/pkg/internal/command/status"
 	"github.com/edsctl/edsctl/pkg/internal/command/validate"
 	"github.com/edsctl/edsctl/pkg/internal/command/why"
@@ -90,7 +91,7 @@ func endsItself(root *cobra.Command, args []string) bool {
 
 var constructors = []func(*console.Process) *cobra.Command{
 	validate.NewCommand,
-	newSimulateCmd,
+	simulate.NewCommand,
 	why.NewCommand,
 	diff.NewCommand,
 	newFetchCmd,

@@ -1,4 +1,4 @@
-package cli
+package simulate
 
 import (
 	"github.com/spf13/cobra"

@@ -1,4 +1,4 @@
-package cli
+package simulate
 
 import (
 	"github.com/spf13/cobra"
@@ -35,7 +35,7 @@ type simulateOptions struct {
 	assertions   []string
 }
 
-func newSimulateCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o simulateOptions
 	cmd := &cobra.Command{
 		Use:   "simulate [PATH...]",
