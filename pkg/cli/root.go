@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/command/create"
 	"github.com/edsctl/edsctl/pkg/internal/command/diff"
 	"github.com/edsctl/edsctl/pkg/internal/command/edit"
+	"github.com/edsctl/edsctl/pkg/internal/command/fetch"
 	"github.com/edsctl/edsctl/pkg/internal/command/format"
 	"github.com/edsctl/edsctl/pkg/internal/command/rules"
 	"github.com/edsctl/edsctl/pkg/internal/command/schema"
@@ -94,10 +95,10 @@ var constructors = []func(*console.Process) *cobra.Command{
 	simulate.NewCommand,
 	why.NewCommand,
 	diff.NewCommand,
-	newFetchCmd,
-	newWatchCmd,
+	fetch.NewCommand,
+	fetch.NewWatchCommand,
 	status.NewCommand,
-	newReplayCmd,
+	fetch.NewReplayCommand,
 	serve.NewCommand,
 	create.NewCommand,
 	create.NewConvertCommand,

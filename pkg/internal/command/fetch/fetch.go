@@ -1,4 +1,4 @@
-package cli
+package fetch
 
 import (
 	"cmp"
@@ -42,7 +42,7 @@ type fetchOptions struct {
 	retry         bool
 }
 
-func newFetchCmd(env *console.Process) *cobra.Command {
+func NewCommand(env *console.Process) *cobra.Command {
 	var o fetchOptions
 	cmd := &cobra.Command{
 		Use:   "fetch [SOURCE] [NAME...]",

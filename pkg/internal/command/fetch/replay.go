@@ -1,4 +1,4 @@
-package cli
+package fetch
 
 import (
 	"bytes"
@@ -35,7 +35,7 @@ type replayOptions struct {
 	withClusters bool
 }
 
-func newReplayCmd(env *console.Process) *cobra.Command {
+func NewReplayCommand(env *console.Process) *cobra.Command {
 	var o replayOptions
 	cmd := &cobra.Command{
 		Use:   "replay FILE",

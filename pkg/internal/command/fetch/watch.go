@@ -1,4 +1,4 @@
-package cli
+package fetch
 
 import (
 	"cmp"
@@ -35,7 +35,7 @@ type watchOptions struct {
 	timeout    time.Duration
 }
 
-func newWatchCmd(env *console.Process) *cobra.Command {
+func NewWatchCommand(env *console.Process) *cobra.Command {
 	var o watchOptions
 	cmd := &cobra.Command{
 		Use:   "watch [SOURCE] [NAME...]",
