@@ -16,6 +16,7 @@ ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering load/revision) \
+	$(addprefix ./pkg/internal/,cmdutil/console cmdutil/connect command/serve) \
 	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
 # These tests repeat one question over a large corpus. make test runs them; make test-short and the race detector do not.
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
@@ -48,7 +49,7 @@ test:
 	$(GO_TEST) -skip '$(OUTSIDE_INPUTS)' ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
-# The changed packages, and the three that test what users see. Linking the tests of all packages would take minutes.
+# The changed packages, and the three that test whole commands and reports. Linking the tests of all packages would take minutes.
 # Many tests of pkg/cli wait for servers, so more of them run at once than there are cores.
 test-short:
 	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli

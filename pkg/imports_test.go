@@ -20,15 +20,18 @@ import (
 
 const module = "github.com/edsctl/edsctl/"
 
+// commandLine has the layers that know of commands and flags.
+var commandLine = []string{"pkg/cli", "pkg/internal/command/...", "pkg/internal/cmdutil/..."}
+
 // bans says where a package from elsewhere may be imported.
 var bans = []struct {
 	imports string
 	only    []string
 	why     string
 }{
-	{"github.com/spf13/cobra", []string{"pkg/cli"}, "a library without commands can be tested without them"},
-	{"github.com/spf13/pflag", []string{"pkg/cli"}, "options are structs below the commands"},
-	{"google.golang.org/grpc/...", []string{"pkg/internal/load/drift", "pkg/xds/...", "pkg/api/...", "pkg/cli", "pkg/internal/task/monitor", "pkg/internal/load/source"}, "everything but the wire works offline"},
+	{"github.com/spf13/cobra", commandLine, "a library without commands can be tested without them"},
+	{"github.com/spf13/pflag", commandLine, "options are structs below the commands"},
+	{"google.golang.org/grpc/...", []string{"pkg/internal/load/drift", "pkg/xds/...", "pkg/api/...", "pkg/internal/command/fetch", "pkg/internal/task/monitor", "pkg/internal/load/source"}, "everything but the wire works offline"},
 	{"github.com/envoyproxy/go-control-plane/pkg/...", []string{"pkg/xds/serve", "pkg/edscheck"}, "only these work with snapshots"},
 	{"go.yaml.in/yaml/...", []string{"pkg/document"}, "Envoy's YAML is not Go's: one package knows the difference"},
 	{"gopkg.in/yaml...", nil, "superseded"},

@@ -3,6 +3,7 @@ package pkg_test
 import (
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,19 +11,38 @@ import (
 )
 
 type layer struct {
-	folder string   // under pkg/internal
+	folder string   // under pkg/internal; empty if the layer has only public packages
 	public []string // under pkg, with the packages below them
 }
 
 // layers runs from the top to the bottom.
 var layers = []layer{
-	{"view", []string{"cli", "render"}},
+	{"", []string{"cli"}},
+	{"command", nil},
+	{"cmdutil", nil},
+	{"", []string{"render"}},
+	{"view", nil},
 	{"task", nil},
 	{"load", nil},
 	{"engine", []string{"author", "diff", "edscheck", "lb", "lint", "selector", "simulate", "validate", "xds"}},
 	{"model", []string{"eds"}},
 	{"read", []string{"config", "document", "input"}},
 	{"base", []string{"api", "diag"}},
+}
+
+// cmdutilOrder lists the packages that commands share. Each may import those before it.
+var cmdutilOrder = []string{
+	"exit", "console", "flagset", "output", "fileflags", "connect", "inputs", "whatif", "editing", "editingtest",
+}
+
+// sharedViews may be imported by every other view. Each of them may import those before it.
+var sharedViews = []string{"htmlreport", "layout", "report"}
+
+// buildsOn has the one other task or view that a task or view may import.
+var buildsOn = map[string]string{
+	"fleet":    "scenario", // both are parts of simulate
+	"editview": "diffview",
+	"diffview": "simulateview",
 }
 
 // layerOf returns the index of a package's layer, or -1 if it has none.
@@ -39,7 +59,7 @@ func layerOf(pkg string) int {
 	})
 }
 
-// checkImport is the rule for imports: a package uses its own layer and those below it, and no task uses another.
+// checkImport is the rule for imports: a package uses its own layer and those below it.
 func checkImport(pkg, imported string) error {
 	from := layerOf(pkg)
 	to := layerOf(imported)
@@ -48,12 +68,35 @@ func checkImport(pkg, imported string) error {
 		return fmt.Errorf("%s imports %s: both must belong to a layer", pkg, imported)
 	case to < from:
 		return fmt.Errorf("%s imports %s, which is in a higher layer", pkg, imported)
-	case pkg == "pkg/internal/task/fleet" && imported == "pkg/internal/task/scenario":
-		return nil // both are parts of simulate
-	case from == to && layers[from].folder == "task":
-		return fmt.Errorf("%s imports %s: move what two tasks share to a lower layer", pkg, imported)
+	case layers[to].folder == "" && !strings.HasPrefix(pkg, "cmd/"):
+		return fmt.Errorf("%s imports %s, which is only for programs and tests", pkg, imported)
+	case from == to && !mayImportWithin(layers[from].folder, path.Base(pkg), path.Base(imported)):
+		return fmt.Errorf("%s imports %s: move what they share to a lower package", pkg, imported)
 	}
 	return nil
+}
+
+// mayImportWithin is the rule for two packages of one layer.
+func mayImportWithin(folder, name, imported string) bool {
+	switch folder {
+	case "command":
+		return false
+	case "cmdutil":
+		return comesBefore(cmdutilOrder, imported, name)
+	case "view":
+		if slices.Contains(sharedViews, name) {
+			return comesBefore(sharedViews, imported, name)
+		}
+		return slices.Contains(sharedViews, imported) || buildsOn[name] == imported
+	case "task":
+		return buildsOn[name] == imported
+	}
+	return true
+}
+
+func comesBefore(order []string, first, second string) bool {
+	i := slices.Index(order, first)
+	return i >= 0 && i < slices.Index(order, second)
 }
 
 func TestCheckImport(t *testing.T) {
@@ -68,6 +111,18 @@ func TestCheckImport(t *testing.T) {
 		{"pkg/internal/load/workspace", "pkg/render", false},
 		{"pkg/internal/task/impact", "pkg/internal/task/monitor", false},
 		{"pkg/cli", "pkg/internal/stray", false},
+		{"cmd/edsctl", "pkg/cli", true},
+		{"pkg/cli", "pkg/render", false},
+		{"pkg/internal/command/diff", "pkg/render", false},
+		{"pkg/internal/command/edit", "pkg/internal/command/diff", false},
+		{"pkg/internal/cmdutil/inputs", "pkg/internal/cmdutil/connect", true},
+		{"pkg/internal/cmdutil/connect", "pkg/internal/cmdutil/inputs", false},
+		{"pkg/internal/cmdutil/inputs", "pkg/internal/cmdutil/stray", false},
+		{"pkg/internal/view/whyview", "pkg/internal/view/report", true},
+		{"pkg/internal/view/layout", "pkg/internal/view/report", false},
+		{"pkg/internal/view/editview", "pkg/internal/view/diffview", true},
+		{"pkg/internal/view/editview", "pkg/internal/view/simulateview", false},
+		{"pkg/internal/view/whyview", "pkg/internal/cmdutil/exit", false},
 	} {
 		if err := checkImport(c.pkg, c.imported); (err == nil) != c.allowed {
 			t.Errorf("checkImport(%s, %s) = %v, want allowed: %v", c.pkg, c.imported, err, c.allowed)
@@ -82,9 +137,11 @@ func TestArchitectureNamesEveryPackage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, l := range layers {
-		internal, err := filepath.Glob("internal/" + l.folder + "/*")
-		if err != nil {
-			t.Fatal(err)
+		var internal []string
+		if l.folder != "" {
+			if internal, err = filepath.Glob("internal/" + l.folder + "/*"); err != nil {
+				t.Fatal(err)
+			}
 		}
 		for _, dir := range slices.Concat(internal, l.public) {
 			if name := filepath.Base(dir); !strings.Contains(string(page), "`"+name+"`") {

@@ -174,9 +174,10 @@ func TestReleasedJSONTags(t *testing.T) {
 	var lines []string
 	sources := os.DirFS("../../pkg")
 	for output, patterns := range map[string]string{
-		"events": "render/events_*.go", "validate": "render/validation_*.go", "diff": "render/diff_*.go",
+		"events": "internal/view/eventview/*.go", "diff": "internal/view/diffview/*.go",
+		"validate":  "internal/view/validateview/*.go internal/view/report/json.go",
 		"recording": "xds/record*.go", "version": "cli/version.go",
-		"simulate": "render/simulate_*.go", "rules": "render/rules.go",
+		"simulate": "internal/view/simulateview/*.go", "rules": "internal/view/rulesview/*.go",
 		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
 		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",
 		"load":     "internal/engine/hostload/*.go internal/task/impact/load*.go",

@@ -18,16 +18,16 @@ left out when it is empty, zero or false. [Codes](codes.md) explains the codes a
 
 // jsonDocuments are the sections of the page, with the type that each command writes.
 var jsonDocuments = []struct{ title, dir, typeName string }{
-	{"validate", "pkg/render", "jsonValidation"},
-	{"simulate", "pkg/render", "jsonSimulation"},
-	{"simulate --sweep", "pkg/render", "jsonSweeps"},
-	{"diff", "pkg/render", "jsonDiff"},
+	{"validate", "pkg/internal/view/validateview", "jsonValidation"},
+	{"simulate", "pkg/internal/view/simulateview", "jsonSimulation"},
+	{"simulate --sweep", "pkg/internal/view/simulateview", "jsonSweeps"},
+	{"diff", "pkg/internal/view/diffview", "jsonDiff"},
 	{"why", "pkg/internal/task/diagnose", "Report"},
 	{"status", "pkg/internal/load/drift", "Report"},
-	{"watch and replay", "pkg/render", "watchJSON"},
-	{"serve: loaded files", "pkg/render", "serveStateJSON"},
-	{"serve: clients", "pkg/render", "serveEventJSON"},
-	{"rules", "pkg/render", "jsonRules"},
+	{"watch and replay", "pkg/internal/view/eventview", "watchJSON"},
+	{"serve: loaded files", "pkg/internal/view/eventview", "serveStateJSON"},
+	{"serve: clients", "pkg/internal/view/eventview", "serveEventJSON"},
+	{"rules", "pkg/internal/view/rulesview", "jsonRules"},
 	{"Recordings", "pkg/xds", "RecordHeader"},
 	{"Events in recordings", "pkg/xds", "recordLine"},
 }
@@ -98,7 +98,7 @@ func (p *jsonPage) fields(d *declaration) []jsonField {
 			_, canBeNil := f.Type.(*ast.StarExpr)
 			for _, embedded := range p.fields(p.resolve(d.file, f.Type)) {
 				// The pointer to a diff's result is always set.
-				if canBeNil && d.file.dir != "pkg/render" {
+				if canBeNil && d.file.dir != "pkg/internal/view/diffview" {
 					embedded.options = "omitempty"
 				}
 				fields = append(fields, embedded)
@@ -119,7 +119,7 @@ func (p *jsonPage) describe(f file, expr ast.Expr, path string) string {
 		return "list of " + p.describe(f, e.Elt, path)
 	case *ast.MapType:
 		return "map of " + p.describe(f, e.Value, path)
-	case *ast.IndexExpr: // byClient is the only generic type
+	case *ast.IndexExpr: // report.ByClient is the only generic type
 		return "`envoy` and `grpc`, each " + p.describe(f, e.Index, path)
 	}
 	if d := p.resolve(f, expr); d != nil {

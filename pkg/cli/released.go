@@ -8,7 +8,8 @@ import (
 // ErrTerminated is the cause with which the context of Main should end for SIGTERM. Any other cause counts as Ctrl-C.
 var ErrTerminated = exit.ErrTerminated
 
-// Env is the world around a run: streams and environment. Commands use it instead of package os.
+// Env is the world around a run: streams and environment. Set Stdin, Stdout, Stderr, Getenv and
+// UserConfigDir; Version, Interruptible and Exit are optional.
 type Env = console.Env
 
 // Version of the program, as the linker or the module's build information tells it.
