@@ -30,7 +30,7 @@ type Diff struct {
 	Other []Assignment
 	// Gate is the verdict of --gate, --max-load or --max-shift, or nil.
 	Gate *impact.Verdict
-	// RepositoryPath is as in Validation.
+	// RepositoryPath is as in validateview.Validation.
 	RepositoryPath func(file string) string
 
 	inputNotes diag.Notes // behind InputNotes

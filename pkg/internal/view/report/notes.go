@@ -19,8 +19,8 @@ type NotedPart struct {
 // PartNote is a note with its advice. Its subject is kept aside, so that equal notes about several can be stated once.
 type PartNote struct {
 	diag.Note
-	Subject   string
-	OfCluster bool // the subject means the same in every part
+	OwnSubject string
+	OfCluster  bool // the subject means the same in every part
 }
 
 // repeatedNote is a note together with everything that it is about.
@@ -60,21 +60,21 @@ func collectRepeats(parts []NotedPart) []*repeatedNote {
 			line := n.Format(nil)
 			r := byText[line]
 			if r == nil {
-				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.Subject, part.Name), isSubject: map[string]bool{}}
+				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.OwnSubject, part.Name), isSubject: map[string]bool{}}
 				byText[line] = r
 				order = append(order, r)
 			}
 
-			subject := cmp.Or(n.Subject, part.Name)
-			if n.Subject != "" && len(parts) > 1 && !n.OfCluster {
-				subject = n.Subject + " of " + part.Name
+			subject := cmp.Or(n.OwnSubject, part.Name)
+			if n.OwnSubject != "" && len(parts) > 1 && !n.OfCluster {
+				subject = n.OwnSubject + " of " + part.Name
 			}
 			if !r.isSubject[subject] {
 				r.isSubject[subject] = true
 				r.subjects = append(r.subjects, subject)
 			}
 			r.last = i
-			r.qualified = r.qualified || n.Subject != ""
+			r.qualified = r.qualified || n.OwnSubject != ""
 		}
 	}
 	return order

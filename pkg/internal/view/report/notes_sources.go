@@ -11,7 +11,7 @@ import (
 func OmitExpectedSources(parts []NotedPart) {
 	type choice struct{ name, place, subject, code string }
 	choiceIn := func(part *NotedPart, n PartNote) (c choice, file string) {
-		return choice{part.Name, part.Place, n.Subject + n.Subject, n.Code}, n.Source
+		return choice{part.Name, part.Place, n.OwnSubject + n.Subject, n.Code}, n.Source
 	}
 
 	chosen := map[choice]string{}

@@ -185,7 +185,7 @@ func undetectedReasons(r *simulate.Result) (reasons []string) {
 func notedAnswers(answers []*answer, o layout.Options) []report.NotedPart {
 	parts := grouping.Map(answers, func(a *answer) report.NotedPart {
 		notes := grouping.Map(a.notes, func(n diag.Note) report.PartNote {
-			own := report.PartNote{Note: n, Subject: n.Subject, OfCluster: a.IsAboutCluster(n)}
+			own := report.PartNote{Note: n, OwnSubject: n.Subject, OfCluster: a.IsAboutCluster(n)}
 			own.Subject = ""
 			return own
 		})
