@@ -59,7 +59,9 @@ func (c Connector) Resolver(env *console.Process) source.Resolver {
 }
 
 // Subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
-func (c Connector) Subscription(ctx context.Context, env *console.Process, say *Remarks, server Server, names []string, withRouting bool) (*source.Server, error) {
+func (c Connector) Subscription(
+	ctx context.Context, env *console.Process, say *Remarks, server Server, names []string, withRouting bool,
+) (*source.Server, error) {
 	conn, err := c.connection(ctx, env, say, server)
 	if err != nil {
 		return nil, err

@@ -85,8 +85,8 @@ func (f *Flags) Bind(cmd *cobra.Command) {
 		"keepalive", "refresh-delay", "max-msg-size", "ack")
 }
 
-// ReadFrom names the set that is parsed, for a command that takes over only some of the flags that bind has declared.
-func (f *Flags) ReadFrom(flags *pflag.FlagSet) {
+// UseFlagSet names the set that is parsed, for a command that takes over only some of the flags that Bind has declared.
+func (f *Flags) UseFlagSet(flags *pflag.FlagSet) {
 	f.FlagSet = flags
 	f.Kube.flags = flags
 }

@@ -64,8 +64,8 @@ func (f *Flags) applyRESTURL(o *xds.Options, prefix string, version xds.Version)
 	return nil
 }
 
-// RestFallback returns a URL as a management server, if reading it as an Envoy has shown that it is none. ref may be nil.
-func (c Connector) RestFallback(ref *source.Ref, client *source.Client) (ProbedRef, bool) {
+// RESTFallback returns a URL as a management server, if reading it as an Envoy has shown that it is none. ref may be nil.
+func (c Connector) RESTFallback(ref *source.Ref, client *source.Client) (ProbedRef, bool) {
 	if ref == nil || !ref.MayBeRESTServer(client) {
 		return ProbedRef{}, false
 	}

@@ -44,10 +44,9 @@ func (set *Set) readBareAddresses(bare []*source.Source, known []string) {
 func (set *Set) probeServers(servers []*source.Source) (names []string) {
 	ctx, cancel := context.WithTimeout(set.cmd.Context(), 2*time.Second)
 	defer cancel()
-	quiet := *set.env
-	quiet.Stderr = io.Discard // the notes come when the server is asked again
+	quiet := set.env.WithStderr(io.Discard) // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.Connection.ControlPlane(ctx, &quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
+		if _, err := set.Connection.ControlPlane(ctx, quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
 			continue
 		}
 		in := &Live{Source: s}

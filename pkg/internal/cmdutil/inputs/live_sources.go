@@ -37,7 +37,7 @@ func (o *LiveOptions) Bind(cmd *cobra.Command, skip ...string) {
 	o.Flags.Bind(all)
 	o.BindClusterWait(all)
 	connect.TimeoutVar(all, &o.Timeout, "how long to wait for a server or proxy")
-	o.ReadFrom(cmd.Flags())
+	o.UseFlagSet(cmd.Flags())
 	all.Flags().VisitAll(func(f *pflag.Flag) {
 		if o.FlagSet.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
 			o.FlagSet.AddFlag(f)
@@ -49,7 +49,7 @@ func (o *LiveOptions) Bind(cmd *cobra.Command, skip ...string) {
 	console.ReleaseUnused(all, cmd)
 }
 
-// BindOnce is bind without the flags that do not matter for a single read.
+// BindOnce is Bind without the flags that do not matter for a single read.
 func (o *LiveOptions) BindOnce(cmd *cobra.Command) {
 	o.Bind(cmd, "ack", "keepalive", "refresh-delay")
 }
@@ -208,7 +208,7 @@ func (set *Set) read(ctx context.Context, say *connect.Remarks, in *Live) (err e
 		if err == nil && set.request.WantsState && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
-		if rest, ok := set.Connection.RestFallback(&in.Ref, in.Client); ok && !set.request.HoldsServers {
+		if rest, ok := set.Connection.RESTFallback(&in.Ref, in.Client); ok && !set.request.HoldsServers {
 			in.Ref = rest.Ref
 			in.Kind, in.Client = source.ControlPlane, nil
 			err = set.readServer(ctx, say, rest, in)

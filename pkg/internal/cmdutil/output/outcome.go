@@ -51,7 +51,9 @@ func (r *Outcome) AddGap(kind outcome.Kind, err error) {
 func (r *Outcome) IsComplete() bool { return len(r.errs) == 0 }
 
 // WriteReports gives the outcome to the writer of every target. If they are all files, it names a failure on standard error.
-func (r *Outcome) WriteReports(ctx context.Context, env *console.Process, targets []Target, write func(io.Writer, string, layout.Options) error, options func(Target) layout.Options) error {
+func (r *Outcome) WriteReports(
+	ctx context.Context, env *console.Process, targets []Target, write func(io.Writer, string, layout.Options) error, options func(Target) layout.Options,
+) error {
 	shown := redact.HideConfidential(&r.Run, env.Confidential)
 	shown = redact.Report(shown)
 	err := WriteTargets(ctx, env, targets, write, func(t Target) layout.Options {

@@ -98,7 +98,9 @@ func (l *TargetList) Replace(texts []string) error {
 
 // WriteTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
-func WriteTargets(ctx context.Context, env *console.Process, targets []Target, write func(w io.Writer, format string, o layout.Options) error, options func(Target) layout.Options) error {
+func WriteTargets(
+	ctx context.Context, env *console.Process, targets []Target, write func(w io.Writer, format string, o layout.Options) error, options func(Target) layout.Options,
+) error {
 	var pending pendingFiles
 	defer pending.cleanup()
 	for _, t := range targets {

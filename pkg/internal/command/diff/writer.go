@@ -20,7 +20,7 @@ func withFullJSON(full *diffview.Diff, write func(io.Writer, string, layout.Opti
 	}
 }
 
-// diffWithOrigins is withOrigins for the reasons and changes of a comparison.
+// diffWithOrigins returns the writer of a comparison. For annotations, it moves the places in renderings to their sources.
 func diffWithOrigins(d *diffview.Diff, before, after rendering.Outputs) func(io.Writer, string, layout.Options) error {
 	move := func(file *string, line *int, inOld bool) {
 		outputs := after

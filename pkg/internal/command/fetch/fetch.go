@@ -110,7 +110,7 @@ func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []
 	}
 
 	err = o.fetchFromClient(ctx, env, say, from.client)
-	if rest, ok := via.RestFallback(from.url, from.client); ok {
+	if rest, ok := via.RESTFallback(from.url, from.client); ok {
 		say.Address = rest.Address
 		return o.fetchFromServer(ctx, env, say, via, from.server.At(rest), given.names)
 	}
@@ -125,7 +125,9 @@ func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (c
 	return context.WithCancel(ctx)
 }
 
-func (o *fetchOptions) fetchFromServer(ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, server connect.Server, names []string) error {
+func (o *fetchOptions) fetchFromServer(
+	ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, server connect.Server, names []string,
+) error {
 	sub, err := via.Subscription(ctx, env, say, server, names, o.withListeners)
 	if err != nil {
 		return err

@@ -41,7 +41,9 @@ type locatedSource struct {
 }
 
 // locate finds out what kind of source was given. record is the value of --record.
-func (c *clientFlags) locate(ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, given givenSource, record string) (*locatedSource, error) {
+func (c *clientFlags) locate(
+	ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, given givenSource, record string,
+) (*locatedSource, error) {
 	url := given.url
 	if url != nil && url.Bare {
 		ref, err := via.Identify(ctx, env, say, *url)

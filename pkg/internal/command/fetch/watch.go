@@ -102,7 +102,7 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	case err != nil:
 	case from.client != nil:
 		err = o.watchClient(ctx, env, out.say, w, from.client)
-		if rest, ok := via.RestFallback(from.url, from.client); ok {
+		if rest, ok := via.RESTFallback(from.url, from.client); ok {
 			err = o.watchServer(ctx, env, out.say, w, via, from.server.At(rest))
 		}
 	default:
@@ -142,7 +142,9 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 	return nil
 }
 
-func (o *watchOptions) watchServer(ctx context.Context, env *console.Process, say *connect.Remarks, w *monitor.Watcher, via connect.Connector, server connect.Server) error {
+func (o *watchOptions) watchServer(
+	ctx context.Context, env *console.Process, say *connect.Remarks, w *monitor.Watcher, via connect.Connector, server connect.Server,
+) error {
 	sub, err := via.Subscription(ctx, env, say, server, w.Names, false)
 	if err != nil {
 		return err

@@ -97,7 +97,9 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *console.Process
 }
 
 // resolveProxies returns the live proxies in the order of the arguments, followed by the saved ones.
-func (o *statusOptions) resolveProxies(ctx context.Context, env *console.Process, files *inputs.Set, reference drift.Reference, args []string) (proxies []drift.Source, skipped []*drift.Note, err error) {
+func (o *statusOptions) resolveProxies(
+	ctx context.Context, env *console.Process, files *inputs.Set, reference drift.Reference, args []string,
+) (proxies []drift.Source, skipped []*drift.Note, err error) {
 	_, hasControlPlane := reference.(*drift.ControlPlane)
 	resolver := connect.Connector{Flags: &o.Flags, BesideControlPlane: hasControlPlane}.Resolver(env)
 	resolver.BareAddresses = true

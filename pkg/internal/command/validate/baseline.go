@@ -29,7 +29,9 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 }
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
-func (o *baselineOptions) apply(ctx context.Context, env *console.Process, result *validateview.Validation, source baseline.Source, complete, quiet bool) error {
+func (o *baselineOptions) apply(
+	ctx context.Context, env *console.Process, result *validateview.Validation, source baseline.Source, complete, quiet bool,
+) error {
 	if o.writeTo != "" && !complete {
 		console.PrintLine(env.Stderr, "note: %s was not written, because this run is incomplete", o.writeTo)
 	}

@@ -257,7 +257,9 @@ func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, resu
 }
 
 // report writes the result to the targets.
-func (r *validateRun) report(ctx context.Context, env *console.Process, targets []output.Target, result *validateview.Validation, checked *workspace.Validation) error {
+func (r *validateRun) report(
+	ctx context.Context, env *console.Process, targets []output.Target, result *validateview.Validation, checked *workspace.Validation,
+) error {
 	if slices.ContainsFunc(targets, func(t output.Target) bool { return t.Format == "gitlab" }) {
 		result.Identities = baseline.Identities(result.Findings, checked.Lines.Source)
 	}

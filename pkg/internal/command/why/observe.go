@@ -24,7 +24,9 @@ func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.
-func (o *whyOptions) observe(cmd *cobra.Command, env *console.Process, set *inputs.Set, config workspace.Config, q *diagnose.Question) map[string]*diagnose.Observation {
+func (o *whyOptions) observe(
+	cmd *cobra.Command, env *console.Process, set *inputs.Set, config workspace.Config, q *diagnose.Question,
+) map[string]*diagnose.Observation {
 	envoys := map[string]*source.Client{}
 	for name, in := range set.Live {
 		if in.ReadErr == nil && in.Client != nil && in.Client.Kind == diag.Envoy {
