@@ -77,7 +77,7 @@ var flagGroups = []flagGroup{
 	{"What-if flags", "fail set-health set-weight set-locality-weight set-drop unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor compare sweep"},
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
 	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
-	{"Gate flags", "base max-load max-shift accept"},
+	{"Gate flags", "base gate max-load max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
 }
 
@@ -90,8 +90,15 @@ var sharedFlagGroups = []flagGroup{
 	{"Security flags", "plaintext insecure cacert cert key client-ca servername bearer-token-file"},
 }
 
-// writeFlags lists a command's flags, in groups if there are many.
-func writeFlags(b *strings.Builder, heading string, set *pflag.FlagSet) {
+// ungroupedFlags has, by command, the flags that mean something else there than their usual heading says.
+var ungroupedFlags = map[string][]string{
+	"create": {"service", "overprovisioning-factor"},
+	"edit":   {"service", "max-load"},
+	"watch":  {"timeout"},
+}
+
+// writeFlags lists a command's flags, in groups if there are many. The ungrouped ones stay under the first heading.
+func writeFlags(b *strings.Builder, heading string, set *pflag.FlagSet, ungrouped ...string) {
 	const maxUngrouped = 12
 	var flags []*pflag.Flag
 	set.VisitAll(func(f *pflag.Flag) {
@@ -105,7 +112,9 @@ func writeFlags(b *strings.Builder, heading string, set *pflag.FlagSet) {
 		for _, g := range slices.Concat(flagGroups, sharedFlagGroups) {
 			titles = append(titles, g.title)
 			for name := range strings.FieldsSeq(g.flags) {
-				titleOf[name] = g.title
+				if !slices.Contains(ungrouped, name) {
+					titleOf[name] = g.title
+				}
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -27,5 +28,22 @@ func TestExamplesBreakOutsideQuotes(t *testing.T) {
 	const first, second = `  edsctl simulate envoy.yaml --assert 'share("zone=a") <= 0.5'`, `--assert 'dropped == 0.0'`
 	if got, want := wrapExamples(first+" "+second), first+" \\\n    "+second; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestHeadingFollowsTheMeaningOfAFlag(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ command, flag, heading string }{
+		{"diff", "gate", "Gate flags"},
+		{"diff", "max-load", "Gate flags"},
+		{"edit", "max-load", "Flags"},
+		{"edit", "service", "Flags"},
+		{"create", "overprovisioning-factor", "Flags"},
+		{"simulate", "overprovisioning-factor", "What-if flags"},
+	} {
+		section := regexp.MustCompile(`(?m)^` + tt.heading + `:\n(.+\n)* {6}--` + tt.flag + ` `)
+		if !section.MatchString(helpOf(t, tt.command)) {
+			t.Errorf("%s --%s is not under %q", tt.command, tt.flag, tt.heading)
+		}
 	}
 }

@@ -47,7 +47,7 @@ func printUsage(cmd *cobra.Command) error {
 	usageCommands(&b, cmd)
 
 	own, hasShared := ownFlags(cmd)
-	writeFlags(&b, "Flags", own)
+	writeFlags(&b, "Flags", own, ungroupedFlags[cmd.Name()]...)
 	writeFlags(&b, "Global flags", cmd.InheritedFlags())
 	if hasShared {
 		b.WriteString("\nRun 'edsctl help options' for the flags that it shares with other commands.\n")
