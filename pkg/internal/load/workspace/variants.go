@@ -29,28 +29,38 @@ type hop struct {
 	isLast           bool
 }
 
-// Variants returns, for the assignments that were not reached by exact paths, those of the same name in a file with the suffix
-// of their bootstrap. It looks beside the found file and beside the bootstrap.
+// variantSearch is a search of a directory for the files with a word in their names.
+type variantSearch struct {
+	dir, word string
+	descends  bool // by one level, where the name of the subdirectory counts too
+}
+
+// Variants returns, for the assignments that were not reached by exact paths, those of the same name in a file that has a word
+// of the bootstrap's name which the found file lacks. It looks beside both files, and one directory below the bootstrap.
 func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
-	type place struct{ dir, lastWord string }
-	known := map[place]map[string][]*eds.Resource{} // a bootstrap can load thousands of files from one directory
+	known := map[variantSearch]map[string][]*eds.Resource{} // a bootstrap can load thousands of files from one directory
+	search := func(s variantSearch) map[string][]*eds.Resource {
+		if known[s] == nil {
+			known[s] = w.resourcesByName(w.filesWithWord(s))
+		}
+		return known[s]
+	}
 
 	for _, l := range loaded {
-		suffix := suffixWords(l.By.Name)
-		if len(suffix) == 0 || l.Absent {
+		words := nameWords(path.Base(l.By.Name))
+		if len(words) == 0 || l.Absent {
 			continue
 		}
 
 		for _, h := range w.inexactHops(l) {
+			lacked := w.lackedWords(words, l.By.Name, h.found)
 			var namesakes []*eds.Resource
-			for _, dir := range []string{path.Dir(h.found), path.Dir(l.By.Name)} {
-				p := place{dir, suffix[0]}
-				if known[p] == nil {
-					known[p] = w.resourcesBySuffix(p.dir, p.lastWord)
-				}
-				namesakes = append(namesakes, known[p][l.Name]...)
+			for _, word := range lacked {
+				nearFound := search(variantSearch{dir: path.Dir(h.found), word: word})
+				nearBootstrap := search(variantSearch{dir: path.Dir(l.By.Name), word: word, descends: true})
+				namesakes = slices.Concat(namesakes, nearFound[l.Name], nearBootstrap[l.Name])
 			}
-			if best, ok := w.bestFit(l, h, namesakes); ok {
+			if best, ok := w.bestFit(l, h, lacked, namesakes); ok {
 				variants = append(variants, best)
 				break
 			}
@@ -80,15 +90,33 @@ func (w *Workspace) isExact(from string, h hop) bool {
 	return isMapped || found == filepath.Clean(h.reference) || found == w.scope.Abs(path.Join(path.Dir(from), h.reference))
 }
 
-// resourcesBySuffix returns, by name, the resources of the files in a directory whose suffix ends in a word. Bootstraps do not count.
-func (w *Workspace) resourcesBySuffix(dir, lastWord string) map[string][]*eds.Resource {
-	found := map[string][]*eds.Resource{}
-	entries, _ := w.config.Input.Tree.ReadDir(dir) // a directory that cannot be listed offers nothing
+// filesWithWord returns the paths that a search finds. A directory that cannot be listed offers none.
+func (w *Workspace) filesWithWord(s variantSearch) (found []string) {
+	consider := func(name string) {
+		if slices.Contains(nameWords(name), s.word) {
+			found = append(found, path.Join(s.dir, name))
+		}
+	}
+
+	entries, _ := w.config.Input.Tree.ReadDir(s.dir)
 	for _, entry := range entries {
-		name := path.Join(dir, entry.Name())
-		if slices.Index(suffixWords(name), lastWord) != 0 {
+		consider(entry.Name())
+		if !s.descends || entry.Type().IsRegular() {
 			continue
 		}
+
+		below, _ := w.config.Input.Tree.ReadDir(path.Join(s.dir, entry.Name()))
+		for _, inner := range below {
+			consider(path.Join(entry.Name(), inner.Name()))
+		}
+	}
+	return found
+}
+
+// resourcesByName returns the resources of some files. Bootstraps do not count.
+func (w *Workspace) resourcesByName(files []string) map[string][]*eds.Resource {
+	found := map[string][]*eds.Resource{}
+	for _, name := range files {
 		data, err := w.readRegular(name)
 		if err != nil {
 			continue
@@ -103,19 +131,20 @@ func (w *Workspace) resourcesBySuffix(dir, lastWord string) map[string][]*eds.Re
 	return found
 }
 
-// bestFit returns the variant whose file shares the longest suffix with the bootstrap. The found file wins a tie, and one
-// that the bootstrap loads anyway, perhaps through a link, does not compete.
-func (w *Workspace) bestFit(l Loaded, h hop, namesakes []*eds.Resource) (best Variant, ok bool) {
-	longest := sharedSuffix(l.By.Name, h.found)
+// bestFit returns the variant whose file has the most of some words, and at least one. A file that the bootstrap loads anyway,
+// perhaps through a link, does not compete.
+func (w *Workspace) bestFit(l Loaded, h hop, words []string, namesakes []*eds.Resource) (best Variant, ok bool) {
+	most := 0
 	for _, r := range namesakes {
 		file := rivalFile(l, h, r)
-		length := sharedSuffix(l.By.Name, file)
-		if length <= longest {
+		if file == "" {
 			continue
 		}
+
+		count := len(words) - len(w.lackedWords(words, l.By.Name, file))
 		isLoaded := slices.Contains(l.By.Followed, file) || w.scope.RealPath(file) == w.scope.RealPath(h.found)
-		if !isLoaded {
-			best, longest = Variant{Resource: r, Of: l, doubted: h, file: file}, length
+		if count > most && !isLoaded {
+			best, most = Variant{Resource: r, Of: l, doubted: h, file: file}, count
 		}
 	}
 	return best, best.Resource != nil
@@ -137,28 +166,29 @@ func rivalFile(l Loaded, h hop, namesake *eds.Resource) string {
 	return namesake.Cluster.File
 }
 
-// suffixWords returns the words of a file name after the first, from last to first and without the extension.
-func suffixWords(name string) []string {
-	stem := path.Base(name)
-	if output, isTemplate := placeholder.RenderedName(stem); isTemplate {
-		stem = output
-	}
+// nameWords returns, in lower case, the words of a path that may name an environment.
+func nameWords(name string) []string {
+	stem, _ := placeholder.RenderedName(strings.ToLower(name))
 	if hasConfigExtension(stem) {
 		stem = strings.TrimSuffix(stem, path.Ext(stem))
 	}
 
-	words := strings.FieldsFunc(stem, func(c rune) bool { return strings.ContainsRune(".-_", c) })
-	slices.Reverse(words)
-	return words[:max(0, len(words)-1)]
+	words := strings.FieldsFunc(stem, func(c rune) bool { return strings.ContainsRune("/.-_ ", c) })
+	return slices.DeleteFunc(words, func(word string) bool {
+		isExtension := hasConfigExtension("." + word) // as in envoy.yaml.staging
+		return isExtension || slices.Contains([]string{"envoy", "bootstrap", "config"}, word)
+	})
 }
 
-// sharedSuffix returns the number of words in which two file names end alike.
-func sharedSuffix(name, other string) (n int) {
-	a, b := suffixWords(name), suffixWords(other)
-	for n < min(len(a), len(b)) && a[n] == b[n] {
-		n++
+// lackedWords returns those of some words that are not in the path from a bootstrap's directory to a file.
+func (w *Workspace) lackedWords(words []string, bootstrap, file string) []string {
+	relative, err := filepath.Rel(w.scope.Abs(path.Dir(bootstrap)), w.scope.Abs(file))
+	if err != nil {
+		relative = path.Base(file)
 	}
-	return n
+
+	present := nameWords(filepath.ToSlash(relative))
+	return slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(present, word) })
 }
 
 // Describe says which files a reference may mean.
