@@ -74,7 +74,12 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if err := p.checkRange(pools); err != nil {
 		return nil, err
 	}
-	closest, err := p.search(pools.factorFor(p.aim(pools)))
+	estimate := pools.factorFor(p.aim(pools))
+	if exact, err := p.trySelectedOnly(estimate); exact != nil || err != nil {
+		return exact, err
+	}
+
+	closest, err := p.search(estimate)
 	if err != nil {
 		return nil, err
 	}
@@ -85,6 +90,24 @@ func (p *shiftProblem) solve() (*trial, error) {
 		return nil, p.explain(closest)
 	}
 	return closest, nil
+}
+
+// trySelectedOnly returns the trial that changes only the weights of the selection, or nil if that misses the exact share.
+func (p *shiftProblem) trySelectedOnly(factor float64) (*trial, error) {
+	tolerance := 1e-9
+	if p.before.HasPick() { // the factor comes from shares that only approximate the weights
+		tolerance = 0.001
+	}
+	cla, ok := p.reweigh(factor, func(weights []weight) bool { return scaleSelected(weights, tolerance) })
+	if !ok {
+		return nil, nil
+	}
+
+	t, err := p.evaluate(cla)
+	if err != nil || !p.needsNoChange(t) {
+		return nil, err
+	}
+	return t, nil
 }
 
 // needsNoChange reports whether a trial is as exact as its policy allows.
@@ -143,7 +166,7 @@ func (p *shiftProblem) search(estimate float64) (closest *trial, err error) {
 	low, high := estimate/100, estimate*100
 	for range searchSteps {
 		factor := math.Sqrt(low * high)
-		cla, ok := p.reweigh(factor)
+		cla, ok := p.reweigh(factor, scale)
 		if !ok {
 			break
 		}

@@ -23,7 +23,7 @@ func TestShiftPrefersExactWeights(t *testing.T) {
 		share     float64
 		want      string
 	}{
-		{"zone=a,weight=1001 zone=b,weight=1000", 0.5, "1[1] 1[1]"},
+		{"zone=a,weight=1001 zone=b,weight=1000", 0.5, "1[1001] 1[1001]"},
 		{"zone=a zone=b", 100.0 / 201, "1[101] 1[100]"},
 	} {
 		if got, _, err := solve(t, build(t, tt.endpoints), "zone=b", tt.share, flat); err != nil || weightsOf(got) != tt.want {

@@ -43,8 +43,9 @@ func ParseShare(text string) (float64, error) {
 // simulator, and the outcome under each. There must be at least one simulator.
 //
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
-// estimates that factor, rounds the weights to small integers and checks them by simulation, so it needs no knowledge of
-// individual policies. Locality weights change only if endpoint weights cannot give the share.
+// estimates that factor, rounds the weights and checks them by simulation, so it needs no knowledge of individual policies.
+// The other weights stay if that gives the exact share; otherwise all become small integers. Locality weights change only if
+// endpoint weights cannot give the share.
 func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	problems := make([]*shiftProblem, len(simulators))
 	for i, run := range simulators {

@@ -62,7 +62,10 @@ func weightsOf(cla *endpointv3.ClusterLoadAssignment) string {
 	return strings.Join(groups, " ")
 }
 
-const twoZones = "zone=a,weight=20 zone=a,weight=10 zone=b"
+const (
+	twoZones = "zone=a,weight=20 zone=a,weight=10 zone=b"
+	hundreds = "zone=a,weight=100 zone=a,weight=100 zone=b,weight=100"
+)
 
 var (
 	flat     = under(diag.Envoy, "round_robin", false)
@@ -87,6 +90,12 @@ func TestSolve(t *testing.T) {
 		{"standby priority", "zone=a zone=b zone=a,priority=1 zone=b,priority=1", "zone=b", 0.2, flat, "1[4] 1[0] 1[0] 1[0]"},
 		{"unhealthy endpoint", "zone=a zone=a zone=a,health=unhealthy zone=b", "zone=b", 0.2, flat, "1[2 2 2] 1[0]"},
 		{"already there", "zone=a,weight=90 zone=b,weight=10", "zone=b", 0.1, flat, "1[90] 1[10]"},
+		{"only the selection grows", hundreds, "zone=b", 0.5, flat, "1[100 100] 1[200]"},
+		{"only the selection shrinks", hundreds, "zone=a", 0.5, flat, "1[50 50] 1[100]"},
+		{"only the selection within its locality", hundreds, "address=10.0.0.1", 0.1, weighted, "1[25 100] 1[100]"},
+		{"only the selection with maglev", hundreds, "zone=b", 0.5, under(diag.Envoy, "maglev", false), "1[100 100] 1[200]"},
+		{"no whole weight for the selection", hundreds, "zone=b", 0.1, flat, "1[9 9] 1[2]"},
+		{"the selection alone would overflow", "zone=a,weight=2000000000 zone=b,weight=2000000000", "zone=b", 0.75, flat, "1[1] 1[3]"},
 		{"tiny share", "zone=a zone=b", "zone=b", 0.0001, flat, "1[9999] 1[0]"},
 		{"maglev", twoZones, "zone=b", 0.1, under(diag.Envoy, "maglev", true), "9[20 10] 1[0]"},
 	} {

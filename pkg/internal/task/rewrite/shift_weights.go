@@ -14,8 +14,8 @@ import (
 )
 
 // reweigh returns a copy of the assignment in which the selection weighs factor times as much. Priorities in which the
-// selection gets no traffic are left alone. ok is false if the weights do not fit in 32 bits.
-func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
+// selection gets no traffic are left alone. round writes each set of competing weights, and ok is false if it cannot.
+func (p *shiftProblem) reweigh(factor float64, round func([]weight) bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
 	cla = proto.CloneOf(cmp.Or(p.endpointWeights, p.original))
 	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
@@ -38,17 +38,17 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 			continue
 		}
 
-		if p.endpointWeights == nil && !scale(endpoints) {
+		if p.endpointWeights == nil && !round(endpoints) {
 			return nil, false
 		}
 		// A locality without a weight gets no traffic, and must not start to.
 		if !p.keepsSplit && group.GetLoadBalancingWeight().GetValue() > 0 {
-			byPriority[priority] = append(byPriority[priority], weight{&group.LoadBalancingWeight, growth})
+			byPriority[priority] = append(byPriority[priority], weight{field: &group.LoadBalancingWeight, factor: growth, isSelected: growth != 1})
 		}
 	}
 
 	for _, weights := range byPriority {
-		if !scale(weights) {
+		if !round(weights) {
 			return nil, false
 		}
 	}
@@ -62,7 +62,7 @@ func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, s
 	var totals sides
 	for i, e := range cla.Endpoints[g].GetLbEndpoints() {
 		side := p.side(selector.Ref{Group: g, Index: i})
-		endpoints = append(endpoints, weight{&e.LoadBalancingWeight, factors[side]})
+		endpoints = append(endpoints, weight{field: &e.LoadBalancingWeight, factor: factors[side], isSelected: side == selection})
 		totals[side] += float64(endpoints[i].value())
 	}
 
@@ -79,19 +79,54 @@ func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, s
 
 // weight is a load_balancing_weight field and the factor to multiply it by.
 type weight struct {
-	field  **wrapperspb.UInt32Value
-	factor float64
+	field      **wrapperspb.UInt32Value
+	factor     float64
+	isSelected bool
 }
 
 func (w weight) value() uint32 { return max(1, (*w.field).GetValue()) }
 
-// scale multiplies competing weights by their factors and reduces them to small integers. Weights with the same factor
-// keep their ratios exactly: 20, 10 and 10 with factors 1, 1 and 1/3 become 6, 3 and 1. It reports whether they fit.
-func scale(weights []weight) bool {
-	divisors := map[float64]uint32{} // by factor
+// scaleSelected gives competing weights the ratios of their factors by changing only the selected ones. It reports whether
+// whole numbers that fit in 32 bits do so, within a relative tolerance.
+func scaleSelected(weights []weight, tolerance float64) bool {
+	// If all are selected, any of them can keep its value.
+	fixed := max(0, slices.IndexFunc(weights, func(w weight) bool { return !w.isSelected }))
+	divisors, sum := divisorsByFactor(weights), 0.0
+	for _, w := range weights {
+		divisor := divisors[w.factor]
+		unit := float64(divisor) * w.factor / weights[fixed].factor
+		if math.Abs(unit-math.Round(unit)) > tolerance*unit {
+			return false
+		}
+
+		value := float64(w.value()/divisor) * math.Round(unit)
+		if sum += value; sum > math.MaxUint32 {
+			return false
+		}
+		if uint32(value) == w.value() {
+			continue
+		}
+		if !w.isSelected {
+			return false
+		}
+		*w.field = wrapperspb.UInt32(uint32(value))
+	}
+	return true
+}
+
+// divisorsByFactor returns the greatest common divisor of the weights with each factor.
+func divisorsByFactor(weights []weight) map[float64]uint32 {
+	divisors := map[float64]uint32{}
 	for _, w := range weights {
 		divisors[w.factor] = gcd(divisors[w.factor], w.value())
 	}
+	return divisors
+}
+
+// scale multiplies competing weights by their factors and reduces them to small integers. Weights with the same factor
+// keep their ratios exactly: 20, 10 and 10 with factors 1, 1 and 1/3 become 6, 3 and 1. It reports whether they fit.
+func scale(weights []weight) bool {
+	divisors := divisorsByFactor(weights)
 	var units []float64
 	for factor, divisor := range divisors {
 		units = append(units, factor*float64(divisor))
