@@ -60,15 +60,35 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	peers := newPeerIndex(p, added)
 	var specs []*author.EndpointSpec
 	for _, h := range added {
-		h.to = slices.IndexFunc(p.groups, h.listed.Place.Matches) // author.Add refuses a place that several groups match
+		place := h.listed.Place
+		h.to = slices.IndexFunc(p.groups, place.Matches) // author.Add refuses a place that several groups match
 		if h.to < 0 {
+			place = withSharedRegion(place, p.groups)
 			h.to = len(p.groups)
-			p.groups = append(p.groups, completed(h.listed.Place, nil))
+			p.groups = append(p.groups, completed(place, nil))
 		}
-		specs = append(specs, SpecOf(h.listed, p.complete(h, peers.modelFor(h))))
+
+		endpoint := p.complete(h, peers.modelFor(h))
+		specs = append(specs, &author.EndpointSpec{Endpoint: endpoint, Place: author.Place(place), LocalityWeight: h.listed.LocalityWeight})
 	}
 	a.Remarks = p.appendAdvice(a.Remarks)
 	return &addPlan{given: hosts, specs: specs}, nil
+}
+
+// withSharedRegion gives a place without a region the one that all groups of its priority have, if they agree.
+func withSharedRegion(place hostlist.Place, groups []*endpointv3.LocalityLbEndpoints) hostlist.Place {
+	priority := completed(place, nil).GetPriority()
+	var regions []string
+	for _, g := range groups {
+		if g.GetPriority() == priority {
+			regions = append(regions, g.GetLocality().GetRegion())
+		}
+	}
+
+	if place.Region == nil && len(slices.Compact(regions)) == 1 {
+		place.Region = &regions[0]
+	}
+	return place
 }
 
 // SpecOf returns an endpoint with the place that a host's description gives it.
