@@ -44,7 +44,7 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	return append(findings, f.newWarnings(after, &report)...), true
 }
 
-// newWarnings returns the warnings of a version that the original does not have, or not for the same hosts.
+// newWarnings returns the warnings of a version that the original does not have, or not for the same hosts or weights.
 func (f *File) newWarnings(after *eds.File, report *validate.Report) []diag.Finding {
 	warnings := countWarnings(report)
 	if len(warnings) == 0 {
@@ -58,7 +58,7 @@ func (f *File) newWarnings(after *eds.File, report *validate.Report) []diag.Find
 		}
 		// If the rule's total has not grown, the resource was only renamed.
 		isNew := added[key{x.Resource, x.Rule}] > 0 && added[key{rule: x.Rule}] > 0
-		return isNew || coversMoreHosts(x, f.File.File, after)
+		return isNew || coversMoreHosts(x, f.File.File, after) || coversChangedWeight(x, f.File.File, after)
 	})
 }
 

@@ -12,7 +12,37 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-const ruleWeightMissing = "locality-weight-missing"
+const (
+	ruleWeightMissing = "locality-weight-missing"
+	ruleWeightIgnored = "locality-weight-ignored"
+)
+
+// coversChangedWeight reports whether a finding says that the cluster ignores a locality weight that the edit has changed.
+func coversChangedWeight(x diag.Finding, before, after *eds.File) bool {
+	if x.Rule != ruleWeightIgnored {
+		return false
+	}
+
+	was := weightsByLocality(before, x.Resource)
+	for locality, weights := range weightsByLocality(after, x.Resource) {
+		if old := was[locality]; len(old) == len(weights) && !slices.Equal(old, weights) {
+			return true
+		}
+	}
+	return false
+}
+
+// weightsByLocality returns the locality weights of an assignment. A locality has several if the file repeats it.
+func weightsByLocality(f *eds.File, name string) map[string][]uint32 {
+	weights := map[string][]uint32{}
+	for _, r := range where(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
+		for _, g := range r.Assignment.GetEndpoints() {
+			locality := canonical.Group(g)
+			weights[locality] = append(weights[locality], g.GetLoadBalancingWeight().GetValue())
+		}
+	}
+	return weights
+}
 
 // coversMoreHosts reports whether a finding about missing locality weights applies to a host to which it did not before. An
 // assignment has only one such finding, so their number does not tell.
