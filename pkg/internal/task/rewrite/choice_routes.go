@@ -18,19 +18,46 @@ import (
 
 // RouteFiles is Files for the routes that split their requests between a cluster and others.
 func (c Choice) RouteFiles(ctx context.Context, s *Scope, cluster string) ([]*input.File, diag.Notes, error) {
-	files := s.where(func(f *workspace.File) bool {
+	hasRoute := func(f *workspace.File) bool {
 		return slices.ContainsFunc(RouteSplits(s.Workspace.Editable(f).File, cluster), c.AllowsRoute)
-	})
+	}
+	files := s.where(hasRoute)
 
-	warnings := s.missing
+	loaded := s.Loaded
 	if s.IsSingle && s.Inputs[0].Name != input.Stdin { // which can be read only once
-		warnings = workspace.MissingConfigNotes(s.Workspace.LoadIfReferrer(ctx, s.Inputs[0]))
+		loaded = s.Workspace.LoadIfReferrer(ctx, s.Inputs[0])
+	}
+
+	warnings := workspace.MissingConfigNotes(loaded)
+	for _, in := range s.referencedConfigs(ctx, loaded) {
+		if f := s.Workspace.Read(ctx, in); f.Err == nil && hasRoute(f) {
+			const text = "did not change the route to %q in %s; to edit it, name that file or its directory before the verb"
+			warnings.Add(diag.Notef("file-left-alone", text, cluster, in.Name))
+		}
 	}
 
 	if len(files) == 0 {
 		return nil, warnings, c.noRouteError(s.Name(), cluster)
 	}
 	return files, warnings, c.checkFileCount(s, files)
+}
+
+// referencedConfigs returns the files outside the scope from which the named files load listeners or routes.
+func (s *Scope) referencedConfigs(ctx context.Context, loaded []*workspace.File) (files []*input.File) {
+	isKnown := pathSet(s.Inputs)
+	for _, f := range where(loaded, func(f *workspace.File) bool { return f.Named }) {
+		for _, config := range f.Configs {
+			name := config.Entry.File
+			if isKnown[workspace.AbsPath(name)] {
+				continue
+			}
+
+			isKnown[workspace.AbsPath(name)] = true
+			found, _ := s.Workspace.FindAll(ctx, name) // it has just been read
+			files = append(files, found...)
+		}
+	}
+	return files
 }
 
 // routeNames returns the values of --name that choose a route.
