@@ -66,13 +66,16 @@ func (c *comparison) remainingDifferences(p diff.Pair) func() []protodiff.Differ
 
 	was, now := remainingFields(p.Old), remainingFields(p.New)
 	return sync.OnceValue(func() []protodiff.Difference {
+		if differOnlyInPlainHosts(was, now) {
+			return nil
+		}
 		return protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}.Compare(was, now)
 	})
 }
 
 // remainingFields returns an assignment with a policy. It leaves out disable_overprovisioning, which diff.Compare reports by
 // name, and the named endpoints that a resolved assignment does not use.
-func remainingFields(r *eds.Resource) proto.Message {
+func remainingFields(r *eds.Resource) *endpointv3.ClusterLoadAssignment {
 	cla := r.Assignment
 	if oldapi.IsResolved(r) || envoyapi.DisablesOverprovisioning(cla.GetPolicy()) {
 		cla = proto.CloneOf(cla)
@@ -81,7 +84,7 @@ func remainingFields(r *eds.Resource) proto.Message {
 	if oldapi.IsResolved(r) {
 		cla.NamedEndpoints = nil
 	}
-	return withContainers(cla, "policy")
+	return withContainers(cla, "policy").(*endpointv3.ClusterLoadAssignment)
 }
 
 // withUndecoded keeps the mark that diff.Compare puts in the place of a value that could not be decoded.

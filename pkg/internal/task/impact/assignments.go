@@ -69,17 +69,14 @@ func (c *comparison) pairAssignments() (updates []*update) {
 		workspace.ShareContext(u.was, u.now, c.Profile)
 		lendCluster(u.Pair, c.Profile)
 		u.views = viewsOf(u.Pair)
+		u.groundwork = groundworkFor(u)
 	}
 	return updates
 }
 
 // compareAssignments compares each pair of assignments.
 func (c *comparison) compareAssignments() error {
-	wait := parallel.Go(func() { // ahead of the loop below, which changes the comparison and so takes one pair at a time
-		for _, u := range c.updates {
-			u.rest()
-		}
-	})
+	wait := parallel.Go(func() { workAhead(c.updates) }) // the loop below changes the comparison, and so takes one pair at a time
 	defer wait()
 	for i, u := range c.updates {
 		c.Progress(float64(i) / float64(len(c.updates)))
@@ -176,6 +173,7 @@ func (c *comparison) compareAssignment(u *update) (*Result, error) {
 type update struct {
 	diff.Pair
 	views
+	groundwork
 	was, now    *workspace.Assignment
 	rest        func() []protodiff.Difference // see remainingDifferences
 	abandonedBy string                        // see abandonedLoader
@@ -189,7 +187,8 @@ type update struct {
 
 // listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.
 func (c *comparison) listChanges(u *update) (*Result, error) {
-	r := &Result{Result: diff.Compare(u.sent)}
+	compared, _ := u.changes()
+	r := &Result{Result: compared}
 	r.AddNotes(slices.Concat(u.notes, unclearHealth(u.Pair, r.Result))...)
 	if slices.Contains(c.clients(), diag.Envoy) {
 		if err := r.Surroundings(u.routed, u.after); err != nil {

@@ -36,7 +36,7 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 // is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error,
 // which takes a second simulation.
 func (c *comparison) simulateUpdate(r *Result, u *update) error {
-	if f := u.now.Obstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
+	if f := u.newObstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
 		u.after.Judge = u.now.Validator().Whole
 	}
 	if err := setTraffic(r, u, c.clients()); err != nil {

@@ -32,6 +32,14 @@ const codeUnchecked = "settings-unchecked"
 // uncheckedNames lists the new or changed extensions and settings. Without all it keeps only those that are likely to be
 // refused: an extension that is new to the configuration, or a part with a new script, key or path.
 func (report *Report) uncheckedNames(all bool) string {
+	var parts []coverage.Part
+	for _, p := range report.changed {
+		parts = append(parts, uncheckedParts(p.New)...)
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+
 	known, knownNames, knownValues := map[coverage.Identity]bool{}, map[string]bool{}, map[string]bool{}
 	for _, p := range report.changed {
 		for _, part := range uncheckedParts(p.Old) {
@@ -44,15 +52,13 @@ func (report *Report) uncheckedNames(all bool) string {
 
 	isNew := func(value string) bool { return !knownValues[value] }
 	names := map[string]bool{}
-	for _, p := range report.changed {
-		for _, part := range uncheckedParts(p.New) {
-			if known[part.Identity] {
-				continue
-			}
-			isNewExtension := part.IsExtension() && !knownNames[part.Name]
-			if all || isNewExtension || slices.ContainsFunc(part.Opaque(), isNew) {
-				names[part.Name] = true
-			}
+	for _, part := range parts {
+		if known[part.Identity] {
+			continue
+		}
+		isNewExtension := part.IsExtension() && !knownNames[part.Name]
+		if all || isNewExtension || slices.ContainsFunc(part.Opaque(), isNew) {
+			names[part.Name] = true
 		}
 	}
 	return phrase.List(slices.Sorted(maps.Keys(names)), phrase.Many)

@@ -118,9 +118,17 @@ func shiftsByName(t *diff.Traffic) (shifts map[string]diff.Shift, ok bool) {
 // mergeEqualHosts keeps the first of the hosts whose figures print alike, and counts the others in its row.
 func mergeEqualHosts(rows []shiftRow) (merged []shiftRow) {
 	hosts, merged := layout.Partition(rows, func(row shiftRow) bool { return row.kind == hostShift })
+	printed := map[[3]diff.Shift][4]string{} // thousands of hosts may have only a few different shares
 	figures := func(row shiftRow) [4]string {
-		return [...]string{beforeAndAfter(row.Shift), layout.Signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
+		shifts := [...]diff.Shift{row.Shift, row.weighted, row.busy}
+		texts, isKnown := printed[shifts]
+		if !isKnown {
+			texts = [...]string{beforeAndAfter(row.Shift), layout.Signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
+			printed[shifts] = texts
+		}
+		return texts
 	}
+
 	for _, equal := range layout.GroupBy(hosts, figures) {
 		equal[0].more = len(equal) - 1
 		merged = append(merged, equal[0])
