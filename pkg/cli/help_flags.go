@@ -45,6 +45,7 @@ func everydayFlags(command string) []briefFlag {
 			{"unreachable SELECTOR", "make these endpoints refuse connections"},
 			{"set-weight SELECTOR=N", "give these endpoints the weight N"},
 			{"set-drop CATEGORY=P%", "drop P% of the requests"},
+			{"edit 'VERB ARG...'", "preview an edit, such as 'remove 192.0.2.1'"},
 			{"sweep SELECTOR", "fail 0 to 100% of these endpoints, step by step"},
 			{"failures KIND", "fail each in turn: VALUES"},
 			{"max-failed PERCENT", "exit 1 if more requests than this fail"},

@@ -74,7 +74,7 @@ type flagGroup struct{ title, flags string }
 
 // flagGroups are the headings of flags in the help. Other flags come first, under "Flags".
 var flagGroups = []flagGroup{
-	{"What-if flags", "fail set-health set-weight set-locality-weight set-drop unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor compare sweep"},
+	{"What-if flags", "edit fail set-health set-weight set-locality-weight set-drop unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor compare sweep"},
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
 	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
 	{"Gate flags", "base gate max-load max-shift accept"},

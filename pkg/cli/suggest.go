@@ -60,6 +60,9 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 	if spelling := formatSpelling(cmd, name); spelling != "" {
 		return flagset.SuggestAny("", []string{spelling})
 	}
+	if advice := suggestPreview(cmd, name); advice != "" {
+		return []string{advice}
+	}
 	if guesses, ok := flagGuesses[name]; ok { // a flag with a similar name would mean something else
 		return flagset.SuggestAny("", applicable(cmd, guesses))
 	}
@@ -77,6 +80,19 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 		return near
 	}
 	return flagset.SuggestAny("", longer)
+}
+
+// suggestPreview returns the hint for a verb or a flag of edit that belongs in --edit, or "".
+func suggestPreview(cmd *cobra.Command, name string) string {
+	edit := cmd.Flags().Lookup("edit")
+	switch usage := editing.PreviewUsage(name); {
+	case edit == nil:
+	case usage != "":
+		return "to preview an edit, use " + usage
+	case edit.Changed && editing.IsVerbFlag(name):
+		return "put the flags of an edit inside its quotes: --edit 'VERB ARG... --" + name + "'"
+	}
+	return ""
 }
 
 // formatSpelling returns how to ask the command for a format that was given as a flag, such as --json, or "".

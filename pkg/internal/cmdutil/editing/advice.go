@@ -42,6 +42,10 @@ func (r *Request) nextEdit(args ...string) flagset.HintCommand {
 
 // commandLine returns another edit of the same assignments.
 func (r *Request) commandLine(verb string, args ...string) string {
+	if r.Scope.IsPreview {
+		words := slices.Concat([]string{verb}, args, flagset.TypedFlags(r.Cmd.Flags(), "name", "all", "allow-invalid"))
+		return r.Previewer.With("edit", flagset.ShellWords(words)).String()
+	}
 	return r.nextEdit(slices.Concat(r.Scope.Paths, []string{verb}, args)...).String()
 }
 

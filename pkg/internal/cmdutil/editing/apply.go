@@ -78,7 +78,7 @@ func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner,
 			continue
 		}
 		if err == nil {
-			err = e.review(ctx, r.Flags.AllowInvalid)
+			err = e.review(ctx, r.Flags.AllowInvalid, r.Scope.Refused())
 		}
 		if err != nil {
 			return err
@@ -94,7 +94,7 @@ func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner,
 }
 
 // review records the new warnings, or prints the findings that prevent the edit and fails.
-func (e *Planned) review(ctx context.Context, allowInvalid bool) error {
+func (e *Planned) review(ctx context.Context, allowInvalid bool, refused string) error {
 	if ctx.Err() != nil || e.IsEmpty() {
 		return ctx.Err()
 	}
@@ -106,11 +106,11 @@ func (e *Planned) review(ctx context.Context, allowInvalid bool) error {
 	}
 	t.PrintFindings(t.Env.Stderr, findings, e.Data)
 	if _, tolerable := t.Review(e.File, true); !tolerable {
-		return exit.WithCode(exit.Findings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name))
+		return exit.WithCode(exit.Findings, fmt.Errorf("%s: %s because the edit adds errors", t.Name, refused))
 	}
 	hints := []string{"the file already had these errors; to edit it anyway, use --allow-invalid"}
 	if slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
 		hints = append(hints, "to edit a template and keep its placeholders, give their values with --var or --env-file")
 	}
-	return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name), hints...))
+	return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("%s: %s because the result has errors", t.Name, refused), hints...))
 }

@@ -56,7 +56,7 @@ func (r *Request) checkUnparsed(choice rewrite.Choice) error {
 
 	var errs []error
 	for _, cause := range rewrite.Unparsed(r.Scope.Loaded) {
-		errs = append(errs, hint.With(fmt.Errorf("%w; nothing was written", cause), "correct the file, or name the others one by one"))
+		errs = append(errs, hint.With(fmt.Errorf("%w; %s", cause, r.Scope.Refused()), "correct the file, or name the others one by one"))
 	}
 	return errors.Join(errs...)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -32,6 +33,9 @@ type Request struct {
 	MaxBytes int64 // of the list of sync
 	DryRun   bool  // nothing will be saved, so no file is locked
 	Verbose  bool
+
+	// Previewer is the command to which hints add another --edit, if the scope is that of a preview.
+	Previewer flagset.HintCommand
 }
 
 // editConsumer takes the new versions of the files, while these are still locked.

@@ -65,7 +65,7 @@ func (r *Request) syncPlanner(ctx context.Context, name string) (planner, error)
 
 	name = ListName(name)
 	if len(list.Hosts) == 0 {
-		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
+		empty := fmt.Errorf("%s: %s because the list has no hosts", name, r.Scope.Refused())
 		return nil, exit.WithCode(exit.Findings, hint.With(empty, EmptyListHint+r.commandLine("remove", "all")))
 	}
 
@@ -81,10 +81,14 @@ func (r *Request) syncPlanner(ctx context.Context, name string) (planner, error)
 		allHosts := rewrite.Selectors{{}}
 		e, err := r.plan(t, allHosts.RefuseNamed(t.SyncVerb(request)))
 		if err != nil {
-			return nil, syncError(err, "nothing was written")
+			return nil, syncError(err, r.Scope.Refused())
 		}
 		if request.Refused != nil {
-			e.Refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), "the hosts that are down were taken out of service, but the others stay")
+			outcome := "the hosts that are down were taken out of service, but the others stay"
+			if r.Scope.IsPreview {
+				outcome = "only the hosts that are down would be taken out of service"
+			}
+			e.Refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), outcome)
 		}
 		e.QuietIfEmpty = !console.IsTerminal(r.Env.Stderr)
 		e.remarks = request.Remarks

@@ -95,6 +95,13 @@ func (set *Set) WithRenderings() (*Set, error) {
 	return &out, nil
 }
 
+// WithUnsaved gives files other contents, by name.
+func (set *Set) WithUnsaved(contents map[string][]byte) *Set {
+	out := *set
+	out.disk = workspace.WithUnsaved(set.disk, contents)
+	return &out
+}
+
 // WithHeldServers reads the control planes that were held back.
 func (set *Set) WithHeldServers() *Set {
 	out := *set

@@ -6,20 +6,20 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// simulationSettings turns the flags into the options that all subjects start from. c says how to read --local-cluster.
-func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Process, c workspace.Config) (*simulate.Options, error) {
+// simulationSettings turns the flags into the options that all subjects start from. They lack the caller, which depends on the files.
+func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
 	out, err := o.WithoutCaller(cmd, env)
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Pr
 		}
 		out.HashKeys = slices.Concat(o.hashKeys, keys)
 	}
-	return out, o.DescribeCaller(cmd.Context(), c, out)
+	return out, nil
 }
 
 // plan turns the flags into what is computed and checked for each subject.
@@ -49,8 +49,9 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 		Assertions: assertions,
 		Question:   o.Question(flags, o.compare),
 		ForPeople:  slices.ContainsFunc(o.outputs, func(t output.Target) bool { return !isForPrograms(t.Format) }),
-		WhatIfs:    whatif.AsTyped(flags),
+		WhatIfs:    append(grouping.Map(o.edits, editAsTyped), whatif.AsTyped(flags)...),
 	}
+	plan.Question.Edits = o.edits
 	if o.maxFailed.IsSet {
 		plan.MaxFailed = &o.maxFailed.Fraction
 	}

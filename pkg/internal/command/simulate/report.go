@@ -27,7 +27,7 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 	result := *loaded.result
 	result.Failure = outcome.Failure
 	result.IsQuiet = len(outcome.Violations) > 0 // they are printed in any case
-	notes := outcome.InputNotes(loaded.gaps.Notes)
+	notes := outcome.InputNotes(loaded.gaps.Notes, loaded.editNotes(outcome.Results))
 
 	write := r.writeResults
 	if r.sweep != "" {
@@ -57,13 +57,14 @@ func (r *simulateRun) writeResults(result *output.Outcome, outcome *scenario.Out
 	forPeople := &simulateview.Simulation{
 		Results: outcome.Results,
 		Before:  outcome.Before,
-		Notes:   append(notes.ForPeople.Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
-		Context: outcome.Context(notes.ForPeople),
+		Notes:   append(slices.Concat(notes.OfEdits, notes.ForPeople).Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
+		Context: outcome.Context(notes),
 	}
 	forPrograms := &simulateview.Simulation{
 		Results: outcome.WithObstacles(outcome.Results),
 		Before:  outcome.WithObstacles(outcome.Before),
 		Notes:   append(notes.All.Format(advice), violationNotes(outcome, scenario.Violation.String)...),
+		Context: scenario.Context{Question: forPeople.Context.Question},
 	}
 
 	write := func(w io.Writer, format string, options layout.Options) error {
@@ -78,7 +79,7 @@ func (r *simulateRun) writeResults(result *output.Outcome, outcome *scenario.Out
 
 func (r *simulateRun) writeSweeps(result *output.Outcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
 	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(flagset.AdviceFor(r.cmd))}
-	out.Context = outcome.Context(notes.All)
+	out.Context = outcome.Context(notes)
 	out = redact.HideConfidential(out, r.env.Confidential)
 
 	err := result.WriteReports(r.cmd.Context(), r.env, r.outputs, out.Write, output.RenderOptions(r.cmd, r.env))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
@@ -23,20 +24,33 @@ type simulateRun struct {
 	cmd      *cobra.Command
 	env      *console.Process
 	compiled []*assertion.Assertion
-	settings *simulate.Options // what all subjects start from
+	previews []*editing.Preview // one for each --edit
+	settings *simulate.Options  // what all subjects start from
 }
 
 func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, args []string) error {
+	args = o.Live.WithServer(args)
+	if len(args) == 0 && len(o.callerFiles) == 0 {
+		args = env.AssumeDirectory()
+	}
+	previews, err := o.parseEdits(cmd, env, args)
+	if err != nil {
+		return err
+	}
+
 	set, err := o.openArguments(cmd, env, args)
 	if err != nil {
 		return err
 	}
-	r, err := newSimulateRun(cmd, env, o, set)
+	r, err := newSimulateRun(cmd, env, o, set, previews)
 	if err != nil {
 		return set.NewOutcome().Exit(err)
 	}
 
-	loaded, err := r.load(set)
+	loaded, err := r.loadEdited(set)
+	if err == nil {
+		err = r.checkAgainstFiles(set.Names, loaded.involved)
+	}
 	if err != nil {
 		return r.finish(loaded.gaps, loaded.result, err)
 	}
@@ -49,10 +63,6 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 
 // openArguments opens the paths, the files of the callers and the renderings.
 func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process, args []string) (*inputs.Set, error) {
-	args = o.Live.WithServer(args)
-	if len(args) == 0 && len(o.callerFiles) == 0 {
-		args = env.AssumeDirectory()
-	}
 	mesh, err := o.resolveCallers(cmd)
 	if err != nil {
 		return nil, err
@@ -69,7 +79,7 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process
 	return set.WithRenderings()
 }
 
-func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions, set *inputs.Set) (*simulateRun, error) {
+func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions, set *inputs.Set, previews []*editing.Preview) (*simulateRun, error) {
 	if err := o.check(set.Names); err != nil {
 		return nil, err
 	}
@@ -82,14 +92,14 @@ func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions
 		warnOfUncheckedFailures(env, o.assertions)
 	}
 
-	settings, err := o.simulationSettings(cmd, env, set.FlagConfig())
+	settings, err := o.simulationSettings(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	if o.compare && !scenario.HasWhatIfs(settings) {
+	if o.compare && len(previews) == 0 && !scenario.HasWhatIfs(settings) {
 		return nil, hint.With(exit.Usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
 	}
-	return &simulateRun{simulateOptions: o, cmd: cmd, env: env, compiled: compiled, settings: settings}, nil
+	return &simulateRun{simulateOptions: o, cmd: cmd, env: env, compiled: compiled, previews: previews, settings: settings}, nil
 }
 
 // manyRequests is a number of simulated requests that takes several seconds.

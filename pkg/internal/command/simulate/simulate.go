@@ -18,6 +18,7 @@ type simulateOptions struct {
 	fleetOptions
 	whatif.RouteFlags
 	name    string
+	edits   []string
 	outputs []output.Target
 
 	requests     int64
@@ -53,6 +54,9 @@ The what-if flags --set-health, --set-weight, --set-locality-weight, --fail and
 --unreachable are applied in that order and take a selector (see 'edsctl help
 selectors'). A partial --fail is spread evenly over the localities.
 
+--edit simulates the files as 'edsctl edit' would leave them, and writes nothing.
+Edits are applied in the order given, before the other what-ifs.
+
 --fail tells the client that endpoints are unhealthy. --unreachable only makes
 them refuse connections, and shows what the client detects and retries.
 
@@ -72,6 +76,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
   edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
+  edsctl simulate --edit 'remove 192.0.2.1' --failures zone envoy.yaml
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
   edsctl simulate --fail zone=a=50% --set-drop throttle=25% envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
@@ -99,6 +104,8 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
 	o.BindVerbose(cmd)
 	inputs.BindNodeFlags(flags)
+	flagset.ListVar(flags, &o.edits, "edit", "'VERB ARG...'", "simulate the files as 'edsctl edit' would leave them (repeatable)", verbatim)
+	flagset.NoEnv(flags, "edit")
 	o.Flags.Bind(cmd)
 	o.fleetOptions.bind(cmd)
 	o.RouteFlags.Bind(cmd)

@@ -15,6 +15,9 @@ import (
 // loadedSubjects is what a set of inputs has to simulate, and what it lacks.
 type loadedSubjects struct {
 	subjects []scenario.Subject
+	involved []workspace.Assignment
+	all      []workspace.Assignment // including those that --name leaves out
+	edits    editEffects
 	gaps     inputs.Gaps
 	result   *output.Outcome // has the inputs that were not read
 }
@@ -24,6 +27,7 @@ type subjectLoader struct {
 	*simulateRun
 	inputs *inputs.Set
 	shared *simulate.Options // the run's, with the cache and the resolved locality of these inputs
+	all    []workspace.Assignment
 	gaps   inputs.Gaps
 	result *output.Outcome
 }
@@ -32,29 +36,27 @@ type subjectLoader struct {
 func (r *simulateRun) load(set *inputs.Set) (loadedSubjects, error) {
 	shared := *r.settings
 	shared.Cache = &simulate.Cache{}
+	if err := r.DescribeCaller(r.cmd.Context(), set.FlagConfig(), &shared); err != nil {
+		return loadedSubjects{result: set.NewOutcome()}, err
+	}
 	set.OmitNodeLocality(&shared)
 
 	l := &subjectLoader{simulateRun: r, inputs: set, shared: &shared, result: set.NewOutcome()}
-	subjects, err := l.loadAndCheck()
-	return loadedSubjects{subjects: subjects, gaps: l.gaps, result: l.result}, err
-}
-
-// loadAndCheck returns the subjects, unless --resolve or --output does not fit the files that they come from.
-func (l *subjectLoader) loadAndCheck() ([]scenario.Subject, error) {
 	load := l.loadSubjects
 	if l.wantsFleet() {
 		load = l.loadFleets
 	}
-	subjects, in, err := load(l.inputs.Names)
-	if err != nil {
-		return nil, err
-	}
+	subjects, involved, err := load(set.Names)
+	return loadedSubjects{subjects: subjects, involved: involved, all: l.all, gaps: l.gaps, result: l.result}, err
+}
 
-	if err := l.UnknownHosts(in); err != nil {
-		return nil, err
+// checkAgainstFiles fails if --resolve or --output does not fit the files that the subjects come from.
+func (o *simulateOptions) checkAgainstFiles(paths []string, involved []workspace.Assignment) error {
+	if err := o.UnknownHosts(involved); err != nil {
+		return err
 	}
-	read := slices.Concat(simulatedFiles(in), l.inputs.Names, []string{l.ClusterFile, l.LocalCluster, l.hashKeysFile})
-	return subjects, output.OverInput(l.outputs, read)
+	read := slices.Concat(simulatedFiles(involved), paths, []string{o.ClusterFile, o.LocalCluster, o.hashKeysFile})
+	return output.OverInput(o.outputs, read)
 }
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
@@ -66,6 +68,7 @@ func (l *subjectLoader) loadSubjects(paths []string) ([]scenario.Subject, []work
 	if len(inv.Sidecars) > 0 { // other proxies in the input are not the caller
 		inv = workspace.JoinSidecars(inv.FirstCallers())
 	}
+	l.all = append(l.all, inv.Assignments...)
 	return l.subjectsIn(inv, paths)
 }
 

@@ -62,14 +62,14 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 	if !hasCandidates && len(unread) > 0 {
 		return Chosen{}, append(warnings, unreadWarnings(unread[1:])...), unreadError(unread[0])
 	}
-	if err := c.checkUnread(unread); err != nil {
+	if err := c.checkUnread(s, unread); err != nil {
 		return Chosen{}, warnings, err
 	}
 	warnings = append(warnings, unreadWarnings(unread)...)
 
 	switch {
 	case !hasCandidates && len(leftAlone) > 0:
-		return Chosen{}, warnings, fmt.Errorf("%s: nothing was written because the edit matches no file that it may change", s.Name())
+		return Chosen{}, warnings, fmt.Errorf("%s: %s because the edit matches no file that it may change", s.Name(), s.Refused())
 	case !hasCandidates:
 		return Chosen{}, warnings, s.noAssignmentError(c.Name)
 	case len(loaded) == 0:
@@ -85,7 +85,7 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 		return chosen, warnings, err
 	}
 
-	if err := refuseVariants(s.Workspace.Variants(loaded), selectors); err != nil {
+	if err := s.refuseVariants(s.Workspace.Variants(loaded), selectors); err != nil {
 		return Chosen{}, warnings, err
 	}
 	matched, settled, err := c.matchAmong(s, slices.Concat(inline, distinctAssignments(loaded)), selectors)
@@ -122,10 +122,10 @@ func (c Choice) loadedCandidates(s *Scope, own []*input.File) (loaded, unread, l
 }
 
 // refuseVariants fails if the edit applies to an assignment that a bootstrap may load from either of two files.
-func refuseVariants(variants []workspace.Variant, selectors Selectors) error {
+func (s *Scope) refuseVariants(variants []workspace.Variant, selectors Selectors) error {
 	for _, v := range variants {
 		if selectors.AnyMatches(v.Resource) || selectors.AnyMatches(v.Of.Resource) {
-			err := fmt.Errorf("%s: nothing was written because %s", v.Of.By.Name, v.Describe())
+			err := fmt.Errorf("%s: %s because %s", v.Of.By.Name, s.Refused(), v.Describe())
 			return hint.With(err, "name the file to edit instead of the bootstrap, or choose it with --path-map FROM=TO")
 		}
 	}
@@ -142,10 +142,10 @@ func pathSet(files []*input.File) map[string]bool {
 
 // checkUnread fails with --all if a referenced file cannot be parsed, as in a directory. A missing one is no error, because it
 // may exist only where Envoy runs.
-func (c Choice) checkUnread(unread []workspace.Loaded) error {
+func (c Choice) checkUnread(s *Scope, unread []workspace.Loaded) error {
 	for _, l := range unread {
 		if l.Unreadable && c.All {
-			return fmt.Errorf("%w; nothing was written", unreadError(l))
+			return fmt.Errorf("%w; %s", unreadError(l), s.Refused())
 		}
 	}
 	return nil
@@ -231,7 +231,7 @@ func (s *Scope) writable(ctx context.Context, loaded []workspace.Loaded, matched
 
 		in, err := s.Workspace.Writable(ctx, l)
 		if err != nil {
-			err = fmt.Errorf("%s: nothing was written because %w", l.File, err)
+			err = fmt.Errorf("%s: %s because %w", l.File, s.Refused(), err)
 			refusals = append(refusals, hint.With(err, "to edit "+l.File+", name it before the verb"))
 			continue
 		}

@@ -18,6 +18,7 @@ type Scope struct {
 	Workspace *workspace.Workspace
 	Paths     []string
 	IsSingle  bool // there is one path, which is a file
+	IsPreview bool // the edit is only simulated
 	Inputs    []*input.File
 	Loaded    []*workspace.File // in the order of Inputs; for a single file, see loadReferences
 	missing   diag.Notes        // name the CDS, LDS and RDS files that were not found
@@ -59,6 +60,14 @@ func FindScope(ctx context.Context, ws *workspace.Workspace, paths []string) (s 
 
 // Name is how messages refer to the scope.
 func (s *Scope) Name() string { return phrase.Names(s.Paths) }
+
+// Refused is how messages say that the edit was not made.
+func (s *Scope) Refused() string {
+	if s.IsPreview {
+		return "the edit would be refused"
+	}
+	return "nothing was written"
+}
 
 // loadReferences loads a single file if it may reference others. Any other is parsed only when it is locked, since it can be large.
 func (s *Scope) loadReferences(ctx context.Context) error {

@@ -11,10 +11,11 @@ import (
 func beforeWhatIfs(s *Subject, cache *simulate.Cache) *simulate.Result {
 	whatIfs := *s.Options
 	whatIfs.LocalityWeighted = nil
-	if !HasWhatIfs(&whatIfs) {
+	if !HasWhatIfs(&whatIfs) && s.Unedited == nil {
 		return nil
 	}
 
+	s = s.beforeEdits()
 	options := sharesOnly(withoutWhatIfs(s.Options))
 	options.LocalityWeighted = s.Options.LocalityWeighted
 	options.HashKeys = s.Options.HashKeys
@@ -24,6 +25,19 @@ func beforeWhatIfs(s *Subject, cache *simulate.Cache) *simulate.Result {
 		return nil
 	}
 	return before
+}
+
+// beforeEdits returns the subject in the files as they are, with the options that the plan has set for this one.
+func (s *Subject) beforeEdits() *Subject {
+	if s.Unedited == nil {
+		return s
+	}
+
+	original := *s.Unedited
+	original.Options = new(*original.Options)
+	original.Options.Outcome = s.Options.Outcome
+	original.Options.Progress = s.Options.Progress
+	return &original
 }
 
 // beforeDetection computes ResultContext.BeforeDetection.

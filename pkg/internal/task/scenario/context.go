@@ -2,24 +2,24 @@ package scenario
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Context is what a report for people needs beside the results.
 type Context struct {
-	Question *Question // nil if only the flags in the results are known
-	// RejectedAt is the place of an error in a listener or route, which no result has as its obstacle. It may be empty.
-	RejectedAt string
-	Results    []ResultContext
-	Swept      []*simulate.Result // see Outcome.Swept
+	Question  *Question // nil if only the flags in the results are known
+	EditNotes diag.Notes
+	Results   []ResultContext
+	Swept     []*simulate.Result // see Outcome.Swept
 }
 
 // Question is what the user asked for.
 type Question struct {
+	Edits    []string // as typed; a report gets them among the WhatIfs too
 	WhatIfs  []string // in words: "zone=a fails"
 	Compares bool     // the shares before and after were asked for, even beside a ranking of failures
 
@@ -38,7 +38,7 @@ type ResultContext struct {
 	// BeforeDetection is the result while Envoy has detected none of the unreachable endpoints. It is nil if it never detects any.
 	BeforeDetection *simulate.Result
 
-	InBootstrap bool
+	InBootstrap bool // the assignment is, or the error for which it is rejected
 	FailsHosts  bool // a what-if does
 	// IsUnselected is set if all what-ifs select hosts, and none of this result.
 	IsUnselected bool
@@ -67,37 +67,46 @@ func (c *Context) Of(result int) ResultContext {
 	return c.Results[result]
 }
 
-// Context returns what a report for people needs. inputNotes are the notes about the input that the report shows.
-func (o *Outcome) Context(inputNotes diag.Notes) Context {
+// Context returns what a report for people needs.
+func (o *Outcome) Context(notes InputNotes) Context {
 	if o.plan.Sweep != nil {
 		return Context{Question: o.plan.question(), Swept: o.Swept}
 	}
-	return Context{Question: o.plan.question(), Results: o.contexts, RejectedAt: firstRejection(inputNotes)}
+	return Context{Question: o.plan.question(), Results: o.contexts, EditNotes: notes.OfEdits}
 }
 
 func (p *Plan) question() *Question {
 	q := p.Question
+	q.WhatIfs = slices.Concat(q.Edits, q.WhatIfs)
 	q.Compares = p.Compare
 	q.MaxFailed = p.MaxFailed
 	for _, a := range p.Assertions {
 		q.Assertions = append(q.Assertions, a.String())
 	}
 	if p.Failures != "" {
-		q.WhatIfs = append(slices.Clip(q.WhatIfs), "each "+string(p.Failures)+" fails in turn")
+		q.WhatIfs = append(q.WhatIfs, "each "+string(p.Failures)+" fails in turn")
 	}
 	return &q
 }
 
-// firstRejection returns the place of the first note about a rejection, or "".
-func firstRejection(notes diag.Notes) string {
-	i := slices.IndexFunc(notes, obstacle.IsRejection)
+// isInBootstrap reports whether a bootstrap holds a resource, or the error for which it is rejected. Both may be nil.
+func isInBootstrap(r *eds.Resource, cause *diag.Finding) bool {
 	switch {
-	case i < 0:
-		return ""
-	case notes[i].At.IsKnown():
-		return notes[i].File + ":" + notes[i].At.String()
+	case r == nil:
+		return false
+	case r.Source == eds.FromBootstrap:
+		return true
+	case cause == nil || r.Bootstrap == nil:
+		return false
+	case r.Embedded && !isAboutCluster(cause): // one ConfigMap may hold the bootstrap and the EDS file
+		return false
 	}
-	return notes[i].File
+	return cause.File == r.Bootstrap.File
+}
+
+func isAboutCluster(f *diag.Finding) bool {
+	field, _, _ := strings.Cut(f.Path.String(), ".")
+	return field == "cluster"
 }
 
 // IsAboutUnnoticedFailure reports whether a note says that the client would not notice failed endpoints by itself.
@@ -110,7 +119,6 @@ func contextOf(s *Subject) (c ResultContext) {
 	c.FailsHosts = slices.ContainsFunc(s.Options.Changes, func(change simulate.Change) bool { return change.Kind == simulate.Fail })
 	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
 	if r := s.Resource; r != nil {
-		c.InBootstrap = r.Source == eds.FromBootstrap
 		reportsNoHosts := r.Reported() && len(r.Assignment.GetEndpoints()) == 0
 		c.MayNeedNoHosts = reportsNoHosts && r.Cluster == nil && len(r.ProxyState()) == 0
 	}

@@ -55,7 +55,7 @@ func TestJudgedByMaxFailed(t *testing.T) {
 		{"as simulated", 0.3, []simulate.Change{down}, true, true},
 	} {
 		out := runPlan(t, Plan{MaxFailed: &tt.limit, Failures: Zone}, twoZones(simulate.Options{Changes: tt.changes}))
-		c := out.Context(nil).Results[0]
+		c := out.Context(InputNotes{}).Results[0]
 		if c.ExceedsMaxFailed != tt.exceeds || c.ExceedsAsSimulated != tt.asSimulated || (out.Failure != "") != tt.exceeds {
 			t.Errorf("%s: exceeds %t, as simulated %t, failure %q", tt.name, c.ExceedsMaxFailed, c.ExceedsAsSimulated, out.Failure)
 		}

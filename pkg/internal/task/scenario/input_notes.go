@@ -9,14 +9,15 @@ import (
 // InputNotes are the notes about the input that go with an outcome.
 type InputNotes struct {
 	All       diag.Notes
-	ForPeople diag.Notes // without the obstacles that their report begins with
+	ForPeople diag.Notes // without the obstacles that their report begins with, and without OfEdits
+	OfEdits   diag.Notes // they follow the table
 }
 
-// InputNotes combines the notes from loading the subjects with those about the obstacles.
-func (o *Outcome) InputNotes(loaded diag.Notes) InputNotes {
+// InputNotes combines the notes from loading the subjects with those about the obstacles and the edits.
+func (o *Outcome) InputNotes(loaded, ofEdits diag.Notes) InputNotes {
 	obstacles := o.obstacleNotes()
 	all := o.withoutRepeated(loaded)
-	for _, note := range obstacles {
+	for _, note := range slices.Concat(obstacles, ofEdits) {
 		all.Add(note)
 	}
 	if o.plan.Sweep != nil {
@@ -24,7 +25,7 @@ func (o *Outcome) InputNotes(loaded diag.Notes) InputNotes {
 	}
 
 	isObstacle := func(n diag.Note) bool { return slices.Contains(obstacles, n) }
-	return InputNotes{All: all, ForPeople: slices.DeleteFunc(o.withoutRepeated(loaded), isObstacle)}
+	return InputNotes{All: all, ForPeople: slices.DeleteFunc(o.withoutRepeated(loaded), isObstacle), OfEdits: ofEdits}
 }
 
 // withoutRepeated returns a copy of the notes without those about a file that the only result shows too.

@@ -149,6 +149,7 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 
 		result := out.Results[i]
 		result.WhatIfs = p.WhatIfs
+		out.contexts[i].InBootstrap = isInBootstrap(s.Resource, result.Cause)
 		if s.Client == diag.Envoy && result.Accepted() {
 			out.contexts[i].Obstacle = s.Obstacle
 		}
@@ -195,7 +196,8 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	resultContext := &out.contexts[len(out.Results)]
 	if p.Compare {
 		requests *= 2
-		before, err := s.simulateModes(withoutWhatIfs(s.Options))
+		original := s.beforeEdits()
+		before, err := original.simulateModes(withoutWhatIfs(original.Options))
 		if err != nil {
 			return err
 		}
@@ -229,8 +231,8 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
 
-	resultContext.IsUnselected = isUnselected(s.Options, result)
-	if resultContext.Weighted, err = examineWeights(s, result); err != nil {
+	resultContext.IsUnselected = s.Unedited == nil && isUnselected(s.Options, result)
+	if resultContext.Weighted, err = examineWeights(s, result, resultContext.Before); err != nil {
 		return err
 	}
 	if err := p.measureUndetected(s, result, resultContext); err != nil {

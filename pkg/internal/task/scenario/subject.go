@@ -23,6 +23,8 @@ type Subject struct {
 	Options  *simulate.Options
 	// Obstacle is an error elsewhere in the configuration, which Simulate sets aside. It may be nil.
 	Obstacle *diag.Finding
+	// Unedited is the same subject in the files as they are, if this one comes from edited files.
+	Unedited *Subject
 	// Simulate is called with Options or with a modified copy of them, possibly many times and concurrently.
 	Simulate func(*simulate.Options) (*simulate.Result, error)
 }

@@ -49,18 +49,26 @@ func (p *Plan) substitute(ctx context.Context, s Subject, rejected *simulate.Res
 
 // runWithNames returns nil after an error, because the rejection is then all that can be said.
 func (p *Plan) runWithNames(ctx context.Context, s Subject, asDocumented bool) *Substitute {
+	quiet := *p
+	quiet.Progress = nil
+	out, err := quiet.run(ctx, []Subject{s.withNames(asDocumented)})
+	if err != nil {
+		return nil
+	}
+	return &Substitute{Result: out.Results[0], Context: out.contexts[0], AsDocumented: asDocumented}
+}
+
+// withNames returns a copy of the subject that is judged as if it had names.
+func (s Subject) withNames(asDocumented bool) Subject {
 	judge := s.Options.Judge
 	s.Options = new(*s.Options)
 	s.Options.Judge = func(r *eds.Resource) coverage.Decisions { return judge(withNames(r)) }
 	s.Options.AsDocumented = s.Options.AsDocumented || asDocumented
 	s.Options.Cache = nil // it holds the verdicts without the names
-	quiet := *p
-	quiet.Progress = nil
-	out, err := quiet.run(ctx, []Subject{s})
-	if err != nil {
-		return nil
+	if s.Unedited != nil {
+		s.Unedited = new(s.Unedited.withNames(asDocumented))
 	}
-	return &Substitute{Result: out.Results[0], Context: out.contexts[0], AsDocumented: asDocumented}
+	return s
 }
 
 // lacksName reports whether a finding, which may be nil, is about the name of an assignment or its cluster.

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"slices"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -14,6 +15,7 @@ import (
 type Weighted struct {
 	Name         string // an address or a selector
 	Endpoints    []int  // positions in Result.Endpoints
+	Unedited     []int  // positions in ResultContext.Before, if there are edits
 	MovesTraffic bool   // the shares would differ without the new weight
 }
 
@@ -21,7 +23,7 @@ type Weighted struct {
 var weightChanges = []simulate.ChangeKind{simulate.SetWeight, simulate.SetLocalityWeight, simulate.SetAge}
 
 // examineWeights returns what the what-ifs of a result have weighted, and notes a weight that was meant for a locality.
-func examineWeights(s *Subject, r *simulate.Result) (all []Weighted, err error) {
+func examineWeights(s *Subject, r, before *simulate.Result) (all []Weighted, err error) {
 	for i, change := range s.Options.Changes {
 		if !slices.Contains(weightChanges, change.Kind) {
 			continue
@@ -31,6 +33,11 @@ func examineWeights(s *Subject, r *simulate.Result) (all []Weighted, err error) 
 		if len(w.Endpoints) == 0 {
 			continue
 		}
+		if s.Unedited != nil && before != nil {
+			w.Unedited = weightedBy(change, before).Endpoints
+		}
+		noteRouteWeight(change, r)
+
 		if w.MovesTraffic, err = movesTraffic(s, r, i); err != nil {
 			return nil, err
 		}
@@ -91,6 +98,17 @@ func noteLocalityWeight(change simulate.Change, r *simulate.Result) {
 	if change.Kind == simulate.SetWeight && localityweight.MayBeMeant(change.Selector, groupsOf(r)) {
 		const text = "the new weight of each host in %s moves no traffic; to change the locality's own weight, use --set-locality-weight"
 		r.AddNotes(diag.Notef("locality-has-weight", text, change.Selector))
+	}
+}
+
+// noteRouteWeight adds a note if a weight for the endpoints of a cluster may have been meant for its route.
+func noteRouteWeight(change simulate.Change, r *simulate.Result) {
+	selection := change.Selector.String()
+	isCluster := strings.HasPrefix(selection, "cluster=") && !strings.Contains(selection, ",")
+	isSplit := r.Route != nil && len(r.Clusters) > 1
+	if change.Kind == simulate.SetWeight && isCluster && isSplit {
+		const text = "--set-weight changes the weight of each endpoint; to change the cluster's share of the route, use --edit 'shift %s PERCENT'"
+		r.AddNotes(diag.Notef("route-has-weight", text, selection))
 	}
 }
 

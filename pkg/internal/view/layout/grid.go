@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -144,7 +145,8 @@ func Signed(delta float64) string {
 	case abs < 1e-12:
 		return "0"
 	case abs < 0.00005:
-		return fmt.Sprintf("%+.2g", delta*100)
+		decimals := 1 - int(math.Floor(math.Log10(abs*100))) // for two significant digits
+		return strings.TrimRight(fmt.Sprintf("%+.*f", decimals, delta*100), "0")
 	default:
 		return fmt.Sprintf("%+.2f", delta*100)
 	}

@@ -94,6 +94,8 @@ func (a *answer) isWhatIf() bool {
 	return len(a.question.WhatIfs) > 0 || a.before != nil || len(a.Failures) > 0
 }
 
+func (a *answer) isEdited() bool { return len(a.question.Edits) > 0 }
+
 func (a *answer) asksForLoad() bool { return a.isWhatIf() || a.RPS > 0 }
 
 // isPlain reports whether the run has no what-if, rate or limit.
@@ -115,7 +117,13 @@ func isSameState(a, b *simulate.Result) bool {
 	if a.Policy != b.Policy || !a.SameShares(b) {
 		return false
 	}
+	if !slices.EqualFunc(a.Clusters, b.Clusters, func(x, y simulate.ClusterShare) bool { return isSameShare(x.Share, y.Share) }) {
+		return false
+	}
 	return slices.EqualFunc(a.Endpoints, b.Endpoints, func(x, y simulate.Endpoint) bool {
+		if identityOf(&x) != identityOf(&y) {
+			return false
+		}
 		return x.Health == y.Health && x.Weight == y.Weight && x.Unreachable == y.Unreachable
 	})
 }

@@ -155,6 +155,8 @@ func (a *answer) isAskedFor(c claim) bool {
 		return a.Capacity != nil
 	case weightedShare, stayInZone:
 		return c.name != ""
+	case areDropped:
+		return !a.keepsDrops() || busiestShare(a.Result) == 0 // then nothing else can be said
 	case crossZones:
 		return a.Fleet != nil
 	case smallestCluster:
@@ -163,6 +165,11 @@ func (a *answer) isAskedFor(c claim) bool {
 		return a.asksForLoad()
 	}
 	return true
+}
+
+// keepsDrops reports whether there are what-ifs, and they leave the dropped share as it was.
+func (a *answer) keepsDrops() bool {
+	return a.before != nil && isSameShare(a.before.Dropped, a.Dropped)
 }
 
 // recipient returns the name for a claim of a kind, or "" if there is none.

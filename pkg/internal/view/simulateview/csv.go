@@ -60,7 +60,7 @@ func simulationCSV(w io.Writer, s *Simulation, _ layout.Options) error {
 	for i, r := range s.Results {
 		var before map[endpointKey]float64
 		if s.Before != nil {
-			before = sharesOf(s.Before[i])
+			before = s.sharesBefore(i)
 		}
 		for j := range r.Endpoints {
 			e := &r.Endpoints[j]
@@ -146,25 +146,14 @@ func sampleColumns(e *simulate.Endpoint) []string {
 
 func number(f float64) string { return strconv.FormatFloat(f, 'g', -1, 64) }
 
-// endpointKey finds the same endpoint in two results, whose clients may spell its address differently. The address tells
-// those apart that one host name was resolved to.
-type endpointKey struct {
-	group, index      int
-	cluster, resolved string
-}
+// sharesBefore returns the earlier shares of the endpoints of the result at a position.
+func (s *Simulation) sharesBefore(position int) map[endpointKey]float64 {
+	before := s.Before[position]
+	isEdited := s.Context.Question != nil && len(s.Context.Question.Edits) > 0
 
-func keyOf(e *simulate.Endpoint) endpointKey {
-	key := endpointKey{cluster: e.Cluster, group: e.Group, index: e.Index}
-	if e.Name != "" {
-		key.resolved = e.Address
-	}
-	return key
-}
-
-func sharesOf(r *simulate.Result) map[endpointKey]float64 {
-	shares := make(map[endpointKey]float64, len(r.Endpoints))
-	for i := range r.Endpoints {
-		shares[keyOf(&r.Endpoints[i])] = r.Endpoints[i].Share
+	shares := make(map[endpointKey]float64, len(before.Endpoints))
+	for i, key := range keysBefore(before, s.Results[position], isEdited) {
+		shares[key] = before.Endpoints[i].Share
 	}
 	return shares
 }

@@ -20,6 +20,7 @@ func (s subject) facts(stated *objection) (list layout.Facts) {
 	list.Add("what if", lead.question.WhatIfs...)
 	list.Add("versus", versus...)
 	list.Add("failing", s.failing()...)
+	list.Add("dropped", s.dropped()...)
 	list.Add("because", strings.Join(s.reasons(stated), "; "))
 	list.Add("shown", strings.Join(s.assumptions(stated), "; "))
 	list.Add("busiest", s.busiest()...)
@@ -183,6 +184,26 @@ func (a *answer) allClear() string {
 		return "none"
 	}
 	return ""
+}
+
+// dropped gives the share that is dropped, unless the claim has it. It also tells of a drop that the what-ifs end.
+func (s subject) dropped() []string {
+	if s.leader().claim.kind == areDropped {
+		return nil
+	}
+
+	return s.perClient(func(a *answer) []string {
+		before := cmp.Or(a.before, a.Result).Dropped
+		if a.Dropped == 0 && before == 0 {
+			return nil
+		}
+
+		text := phrase.Share(a.Dropped) + " of " + unitOf(a.Result)
+		if a.before != nil {
+			text = layout.JoinNonEmpty(" ", text, a.was(claim{kind: areDropped, share: a.Dropped}, before))
+		}
+		return []string{text}
+	})
 }
 
 // reasons explain a rejection, a panic or an undetected failure.

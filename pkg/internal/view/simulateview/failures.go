@@ -29,7 +29,7 @@ func failureGrid(m layout.Medium, r *simulate.Result) layout.Grid {
 	column("failure", failureCell)
 	unlessAllZero("no endpoint", true, func(f failure) float64 { return f.Lost })
 	unlessAllZero("to unhealthy", true, func(f failure) float64 { return f.ToDead })
-	unlessAllZero("fail until marked", true, func(f failure) float64 { return f.FailUnreported })
+	unlessAllZero("fail until marked", true, func(f failure) float64 { return withoutDrops(r, f.FailUnreported) })
 	unlessAllZero("untraced", false, func(f failure) float64 { return f.Untraced })
 
 	before := scenario.Loads(r)

@@ -147,28 +147,29 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 	return f
 }
 
-// endpointGrid lists every endpoint of the main column, in a form that can be sorted.
+// endpointGrid lists every endpoint, in a form that can be sorted.
 func (t shareTable) endpointGrid() layout.Grid {
-	type endpoint = *simulate.Endpoint
+	type endpoint = *listedEndpoint
 	r := t.main().result
 	g := layout.Grid{Title: "Endpoints"}
 	if r.Unit == simulate.UnitConnections {
 		g.Title = connectionsTitle
 	}
 
-	column := layout.ColumnsOf(&g, r.Endpoints)
+	listed := t.listEndpoints()
+	column := layout.ColumnsOf(&g, listed)
 	column("endpoint", func(e endpoint) layout.Cell { return layout.TextCell(e.Address) })
 	if len(r.Clusters) > 0 {
 		column("cluster", func(e endpoint) layout.Cell { return layout.TextCell(e.Cluster) })
 	}
-	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Priority > 0 }) {
+	if slices.ContainsFunc(listed, func(e listedEndpoint) bool { return e.Priority > 0 }) {
 		column("priority", func(e endpoint) layout.Cell { return layout.CountCell(int(e.Priority)) })
 	}
-	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Locality != simulate.LocalityID{} }) {
+	if slices.ContainsFunc(listed, func(e listedEndpoint) bool { return e.Locality != simulate.LocalityID{} }) {
 		column("locality", func(e endpoint) layout.Cell { return layout.TextCell(report.LocalityLabel(e.Locality)) })
 	}
-	column("health", func(e endpoint) layout.Cell { return layout.TextCell(e.Health).AlertIf(isDead(e)) })
-	column("weight", func(e endpoint) layout.Cell { return layout.NumberCell(fmt.Sprint(e.Weight), float64(e.Weight)) })
+	column("health", func(e endpoint) layout.Cell { return layout.TextCell(e.Health).AlertIf(isDead(e.Endpoint)) })
+	column("weight", func(e endpoint) layout.Cell { return layout.NumberCell(e.weightText(), float64(e.Weight)) })
 
 	for _, c := range t {
 		if hasShares(c.result) {
@@ -196,13 +197,13 @@ func (t shareTable) endpointGrid() layout.Grid {
 		})
 	}
 
-	column("why", func(e endpoint) layout.Cell { return layout.TextCell(e.Why) })
+	column("why", func(e endpoint) layout.Cell { return layout.TextCell(e.remark(e.Why)) })
 	return g
 }
 
 // shareOf returns what an endpoint of any column gets in this one.
-func (c column) shareOf(e *simulate.Endpoint) float64 {
-	if own := c.endpoints[keyOf(e)]; own != nil {
+func (c column) shareOf(e *listedEndpoint) float64 {
+	if own := c.endpoints[e.key]; own != nil {
 		return own.Share
 	}
 	return 0

@@ -142,15 +142,10 @@ func healthyCell(r *simulate.Result) layout.Cell {
 	if !hasShares(r) {
 		return layout.NumberCell("-", 0)
 	}
-	healthy := 0
-	for i := range r.Endpoints {
-		if isHealthy(&r.Endpoints[i]) {
-			healthy++
-		}
-	}
-	text := fmt.Sprintf("%d of %d", healthy, len(r.Endpoints))
+	count := countHealth(layout.PointersTo(r.Endpoints))
+	text := count.text("")
 	if lacksHealth(r) {
 		text = fmt.Sprintf("? of %d", len(r.Endpoints))
 	}
-	return layout.NumberCell(text, float64(healthy)/float64(max(len(r.Endpoints), 1)))
+	return layout.NumberCell(text, float64(count.healthy)/float64(max(len(r.Endpoints), 1)))
 }

@@ -73,6 +73,9 @@ func (a *answer) measureIn(r *simulate.Result) (share float64, isKnown bool) {
 	case requestsFail:
 		isKnown = r.Outcome != nil || r.Route == nil // a route may retry
 	case weightedShare:
+		if r == a.before && a.isEdited() {
+			return shareAt(r, a.firstWeighted().Unedited), true
+		}
 		isKnown = len(r.Endpoints) == len(a.Endpoints)
 	default:
 		isKnown = true
@@ -98,16 +101,25 @@ func (a *answer) untilDetected() float64 {
 func (a *answer) untilMarked() claim {
 	worst := claim{kind: failUntilMarked}
 	if a.context.FailUndetected > 0 && a.context.FailUndetected > failedShare(a.Result)+report.RoundingError {
-		worst.share = a.context.FailUndetected
+		worst.share = withoutDrops(a.Result, a.context.FailUndetected)
 	}
 
 	for _, f := range a.Failures {
 		isRelieved := f.FailUnreported > f.FailReported+report.RoundingError
-		if isRelieved && f.FailUnreported > worst.share+report.RoundingError {
-			worst.failure, worst.share = f.Name, f.FailUnreported
+		share := withoutDrops(a.Result, f.FailUnreported)
+		if isRelieved && share > worst.share+report.RoundingError {
+			worst.failure, worst.share = f.Name, share
 		}
 	}
 	return worst
+}
+
+// withoutDrops returns a share of failed requests without those that are dropped whatever fails.
+func withoutDrops(r *simulate.Result, failed float64) float64 {
+	if failed <= r.Dropped+report.RoundingError {
+		return 0
+	}
+	return failed - r.Dropped
 }
 
 // movedKeys is the part of the hash keys that change their endpoint, which can be most of them while the shares hardly change.

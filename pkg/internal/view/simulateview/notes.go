@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -149,7 +148,14 @@ func panicReason(r *simulate.Result) string {
 	if p.Degraded > 0 {
 		state = "healthy or degraded"
 	}
-	return fmt.Sprintf("Envoy panics and %s with %d of %s %s%s", effect, p.Healthy+p.Degraded, escape.Count(p.Hosts, "endpoint"), state, layout.Labelled(" in", where))
+
+	count := healthOfPriority(r, p)
+	count.healthy += p.Degraded
+	noun := "endpoints"
+	if count.counted == 1 {
+		noun = "endpoint"
+	}
+	return fmt.Sprintf("Envoy panics and %s with %s%s", effect, count.text(noun+" "+state), layout.Labelled(" in", where))
 }
 
 const panicIgnoresHealth = "Envoy panics and ignores health"

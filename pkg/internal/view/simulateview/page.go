@@ -29,6 +29,9 @@ func simulationMarkdown(w io.Writer, s *Simulation, o layout.Options) error {
 func (s *Simulation) page(m layout.Medium, o layout.Options) (body, end layout.Blocks) {
 	v := s.screen(o)
 	body, texts := v.page(m)
+	if m == layout.InText { // the other formats have them among the notes about the run
+		texts = append(texts, s.Context.EditNotes.Format(nil)...)
+	}
 	return body, append(closingNotes(m, texts, s.Notes), layout.Closing(v.lead().paragraph))
 }
 

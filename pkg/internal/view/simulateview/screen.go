@@ -40,7 +40,7 @@ func (s *Simulation) screen(o layout.Options) *screen {
 	if !o.ShowsEverything() {
 		v.shown = affected(v.all)
 	}
-	v.preface, v.stated = commonRejection(v.all, s.Context.RejectedAt)
+	v.preface, v.stated = commonRejection(v.all)
 	v.isOverview = v.needsOverview()
 	return v
 }
@@ -53,16 +53,11 @@ func affected(all []subject) []subject {
 	return []subject{all[max(slices.IndexFunc(all, subject.isSelected), 0)]}
 }
 
-// commonRejection describes an error that several subjects share, or one at a place that belongs to none of them.
-func commonRejection(all []subject, rejectedAt string) (*headline, *objection) {
+// commonRejection describes an error that several subjects share.
+func commonRejection(all []subject) (*headline, *objection) {
 	f := all[0].leader().refusal
 	if f == nil || f.kind != clientRejects {
-		if rejectedAt == "" {
-			return nil, nil
-		}
-		h := &headline{claim: "Envoy rejects the configuration", place: rejectedAt, alert: true}
-		h.facts.Add("shown", "without that error")
-		return h, nil
+		return nil, nil
 	}
 
 	sharing, _ := layout.Partition(all, func(s subject) bool { return f.is(s.leader().refusal) })

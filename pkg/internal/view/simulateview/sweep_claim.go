@@ -105,9 +105,13 @@ func (s *Sweeps) headlineOf(i int, o layout.Options) headline {
 	}
 	h.facts.Add("what if", append(slices.Clone(start[0].question.WhatIfs), steps)...)
 
+	if failsUntilMarked {
+		h.facts.Add("failing", "up to "+phrase.Share(sweep.Points[0].Selection)+" "+untilMarkedUnhealthy)
+	}
+	h.facts.Add("dropped", start.dropped()...)
+
 	switch {
 	case failsUntilMarked:
-		h.facts.Add("failing", "up to "+phrase.Share(sweep.Points[0].Selection)+" "+untilMarkedUnhealthy)
 		h.facts.Add("because", strings.Join(unnoticed, "; "))
 	case turn.kind == reachUnhealthy && len(turn.Panic) > 0:
 		h.facts.Add("because", panicIgnoresHealth)

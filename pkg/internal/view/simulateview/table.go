@@ -20,18 +20,23 @@ import (
 type shareTable []column
 
 type column struct {
-	title      string
-	result     *simulate.Result
-	isBefore   bool
-	endpoints  map[endpointKey]*simulate.Endpoint
-	levels     map[level]*simulate.Priority
-	overloaded map[string]bool // by address
+	title        string
+	result       *simulate.Result
+	isBefore     bool
+	precedesEdit bool
+	keys         []endpointKey // for each endpoint of the result
+	endpoints    map[endpointKey]*simulate.Endpoint
+	levels       map[level]*simulate.Priority
+	overloaded   map[string]bool // by address
 }
 
-func newColumn(title string, r *simulate.Result, isBefore bool) column {
-	c := column{title, r, isBefore, make(map[endpointKey]*simulate.Endpoint, len(r.Endpoints)), map[level]*simulate.Priority{}, scenario.Overloaded(r)}
-	for i := range r.Endpoints {
-		c.endpoints[keyOf(&r.Endpoints[i])] = &r.Endpoints[i]
+func newColumn(title string, r *simulate.Result, keys []endpointKey) column {
+	c := column{
+		title: title, result: r, keys: keys, overloaded: scenario.Overloaded(r),
+		endpoints: make(map[endpointKey]*simulate.Endpoint, len(keys)), levels: map[level]*simulate.Priority{},
+	}
+	for i, key := range keys {
+		c.endpoints[key] = &r.Endpoints[i]
 	}
 	for i := range r.Priorities {
 		p := &r.Priorities[i]
@@ -44,6 +49,12 @@ func newColumn(title string, r *simulate.Result, isBefore bool) column {
 type alternative struct {
 	title         string
 	before, after *simulate.Result
+}
+
+func (a alternative) columnBefore(isEdited bool) column {
+	c := newColumn("before", a.before, keysBefore(a.before, a.after, isEdited))
+	c.isBefore, c.precedesEdit = true, isEdited
+	return c
 }
 
 // alternatives returns those of the subject's clients that have shares. Without the cluster, Envoy may have two.
@@ -81,9 +92,9 @@ func newShareTable(s subject) (t shareTable) {
 	for _, each := range all {
 		if each.before != nil && (shown == nil || !shown.SameShares(each.before)) {
 			shown = each.before
-			t = append(t, newColumn("before", shown, true))
+			t = append(t, each.columnBefore(s[0].isEdited()))
 		}
-		t = append(t, newColumn(each.title, each.after, false))
+		t = append(t, newColumn(each.title, each.after, keysOf(each.after)))
 	}
 	return t
 }

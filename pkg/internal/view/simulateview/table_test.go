@@ -20,7 +20,7 @@ func TestManyLocalitiesKeepTheFailedOne(t *testing.T) {
 	r.Endpoints[70].Class = simulate.ClassUnhealthy
 	r.Endpoints[70].Share = 0
 	var out strings.Builder
-	if err := layout.WriteText(&out, layout.Options{}, shareTable{newColumn("envoy", r, false)}.blocks(false)); err != nil {
+	if err := layout.WriteText(&out, layout.Options{}, shareTable{newColumn("envoy", r, keysOf(r))}.blocks(false)); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"rack70", "and 91 more, together", "91.00%", "--show-all"} {

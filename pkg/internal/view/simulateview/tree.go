@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -68,25 +69,17 @@ func (t shareTable) tree() []shareRow {
 }
 
 // hostRows lists the endpoints of all columns, each once.
-func (t shareTable) hostRows() (rows []shareRow) {
-	seen := map[endpointKey]bool{}
+func (t shareTable) hostRows() []shareRow {
 	described := t.described()
-	for _, c := range slices.Concat(described, t) {
-		for i := range c.result.Endpoints {
-			if e := &c.result.Endpoints[i]; !seen[keyOf(e)] {
-				seen[keyOf(e)] = true
-				rows = append(rows, t.hostRow(e, described))
-			}
-		}
-	}
-	return rows
+	return grouping.Map(t.listEndpoints(), func(e listedEndpoint) shareRow { return t.hostRow(e, described) })
 }
 
-func (t shareTable) hostRow(e *simulate.Endpoint, described shareTable) shareRow {
-	row := shareRow{name: e.Address, health: e.Health, weight: fmt.Sprint(e.Weight), endpoint: e, figures: make([]figures, len(t))}
-	row.reason, row.isMinor = described.hostReason(keyOf(e))
+func (t shareTable) hostRow(e listedEndpoint, described shareTable) shareRow {
+	row := shareRow{name: e.Address, health: e.Health, weight: e.weightText(), endpoint: e.Endpoint, figures: make([]figures, len(t))}
+	reason, differs := described.hostReason(e.key)
+	row.reason, row.isMinor = e.remark(reason), differs
 	for i, c := range t {
-		own := c.endpoints[keyOf(e)]
+		own := c.endpoints[e.key]
 		if own == nil {
 			continue
 		}
@@ -111,7 +104,7 @@ func (t shareTable) priorityRows(hosts []shareRow) (rows []shareRow) {
 		}
 		row := levelRow(report.PriorityName(first.Priority), below)
 		if len(levels) > 0 {
-			row.reason = priorityReason(levels[0], hasSubsetPanic(t.main().result))
+			row.reason = priorityReason(t.main().result, levels[0])
 		}
 		rows = append(rows, row)
 	}
@@ -129,15 +122,15 @@ func (t shareTable) priorities(e *simulate.Endpoint) (found []*simulate.Priority
 }
 
 // priorityReason is empty if all the hosts of a priority are healthy.
-func priorityReason(p *simulate.Priority, inSubset bool) string {
+func priorityReason(r *simulate.Result, p *simulate.Priority) string {
 	if p.Healthy == p.Hosts {
 		return ""
 	}
-	reason := fmt.Sprintf("%d of %d healthy", p.Healthy, p.Hosts)
+	reason := healthOfPriority(r, p).text("healthy")
 	switch {
 	case !p.Panic || p.Share+p.Unavailable == 0:
 		return reason
-	case inSubset:
+	case hasSubsetPanic(r):
 		return "panic"
 	}
 	return reason + ", panic"

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // The rows of a table with exact figures. A large service gets fewer, because its localities matter more than its hosts.
@@ -22,7 +23,7 @@ func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) 
 	if showAll {
 		return flatten(tree, 0), false
 	}
-	hosts := len(t.main().result.Endpoints)
+	hosts := max(len(t.main().keys), len(t[0].keys))
 	limit := maxTreeRows
 	if hosts > report.LargeInput {
 		limit = maxLargeTreeRows
@@ -83,9 +84,9 @@ func mergeEqualRows(tree []shareRow) (merged []shareRow) {
 func summarize(tree []shareRow) []shareRow {
 	return grouping.Map(tree, func(row shareRow) shareRow {
 		all, _ := layout.Partition(flatten(row.children, 0), shareRow.isHost)
-		healthy, _ := layout.Partition(all, func(host shareRow) bool { return isHealthy(host.endpoint) })
 		if len(all) > 0 {
-			row.health, row.reason = fmt.Sprintf("%d of %d", len(healthy), len(all)), ""
+			endpoints := grouping.Map(all, func(host shareRow) *simulate.Endpoint { return host.endpoint })
+			row.health, row.reason = countHealth(endpoints).text(""), ""
 		}
 		row.hosts, row.children = layout.Partition(row.children, shareRow.isHost)
 		row.children = summarize(row.children)
