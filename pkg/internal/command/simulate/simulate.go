@@ -76,8 +76,8 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
   edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
-  edsctl simulate --edit 'remove 192.0.2.1' --failures zone envoy.yaml
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
+  edsctl simulate --edit 'remove 192.0.2.1' --failures zone envoy.yaml
   edsctl simulate --fail zone=a=50% --set-drop throttle=25% envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
   edsctl simulate 127.0.0.1:9901/backend
