@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -74,6 +75,13 @@ func TestCompileErrors(t *testing.T) {
 		if _, err := Compile([]string{text}); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
+	}
+}
+
+func TestUnknownVariableGetsTheList(t *testing.T) {
+	_, err := Compile([]string{"healthy >= 3"})
+	if hints := hint.Of(err); len(hints) != 1 || !strings.Contains(hints[0], " endpoints, ") {
+		t.Errorf("got %v with the hints %q, want the variables", err, hints)
 	}
 }
 

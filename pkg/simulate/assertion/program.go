@@ -3,10 +3,13 @@ package assertion
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/functions"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 )
 
@@ -33,5 +36,10 @@ func compile(env *cel.Env, text string) (*cel.Ast, error) {
 	for _, issue := range issues.Errors() {
 		errs = append(errs, fmt.Errorf("%d:%d: %s", issue.Location.Line(), issue.Location.Column()+1, issue.Message))
 	}
-	return nil, oneLine(errors.Join(errs...))
+
+	err := oneLine(errors.Join(errs...))
+	if strings.Contains(err.Error(), "undeclared reference") {
+		return nil, hint.With(err, "the variables are "+strings.Join(slices.Sorted(slices.Values(fieldNames())), ", "))
+	}
+	return nil, err
 }
