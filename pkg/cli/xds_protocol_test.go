@@ -251,10 +251,10 @@ func TestTableEndsWithAVerdict(t *testing.T) {
 	weighted := shopResources(socketListener).with("type: EDS", "type: EDS, common_lb_config: {locality_weighted_lb_config: {}}")
 	address := weighted.atAddress(t, ordinaryADS)
 	for flags, want := range map[string]string{
-		"":                          verdict,
-		"--name=web " + patientWait: verdict,
-		"--validate=off":            "",
-		"--name=web":                `note: no cluster was checked for "web", and it decides whether locality weights count; --cluster-wait 1s requests it` + "\n" + verdict,
+		"":                            verdict,
+		"--name=web " + patientWait:   verdict,
+		"--validate=off":              "",
+		"--name=web --cluster-wait=0": `note: no cluster was checked for "web", and it decides whether locality weights count; --cluster-wait 1s requests it` + "\n" + verdict,
 	} {
 		_, stderr, code := runMain(t, append([]string{"fetch", address, "-o", "table"}, strings.Fields(flags)...)...)
 		if code != 0 || !strings.HasSuffix(stderr, want) || strings.Contains(strings.TrimSuffix(stderr, want), "hecked") {
@@ -273,4 +273,17 @@ func TestNamedAssignmentFollowsTheResponseOfItsCluster(t *testing.T) {
 	expectRun(t, 1, `"verdict": "reject"`, "simulate", early+"/web", "-o", "json", patientWait)
 	expectRun(t, 0, "1 assignment", "validate", early+"/web", "--client=grpc", patientWait)
 	expectRun(t, 0, "1 assignment", "validate", late+"/web", patientWait)
+}
+
+func TestFetchChecksEveryClusterOfAnAssignment(t *testing.T) {
+	t.Parallel()
+	sharing := strings.Replace(edsOverADS, "eds_config:", "service_name: web, eds_config:", 1)
+	address := shopResources(socketListener).plus("cds name: x, lb_policy: CLUSTER_PROVIDED, "+sharing, "cds name: z, "+sharing).atAddress(t, ordinaryADS)
+
+	for _, source := range []string{address, address + "/web"} {
+		_, stderr, code := runMain(t, "fetch", source, patientWait)
+		if code != 1 || strings.Count(stderr, "[lb-policy-cluster-provided]") != 1 {
+			t.Errorf("%s: exit code %d, want 1 and one finding:\n%s", source, code, stderr)
+		}
+	}
 }

@@ -49,7 +49,7 @@ func (s *deltaSubscription) open() { s.answers, s.began = nil, false }
 func (s *deltaSubscription) pause(on bool) { s.paused = on }
 
 func (s *deltaSubscription) take(r *response, asked func(string) bool, nack *status.Status, answer bool) {
-	if nack == nil {
+	if nack == nil && !r.isRejected {
 		for _, item := range r.items {
 			if asked(item.Name) {
 				s.versions[item.Name] = item.Version

@@ -4,11 +4,14 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
@@ -16,10 +19,19 @@ import (
 // clusterLookup holds the clusters of a client that subscribes to assignments by name (see Options.ClusterWait). They
 // are context only: they neither add names nor cause a NACK.
 type clusterLookup struct {
-	names    map[string]bool
+	names    []string
 	clusters map[string]Cluster // those that use one of the names, by cluster name
 	inline   map[string]bool    // the names that belong to clusters without EDS
 	answered bool               // a CDS response has arrived
+	gate     clusterGate
+	renews   bool          // a new or changed cluster requests its assignment again
+	timeout  time.Duration // of clusters that set no initial_fetch_timeout
+}
+
+// renewal is the request of a new or changed cluster for an assignment that edsctl has already subscribed to.
+type renewal struct {
+	subs.Entry
+	isSubscribed bool // so has Envoy, on the ADS stream that the cluster uses
 }
 
 // newClusterLookup returns nil if no lookup is needed.
@@ -27,7 +39,10 @@ func newClusterLookup(o Options, names []string) *clusterLookup {
 	if o.ClusterWait <= 0 || len(names) == 0 {
 		return nil
 	}
-	return &clusterLookup{names: setOf(names), clusters: map[string]Cluster{}, inline: map[string]bool{}}
+	return &clusterLookup{
+		names: names, inline: map[string]bool{}, gate: clusterGate{isFetch: o.isFetch},
+		renews: !o.isFetch && o.Client == diag.Envoy, timeout: o.FetchTimeout,
+	}
 }
 
 // pending reports whether clusters are wanted and none have arrived yet.
@@ -36,32 +51,65 @@ func (l *clusterLookup) pending() bool { return l != nil && !l.answered }
 // isInline reports whether a name needs no assignment, because it is that of a cluster which has its hosts.
 func (l *clusterLookup) isInline(name string) bool { return l != nil && l.inline[name] }
 
-// update applies a CDS response and returns its clusters.
-func (l *clusterLookup) update(r *response) []Cluster {
+// receive has a CDS response judged by check, and applies it.
+func (l *clusterLookup) receive(r *response, ev *Event, check func(*Event) error) (renewals []renewal, stop bool) {
 	l.answered = true
-	if !r.delta {
-		clear(l.clusters)
+	for _, item := range r.items {
+		if item.Any != nil {
+			ev.Clusters = append(ev.Clusters, readCluster(item))
+		}
+	}
+	nack, stop := splitStop(check(ev))
+	r.isRejected = nack != nil || refuseClusters(ev.Clusters) != nil
+
+	before, isFirst := l.clusters, !l.gate.hasAccepted
+	if l.gate.admit(nack) {
+		l.update(r, ev.Clusters)
+	}
+	if isFirst || stop || !l.renews {
+		return nil, stop
+	}
+	return renewalsBetween(before, l.clusters), false
+}
+
+func (l *clusterLookup) update(r *response, clusters []Cluster) {
+	before, names := l.clusters, setOf(l.names)
+	l.clusters = map[string]Cluster{}
+	if r.delta {
+		maps.Copy(l.clusters, before)
+	} else {
 		clear(l.inline)
 	}
-	var all []Cluster
-	for _, item := range r.items {
-		if item.Any == nil {
-			continue
+
+	for _, c := range clusters {
+		if old, isKnown := before[c.Name]; isKnown && c.Err != nil {
+			c = old
 		}
-		c := readCluster(item)
-		all = append(all, c)
 		delete(l.clusters, c.Name)
-		if l.names[c.Service] {
+		if names[c.Service] {
 			l.clusters[c.Name] = c
 		}
-		if l.names[c.Name] {
+		if names[c.Name] {
 			l.inline[c.Name] = subs.HasInlineHosts(c.Message)
 		}
 	}
 	for _, name := range r.removed {
 		delete(l.clusters, name)
 	}
-	return all
+}
+
+func renewalsBetween(before, after map[string]Cluster) (renewals []renewal) {
+	wasUsed := map[string]bool{}
+	for _, c := range before {
+		wasUsed[c.Service] = wasUsed[c.Service] || c.wanted()
+	}
+	for name, c := range after {
+		if c.wanted() && !proto.Equal(before[name].Message, c.Message) {
+			e, _ := subs.OfCluster(c.Message)
+			renewals = append(renewals, renewal{Entry: e, isSubscribed: wasUsed[e.Name] && e.Source.GetAds() != nil})
+		}
+	}
+	return renewals
 }
 
 // attach gives each assignment its cluster. If several clusters share an assignment, the first by name is used.
@@ -81,14 +129,41 @@ func (l *clusterLookup) attach(r *response) {
 }
 
 // receiveLookup takes a CDS response for the lookup and acknowledges it.
-func (s *session) receiveLookup(r *response, ev *Event, check func(*Event) error) (stop bool) {
+func (s *session) receiveLookup(r *response, now time.Time, ev *Event, check func(*Event) error) (stop bool) {
 	all := func(string) bool { return true }
 	s.fill(r, ev, all, s.cds)
-	ev.Clusters = s.lookup.update(r)
-	_, stop = splitStop(check(ev))
+	renewals, stop := s.lookup.receive(r, ev, check)
 	s.cds.take(r, all, nil, s.ack != AckNever)
 	s.flush(s.cds)
+	s.renew(renewals, now)
 	return stop
+}
+
+// renew finds out what new and changed clusters get. Where Envoy starts a subscription, only a new stream shows that.
+func (s *session) renew(renewals []renewal, now time.Time) {
+	for _, r := range renewals {
+		s.waiting.restart(r.Entry, s.lookup.timeout, now)
+		s.needsNewStream = s.needsNewStream || !s.ads || !r.isSubscribed
+	}
+
+	switch {
+	case s.needsNewStream:
+		s.eds = s.subscription(s.edsURL, false)
+		subscribe(s.eds, s.lookup.names)
+	case len(renewals) > 0 && !s.delta:
+		subscribe(s.eds, s.lookup.names)
+		s.flush(s.eds)
+	}
+}
+
+// endLink ends a stream without an event. If it is still needed, it is opened again at once.
+func (r *runner) endLink(l *link) {
+	l.cancel()
+	<-l.done
+	for _, url := range l.types {
+		delete(r.links, url)
+		delete(r.nacks, url)
+	}
 }
 
 // maxDeferred bounds the responses that are kept while waiting for clusters.
@@ -98,6 +173,10 @@ const maxDeferred = 16
 // server turns out to have no CDS, or Options.ClusterWait has passed.
 func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 	switch {
+	case r.mayLookUpOverADS(in):
+		r.endLink(in.link)
+		r.looksUpOverADS = true
+		return nil
 	case in.err != nil && r.rejectsLookup(in):
 		return r.dropLookup(ctx, in.link)
 	case in.err != nil:
@@ -122,6 +201,14 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 	return r.release(ctx)
 }
 
+// mayLookUpOverADS reports whether the server has turned out to lack the CDS service, and ADS is left to try.
+func (r *runner) mayLookUpOverADS(in incoming) bool {
+	if r.ads || r.looksUpOverADS || r.o.keepsService {
+		return false
+	}
+	return status.Code(in.err) == codes.Unimplemented && slices.Contains(in.link.types, r.session.cdsURL)
+}
+
 // rejectsLookup reports whether a stream may have ended because it asked for clusters. Unavailable usually means that the
 // connection failed, which is no reason to give up the lookup, unless EDS works beside it.
 func (r *runner) rejectsLookup(in incoming) bool {
@@ -142,10 +229,7 @@ func (r *runner) rejectsLookup(in incoming) bool {
 
 // dropLookup continues without clusters. An ADS stream is opened again at once, for assignments only.
 func (r *runner) dropLookup(ctx context.Context, l *link) error {
-	<-l.done
-	for _, url := range l.types {
-		delete(r.links, url)
-	}
+	r.endLink(l)
 	r.session.lookup, r.session.cds = nil, nil
 	return r.release(ctx)
 }

@@ -48,7 +48,9 @@ func ticked(t *testing.T, o Options) (events []string) {
 		events = append(events, fmt.Sprint(ev.Kind, " ", strings.Join(ev.Names, " ")))
 		return nil
 	})
-	r.session.patience = time.Unix(15, 0)
+	for name := range r.session.waiting {
+		r.session.waiting[name] = time.Unix(15, 0)
+	}
 	wrapped := anyOf(t, &discoveryv3.Resource{Name: "a", Ttl: durationpb.New(15 * time.Second), Resource: anyOf(t, cla("a", "127.0.0.1"))})
 	r.session.receive(sotw(t, "1", wrapped), time.Unix(0, 0), &Event{}, func(*Event) error { return nil })
 	if err := r.tick(t.Context()); err != nil {

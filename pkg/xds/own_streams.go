@@ -41,7 +41,8 @@ type ownStreams struct {
 	mu       sync.Mutex // serializes fn, and guards the fields below
 	conn     *grpc.ClientConn
 	served   map[string]subs.Entry // by cluster
-	streams  map[string]*ownStream // by assignment; "" for those beyond the limit
+	streams  map[string]*ownStream // by cluster, or in a fetch by assignment; "" for those beyond the limit
+	gate     clusterGate
 	isOver   bool
 	endError error
 }
@@ -56,7 +57,7 @@ func watchList(parent context.Context, o Options, fn func(*Event) error) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
 
-	s := &ownStreams{o: o, fn: fn, cancel: cancel, slots: make(chan struct{}, maxOwnStreams), streams: map[string]*ownStream{}}
+	s := &ownStreams{o: o, fn: fn, cancel: cancel, slots: make(chan struct{}, maxOwnStreams), streams: map[string]*ownStream{}, gate: newClusterGate(o)}
 	s.mu.Lock()
 	err := s.update(ctx)
 	s.mu.Unlock()
@@ -113,8 +114,7 @@ func (s *ownStreams) deliver(ctx context.Context, ev *Event) error {
 	s.isOver = s.isOver || stop
 
 	hasClusters := ev.Kind == Received && ev.IsCDS()
-	isApplied := nack == nil || s.o.Ack != AckValid
-	if hasClusters && isApplied && !stop {
+	if hasClusters && !stop && s.gate.admit(nack) {
 		s.applyClusters(ev)
 		if failure := s.update(ctx); failure != nil {
 			s.endError = endOf(failure)
@@ -153,8 +153,10 @@ func (s *ownStreams) wanted() map[string][]subs.Entry {
 	}
 	wanted := map[string][]subs.Entry{}
 	for _, e := range s.o.Subscriptions.On(subs.Own, entries) {
-		key := e.Name
-		if !s.o.isFetch && wanted[key] == nil && len(wanted) >= maxOwnStreams {
+		key := cmp.Or(e.Cluster.GetName(), e.Name)
+		if s.o.isFetch {
+			key = e.Name
+		} else if len(wanted) >= maxOwnStreams {
 			key = ""
 		}
 		wanted[key] = append(wanted[key], e)

@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // pollState is the client's state for one type that is polled: a request has no nonce and no error_detail, so a refusal
@@ -22,6 +24,9 @@ type pollState struct {
 	typeURL string
 	version string
 	failure int // the HTTP status that was last reported for this name
+
+	taken    *response // the one that has the version
+	isBehind bool      // a later one was refused
 }
 
 func (p *pollState) request(node *corev3.Node, names []string) *discoveryv3.DiscoveryRequest {
@@ -32,8 +37,9 @@ func (p *pollState) request(node *corev3.Node, names []string) *discoveryv3.Disc
 
 // take keeps the version of an answer that is not refused, also of one without any resource.
 func (p *pollState) take(r *response, refused error, always bool) {
-	if refused == nil || always {
-		p.version = r.version
+	p.isBehind = refused != nil && !always
+	if !p.isBehind {
+		p.version, p.taken = r.version, r
 	}
 }
 
@@ -48,6 +54,8 @@ type poller struct {
 	byName           map[string]*pollState // REST: Envoy polls for each cluster on its own
 	clusters         *warming
 	lookup           *clusterLookup
+	gate             clusterGate
+	waiting          deadlines // of new and changed clusters
 	exchanges        int
 	fn               func(*Event) error
 	loader           *eds.Loader
@@ -56,6 +64,7 @@ type poller struct {
 func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 	p := &poller{
 		o: o, names: names, follow: o.followsClusters(names), fn: fn, lookup: newClusterLookup(o, names), byName: map[string]*pollState{},
+		gate: newClusterGate(o), waiting: deadlines{},
 		eds: pollState{typeURL: AssignmentURL(o.ResourceVersion)}, cds: pollState{typeURL: ClusterURL(o.ResourceVersion)},
 	}
 	p.loader = newLoader(o, o.pollSource(), p.follow, "", "")
@@ -133,6 +142,7 @@ func (p *poller) round(ctx context.Context) error {
 		p.names = p.clusters.names()
 		wanted := setOf(p.names)
 		maps.DeleteFunc(p.byName, func(name string, _ *pollState) bool { return !wanted[name] }) // a cluster that comes back is a new one
+		maps.DeleteFunc(p.waiting, func(name string, _ time.Time) bool { return !wanted[name] })
 		if len(p.names) == 0 {
 			return nil
 		}
@@ -143,11 +153,45 @@ func (p *poller) round(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := p.pollAssignments(ctx); err != nil {
+	err := p.pollAssignments(ctx)
+	if err == nil || isStreamError(err) {
+		err = cmp.Or(p.reportStalled(), err)
+	}
+	if err != nil {
 		return p.fail(ctx, p.edsPath, err)
 	}
 	if p.lookup.pending() {
 		p.lookup = nil // the server works, but has no CDS
+	}
+	return nil
+}
+
+// renew makes the next poll for an assignment that of a new cluster, which has no version.
+func (p *poller) renew(e subs.Entry) {
+	delete(p.byName, e.Name)
+	p.eds = pollState{typeURL: p.eds.typeURL}
+	p.waiting.restart(e, p.o.FetchTimeout, p.o.Now())
+}
+
+// endWaits takes the response to a poll for some names. Over REST, a cluster stops waiting even if its assignment is not in it.
+func (p *poller) endWaits(r *response, names []string) {
+	for _, item := range r.items {
+		delete(p.waiting, item.Name)
+	}
+	for _, name := range names {
+		if _, isWaiting := p.waiting[name]; isWaiting && p.o.Transport == REST {
+			p.waiting[name] = p.o.Now()
+		}
+	}
+}
+
+func (p *poller) reportStalled() error {
+	names := p.waiting.takeDue(p.o.Now())
+	if len(names) == 0 || p.o.isFetch {
+		return nil
+	}
+	if err := p.reporter(p.edsPath)(&Event{Kind: Stalled, Names: names}); err != nil {
+		return asStop(err)
 	}
 	return nil
 }
@@ -222,6 +266,9 @@ func (p *poller) exchange(ctx context.Context, path string, state *pollState, na
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := p.ask(ctx, path, req)
+	if resp == nil && err == nil && state.isBehind {
+		resp = state.taken // "not modified" says that the server has gone back to it
+	}
 	if resp == nil {
 		return err
 	}
@@ -253,6 +300,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	}
 	isCDS := state == &p.cds
 	if !isCDS {
+		p.endWaits(r, names)
 		r.decode(p.loader)
 		r.acceptVersion(state.typeURL)
 		p.lookup.attach(r)
@@ -270,8 +318,12 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	linkSiblings(r.items)
 	ev.Resources = r.items
 	if isCDS && !p.follow {
-		ev.Clusters, state.version = p.lookup.update(r), r.version
-		if _, stop := splitStop(report(ev)); stop {
+		state.version = r.version
+		renewals, stop := p.lookup.receive(r, ev, report)
+		for _, renewal := range renewals {
+			p.renew(renewal.Entry)
+		}
+		if stop {
 			return Stop(nil)
 		}
 		return nil
@@ -291,8 +343,11 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	nack = earlier(whole, nack)
 	switch {
 	case isCDS:
-		if nack == nil || whole == nil && p.o.Ack != AckValid {
+		if whole == nil && p.gate.admit(nack) {
 			p.clusters.update(ev.Clusters, r, p.o.Now())
+			for _, e := range p.clusters.takeWarming() {
+				p.renew(e)
+			}
 			nack = refuseClusters(ev.Clusters)
 		}
 	case nack == nil:

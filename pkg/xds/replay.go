@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -16,6 +17,8 @@ import (
 type replayed struct {
 	session *session
 	isREST  bool
+	// requested has the names on each stream. The session cannot know those of static clusters, or which clusters were rejected.
+	requested map[int]map[string]bool
 }
 
 func newReplayed(h RecordHeader) *replayed {
@@ -27,7 +30,7 @@ func newReplayed(h RecordHeader) *replayed {
 	if s.follow {
 		s.warm.begun = true // names are taken as they were recorded, also when their clusters are not in the file
 	}
-	return &replayed{session: s, isREST: h.Transport == REST}
+	return &replayed{session: s, isREST: h.Transport == REST, requested: map[int]map[string]bool{}}
 }
 
 func (r *replayed) event(line []byte) (*Event, error) {
@@ -60,13 +63,26 @@ func (r *replayed) sent(ev *Event, data []byte, delta bool) error {
 	if delta {
 		ev.Request = &discoveryv3.DeltaDiscoveryRequest{}
 	}
-	if s := r.session; s.follow && ev.TypeURL == s.edsURL { // only the requests show the names that did not come from CDS
-		s.wantsAll = s.wantsAll || len(ev.Names)+len(s.fixed) == 0 && !s.warm.applied
-		for _, name := range ev.Names {
-			s.fixed[name] = s.fixed[name] || !s.warm.wants(name)
-		}
+	if s := r.session; s.follow && ev.TypeURL == s.edsURL {
+		s.wantsAll = s.wantsAll || len(ev.Names)+len(r.requested) == 0 && !s.warm.applied
+		r.noteNames(ev, delta)
 	}
 	return proto.Unmarshal(data, ev.Request)
+}
+
+func (r *replayed) noteNames(request *Event, delta bool) {
+	if r.isREST { // every poll has a number of its own
+		clear(r.requested)
+	}
+
+	names := setOf(request.Names)
+	if delta {
+		maps.Copy(names, r.requested[request.Stream])
+	}
+	for _, name := range request.Dropped {
+		delete(names, name)
+	}
+	r.requested[request.Stream] = names
 }
 
 func (r *replayed) received(ev *Event, data []byte, delta bool) error {
@@ -90,6 +106,9 @@ func (r *replayed) received(ev *Event, data []byte, delta bool) error {
 	}
 	if resp.typeURL == "" {
 		resp.typeURL = ev.TypeURL
+	}
+	if r.session.follow {
+		r.session.fixed = r.requested[ev.Stream]
 	}
 	taken := *ev
 	r.session.receive(resp, ev.Time, &taken, func(*Event) error { return nil })

@@ -20,6 +20,8 @@ import (
 
 // response is a response of either variant, taken apart but not judged.
 type response struct {
+	isRejected bool // by the client, even if it is acknowledged
+
 	message      proto.Message
 	delta        bool
 	isREST       bool

@@ -28,8 +28,9 @@ type runner struct {
 	inbox   chan incoming
 	fn      func(*Event) error
 
-	ads        bool // assignments come over ADS
-	sharesConn bool // conn belongs to the caller
+	ads            bool // assignments come over ADS
+	looksUpOverADS bool // only the clusters of named assignments do
+	sharesConn     bool // conn belongs to the caller
 
 	deferred  []incoming // assignments that wait for their clusters
 	releaseAt time.Time  // when they stop waiting
@@ -62,15 +63,20 @@ func (r *runner) methods() []method {
 		types = []string{r.session.cdsURL, r.session.edsURL}
 	}
 	assignments := "/" + n.edsService + "/" + kind + "Endpoints"
+	aggregated := "/" + n.adsService + "/" + kind + "AggregatedResources"
 	if r.ads {
-		assignments = "/" + n.adsService + "/" + kind + "AggregatedResources"
+		assignments = aggregated
 	}
 	if r.session.ads {
 		return []method{{assignments, types}}
 	}
 	var out []method
-	if r.session.cds != nil {
+	switch {
+	case r.session.cds == nil:
+	case !r.looksUpOverADS:
 		out = append(out, method{"/" + n.cdsService + "/" + kind + "Clusters", []string{r.session.cdsURL}})
+	case r.waited || len(r.deferred) > 0: // not before EDS has answered, because a server without it gets one ADS stream for both
+		out = append(out, method{aggregated, []string{r.session.cdsURL}})
 	}
 	if r.session.follow && !r.session.warm.begun && !r.o.Subscriptions.OneStream {
 		return out // every cluster may have its own stream
@@ -201,6 +207,11 @@ func (r *runner) wait() time.Duration {
 
 // reopen starts the streams whose time has come.
 func (r *runner) reopen(ctx context.Context) error {
+	if l := r.links[r.session.edsURL]; l != nil && r.session.needsNewStream {
+		r.endLink(l)
+	}
+	r.session.needsNewStream = false
+
 	for _, m := range r.methods() {
 		if r.links[m.types[0]] != nil || r.o.Now().Before(r.retry[m.name]) {
 			continue
@@ -376,11 +387,7 @@ func (r *runner) disconnect() {
 
 // closed is the end of a stream: the last word without Reconnect, else the begin of a wait.
 func (r *runner) closed(in incoming, now time.Time) error {
-	<-in.link.done
-	for _, url := range in.link.types {
-		delete(r.links, url)
-		delete(r.nacks, url)
-	}
+	r.endLink(in.link)
 	if len(r.links) == 0 && status.Code(in.err) == codes.Unavailable {
 		r.disconnect() // gRPC would reconnect in its own time; the next attempt is made in Envoy's
 	}

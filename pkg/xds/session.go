@@ -32,9 +32,10 @@ type session struct {
 	lookup         *clusterLookup  // nil unless clusters are wanted for fixed names
 	warm           *warming        // the clusters of CDS; nil unless follow
 	fixed          map[string]bool // names that do not come from CDS
-	ttl            map[string]time.Time
-	waiting        map[string]bool // fixed names of which nothing came yet
-	patience       time.Time       // when waiting is reported; zero: it was
+	gate           clusterGate
+	ttl            deadlines
+	waiting        deadlines       // of the fixed names
+	needsNewStream bool            // for the fixed names, so that the server sends them again
 	greeted        map[string]bool // type URLs after which the stream has had its node
 	out            []outgoing
 }
@@ -51,11 +52,12 @@ func newSession(o Options, names []string, ads bool) *session {
 	s := &session{
 		delta: o.Transport == Delta, ads: ads, follow: o.followsClusters(names), client: o.Client, ack: o.Ack, node: o.Node, nodeOnce: o.NodeOnce,
 		edsURL: AssignmentURL(o.ResourceVersion), cdsURL: ClusterURL(o.ResourceVersion),
-		fixed: make(map[string]bool, len(names)), ttl: map[string]time.Time{}, greeted: map[string]bool{},
-		waiting: make(map[string]bool, len(names)), patience: o.Now().Add(o.FetchTimeout),
+		fixed: make(map[string]bool, len(names)), ttl: deadlines{}, greeted: map[string]bool{},
+		waiting: deadlines{}, gate: newClusterGate(o),
 	}
+	deadline := o.Now().Add(o.FetchTimeout)
 	for _, name := range names {
-		s.fixed[name], s.waiting[name] = true, true
+		s.fixed[name], s.waiting[name] = true, deadline
 	}
 	source := eds.FromSotW
 	if s.delta {
@@ -165,7 +167,7 @@ func (s *session) receive(r *response, now time.Time, ev *Event, check func(*Eve
 	switch {
 	case isCDS:
 	case s.lookup != nil && r.typeURL == s.cdsURL:
-		return s.receiveLookup(r, ev, check), true
+		return s.receiveLookup(r, now, ev, check), true
 	case r.typeURL != s.edsURL:
 		return false, false
 	case s.follow && !s.warm.begun:
@@ -205,13 +207,15 @@ func (s *session) receive(r *response, now time.Time, ev *Event, check func(*Eve
 		refused = s.refuseNames(r)
 	}
 	refused = earlier(refused, nack)
+	r.isRejected = refused != nil
 	accepted := refused == nil || s.ack != AckValid
 	if !s.delta {
 		s.eds.pause(true)
 	}
 	if accepted || s.client == diag.GRPC {
 		s.taken(r, now)
-	} else if s.follow {
+	}
+	if r.isRejected && s.follow && s.client == diag.Envoy {
 		s.warm.failed()
 		s.afterWarming()
 	}
@@ -284,7 +288,8 @@ func (s *session) receiveCDS(r *response, refused error, now time.Time, ev *Even
 		}
 		whole, refused = true, earlier(refused, nack)
 	}
-	if whole && s.ack == AckValid {
+	r.isRejected = refused != nil || nack != nil
+	if whole && s.ack == AckValid || !s.gate.admit(nack) {
 		s.warm.clustersOver()
 	} else {
 		s.eds.pause(true)

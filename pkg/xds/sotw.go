@@ -28,6 +28,7 @@ type sotwSubscription struct {
 	typeURL string
 	names   func() []string // nil: nothing was ever wanted
 	version string          // last accepted, survives the stream; advances also when none of the names was in the response
+	applied string          // the same without rejected responses that were acknowledged; a new stream resumes from it
 	nonce   string          // last received on this stream
 	detail  *status.Status
 	pending bool
@@ -43,6 +44,7 @@ func (s *sotwSubscription) setNames(names func() []string, _ []change) {
 // open keeps the reason of a refusal that was held back: the first request has it.
 func (s *sotwSubscription) open() {
 	s.nonce, s.pending = "", true
+	s.version = s.applied
 	if s.owed == ACK {
 		s.owed = NoAck
 	}
@@ -54,6 +56,9 @@ func (s *sotwSubscription) take(r *response, _ func(string) bool, nack *status.S
 	s.nonce = r.nonce
 	if nack == nil {
 		s.version = r.version
+	}
+	if nack == nil && !r.isRejected {
+		s.applied = r.version
 	}
 	if !answer {
 		return
@@ -73,7 +78,7 @@ func (s *sotwSubscription) take(r *response, _ func(string) bool, nack *status.S
 func (s *sotwSubscription) unwatched(r *response) {
 	s.nonce = r.nonce
 	if len(r.items) == 0 {
-		s.version = r.version
+		s.version, s.applied = r.version, r.version
 		return
 	}
 	s.pending = true

@@ -59,7 +59,7 @@ func newWarming(timeout time.Duration, list *subs.List, now time.Time) *warming 
 		w.patience = now.Add(timeout)
 	}
 	for _, e := range list.On(subs.Shared, list.Assignments) {
-		w.watch(&instance{name: e.Cluster.GetName(), service: e.Name, message: e.Cluster, deadline: w.deadlineOf(e, now)})
+		w.watch(&instance{name: e.Cluster.GetName(), service: e.Name, message: e.Cluster, deadline: fetchDeadline(e, w.timeout, now)})
 	}
 	return w
 }
@@ -133,19 +133,7 @@ func (w *warming) put(c *Cluster, now time.Time) {
 	if !w.started {
 		w.starting[c.Name] = in
 	}
-	in.deadline = w.deadlineOf(e, now)
-}
-
-// deadlineOf returns when a new cluster stops waiting for its assignment, or zero if it never does.
-func (w *warming) deadlineOf(e subs.Entry, now time.Time) time.Time {
-	wait := w.timeout
-	if t := e.Source.GetInitialFetchTimeout(); t != nil {
-		wait = t.AsDuration()
-	}
-	if wait <= 0 {
-		return time.Time{}
-	}
-	return now.Add(wait)
+	in.deadline = fetchDeadline(e, w.timeout, now)
 }
 
 func (w *warming) watch(in *instance) {
@@ -314,6 +302,16 @@ func (w *warming) cluster(name string) *clusterv3.Cluster {
 		return in.message
 	}
 	return nil
+}
+
+// takeWarming lets the new and changed clusters replace their old versions at once, and returns their subscriptions.
+func (w *warming) takeWarming() (entries []subs.Entry) {
+	for _, in := range w.warm {
+		e, _ := subs.OfCluster(in.message)
+		entries = append(entries, e)
+		w.finish(in)
+	}
+	return entries
 }
 
 // holdsBack tells whether the answer to CDS has to wait.

@@ -14,11 +14,12 @@ import (
 // and reports everything that happens to fn, one event at a time. An error that fn returns for a response refuses that
 // response when Options.Ack is AckValid; an error for another event, and Stop for any, ends Watch. It returns nil after
 // Stop, the context's error when that ends, a *StreamError when a stream ended and Options.Reconnect is off, and other
-// errors when it could not begin.
+// errors when it could not begin. Once fn has accepted a CDS response, the names do not follow one that it refuses.
 func Watch(ctx context.Context, opts Options, names []string, fn func(*Event) error) error {
 	if len(names) == 0 {
 		opts.ClusterWait = 0
 	} else {
+		opts.keepsService = opts.Subscriptions != nil && opts.Subscriptions.OneStream
 		opts.Subscriptions = opts.defaultSubscriptions() // the names replace those of the client
 	}
 	o := opts.withDefaults()

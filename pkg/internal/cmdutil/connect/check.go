@@ -17,5 +17,5 @@ func NewChecker(options validate.Options, isClientGiven bool, o *xds.Options) *m
 		o.Client = options.Clients[0]
 	}
 	o.EnvoyVersion = options.EnvoyVersion
-	return &monitor.Checker{Client: o.Client, Options: options, Source: o.Dial.Target, NACKs: o.Ack == xds.AckValid}
+	return &monitor.Checker{Client: o.Client, Options: options, Source: o.Dial.Target, NACKs: o.Ack == xds.AckValid, StaticClusters: o.StaticClusters}
 }

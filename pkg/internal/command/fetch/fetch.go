@@ -133,10 +133,11 @@ func (o *fetchOptions) fetchFromServer(
 		return err
 	}
 	sub.Reconnect = o.retry
-	if !o.printsDump() && o.record == "" && !o.FlagSet.Changed("cluster-wait") {
-		sub.ClusterWait = 0 // the output has no place for clusters
-	}
 	check := o.checker(env, &sub.Options)
+	needsClusters := !check.Off || o.printsDump() || o.record != ""
+	if !needsClusters && !o.FlagSet.Changed("cluster-wait") {
+		sub.ClusterWait = 0
+	}
 	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {
 		return err
@@ -168,6 +169,7 @@ func (o *fetchOptions) fetchFromServer(
 		fetched.AddInline()
 	}
 	check.CheckInline(fetched.Inline)
+	check.CheckRemainingClusters(sub, fetched)
 	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
 	hasTable := o.output == "table" && (len(fetched.Assignments) > 0 || err == nil)
 	if hasTable || o.output != "table" {

@@ -51,7 +51,7 @@ To gate a rollout, combine --until with --timeout, which exits 4.
 SIGTERM exits 130 if the condition of --until does not hold yet.`,
 		Example: `  edsctl watch 127.0.0.1:18000
   edsctl watch --bootstrap envoy.yaml -o json | jq .
-  edsctl watch 127.0.0.1:18000/backend --until 'size(endpoints) >= 3' --timeout 60s`,
+  edsctl watch 127.0.0.1:18000/backend --timeout 60s --until 'size(endpoints.filter(e, e.class == "healthy")) >= 3'`,
 		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
@@ -154,7 +154,7 @@ func (o *watchOptions) watchServer(
 		return err
 	}
 	w.Preset = sub.Preset
-	w.Checker, w.Names, w.StaticClusters = o.checker(env, &sub.Options), sub.FixedNames(), sub.StaticClusters
+	w.Checker, w.Names = o.checker(env, &sub.Options), sub.FixedNames()
 	w.Subscriptions = sub.Proxy.Subscriptions
 	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {

@@ -46,7 +46,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 
 	line := &eventview.WatchLine{
 		Event: string(ev.Kind), Code: string(ev.Code), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
-		InDoubt: ev.InDoubt,
+		InDoubt: ev.InDoubt, KeepsNothing: ev.KeepsNothing,
 	}
 	if ev.Rejected {
 		line.Refused = o.watcher.Checker.Client.String()

@@ -22,6 +22,8 @@ type Checker struct {
 	NACKs   bool     // rejections are sent to the server
 	Only    []string // the names to report on; empty for all
 
+	StaticClusters []string // clusters that CDS cannot redefine
+
 	reports   map[string]validate.Report
 	order     []string
 	rejection error // of the latest EDS response as a whole
@@ -40,11 +42,11 @@ type checked struct {
 // Event validates a response and returns the reason for which the client would reject it.
 func (c *Checker) Event(ev *xds.Event) error {
 	switch {
-	case ev.Kind != xds.Received || c.Off:
+	case ev.Kind != xds.Received:
 		return nil
-	case ev.IsCDS() && c.Client == diag.Envoy:
-		return c.checkClusters(ev)
 	case ev.IsCDS():
+		return c.checkClusters(ev)
+	case c.Off:
 		return nil
 	}
 	if len(c.Only) == 0 || slices.ContainsFunc(ev.Resources, func(r xds.Resource) bool { return c.shows(r.Name) }) {
@@ -54,7 +56,7 @@ func (c *Checker) Event(ev *xds.Event) error {
 	for i := range ev.Resources {
 		item := &ev.Resources[i]
 		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat && !item.Inline {
-			all = append(all, checked{resource: c.clusters.pair(r), index: i})
+			all = append(all, checked{resource: c.pair(r), index: i})
 		}
 	}
 	if len(all) == 0 {
@@ -80,7 +82,7 @@ func (c *Checker) CheckInline(assignments []xds.Resource) {
 	}
 	all := make([]checked, len(assignments))
 	for i, a := range assignments {
-		all[i] = checked{resource: c.clusters.pair(a.Assignment), index: i}
+		all[i] = checked{resource: c.pair(a.Assignment), index: i}
 	}
 	c.validate(all, c.group(all))
 	c.store(all, &xds.Event{Resources: assignments})

@@ -6,73 +6,96 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// clusterSet is the state of CDS when the subscribed names come from it.
-type clusterSet struct {
-	service       map[string]string // by cluster name; empty for a cluster without EDS
-	inline        map[string]bool   // the clusters that have their hosts
-	subscriptions []string          // the distinct service names, sorted
-	version       string            // last reported
-	stream        int               // of the last response
-	reported      bool
-	hadErrors     bool // the response that was last reported
+// clusterLog is what has been reported about CDS.
+type clusterLog struct {
+	version   string // last reported
+	stream    int    // of the last response
+	reported  bool
+	hadErrors bool            // the response that was last reported
+	removed   map[string]bool // the clusters of named assignments that are gone
+	// awaited has the assignments of the clusters that were rejected in the latest response, if they are requested all the same.
+	awaited []string
 }
 
-// apply takes a CDS response and reports whether it changed anything. A rejected cluster stays as it was.
-func (s *clusterSet) apply(ev *xds.Event, static []string) (changed bool) {
-	before := s.service
-	s.stream = ev.Stream
-	s.service = map[string]string{}
-	wasInline := s.inline
-	s.inline = map[string]bool{}
-	if ev.IsDelta() {
-		maps.Copy(s.service, before)
-		maps.Copy(s.inline, wasInline)
+func (w *Watcher) held() clusterSet { return w.Checker.clusters.held }
+
+// receivedClusters reports what a CDS response has changed.
+func (w *Watcher) receivedClusters(ev *xds.Event, before clusterSet) {
+	if w.Checker.clusters.isRejected() {
+		w.reportConnected(ev)
+		w.reportClusters(ev, false)
+		return
 	}
-	for _, c := range ev.Clusters {
-		switch _, seen := s.service[c.Name]; {
-		case slices.Contains(static, c.Name):
-		case c.Err == nil:
-			s.service[c.Name] = c.Service
-			s.inline[c.Name] = subscription.HasInlineHosts(c.Message)
-		case !seen:
-			s.service[c.Name] = before[c.Name]
-			s.inline[c.Name] = wasInline[c.Name] || subscription.HasInlineHosts(c.Message)
+
+	if len(w.Names) > 0 {
+		w.followNamedClusters(ev, before)
+	} else {
+		w.reportConnected(ev)
+		w.followClusters(ev, before)
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(append(before.services(), w.held().services()...)))) {
+		w.followUsers(ev, name, before)
+	}
+	w.refreshClusters(ev)
+	w.retryStranded(ev)
+	w.followInline(ev)
+}
+
+// followUsers keeps the hosts of an assignment from outliving the clusters that held them.
+func (w *Watcher) followUsers(ev *xds.Event, name string, before clusterSet) {
+	s, users := w.states[name], w.held().users[name]
+	if s == nil {
+		return
+	}
+
+	isKept := slices.ContainsFunc(users, func(c *cluster) bool { return before.serviceOf(c.message.GetName()) == name })
+	isNotRequestedAgain := before.byName == nil || len(w.Names) > 0 && w.Checker.Client != diag.Envoy
+	switch {
+	case isKept || w.isStatic(name):
+		w.reportRegained(ev, name)
+	case len(users) == 0:
+		s.isUnused = true
+		delete(w.current().timers, timerKey{CodeStaleAfter, name})
+	case isNotRequestedAgain:
+		s.isUnused = false
+		if s.accepted != nil {
+			w.apply(ev, accepted, users...)
 		}
+	case before.uses(name): // it has passed from one cluster to another, and stays in Envoy's cache
+		s.isLost = s.accepted != nil && w.Checker.Client == diag.Envoy
+	default:
+		*s = state{wasAccepted: s.wasAccepted, stranded: s.stranded}
 	}
-	for _, name := range ev.Removed {
-		delete(s.service, name)
-		delete(s.inline, name)
-	}
-	maps.DeleteFunc(s.inline, func(_ string, isInline bool) bool { return !isInline })
-	s.subscriptions = slices.DeleteFunc(slices.Compact(slices.Sorted(maps.Values(s.service))), func(name string) bool { return name == "" })
-	return !maps.Equal(before, s.service)
+}
+
+// isStatic reports whether a cluster of the bootstrap uses an assignment.
+func (w *Watcher) isStatic(name string) bool {
+	return w.Subscriptions != nil && slices.ContainsFunc(w.Subscriptions.Assignments, func(e subscription.Entry) bool { return e.Name == name })
 }
 
 // followClusters reports a CDS response, unless it repeats the previous one.
-func (w *Watcher) followClusters(ev *xds.Event) {
-	s := &w.clusters
-	before := *s
-	changed := s.apply(ev, w.StaticClusters)
-	maps.DeleteFunc(w.states, func(name string, _ *state) bool {
-		_, subscribed := slices.BinarySearch(s.subscriptions, name)
-		_, wasSubscribed := slices.BinarySearch(before.subscriptions, name)
-		return wasSubscribed && !subscribed
-	})
-
-	w.reportClusters(ev, changed)
+func (w *Watcher) followClusters(ev *xds.Event, before clusterSet) {
+	w.reportClusters(ev, !maps.EqualFunc(before.byName, w.held().byName, func(a, b *cluster) bool { return a.service == b.service }))
 	w.reportRemovedClusters(ev, before)
 
-	isEmptied := len(before.service) > 0 && len(s.service) == 0
-	hasReconnected := before.stream != ev.Stream && w.current().streaming
+	w.clusters.awaited = nil
+	for _, c := range ev.Clusters {
+		if c.IsEDS() && c.Err == nil && !w.held().uses(c.Service) {
+			w.clusters.awaited = append(w.clusters.awaited, c.Service)
+		}
+	}
+
+	isEmptied := len(before.byName) > 0 && len(w.held().byName)+len(ev.Clusters) == 0
+	hasReconnected := w.clusters.stream != ev.Stream && w.current().streaming
+	w.clusters.stream = ev.Stream
 	if isEmptied && hasReconnected {
 		w.warnOnce(ev, CodeEmptied, fmt.Sprint(ev.Stream), "", "the server removed all clusters right after the reconnection; "+
 			"it probably answers before it has loaded its configuration, and should wait until it has")
@@ -89,10 +112,8 @@ func (w *Watcher) reportClusters(ev *xds.Event, changed bool) {
 		return
 	}
 
-	out := Event{
-		Kind: ClustersChanged, Time: ev.Time, Version: ev.Version, Clusters: len(s.service), Subscriptions: len(s.subscriptions),
-		Rejected: hasErrors, Report: checked.report(),
-	}
+	out := w.clustersEvent(ev)
+	out.Rejected, out.Report = hasErrors, checked.report()
 	switch {
 	case checked.isRejected():
 		out.Text = "envoy rejects the whole response and keeps the previous clusters"
@@ -102,16 +123,21 @@ func (w *Watcher) reportClusters(ev *xds.Event, changed bool) {
 		out.Text = "accepted"
 	}
 	if !checked.isRejected() {
-		out.NotEDS = withoutEDS(ev.Clusters)
+		out.NotEDS = withoutEDS(ev.Clusters, checked.hasFault)
 	}
 	s.version, s.reported, s.hadErrors = ev.Version, true, hasErrors
 	w.Emit(out)
 }
 
+func (w *Watcher) clustersEvent(ev *xds.Event) Event {
+	return Event{Kind: ClustersChanged, Time: ev.Time, Version: ev.Version, Clusters: len(w.held().byName), Subscriptions: len(w.held().users)}
+}
+
 // withoutEDS names the clusters whose assignments are not requested, each with the reason.
-func withoutEDS(clusters []xds.Cluster) (reasons []string) {
-	for _, c := range clusters {
+func withoutEDS(clusters []xds.Cluster, hasFinding func(index int) bool) (reasons []string) {
+	for i, c := range clusters {
 		switch {
+		case c.IsEDS() && hasFinding(i):
 		case c.Err != nil:
 			reasons = append(reasons, c.Name+": "+c.Err.Error())
 		case !c.IsEDS():
@@ -126,34 +152,46 @@ func withoutEDS(clusters []xds.Cluster) (reasons []string) {
 func (w *Watcher) retryStranded(ev *xds.Event) {
 	retry := &xds.Event{Kind: xds.Received, Time: ev.Time, Stream: ev.Stream}
 	for _, c := range ev.Clusters {
-		if s := w.states[c.Service]; s != nil && s.stranded != nil {
-			r := *s.stranded
-			r.Assignment = withCluster(r.Assignment, c)
-			retry.Resources = append(retry.Resources, r)
+		if s := w.states[c.Service]; s != nil && s.stranded != nil && w.held().uses(c.Service) {
+			retry.Resources = append(retry.Resources, *s.stranded)
 			s.stranded = nil
 		}
 	}
 	if len(retry.Resources) > 0 {
 		_ = w.Checker.Event(retry) // their responses have been answered
-		w.received(retry)
+		w.receivedAssignments(retry)
 	}
 }
 
-// followNamedClusters reports the removal of clusters whose assignments were subscribed by name.
-func (w *Watcher) followNamedClusters(ev *xds.Event) {
-	before := w.clusters
-	w.clusters.apply(ev, w.StaticClusters)
-	if before.hadErrors {
+// followNamedClusters reports the rejection, removal and return of clusters whose assignments were subscribed by name.
+func (w *Watcher) followNamedClusters(ev *xds.Event, before clusterSet) {
+	isWatched := func(f validate.Fault) bool {
+		return slices.Contains(w.Names, before.serviceOf(ev.Clusters[f.Index].Name))
+	}
+	if w.clusters.hadErrors || slices.ContainsFunc(w.Checker.clusters.faults, isWatched) {
 		w.reportClusters(ev, false)
 	}
-	w.reportRemovedClusters(ev, before)
+
+	if w.clusters.removed == nil {
+		w.clusters.removed = map[string]bool{}
+	}
+	for _, name := range w.reportRemovedClusters(ev, before) {
+		w.clusters.removed[name] = true
+	}
+	for _, c := range ev.Clusters {
+		if w.clusters.removed[c.Name] && w.held().byName[c.Name] != nil {
+			delete(w.clusters.removed, c.Name)
+			out := w.clustersEvent(ev)
+			out.Text = fmt.Sprintf("cluster %q is back", c.Name)
+			w.Emit(out)
+		}
+	}
 }
 
 // followInline reports the hosts inside the clusters of a response. An assignment from EDS with the same name takes precedence.
 func (w *Watcher) followInline(ev *xds.Event) {
 	assignments := source.InlineAssignments(ev, w.Checker.Options.EnvoyVersion, func(name string) bool {
-		_, isSubscribed := slices.BinarySearch(w.clusters.subscriptions, name)
-		if isSubscribed || !w.clusters.inline[name] || !w.Checker.shows(name) {
+		if w.held().uses(name) || !w.held().inline[name] || !w.Checker.shows(name) {
 			return false
 		}
 		if len(w.Names) == 0 {
@@ -180,7 +218,7 @@ func (w *Watcher) awaitsInline() bool {
 	if len(w.Names) > 0 {
 		return true
 	}
-	if len(w.clusters.subscriptions) > 0 {
+	if len(w.held().users) > 0 {
 		return false
 	}
 
@@ -189,38 +227,34 @@ func (w *Watcher) awaitsInline() bool {
 }
 
 // reportRemovedClusters names the clusters that a response has removed, as far as they are watched.
-func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) {
-	for _, name := range slices.Sorted(maps.Keys(before.service)) {
-		if _, remains := w.clusters.service[name]; remains {
+func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) (reported []string) {
+	for _, name := range slices.Sorted(maps.Keys(before.byName)) {
+		if w.held().byName[name] != nil {
 			continue
 		}
 		if before.inline[name] {
 			delete(w.states, name)
 		}
 
-		service := before.service[name]
-		if s := w.states[service]; s != nil && s.removed && !w.keepsHosts(service) {
-			delete(w.states, service)
-		}
-
+		service := before.serviceOf(name)
 		isNamedInline := before.inline[name] && slices.Contains(w.Names, name)
 		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service) || isNamedInline
 		if isWatched && w.Checker.shows(cmp.Or(service, name)) {
 			w.Emit(Event{Kind: Removed, Time: ev.Time, Name: name, Version: ev.Version, Text: "the server has removed this cluster"})
+			reported = append(reported, name)
 		}
 	}
+	return reported
 }
 
-// refreshClusters applies late or changed clusters to assignments that were subscribed by name. The server has no reason to
-// send those assignments again.
+// refreshClusters applies late or changed clusters to assignments that were subscribed by name.
 func (w *Watcher) refreshClusters(ev *xds.Event) {
-	for _, c := range ev.Clusters {
-		s := w.states[c.Service]
-		isHeld := s != nil && s.accepted != nil
-		if !isHeld || slices.Contains(w.StaticClusters, c.Name) || w.exhausted() {
+	for _, name := range w.Names {
+		s := w.states[name]
+		if !w.holds(name) || w.exhausted() {
 			continue
 		}
-		r := w.Checker.clusters.pair(withCluster(s.accepted.resource, c))
+		r := w.Checker.pair(s.accepted.resource)
 		if r == s.accepted.resource {
 			continue
 		}
@@ -230,24 +264,7 @@ func (w *Watcher) refreshClusters(ev *xds.Event) {
 		s.accepted = next
 		if len(change.Changes) > 0 {
 			w.updates++
-			w.Emit(Event{Kind: Updated, Time: ev.Time, Name: c.Service, Version: ev.Version, Change: change})
+			w.Emit(Event{Kind: Updated, Time: ev.Time, Name: name, Version: ev.Version, Change: change})
 		}
 	}
-}
-
-// withCluster returns a copy of r if c is its first cluster or a new version of its cluster, and otherwise r.
-func withCluster(r *eds.Resource, c xds.Cluster) *eds.Resource {
-	if c.Err != nil || !c.IsEDS() {
-		return r
-	}
-	if old := r.Cluster; old != nil {
-		isNewVersion := old.Message.GetName() == c.Name && !proto.Equal(old.Message, c.Message)
-		if !isNewVersion {
-			return r
-		}
-	}
-
-	updated := *r
-	updated.Cluster = &eds.Cluster{Message: c.Message}
-	return &updated
 }

@@ -3,6 +3,8 @@ package monitor
 import (
 	"time"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -78,11 +80,12 @@ type Event struct {
 	Text    string
 
 	// For Updated. ClustersChanged has Rejected and Report if the response has errors.
-	First    bool             // the first version of this name
-	Rejected bool             // the client keeps the previous version
-	InDoubt  bool             // Envoy may or may not apply it, because of a later error in its response
-	Change   *Change          // nil if the resource could not be decoded
-	Report   *validate.Report // nil if validation is off
+	First        bool             // the first version of this name, or the first since its cluster had no hosts
+	Rejected     bool             // the client does not apply it
+	KeepsNothing bool             // a cluster has no previous version to go on with
+	InDoubt      bool             // Envoy may or may not apply it, because of a later error in its response
+	Change       *Change          // nil if the resource could not be decoded
+	Report       *validate.Report // nil if validation is off
 
 	// For ClustersChanged:
 	Clusters, Subscriptions int
@@ -143,6 +146,17 @@ func (c *Checker) simulate(r *eds.Resource) *version {
 		v.traffic = result
 	}
 	return v
+}
+
+// withoutEndpoints returns the version that stands for an empty cluster.
+func (c *Checker) withoutEndpoints(r *eds.Resource) *version {
+	empty := *r
+	empty.Assignment = &endpointv3.ClusterLoadAssignment{ClusterName: r.Name}
+	if limit := r.Assignment.GetPolicy().GetEndpointStaleAfter(); limit != nil {
+		empty.Assignment.Policy = &endpointv3.ClusterLoadAssignment_Policy{EndpointStaleAfter: limit}
+	}
+	empty.Original = empty.Assignment
+	return c.simulate(&empty)
 }
 
 // compare describes the step from one version to the next. before is nil for the first version.

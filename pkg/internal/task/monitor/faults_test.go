@@ -193,7 +193,7 @@ func TestFaults(t *testing.T) {
 		{"warming by name", func(s *session) {
 			s.w.Names = []string{"web"}
 			s.eds(oneHost).cds(patientCluster).wait(time.Minute).cds(changed).wait(time.Hour)
-		}, "warming@1m5s", "watch without names"},
+		}, "warming@1m5s", "keeps the old settings"},
 
 		{"expiry", func(s *session) { s.cds(plainCluster).eds(shortLived).wait(1e9).eds(shortLived).wait(time.Hour) }, "stale_after@3s", "endpoint_stale_after of 2s"},
 		{"not yet expired", func(s *session) { s.cds(plainCluster).eds(shortLived).wait(2e9 - 1) }, "", ""},

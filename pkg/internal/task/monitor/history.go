@@ -4,6 +4,9 @@ import (
 	"maps"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -62,4 +65,21 @@ func (h *History) Snapshot(names []string) *source.Snapshot {
 		}
 	}
 	return s
+}
+
+// withCluster returns a copy of r if c is its first cluster or a new version of its cluster, and otherwise r.
+func withCluster(r *eds.Resource, c xds.Cluster) *eds.Resource {
+	if c.Err != nil || !c.IsEDS() {
+		return r
+	}
+	if old := r.Cluster; old != nil {
+		isNewVersion := old.Message.GetName() == c.Name && !proto.Equal(old.Message, c.Message)
+		if !isNewVersion {
+			return r
+		}
+	}
+
+	updated := *r
+	updated.Cluster = &eds.Cluster{Message: c.Message}
+	return &updated
 }

@@ -16,70 +16,53 @@ import (
 )
 
 // checkRebuilds looks at the clusters that a CDS response makes Envoy build, and forgets those that it removes.
-func (w *Watcher) checkRebuilds(ev *xds.Event) {
-	r := w.current()
-	present := map[string]bool{}
+func (w *Watcher) checkRebuilds(ev *xds.Event, before clusterSet) {
 	for _, c := range ev.Clusters {
-		old, duplicate := r.clusters[c.Name], present[c.Name]
-		present[c.Name] = true
-		watched := len(w.Names) == 0 || slices.Contains(w.Names, c.Service)
-		isReadable := c.Err == nil && c.Message != nil
-		isShadowed := duplicate || slices.Contains(w.StaticClusters, c.Name)
-		if !watched || !isReadable || isShadowed {
+		built := w.held().byName[c.Name]
+		isBuilt := built != nil && built != before.byName[c.Name] && built.message == c.Message
+		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, c.Service)
+		if !isBuilt || !isWatched {
 			continue
 		}
 
-		r.clusters[c.Name] = c.Message
-		if old != nil && (proto.Equal(old, c.Message) || proto.Equal(withSortedExtensions(old), withSortedExtensions(c.Message))) {
-			continue
+		var old *clusterv3.Cluster
+		if built.isChanged {
+			old = before.byName[c.Name].message
 		}
 		if fields := reorderedFields(old, c.Message); len(fields) > 0 && w.Checker.shows(cmp.Or(c.Service, c.Name)) {
 			w.warnOnce(ev, CodeReordered, c.Name, cmp.Or(c.Service, c.Name), fmt.Sprintf("the server changed only the order within %s of cluster %q; "+
 				"Envoy rebuilds the cluster and drains its connections", strings.Join(fields, ", "), c.Name))
 		}
-		w.awaitAssignment(ev, c, old != nil)
+		w.awaitAssignment(ev, built)
 	}
 
-	for name := range r.clusters {
-		isRemoved := !present[name]
-		if ev.IsDelta() {
-			isRemoved = slices.Contains(ev.Removed, name)
-		}
-		if isRemoved {
-			delete(r.clusters, name)
-			delete(r.timers, timerKey{CodeWarming, name})
+	for name := range before.byName {
+		if w.held().byName[name] == nil {
+			delete(w.current().timers, timerKey{CodeWarming, name})
 		}
 	}
 }
 
 // awaitAssignment starts a timer for a new version of a cluster, if Envoy would wait for its assignment without a timeout.
-func (w *Watcher) awaitAssignment(ev *xds.Event, c xds.Cluster, changed bool) {
-	r, key := w.current(), timerKey{CodeWarming, c.Name}
+func (w *Watcher) awaitAssignment(ev *xds.Event, c *cluster) {
+	name := c.message.GetName()
+	r, key := w.current(), timerKey{CodeWarming, name}
 	delete(r.timers, key)
 
-	timeout := c.Message.GetEdsClusterConfig().GetEdsConfig().GetInitialFetchTimeout()
-	waitsForever := c.IsEDS() && timeout != nil && timeout.AsDuration() <= 0
-	if !waitsForever || !r.streaming {
+	timeout := c.message.GetEdsClusterConfig().GetEdsConfig().GetInitialFetchTimeout()
+	waitsForever := c.isWarming && timeout != nil && timeout.AsDuration() <= 0
+	mayHaveComeFirst := len(w.Names) > 0 && !w.isAtRisk(c) // a named assignment does not wait for its cluster
+	if !waitsForever || !r.streaming || mayHaveComeFirst {
 		return
 	}
 
-	// With names, assignments do not wait for clusters, and only ADS keeps the two in order.
-	byName := len(w.Names) > 0
-	followsCluster := changed && strings.Contains(ev.Method, "Aggregated")
-	if byName && !followsCluster {
-		return
-	}
-
-	text := fmt.Sprintf("no assignment followed the new cluster %q, whose initial_fetch_timeout is 0s; Envoy has no such cluster until one does", c.Name)
-	if changed {
+	text := fmt.Sprintf("no assignment followed the new cluster %q, whose initial_fetch_timeout is 0s; Envoy has no such cluster until one does", name)
+	if c.isChanged {
 		text = fmt.Sprintf("no assignment followed the change of cluster %q, whose initial_fetch_timeout is 0s; "+
-			"until one does, Envoy keeps the old settings and withholds its CDS ACK", c.Name)
-	}
-	if byName && !ev.IsDelta() {
-		text += " (Envoy would request it again; watch without names to see whether the server answers that)"
+			"until one does, Envoy keeps the old settings and withholds its CDS ACK", name)
 	}
 
-	w.setTimer(key, timer{from: ev.Time, due: ev.Time.Add(grace), name: c.Service, fire: func(out Event) {
+	w.setTimer(key, timer{from: ev.Time, due: ev.Time.Add(grace), name: c.service, fire: func(out Event) {
 		out.Kind, out.Version, out.Text = Stalled, ev.Version, text
 		w.Emit(out)
 	}})

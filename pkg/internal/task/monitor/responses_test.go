@@ -59,7 +59,7 @@ func recording(t *testing.T, transport xds.Transport, responses []sent) *bytes.B
 	lines := []any{xds.RecordHeader{Recording: "1", Transport: transport, Service: xds.ServiceADS, Resource: xds.V3}}
 	for i, r := range responses {
 		body := pack(t, r.message(transport, fmt.Sprint(i+1))).GetValue()
-		lines = append(lines, map[string]any{"event": xds.Received, "delta": transport == xds.Delta, "message": body})
+		lines = append(lines, map[string]any{"event": xds.Received, "method": "/StreamAggregatedResources", "delta": transport == xds.Delta, "message": body})
 	}
 
 	var out bytes.Buffer
@@ -112,6 +112,7 @@ func TestWatchJudgesWholeResponses(t *testing.T) {
 	const ads, ownStream = "{ads: {}}", "{api_config_source: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}}"
 	var (
 		apiCluster, webCluster = cluster("api", ads, ""), cluster("web", ads, "")
+		changedAPI             = cluster("api", ads, "connect_timeout: 2s")
 		noTimeout              = cluster("web", ads, "connect_timeout: 0s")
 		api, grownAPI          = hosts("api", 1, "192.0.2.1"), hosts("api", 1, "192.0.2.1", "192.0.2.2")
 		web                    = hosts("web", 1, "192.0.2.3", "192.0.2.4")
@@ -144,15 +145,23 @@ func TestWatchJudgesWholeResponses(t *testing.T) {
 			start + "api 3 rejected, web 3 rejected web:resource-not-unpackable, NACK"},
 		"a repeated name in delta": {xds.Delta, started(sent{grownAPI, web, web}),
 			start + "api 3 rejected, web 3 rejected web:resource-duplicate-name web:resource-duplicate-name, NACK"},
+		"a changed cluster with an invalid sibling": {xds.SotW, started(sent{changedAPI, webCluster}, sent{api, noWeight}, sent{api, web}),
+			start + "clusters 3, api 4 rejected, stalled 4, web 4 rejected web:endpoint-weight-zero, NACK, api 5 1, web 5"},
+		"a changed cluster outside the rejected response": {xds.SotW, []sent{{apiCluster, webCluster}, {grownAPI}, {changedAPI, webCluster}, {noWeight}, {web}, {grownAPI}},
+			"clusters 1, api 2, clusters 3, web 4 rejected web:endpoint-weight-zero, stalled 4, NACK, web 5, api 6 1, done"},
+		"a changed cluster that has had its assignment": {xds.SotW, started(sent{changedAPI, webCluster}, sent{api}, sent{api, noWeight}),
+			start + "clusters 3, web 5 rejected web:endpoint-weight-zero, NACK"},
+		"a changed cluster whose assignment is removed": {xds.Delta, started(sent{changedAPI}, sent{{Name: "api"}}, sent{api}),
+			start + "clusters 3, removed 4, stalled 4, api 5 1"},
 		"a return after a removal": {xds.Delta, started(sent{{Name: "api"}}, sent{grownAPI}), start + "removed 3, api 4 0.5, done"},
 		"rejected clusters leave the old ones": {xds.SotW, started(sent{apiCluster, noTimeout}, sent{api, web}, sent{apiCluster, webCluster}),
-			start + "clusters 3 rejected web:cluster-constraint, clusters 5"},
+			start + "clusters 3 rejected web:cluster-constraint, NACK, clusters 5"},
 		"the first clusters are rejected": {xds.SotW, []sent{{apiCluster, noTimeout}, {grownAPI}, {apiCluster}},
-			"clusters 1 rejected web:cluster-constraint, api 2 rejected web:cluster-constraint, clusters 3, api 2, done"},
+			"clusters 1 rejected web:cluster-constraint, NACK, api 2 rejected web:cluster-constraint, clusters 3, api 2, done"},
 		"a later error in a cluster": {xds.SotW, []sent{{apiCluster, cluster("web", ads, "lb_policy: CLUSTER_PROVIDED")}, {api}},
 			"clusters 1 rejected web:lb-policy-cluster-provided, api 2"},
-		"a repeated cluster in delta": {xds.Delta, started(sent{webCluster, webCluster}), start + "clusters 3 rejected web:resource-duplicate-name"},
-		"another type among clusters": {xds.SotW, started(sent{apiCluster, web}), start + "clusters 3 rejected web:any-type-mismatch"},
+		"a repeated cluster in delta": {xds.Delta, started(sent{webCluster, webCluster}), start + "clusters 3 rejected web:resource-duplicate-name, NACK"},
+		"another type among clusters": {xds.SotW, started(sent{apiCluster, web}), start + "clusters 3 rejected web:any-type-mismatch, NACK"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -196,8 +205,8 @@ func TestOnlyAnAcceptedChangeOfAClusterStalls(t *testing.T) {
 		var last Event
 		w := &Watcher{Checker: &Checker{}, Emit: func(ev Event) { last = ev }}
 		handle := func(ev *xds.Event) error {
-			_, nack := w.Handle(ev)
-			return nack
+			_, _ = w.Handle(ev)
+			return nil
 		}
 		if err := xds.ReadRecording(recording(t, xds.SotW, responses), func(xds.RecordHeader) error { return nil }, handle); err != nil {
 			t.Fatal(err)

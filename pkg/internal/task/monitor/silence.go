@@ -45,13 +45,13 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 	}
 
 	w.setTimer(timerKey{CodeUnknownName, ""}, timer{from: ev.Time, due: ev.Time.Add(unknownNameAfter), exact: true, fire: func(out Event) {
-		known := slices.Concat(w.clusters.subscriptions, slices.Sorted(maps.Keys(w.clusters.inline)))
+		known := slices.Concat(w.held().services(), slices.Sorted(maps.Keys(w.held().inline)))
 		others := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(w.Names, name) })
 		for _, name := range r.tracker.Names() {
-			exists := w.hasAssignment(name) || slices.Contains(known, name) || slices.Contains(w.StaticClusters, name)
+			exists := w.hasAssignment(name) || slices.Contains(known, name) || slices.Contains(w.Checker.StaticClusters, name)
 			if !exists && w.Checker.shows(name) {
-				similar := source.NearestFirst(cmp.Or(w.clusters.service[name], name), others)
-				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoNamedAssignment(name, w.clusters.service[name], similar).Message)
+				similar := source.NearestFirst(cmp.Or(w.held().serviceOf(name), name), others)
+				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoNamedAssignment(name, w.held().serviceOf(name), similar).Message)
 			}
 		}
 	}})
@@ -71,8 +71,8 @@ func (w *Watcher) likelyCause(name string) string {
 // checkEmptied warns if the first version of an assignment on a new stream has lost all its endpoints.
 func (w *Watcher) checkEmptied(ev *xds.Event, name string, before, after *version) {
 	s := w.state(name)
-	isFirstOnStream := s.stream != ev.Stream
-	s.stream = ev.Stream
+	isFirstOnStream := ev.Stream > s.stream // clusters that share the assignment take turns
+	s.stream = max(s.stream, ev.Stream)
 	if w.polled || !w.current().streaming || !isFirstOnStream {
 		return
 	}

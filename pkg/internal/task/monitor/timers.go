@@ -8,9 +8,7 @@ import (
 	"sync"
 	"time"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -32,8 +30,7 @@ type run struct {
 	exchanges map[exchangeKey]*exchange
 	versions  map[string]map[string][]labelled // by type URL; see exchange
 	open      map[string]bool                  // the methods that have a stream
-	clusters  map[string]*clusterv3.Cluster
-	node      *corev3.Node // of the requests
+	node      *corev3.Node                     // of the requests
 	streaming bool
 	warned    map[timerKey]bool
 	timers    map[timerKey]timer
@@ -56,7 +53,7 @@ type timer struct {
 func (w *Watcher) current() *run {
 	if w.run == nil {
 		w.run = &run{
-			tracker: xds.NewTracker(w.Names), exchanges: map[exchangeKey]*exchange{}, clusters: map[string]*clusterv3.Cluster{},
+			tracker: xds.NewTracker(w.Names), exchanges: map[exchangeKey]*exchange{},
 			warned: map[timerKey]bool{}, timers: map[timerKey]timer{}, versions: map[string]map[string][]labelled{}, open: map[string]bool{},
 		}
 	}
@@ -156,22 +153,6 @@ func (w *Watcher) Follow(subscribe func(func(*xds.Event) error) error, handle fu
 	return err
 }
 
-// stopWarming ends the wait of the clusters that a response answers, be it with a resource that Envoy rejects.
-func (w *Watcher) stopWarming(ev *xds.Event) {
-	answered := map[string]bool{}
-	for _, r := range ev.Resources {
-		answered[r.Name] = !r.Heartbeat
-	}
-	for _, name := range ev.Removed {
-		answered[name] = true
-	}
-	for key, t := range w.current().timers {
-		if key.code == CodeWarming && answered[t.name] {
-			delete(w.run.timers, key)
-		}
-	}
-}
-
 // restartExpiry does what Envoy does with endpoint_stale_after whenever it accepts an assignment, changed or not.
 func (w *Watcher) restartExpiry(ev *xds.Event, r *xds.Resource) {
 	key := timerKey{CodeStaleAfter, r.Name}
@@ -181,22 +162,15 @@ func (w *Watcher) restartExpiry(ev *xds.Event, r *xds.Resource) {
 	if limit <= 0 {
 		return
 	}
-	resource, version := *r.Assignment, r.Version
+	resource, version := w.Checker.pair(r.Assignment), r.Version
 	w.setTimer(key, timer{due: ev.Time.Add(limit), exact: true, name: r.Name, fire: func(out Event) {
-		if len(w.Names) == 0 && !slices.Contains(w.clusters.subscriptions, out.Name) {
-			return
-		}
 		out.Kind, out.Version = Expired, version
 		out.Text = fmt.Sprintf("no update within its endpoint_stale_after of %s; Envoy removes every endpoint", limit)
 		if c := resource.Cluster; c != nil && len(c.Message.GetHealthChecks()) > 0 && !c.Message.GetIgnoreHealthOnHostRemoval() {
 			out.Text += " as soon as it fails a health check"
 		} else if s := w.states[out.Name]; s != nil {
 			// The next assignment is then shown as a change, even if it is the same as the last.
-			resource.Assignment = &endpointv3.ClusterLoadAssignment{
-				ClusterName: out.Name, Policy: &endpointv3.ClusterLoadAssignment_Policy{EndpointStaleAfter: policy.GetEndpointStaleAfter()},
-			}
-			resource.Original = resource.Assignment
-			s.accepted = w.Checker.simulate(&resource)
+			s.accepted = w.Checker.withoutEndpoints(resource)
 		}
 		w.Emit(out)
 	}})

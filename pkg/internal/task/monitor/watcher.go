@@ -19,20 +19,19 @@ import (
 
 // Watcher turns the protocol events of a subscription into changes of what the client holds.
 type Watcher struct {
-	Checker        *Checker
-	Emit           func(Event)
-	Names          []string               // the subscribed names; empty if they come from CDS
-	StaticClusters []string               // clusters that CDS cannot redefine
-	Subscriptions  *subscription.List     // nil unless a server is watched
-	Until          []*assertion.Assertion // the watch is done when these hold for every assignment
-	MaxUpdates     int                    // the watch is done after this many updates; 0 for no limit
-	Replayed       bool                   // the events come from a recording, which does not say whether a reconnect followed
-	Preset         string                 // the value of --as
-	Transport      xds.Transport          // empty if it is not known
-	SparesClient   bool                   // Poll waits longer than its interval if reading the client is slow
+	Checker       *Checker
+	Emit          func(Event)
+	Names         []string               // the subscribed names; empty if they come from CDS
+	Subscriptions *subscription.List     // nil unless a server is watched
+	Until         []*assertion.Assertion // the watch is done when these hold for every assignment
+	MaxUpdates    int                    // the watch is done after this many updates; 0 for no limit
+	Replayed      bool                   // the events come from a recording, which does not say whether a reconnect followed
+	Preset        string                 // the value of --as
+	Transport     xds.Transport          // empty if it is not known
+	SparesClient  bool                   // Poll waits longer than its interval if reading the client is slow
 
 	states   map[string]*state
-	clusters clusterSet
+	clusters clusterLog
 	run      *run
 	proxy    proxyState
 	seen     assertion.Scope // every accepted version, so that Until can wait for an endpoint to be removed
@@ -44,6 +43,7 @@ type Watcher struct {
 // state is what is known about one name.
 type state struct {
 	accepted *version      // the latest version that the client accepted, or nil
+	version  string        // of accepted
 	rejected *eds.Resource // the latest version, if the client rejected it or may have
 	broken   *string       // the bytes of the latest version, if they could not be decoded
 	// stranded is the latest version, if Envoy lacks its cluster because it has rejected the CDS response.
@@ -51,8 +51,15 @@ type state struct {
 	inDoubt  bool // Envoy may have applied a version after the accepted one
 	removed  bool // the server has removed the assignment, and Envoy keeps its hosts
 	reported bool
-	stream   int // on which the accepted version came
+	stream   int // the newest on which a version was accepted
+
+	wasAccepted bool             // some version was, perhaps for a cluster that is gone
+	isLost      bool             // a cluster that uses the name has no hosts, so the next version is compared with none
+	isUnused    bool             // the last cluster that used the name is gone, or asks for another
+	due         map[int][]string // by stream, the versions that only other streams have brought
 }
+
+func (s *state) hasEndpoints() bool { return s.accepted != nil && s.accepted.endpoints() > 0 }
 
 func (w *Watcher) state(name string) *state {
 	if w.states == nil {
@@ -67,12 +74,17 @@ func (w *Watcher) state(name string) *state {
 // Resubscribe starts a new run of a recording. The assignments are kept, so that changes between runs show.
 func (w *Watcher) Resubscribe(names []string) {
 	w.Finish()
-	w.Names, w.clusters = names, clusterSet{}
+	w.Names, w.clusters = names, clusterLog{}
+	w.Checker.clusters = checkedClusters{}
+	for _, s := range w.states {
+		s.stream, s.due, s.isUnused = 0, nil, false
+	}
 }
 
 // Handle takes one event. It reports whether the watch is done, and why the client would reject a response.
 func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 	w.advance(ev.Time, false)
+	before := w.held()
 	nack = w.Checker.Event(ev)
 	w.current().tracker.Add(ev)
 
@@ -84,8 +96,12 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 	case xds.Note:
 		w.checkDelivery(ev)
 	case xds.Received:
-		w.received(ev)
-		w.checkServer(ev)
+		if ev.IsCDS() {
+			w.receivedClusters(ev, before)
+		} else if w.receivedAssignments(ev); nack != nil || ev.Refused != nil {
+			w.rejectOverADS(ev)
+		}
+		w.checkServer(ev, before)
 		return w.exhausted() || w.untilHolds(), nack
 	case xds.Opened:
 		w.run.streaming = true
@@ -107,11 +123,9 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		w.emitEach(ev, Expired, ev.Names, "its TTL expired; Envoy keeps the endpoints")
 	case xds.Stalled:
 		for _, name := range ev.Names {
-			isUnchanged := w.holds(name) && w.Checker.clusters.unapplied[name]
-			if !w.clusters.inline[name] && !isUnchanged {
-				w.emitEach(ev, Stalled, []string{name}, w.stallText(name))
-			}
+			w.timeOut(ev, name)
 		}
+		return w.untilHolds(), nil
 	}
 	return false, nil
 }
@@ -123,7 +137,7 @@ func triesOtherService(ev *xds.Event) bool {
 }
 
 // checkServer looks for faults that no single resource shows.
-func (w *Watcher) checkServer(ev *xds.Event) {
+func (w *Watcher) checkServer(ev *xds.Event, before clusterSet) {
 	if w.polled {
 		return
 	}
@@ -131,24 +145,19 @@ func (w *Watcher) checkServer(ev *xds.Event) {
 	w.awaitNames(ev)
 	if !ev.IsCDS() {
 		w.checkDelivery(ev)
-		w.stopWarming(ev)
 	} else if w.Checker.Client == diag.Envoy && !w.Checker.clusters.isRejected() {
-		w.checkRebuilds(ev)
+		w.checkRebuilds(ev, before)
 	}
 }
 
 func (w *Watcher) holds(name string) bool {
-	return w.states[name] != nil && w.states[name].accepted != nil
+	s := w.states[name]
+	return s != nil && s.accepted != nil && !s.isLost && !s.isUnused
 }
 
-func (w *Watcher) stallText(name string) string {
-	switch {
-	case w.polled:
-		return "the client does not have it"
-	case w.holds(name):
-		return "no assignment followed the change of its cluster in time; with ADS Envoy reuses the previous one, otherwise it has no endpoints"
-	}
-	return "no assignment arrived in time; the client has no endpoints for it" + w.likelyCause(name)
+// keepsNothing reports whether a cluster is left without hosts unless the client accepts the current version of an assignment.
+func (w *Watcher) keepsNothing(name string) bool {
+	return w.state(name).isLost || slices.ContainsFunc(w.held().users[name], w.isAtRisk)
 }
 
 func (w *Watcher) emitEach(ev *xds.Event, kind Kind, names []string, text string) {
@@ -179,37 +188,26 @@ func (w *Watcher) reportConnected(ev *xds.Event) {
 	}
 }
 
-func (w *Watcher) received(ev *xds.Event) {
-	if ev.IsCDS() && w.Checker.clusters.isRejected() {
-		w.reportConnected(ev)
-		w.reportClusters(ev, false)
-		return
-	}
-	if ev.IsCDS() && len(w.Names) > 0 {
-		w.followNamedClusters(ev)
-		w.refreshClusters(ev)
-		w.retryStranded(ev)
-		w.followInline(ev)
-		return
-	}
+func (w *Watcher) receivedAssignments(ev *xds.Event) {
 	w.reportConnected(ev)
-	if ev.IsCDS() {
-		w.followClusters(ev)
-		w.retryStranded(ev)
-		w.followInline(ev)
-		return
-	}
 	for i := range ev.Resources {
-		switch r := &ev.Resources[i]; {
-		case !r.Asked || r.Passed || !w.Checker.shows(r.Name):
+		r := &ev.Resources[i]
+		if !r.Asked || r.Passed || r.Heartbeat || !w.Checker.shows(r.Name) || w.isOvertaken(ev, r) {
+			continue
+		}
+
+		switch {
 		case r.Assignment != nil:
-			if w.update(ev, r); w.exhausted() {
-				return
-			}
-		case r.Broken != nil && !r.Heartbeat:
+			w.update(ev, r)
+		case r.Broken != nil:
 			w.undecodable(ev, r)
 		}
+		w.apply(ev, w.answerOf(r), w.held().users[r.Name]...)
+		if w.exhausted() {
+			return
+		}
 	}
+
 	w.remove(ev)
 	for _, e := range ev.Errors {
 		w.emitEach(ev, Failed, []string{e.Name}, e.Code.String()+": "+e.Message)
@@ -218,36 +216,30 @@ func (w *Watcher) received(ev *xds.Event) {
 
 func (w *Watcher) remove(ev *xds.Event) {
 	for _, name := range ev.Removed {
-		if w.clusters.inline[name] {
+		if w.held().inline[name] {
 			continue
 		}
 		text := "the server says that it does not exist"
 		if w.polled {
 			text = "the client no longer has it"
-		} else if w.holds(name) {
+		} else if w.holds(name) && !w.keepsNothing(name) {
 			text += "; Envoy keeps its endpoints"
 		}
 		// If its cluster is gone too, that has been reported, and there are no endpoints to keep.
 		if !w.clusters.reported || slices.Contains(w.subscriptions(), name) {
 			w.emitEach(ev, Removed, []string{name}, text)
 		}
-		if w.keepsHosts(name) {
-			w.states[name].removed = true
-			w.states[name].rejected, w.states[name].broken = nil, nil
-		} else {
-			delete(w.states, name)
-		}
-	}
-}
 
-// keepsHosts reports whether the client goes on using an assignment that the server removes. Envoy does while it has the cluster.
-func (w *Watcher) keepsHosts(name string) bool {
-	if w.polled || w.Checker.Client != diag.Envoy || !w.holds(name) {
-		return false
+		if w.polled || w.Checker.Client != diag.Envoy {
+			delete(w.states, name)
+			continue
+		}
+		s := w.state(name)
+		s.removed = true
+		s.reported = s.reported && s.accepted != nil
+		s.rejected, s.broken, s.stranded = nil, nil, nil
+		w.apply(ev, absent, w.held().users[name]...)
 	}
-	r := w.states[name].accepted.resource
-	isFromCDS := r.Cluster != nil && r.Origin == eds.OriginCDS
-	return !isFromCDS || slices.Contains(w.clusters.subscriptions, name)
 }
 
 // undecodable reports a resource that is not an assignment, once while its bytes stay the same.
@@ -258,7 +250,10 @@ func (w *Watcher) undecodable(ev *xds.Event, r *xds.Resource) {
 	}
 	s.broken, s.rejected = &body, nil
 	out := Event{Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version, Rejected: true, Report: w.Checker.latest(r.Name)}
-	out.Text = w.Checker.Client.String() + " rejects it and keeps the previous version"
+	out.Text = w.Checker.Client.String() + " rejects it"
+	if !w.keepsNothing(r.Name) {
+		out.Text += " and keeps the previous version"
+	}
 	if out.Report != nil && len(out.Report.Findings) > 0 {
 		f := out.Report.Findings[0]
 		out.Text += ": " + f.Message + " [" + f.Rule + "]"
@@ -267,26 +262,35 @@ func (w *Watcher) undecodable(ev *xds.Event, r *xds.Resource) {
 }
 
 func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
-	s, assignment := w.state(r.Name), w.Checker.clusters.pair(r.Assignment)
+	s, assignment := w.state(r.Name), w.Checker.pair(r.Assignment)
+	isRejected := !w.polled && w.Checker.rejects(r.Name)
+	isApplied := !isRejected && !w.Checker.sibling(r.Name).Decides()
 	s.stranded = nil
-	if !w.polled && assignment.NamedBy != nil {
+	if isRejected && !r.Inline && !s.wasAccepted && !w.held().uses(r.Name) {
 		s.stranded = r
 	}
-
-	next := w.Checker.simulate(assignment)
-	out := Event{
-		Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version, First: !s.reported, Rejected: !w.polled && w.Checker.rejects(r.Name),
-		Change: compare(s.accepted, next, w.Checker.Options), Report: w.Checker.latest(r.Name),
+	if r.Inline {
+		s.isUnused = false
 	}
-	isSame := s.accepted != nil && len(out.Change.Changes) == 0
+
+	previous, next := s.accepted, w.Checker.simulate(assignment)
+	if s.isLost {
+		previous = w.Checker.withoutEndpoints(assignment)
+	}
+	out := Event{
+		Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version, First: !s.reported || s.isLost && isApplied,
+		Rejected: isRejected, KeepsNothing: w.keepsNothing(r.Name),
+		Change: compare(previous, next, w.Checker.Options), Report: w.Checker.latest(r.Name),
+	}
+	isSame := previous != nil && !s.isLost && len(out.Change.Changes) == 0
 
 	var isNews bool
-	if out.Rejected || w.Checker.sibling(r.Name).Decides() {
-		isNews = w.refuse(&out, assignment, isSame)
+	if !isApplied {
+		isNews = w.refuse(&out, assignment, isSame && !out.KeepsNothing)
 	} else {
-		defer w.checkEmptied(ev, r.Name, s.accepted, next) // after the update itself
+		defer w.checkEmptied(ev, r.Name, previous, next) // after the update itself
 		w.seen.Add(w.Until, next.traffic)
-		if !w.polled && !r.Inline && w.Checker.Client == diag.Envoy {
+		if !w.polled && !r.Inline && !s.isUnused && w.Checker.Client == diag.Envoy {
 			w.restartExpiry(ev, r)
 		}
 		isNews = s.accept(&out, next, isSame)
@@ -312,7 +316,7 @@ func (s *state) accept(out *Event, next *version, isSame bool) bool {
 		out.Text = "accepted, and the same as the last accepted version"
 	}
 
-	*s = state{accepted: next, reported: s.reported, stream: s.stream}
+	*s = state{accepted: next, version: out.Version, wasAccepted: true, reported: s.reported, stream: s.stream, isUnused: s.isUnused, due: s.due}
 	return !isSame || out.Text != ""
 }
 
@@ -339,22 +343,25 @@ func (w *Watcher) subscriptions() []string {
 	if len(w.Names) > 0 {
 		return w.Names
 	}
-	if len(w.clusters.inline) > 0 && w.awaitsInline() {
-		return slices.Sorted(maps.Keys(w.clusters.inline))
+	if len(w.held().inline) > 0 && w.awaitsInline() {
+		return slices.Sorted(maps.Keys(w.held().inline))
 	}
 	switch l := w.Subscriptions; {
 	case l == nil:
 	case l.WantsAllAssignments():
 		return slices.DeleteFunc(slices.Sorted(maps.Keys(w.states)), func(name string) bool { return w.states[name].removed })
 	case w.clusters.reported:
-		return slices.Concat(w.clusters.subscriptions, l.Names(l.Assignments))
+		return slices.Concat(w.held().services(), w.clusters.awaited, l.Names(l.Assignments))
 	}
-	return w.clusters.subscriptions
+	return slices.Concat(w.held().services(), w.clusters.awaited)
 }
 
 func (w *Watcher) untilHolds() bool {
+	if len(w.Until) == 0 {
+		return false
+	}
 	names := w.subscriptions()
-	return len(w.Until) > 0 && len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return w.unmet(name) != nil })
+	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return w.unmet(name) != nil })
 }
 
 // Unmet explains why Until does not hold, or returns nil.
@@ -374,6 +381,12 @@ func (w *Watcher) unmet(name string) error {
 	s := w.states[name]
 	if s != nil && s.inDoubt {
 		return fmt.Errorf("it is unknown which version of %q Envoy has applied", name)
+	}
+	if s != nil && s.isUnused {
+		return fmt.Errorf("no cluster uses %q any more", name)
+	}
+	if s != nil && s.isLost {
+		return fmt.Errorf("a cluster that uses %q has no endpoints", name)
 	}
 	if s == nil || s.removed || s.accepted == nil || s.accepted.traffic == nil {
 		return fmt.Errorf("no usable assignment was received for %q", name)

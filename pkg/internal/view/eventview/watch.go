@@ -37,6 +37,8 @@ type WatchLine struct {
 	NotEDS  []string         // clusters: "name: why"
 	Text    string
 	InDoubt bool // update: Envoy may or may not apply it
+
+	KeepsNothing bool // update: a cluster has no previous version to go on with
 }
 
 // Change is what a new version of an assignment changes.
@@ -146,8 +148,7 @@ func (l *WatchLine) text(p layout.Palette) string {
 	}
 	c := l.Change
 	var parts []string
-	whole := l.First || c.IsEmpty() // there is nothing to compare with
-	if whole {
+	if l.First || c.IsEmpty() {
 		parts = append(parts, escape.Count(c.Endpoints, "endpoint"))
 	}
 	if n := len(c.Changes); n > 1 {
@@ -156,11 +157,15 @@ func (l *WatchLine) text(p layout.Palette) string {
 		parts = append(parts, c.lines(p)...)
 	}
 	switch {
+	case l.Refused != "" && l.KeepsNothing:
+		parts = append(parts, p.Paint(l.Refused+" rejects it and has no previous version to keep", layout.Bold|layout.Red))
+	case l.InDoubt && l.KeepsNothing:
+		parts = append(parts, p.Paint("envoy may or may not apply it, and the cluster is empty if it does not", layout.Bold|layout.Red))
 	case l.Refused != "":
 		parts = append(parts, p.Paint(l.Refused+" rejects it and keeps the previous version", layout.Bold|layout.Red))
 	case l.InDoubt:
 		parts = append(parts, p.Paint("envoy may or may not apply it", layout.Bold|layout.Red))
-	case !whole:
+	case !c.IsEmpty():
 		parts = append(parts, fmt.Sprintf("%s of the traffic moves", phrase.Percent(c.Moved)))
 	}
 	if l.Text != "" {
@@ -211,7 +216,8 @@ func (l *WatchLine) findings() []diag.Finding {
 type watchJSON struct {
 	FormatVersion string `json:"format_version"`
 	// Event is update, removed, error, expired, stalled, warning, clusters, connecting, connected, disconnected or timeout. An
-	// assignment that does not arrive in time is stalled. If --timeout passes, the last event is timeout.
+	// assignment that does not arrive in time is stalled, and so is one whose cluster is left empty.
+	// If --timeout passes, the last event is timeout.
 	Event   string    `json:"event"`
 	Code    string    `json:"code,omitempty"` // set for a fault of the server
 	Time    time.Time `json:"time"`

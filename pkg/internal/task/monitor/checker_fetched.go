@@ -1,0 +1,84 @@
+package monitor
+
+import (
+	"slices"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// CheckRemainingClusters completes the reports of a fetch with the EDS clusters that no response has covered: those that share
+// an assignment with another, and the rejected ones that got none.
+func (c *Checker) CheckRemainingClusters(server *source.Server, f *source.Fetched) {
+	if c.Off {
+		return
+	}
+
+	users := c.clustersByAssignment(server, f)
+	for _, held := range f.Assignments {
+		if held.Assignment == nil || held.Inline || len(users[held.Name]) < 2 {
+			continue
+		}
+		for _, message := range users[held.Name] {
+			r := *held.Assignment
+			r.Cluster = &eds.Cluster{Message: message}
+			c.addReport(held.Name, &r)
+		}
+	}
+
+	for _, fault := range c.clusters.faults {
+		e, usesEDS := subscription.OfCluster(fault.Resource.Cluster.Message)
+		isWanted := len(server.Names) == 0 || slices.Contains(server.Names, e.Name)
+		isShadowed := slices.Contains(c.StaticClusters, e.Cluster.GetName())
+		if usesEDS && isWanted && !isShadowed && !fault.Early && c.latest(e.Name) == nil {
+			c.addReport(e.Name, fault.Resource)
+		}
+	}
+}
+
+func (c *Checker) clustersByAssignment(server *source.Server, f *source.Fetched) map[string][]*clusterv3.Cluster {
+	users := map[string][]*clusterv3.Cluster{}
+	for _, e := range server.Proxy.Subscriptions.Assignments {
+		if slices.Contains(c.StaticClusters, e.Cluster.GetName()) {
+			users[e.Name] = append(users[e.Name], e.Cluster)
+		}
+	}
+	for _, served := range f.Tracker.Clusters() {
+		if served.IsEDS() && !slices.Contains(c.StaticClusters, served.Name) {
+			users[served.Service] = append(users[served.Service], served.Message)
+		}
+	}
+	return users
+}
+
+// addReport validates a resource, and adds its new findings and its rejection to the report of a name.
+func (c *Checker) addReport(name string, r *eds.Resource) {
+	all := []checked{{resource: r}}
+	c.validate(all, c.group(all))
+
+	report, isKnown := c.reports[name]
+	if !isKnown {
+		c.order = append(c.order, name)
+	}
+	if !isKnown || !c.rejects(name) && isRejection(all[0].Resources[0].Verdicts[c.Client]) {
+		report.Resources = all[0].Resources
+	}
+	for _, f := range all[0].Findings {
+		isSame := func(old diag.Finding) bool {
+			return old.Rule == f.Rule && old.Message == f.Message && old.Path.String() == f.Path.String()
+		}
+		if !slices.ContainsFunc(report.Findings, isSame) {
+			report.Findings = append(report.Findings, f)
+		}
+	}
+
+	if c.reports == nil {
+		c.reports = map[string]validate.Report{}
+	}
+	c.reports[name] = report
+}
