@@ -32,12 +32,19 @@ func siteRows(ctx context.Context, o options, p programs) ([]row, error) {
 			return nil, err
 		}
 	}
+	pullRequest := large + "-pull-request"
+	if err := writePullRequest(ctx, pullRequest, large+"-rolled"); err != nil {
+		return nil, err
+	}
+
+	gateOnHead := command{"sh", "-c", `edsctl=$(realpath "$0") && cd "$1" && exec "$edsctl" diff --gate harm --base HEAD`, p.edsctl, pullRequest}
 	validate := func(path ...string) command { return command{p.edsctl, "validate", filepath.Join(path...)} }
 	gate := func(dir string) command { return command{p.edsctl, "diff", "--gate", "harm", dir, dir + "-rolled"} }
 	bootstrap := validate(large, "envoy.yaml")
 	rows := []row{
 		{name: "site: validate of its directory, against its bootstrap", edsctl: validate(large), baseline: bootstrap, bar: 1.3},
 		{name: "site: validate of one small file, against its bootstrap", edsctl: validate(large, testsite.EDSFile(siteClusters-1)), baseline: bootstrap, bar: 0.3},
+		{name: "site: the gate on one changed EDS file, against validate of its bootstrap", edsctl: gateOnHead, baseline: bootstrap, bar: 2.5},
 		{name: "site: the gate on two directories, against validate of its bootstrap", edsctl: gate(large), baseline: bootstrap, bar: 4},
 		{name: "site: the gate, against a tenth of the site", edsctl: gate(large), baseline: gate(small), bar: 12},
 	}
@@ -46,6 +53,15 @@ func siteRows(ctx context.Context, o options, p programs) ([]row, error) {
 		rows = append(rows, row{name: name, edsctl: command{p.edsctl, verb, large}, baseline: command{p.edsctl, verb, small}, bar: 12})
 	}
 	return rows, nil
+}
+
+// writePullRequest commits the large site, and then replaces one EDS file with its version from the rolled site.
+func writePullRequest(ctx context.Context, dir, rolled string) error {
+	if err := commitSite(ctx, dir, testsite.Site{Clusters: siteClusters, Hosts: siteHosts}); err != nil {
+		return err
+	}
+	changed := testsite.EDSFile(siteClusters / 10)
+	return copyFile(filepath.Join(dir, changed), filepath.Join(rolled, changed), 0o600)
 }
 
 // commitSite writes a site as a work tree of its own. Otherwise the search for a file's bootstrap would also read the inputs of

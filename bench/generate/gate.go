@@ -76,6 +76,6 @@ func writeProxy(w io.Writer, policy string, routes, clusters, weight int) {
 	}
 	_, _ = fmt.Fprint(w, "  clusters:\n")
 	for i := range clusters {
-		writeZonedCluster(w, fmt.Sprint("service-", i), policy, 1, 5)
+		writeZonedCluster(w, fmt.Sprint("service-", i), policy, 1, 5, equalZones)
 	}
 }

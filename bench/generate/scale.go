@@ -18,9 +18,11 @@ func writeScale(dir string) error {
 	}
 	for _, n := range []int{100, 1000} {
 		add(fmt.Sprint("weighted-", n), func(w io.Writer) { writeWeightedClusters(w, n) })
+	}
+	for _, n := range []int{100, 300} {
 		add(fmt.Sprint("zones-", n), func(w io.Writer) {
 			_, _ = fmt.Fprint(w, "static_resources:\n  clusters:\n")
-			writeZonedCluster(w, "service", "ROUND_ROBIN", n, 10*n)
+			writeZonedCluster(w, "service", "ROUND_ROBIN", n, 10*n, unequalZones)
 		})
 	}
 	return errors.Join(errs...)
