@@ -5,7 +5,7 @@ inputs:
     description: Files, directories or globs to check, one per line
     default: .
   args:
-    description: Further flags of edsctl validate, separated by white space
+    description: Further flags of edsctl validate, separated by white space. Quotes group words, and nothing is expanded.
     default: ""
   base:
     description: A git revision, such as origin/main. If set, edsctl diff compares with it and writes the job summary. It needs fetch-depth 0.
@@ -23,7 +23,7 @@ inputs:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
     default: ""
   diff-args:
-    description: Further flags of edsctl diff, such as --accept, separated by white space
+    description: Further flags of edsctl diff, such as --accept, separated by white space. Quotes group words, and nothing is expanded.
     default: ""
 runs:
   using: composite
@@ -44,7 +44,7 @@ runs:
       env:
         INPUT_ARGS: ${{ inputs.args }} ${{ inputs.diff-args }}
       run: |
-        flag='(^|[[:space:]])--(workload|all-workloads)([=[:space:]]|$)'
+        flag='(^|[[:space:]"'\''])--(workload|all-workloads)([=[:space:]"'\'']|$)'
         setting='^[^#]*(workload|all-workloads)["'\'' ]*:'
         needed=false
         if [[ $INPUT_ARGS =~ $flag || -n ${EDSCTL_WORKLOAD:-}${EDSCTL_ALL_WORKLOADS:-} ]]; then needed=true; fi
@@ -92,7 +92,15 @@ runs:
         INPUT_ARGS: ${{ inputs.args }}
         INPUT_RENDER: ${{ inputs.render }}
       run: |
-        read -r -d '' -a args <<< "$INPUT_ARGS" || true
+        # Quotes group words. eval would also expand them, and xargs would remove backslashes.
+        piece=$'^[[:space:]]*("([^"]*)"|\'([^\']*)\'|([^"\'[:space:]]+))(.*)'
+        args=() word='' rest="$INPUT_ARGS "
+        while [[ $rest =~ $piece ]]; do
+          word+=${BASH_REMATCH[2]}${BASH_REMATCH[3]}${BASH_REMATCH[4]}
+          rest=${BASH_REMATCH[5]}
+          if [[ $rest == [[:space:]]* ]]; then args+=("$word"); word=''; fi
+        done
+        if [[ $rest == *[![:space:]]* ]]; then echo "::error::the arguments have a quote that is not closed"; exit 2; fi
         IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
@@ -110,7 +118,15 @@ runs:
         INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
         INPUT_RENDER: ${{ inputs.render }}
       run: |
-        read -r -d '' -a args <<< "$INPUT_ARGS" || true
+        # Quotes group words. eval would also expand them, and xargs would remove backslashes.
+        piece=$'^[[:space:]]*("([^"]*)"|\'([^\']*)\'|([^"\'[:space:]]+))(.*)'
+        args=() word='' rest="$INPUT_ARGS "
+        while [[ $rest =~ $piece ]]; do
+          word+=${BASH_REMATCH[2]}${BASH_REMATCH[3]}${BASH_REMATCH[4]}
+          rest=${BASH_REMATCH[5]}
+          if [[ $rest == [[:space:]]* ]]; then args+=("$word"); word=''; fi
+        done
+        if [[ $rest == *[![:space:]]* ]]; then echo "::error::the arguments have a quote that is not closed"; exit 2; fi
         IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done

@@ -134,6 +134,28 @@ git init -q -b main && commit "$0" "$1" && git checkout -q -b change && commit "
 	}
 }
 
+func TestActionGroupsQuotedWords(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("a shell function stands in for edsctl")
+	}
+	t.Parallel()
+	const stub = `function ./edsctl/edsctl { printf '<%s>' "$@"; }` + "\n"
+	for _, step := range []string{"validate", "diff"} {
+		for args, want := range map[string]string{
+			" --accept 'a b'\n--name=\"it's\" ''": "<--accept><a b><--name=it's><><-->",
+			`* "$PATH" $(true) ~ a\b`:             `<*><$PATH><$(true)><~><a\b><-->`,
+			"--accept 'a":                         "not closed\n",
+		} {
+			cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", stub+actionScript(t, step))
+			cmd.Dir = t.TempDir()
+			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "RUNNER_TEMP=.", "GITHUB_STEP_SUMMARY=summary", "INPUT_ARGS=" + args}
+			if out, err := cmd.CombinedOutput(); !strings.HasSuffix(string(out), want) {
+				t.Errorf("%s with %q: got %q, %v; want %q", step, args, out, err, want)
+			}
+		}
+	}
+}
+
 func TestActionPassesTheLimits(t *testing.T) {
 	t.Parallel()
 	for inputs, want := range map[string]string{
