@@ -119,6 +119,14 @@ func writeInput(t *testing.T, b *strings.Builder, title string, in lintInput) {
 	if words := append(append([]string{}, in.env...), in.flags...); len(words) > 0 {
 		fmt.Fprintf(b, "With `%s`.\n\n", strings.Join(words, " "))
 	}
+	if files, err := os.ReadDir(in.path()); err == nil {
+		b.WriteString("A directory with these files.\n")
+		for _, e := range files {
+			fmt.Fprintf(b, "\n`%s`:\n\n%s", e.Name(), shown(t, in.path()+"/"+e.Name()))
+		}
+		return
+	}
+
 	b.WriteString(shown(t, in.path()))
 	src, err := os.ReadFile(in.path())
 	if err != nil {

@@ -27,6 +27,7 @@ func (r *reader) decodeCluster(n document.Node, p placement) (*Cluster, []docume
 	d.AllowTypeKey = p.shape != ShapeBootstrap // whose clusters are no Any
 	d.Skip = "load_assignment"
 	d.Decode(n, c.Message)
+	r.inheritName(n, c.Message, "name")
 	for _, problem := range d.Problems {
 		if p.version != V3 && problem.Rule == "unknown-field" {
 			continue // a field of the older API, which Envoy refuses as a whole

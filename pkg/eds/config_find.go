@@ -31,7 +31,11 @@ func (r *reader) findConfigs() {
 				f.dumped = b
 			}
 		}
+
+		outer := r.around
+		r.listedResponses(doc.Root)
 		f.find(doc.Root, 0)
+		r.around = outer
 	}
 }
 

@@ -157,6 +157,8 @@ type reader struct {
 
 	marks *[]placeholder.Mark // see placeholders; nil until then
 
+	specNames map[document.Node]string // the name of each Kubernetes object, by its spec
+
 	textResources []*textpb.Node // what its resources are
 	streamed      bool           // the response was saved from a gRPC stream
 	running       bool           // the text is a config dump, so the proxy has every type in it

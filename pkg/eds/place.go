@@ -114,6 +114,7 @@ func (r *reader) decodeAssignment(n document.Node, p placement, firstWins bool) 
 	d.AllowTypeKey = p.cluster == nil || p.shape == ShapeConfigDump // a load_assignment is no Any
 	all := append(p.before[:len(p.before):len(p.before)], n)
 	d.Decode(all[0], res.Original, all[1:]...)
+	r.inheritName(n, res.Original, "cluster_name")
 	res.Problems = append(res.Problems, d.Problems...)
 	res.Unreadable = d.Unreadable || decode.HasFatal(p.problems) || decode.HasFatal(r.around)
 	if d.BothSpellings {

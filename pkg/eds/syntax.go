@@ -59,6 +59,12 @@ func (r *reader) syntax(err error, format Format) {
 		rule = "syntax"
 	}
 	p := diag.Problem{Rule: rule, Span: se.Span, Message: se.Message, Hint: r.syntaxHint(se, format)}
+	if rule == "syntax" {
+		if at, found := r.breakingSpace(format); found {
+			p.Span, p.Message = at, "a no-break space (U+00A0) is not white space in "+formatWords[format]
+			p.Hint = "replace it with an ordinary space; text that is copied from a web page often has several"
+		}
+	}
 	if rule != "limit-exceeded" { // the limits are edsctl's own
 		p.Envoy = syntaxStage(rule, format).Says(r.syntaxText(se, format))
 	}

@@ -198,6 +198,7 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 	if shape == ShapeList && r.opts.Shape == "" {
 		r.listedBootstrap(root)
 	}
+	r.listedResponses(root)
 	r.shape(root, shape)
 	for i, n := range listedConfigs(root) {
 		r.decodeConfig(n, newConfigMessage(n, true), i)
@@ -216,6 +217,24 @@ func (r *reader) listedBootstrap(list document.Node) {
 		p.Envoy = stage.Syntax.Says(w.ParseErrorText(jsonErrorText(w.Root, "", listForObject)))
 		r.around = append(r.around[:len(r.around):len(r.around)], p)
 		return
+	}
+}
+
+// listedResponses reports a document that is a list of responses, unless they were saved from a stream. A referenced file has an
+// error instead.
+func (r *reader) listedResponses(root document.Node) {
+	if !envoyjson.IsSequence(root) || r.kind != "" || r.opts.Shape != "" {
+		return
+	}
+
+	isFileResponse := func(n document.Node) bool {
+		return envoyjson.Has(n, "resources") && envoyjson.TextOf(n, "nonce") == "" && evidentShape(n) == ShapeResponse
+	}
+	if slices.ContainsFunc(envoyjson.Items(root), isFileResponse) {
+		r.around = append(slices.Clip(r.around), diag.Problem{
+			Rule: "response-list", Span: root.Span(), Message: "the file is a list of responses, which Envoy cannot load",
+			Hint: "put each response in its own file, without a list around it",
+		})
 	}
 }
 
@@ -274,6 +293,7 @@ func (r *reader) search(n document.Node, depth int) {
 			r.shape(n, s)
 			return
 		}
+		r.noteObject(n)
 		for k := n.First(); k.IsValid(); k = k.Next().Next() {
 			key, _ := envoyjson.KeyText(k)
 			if v := k.Next().Target(); v.Kind() == document.Scalar {

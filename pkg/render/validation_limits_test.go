@@ -35,7 +35,7 @@ func TestFormatsAgreeAboutOtherClients(t *testing.T) {
 		{"selected", diag.GRPC, grpc, Options{}, true},
 		{"both selected", diag.GRPC, diag.Clients[:], Options{}, true},
 		{"show all", diag.GRPC, envoy, Options{ShowAll: true}, true},
-		{"fails the run", diag.GRPC, envoy, Options{FailOn: "info"}, true},
+		{"infos fail the run", diag.GRPC, envoy, Options{FailOn: "info"}, false},
 	} {
 		info := diag.Finding{Rule: "locality-missing", Severity: diag.Info, File: "a", ResourceIndex: -1, Message: "OTHER"}
 		info.Clients[tt.about].Effect = diag.Reject
@@ -64,7 +64,7 @@ func TestFindingsShown(t *testing.T) {
 		{"folded", "text", Options{}, 20, map[string]int{"AGAIN": 3, "17 more warnings of this kind, starting at line 4": 1, "20 warnings.": 1, "OTHER": 0, "--client all": 0}},
 		{"verbose", "text", Options{Verbose: true}, 0, map[string]int{"OTHER": 0, "--client all": 1}},
 		{"all", "text", Options{ShowAll: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
-		{"failing info", "text", Options{FailOn: "info"}, 0, map[string]int{"OTHER": 1}},
+		{"failing info", "text", Options{FailOn: "info"}, 0, map[string]int{"OTHER": 0}},
 		{"quiet", "text", Options{Quiet: true}, 20, map[string]int{"LAST": 1, "\n": 1}},
 		{"complete JSON", "json", Options{Quiet: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
 		{"annotations", "github", Options{}, 20, map[string]int{"::warning ": 10, "::error ": 1, "AGAIN": 20, "OTHER": 0, "--client all": 1}},

@@ -30,7 +30,7 @@ func ValidationFailure(v *validateview.Validation, threshold string) string {
 	least, _ := diag.ParseSeverity(threshold) // the flag allows no other values
 	var counts []string
 	for severity := diag.Error; severity >= max(least, diag.Info); severity-- {
-		if n := v.Count(severity); n > 0 {
+		if n := v.CountForClients(severity); n > 0 {
 			counts = append(counts, escape.Count(n, severity.String()))
 		}
 	}

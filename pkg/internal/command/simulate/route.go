@@ -48,6 +48,8 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 		return nil, nil, err
 	}
 
+	l.gaps.AddNotes(inv.UnusedInputs()...)
+
 	match := l.MatchForAll(inv.Assignments)
 	var subjects []scenario.Subject
 	var listeners []string

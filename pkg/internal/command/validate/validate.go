@@ -238,6 +238,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		return err
 	}
 
+	result.Findings = validateview.WithoutRepeats(result.Findings) // after the baseline, which knows a finding by its resource
 	r.outcome.Failure = output.ValidationFailure(result, r.failOn)
 	r.outcome.IsQuiet = r.quiet
 

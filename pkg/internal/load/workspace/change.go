@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
@@ -121,7 +122,8 @@ func (w *Workspace) withLoaders(ctx context.Context, files []*File) []*File {
 }
 
 // readLoader returns this side's version of a loader, or nil. If the old inputs do not fit its new version, as when a cluster was renamed
-// in both, the old side gets the old version. Requests that fail only in the mixture would hide those that fail now.
+// in both or its hosts have moved to an input, the old side gets the old version.
+// Requests that fail only in the mixture would hide those that fail now.
 func (w *Workspace) readLoader(name string, inputs []string, isCompared func(string) bool) *File {
 	c := w.config.Change
 	if w.config.Input.Tree != c.Old {
@@ -139,18 +141,37 @@ func (w *Workspace) readLoader(name string, inputs []string, isCompared func(str
 	}
 
 	misfits := misfitsOf(mixed)
-	if len(misfits) == 0 {
+	if len(misfits) == 0 && !slices.ContainsFunc(mixed.Resources, lacksEDSFile) {
 		return mixed
 	}
 	old := w.readFocused(c.Old, name, inputs)
-	known := slices.Concat(misfitsOf(old), misfitsOf(w.readFocused(c.New, name, inputs)))
+	if old == nil {
+		return mixed
+	}
+	current := w.readFocused(c.New, name, inputs)
+	known := slices.Concat(misfitsOf(old), misfitsOf(current))
 	isOnlyInMixture := func(misfit string) bool { return !slices.Contains(known, misfit) }
-	if old == nil || !slices.ContainsFunc(misfits, isOnlyInMixture) {
+	if !slices.ContainsFunc(misfits, isOnlyInMixture) && !c.movesHosts(old, current, isCompared) {
 		return mixed
 	}
 
 	old.notes.Add(diag.Notef(codeContext, "the changes to %s and its files are compared too, because those in the paths depend on them", name))
 	return old
+}
+
+func lacksEDSFile(r *eds.Resource) bool { return r.Kind() == eds.KindCluster && readsPath(r) }
+
+// movesHosts reports whether a cluster that listed its hosts now reads a new file in the paths. current may be nil.
+func (c *Change) movesHosts(old, current *File, isCompared func(string) bool) bool {
+	hadHosts := map[string]bool{}
+	for _, r := range old.Used() {
+		if isInline(r) && r.Cluster != nil {
+			hadHosts[r.Cluster.Message.GetName()] = true
+		}
+	}
+	return current != nil && slices.ContainsFunc(current.Resources, func(r *eds.Resource) bool {
+		return readsPath(r) && hadHosts[r.Cluster.Message.GetName()] && isCompared(r.File) && c.isNew(r.File)
+	})
 }
 
 // readFocused loads a file without the EDS files that the change cannot affect. It returns nil for a file that cannot be evaluated.

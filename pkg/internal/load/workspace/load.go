@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -59,6 +60,8 @@ type File struct {
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
 	unparsed bool
+	// isBlank is set if the file has only white space.
+	isBlank bool
 
 	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
 	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it
@@ -169,6 +172,7 @@ func (w *Workspace) parseOpened(ctx context.Context, f *File) {
 		if parsed == nil {
 			parsed = w.Parse(f.Name, f.original, f.Named)
 		}
+		parsed.isBlank = len(bytes.TrimSpace(f.original)) == 0
 		*f = *parsed
 	}
 }

@@ -34,6 +34,7 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
 	w.linkWithNeighbours(ctx, direct.files, use)
+	w.checkNames(direct.files)
 	for _, p := range parts[1:] {
 		Link(p.files)
 	}

@@ -69,13 +69,17 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	for _, p := range parts {
 		files = append(files, p.files...)
 	}
+	var emptied map[*File]bool
+	if len(names) == 0 {
+		emptied = w.emptiedFiles(files)
+	}
 	groupResponses(files, func(f *File) validate.Options { return w.optionsFor(f.File, f.Deployments) })
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
 		}
 		f.narrow(names)
-		f.Skipped = f.Skipped && !validate.ChecksConfig(f.File, f.Profile.Validation)
+		f.Skipped = f.Skipped && !emptied[f] && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
 	}
 
@@ -83,6 +87,8 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	parallel.For(len(files), 0, func(i int) {
 		switch f := files[i]; {
 		case ctx.Err() != nil || f.Skipped || f.Referenced:
+		case emptied[f]:
+			reports[i] = emptiedReport(f)
 		case f.sidecar != nil:
 			reports[i] = f.checkGenerated()
 		case f.template != nil && !f.isLoadedByNeighbour():

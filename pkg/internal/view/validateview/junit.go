@@ -52,7 +52,7 @@ type junitFailure struct {
 // validationJUnit writes a test suite a file and a test case an assignment. Errors, and what else fails the run, are its
 // failure; weaker findings stand in its output.
 func validationJUnit(w io.Writer, v *Validation, o layout.Options) error {
-	failing := failingSeverity(o)
+	fails := func(f *diag.Finding) bool { return v.fails(f, o) }
 	doc := junitSuites{Name: "edsctl validate"}
 	at := map[string]int{} // suite of a file
 	suite := func(file string) *junitSuite {
@@ -84,10 +84,10 @@ func validationJUnit(w io.Writer, v *Validation, o layout.Options) error {
 		if name == "" {
 			name = "(" + label(r) + ")"
 		}
-		suite(r.File).add(junitCase{Name: name, Line: r.Start.Line}, byResource[i], failing)
+		suite(v.repositoryPath(r.File)).add(junitCase{Name: name, Line: r.Start.Line}, byResource[i], fails)
 	}
 	for _, file := range files {
-		suite(file).add(junitCase{Name: "(file)"}, ofFile[file], failing)
+		suite(v.repositoryPath(file)).add(junitCase{Name: "(file)"}, ofFile[file], fails)
 	}
 	for _, g := range o.Gaps() {
 		suite("(run)").addGap(g)
@@ -101,8 +101,8 @@ func validationJUnit(w io.Writer, v *Validation, o layout.Options) error {
 }
 
 // add puts all failing findings of a case in one failure, because Jenkins reads no more.
-func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Severity) {
-	failed, rest := layout.Partition(findings, func(f *diag.Finding) bool { return f.Severity >= failing })
+func (s *junitSuite) add(c junitCase, findings []*diag.Finding, fails func(*diag.Finding) bool) {
+	failed, rest := layout.Partition(findings, fails)
 	if len(failed) > 0 {
 		message := failed[0].Message
 		if len(failed) > 1 {

@@ -17,12 +17,40 @@ func failingSeverity(o layout.Options) diag.Severity {
 	return diag.Error
 }
 
-// forClients returns the findings that every format but JSON chooses from, and how many were omitted because they concern only
-// a client that was not selected. A finding that fails the run is always shown.
-func (v *Validation) forClients(o layout.Options) (shown []*diag.Finding, otherClients int) {
-	failing := failingSeverity(o)
+// fails reports whether a finding fails the run.
+func (v *Validation) fails(f *diag.Finding, o layout.Options) bool {
+	return f.Severity >= failingSeverity(o) && !coverage.ConcernsOtherClient(f, v.Clients)
+}
+
+// CountForClients is Count without the findings that concern only a client that was not selected. Those beyond --max-findings are
+// taken to be like the listed ones of their rule.
+func (v *Validation) CountForClients(severity diag.Severity) (n int) {
+	own, other := map[string]bool{}, map[string]bool{} // by rule
 	for i := range v.Findings {
-		if f := &v.Findings[i]; o.ShowAll || f.Severity >= failing || !coverage.ConcernsOtherClient(f, v.Clients) {
+		switch f := &v.Findings[i]; {
+		case f.Severity != severity:
+		case coverage.ConcernsOtherClient(f, v.Clients):
+			other[f.Rule] = true
+		default:
+			own[f.Rule] = true
+			n++
+		}
+	}
+
+	for _, o := range v.Omitted {
+		concernsOtherClient := other[o.Rule] && !own[o.Rule]
+		if o.Severity == severity && !concernsOtherClient {
+			n += len(o.Lines)
+		}
+	}
+	return n
+}
+
+// forClients returns the findings that every format but JSON chooses from, and how many were omitted because they concern only
+// a client that was not selected.
+func (v *Validation) forClients(o layout.Options) (shown []*diag.Finding, otherClients int) {
+	for i := range v.Findings {
+		if f := &v.Findings[i]; o.ShowAll || !coverage.ConcernsOtherClient(f, v.Clients) {
 			shown = append(shown, f)
 		}
 	}
@@ -33,8 +61,7 @@ func (v *Validation) forClients(o layout.Options) (shown []*diag.Finding, otherC
 func (v *Validation) forReview(o layout.Options) (shown []*diag.Finding, otherClients int) {
 	shown, otherClients = v.forClients(o)
 	if o.Quiet {
-		failing := failingSeverity(o)
-		shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool { return f.Severity < failing })
+		shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool { return !v.fails(f, o) })
 		otherClients = 0
 	}
 	return causesFirst(shown), otherClients
@@ -59,12 +86,11 @@ func (v *Validation) forPeople(o layout.Options) ([]*diag.Finding, omissions) {
 		return shown, omitted
 	}
 
-	failing := failingSeverity(o)
 	followers := followersOfErrors(shown)
 	var kept []*diag.Finding
 	for _, f := range shown {
 		switch {
-		case f.Severity >= failing:
+		case v.fails(f, o):
 			kept = append(kept, f)
 		case v.dependsOnCluster(f):
 			omitted.conditional[f.Severity]++

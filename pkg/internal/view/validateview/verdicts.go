@@ -34,11 +34,13 @@ func sitesOf(f *diag.Finding, resource int) (byLine, byResource findingSite) {
 // An error that several resources share counts once.
 func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 	reported := map[findingSite]bool{}
+	stated := map[statement]bool{}
 	templates, omittedRules := map[string]bool{}, map[string]bool{}
 	for i := range v.Findings {
 		f := &v.Findings[i]
 		byLine, byResource := sitesOf(f, f.ResourceIndex)
 		reported[byLine], reported[byResource] = true, true
+		stated[statementOf(f)] = f.Span.IsKnown()
 		reported[findingSite{rule: f.Rule, resource: f.ResourceIndex}] = true
 		if f.Rule == "template-unrendered" && f.Severity == diag.Error { // it stands for the errors that placeholders cause
 			templates[f.File] = true
@@ -64,7 +66,7 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 				}
 			default:
 				byLine, byResource := sitesOf(cause, i)
-				isReported := reported[byLine] || reported[byResource]
+				isReported := reported[byLine] || reported[byResource] || stated[statementOf(cause)]
 				if isReported || templates[cause.File] || omittedRules[cause.Rule] {
 					continue
 				}

@@ -1,0 +1,127 @@
+package workspace
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+)
+
+// checkNames gives a problem to each assignment whose name does not fit the other linked inputs in its directory.
+func (w *Workspace) checkNames(files []*File) {
+	written := map[string][]*eds.Resource{} // by directory, which need not be that of the input that references them
+	directories := w.directoriesOf(files)
+	for _, d := range directories {
+		for _, f := range d.files {
+			for _, r := range f.writtenResources() {
+				dir := filepath.Dir(r.File)
+				written[dir] = append(written[dir], r)
+			}
+		}
+	}
+
+	for _, d := range directories {
+		d.checkRename(written[d.path], w.config.Input.Tree)
+		d.checkCopies()
+	}
+}
+
+// writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
+func (f *File) writtenResources() []*eds.Resource {
+	if f.Referenced || !f.isWrittenConfig() {
+		return nil
+	}
+	return slices.DeleteFunc(f.Used(), (*eds.Resource).Reported)
+}
+
+// checkRename reports the only assignment without a cluster, if there is also only one cluster without an assignment.
+func (d directory) checkRename(resources []*eds.Resource, tree input.Tree) {
+	var clusters, assignments []*eds.Resource
+	for _, r := range resources {
+		switch {
+		case r.Kind() == eds.KindUnreadable: // it may be what seems to be missing
+			return
+		case lacksCluster(r):
+			assignments = append(assignments, r)
+		case r.Kind() == eds.KindCluster && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS && !readsPath(r):
+			clusters = append(clusters, r)
+		}
+	}
+	if len(assignments) != 1 || len(grouping.Set(clusters, definitionOf)) != 1 { // several bootstraps may load one cluster
+		return
+	}
+
+	a, c := assignments[0], clusters[0]
+	isMisnamed := a.Name != "" && a.Name != c.Name
+	isAmbiguous := slices.ContainsFunc(a.Problems, func(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" })
+	if !isMisnamed || isAmbiguous || !d.isComplete(tree) {
+		return
+	}
+	a.Problems = append(slices.Clip(a.Problems), diag.Problem{
+		Rule: "assignment-unused", Path: diag.Path{}.Field("cluster_name"),
+		Message: fmt.Sprintf("no cluster asks for %q, and cluster %q in %s has no assignment", a.Name, c.Cluster.Message.GetName(), filepath.Base(c.File)),
+		Hint:    fmt.Sprintf("if they belong together, set cluster_name to %q, or the cluster's eds_cluster_config.service_name to %q", c.Name, a.Name),
+	})
+}
+
+// checkCopies reports the assignments that have the name of another file, and differ from the assignment in that file.
+func (d directory) checkCopies() {
+	var assignments []*eds.Resource
+	for _, f := range d.files {
+		if !f.isLoadedByNeighbour() && !slices.ContainsFunc(f.Resources, readsPath) {
+			assignments = append(assignments, separateAssignments(f.writtenResources())...)
+		}
+	}
+
+	originals := map[string][]*eds.Resource{}
+	namedFiles := map[string]bool{}
+	for _, a := range assignments {
+		if stemOf(a.File) == a.Name {
+			originals[a.Name] = append(originals[a.Name], a)
+			namedFiles[a.File] = true
+		}
+	}
+	if len(namedFiles) < 2 {
+		return
+	}
+
+	for _, a := range assignments {
+		namesakes := originals[a.Name]
+		isEqual := func(other *eds.Resource) bool { return proto.Equal(a.Assignment, other.Assignment) }
+		if len(namesakes) == 0 || strings.Contains(stemOf(a.File), a.Name) || slices.ContainsFunc(namesakes, isEqual) {
+			continue
+		}
+		a.Problems = append(slices.Clip(a.Problems), diag.Problem{
+			Rule: "assignment-name-copied", Path: diag.Path{}.Field("cluster_name"),
+			Message: fmt.Sprintf("a different assignment named %q is in %s", a.Name, filepath.Base(namesakes[0].File)),
+			Hint:    fmt.Sprintf("correct cluster_name; if this is another version of that assignment, put %q in the file's name", a.Name),
+		})
+	}
+}
+
+// separateAssignments returns the assignments that are neither a part of a cluster nor in a file that a cluster references.
+func separateAssignments(resources []*eds.Resource) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(resources), func(r *eds.Resource) bool {
+		return r.Kind() != eds.KindAssignment || r.Followed || isInline(r)
+	})
+}
+
+// isInline reports whether a resource is the load_assignment of a cluster.
+func isInline(r *eds.Resource) bool {
+	return r.Kind() == eds.KindAssignment && slices.Contains([]eds.Shape{eds.ShapeBootstrap, eds.ShapeCluster, eds.ShapeCDS}, r.Shape)
+}
+
+// readsPath reports whether the cluster of a resource gets its assignment from a file.
+func readsPath(r *eds.Resource) bool {
+	return r.Cluster != nil && envoyapi.SourceFile(r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()) != ""
+}
+
+func stemOf(name string) string { return strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)) }
