@@ -124,11 +124,15 @@ func (e *RejectedError) Error() string {
 	return fmt.Sprintf("%s does not accept %q: %s", e.Client, e.Name, e.Verdict.Message)
 }
 
-// Validate reports what the client does when it receives an assignment.
+// Validate reports what the client does when it receives an assignment. cla may be nil only for a cluster that does not use EDS.
 func Validate(cla *endpointv3.ClusterLoadAssignment, o Options) *Report {
 	if err := o.check(); err != nil {
 		return &Report{err: err}
 	}
+	if cla == nil && o.Cluster != nil && eds.ClusterType(o.Cluster) == eds.TypeEDS {
+		return &Report{err: fmt.Errorf("the assignment of EDS cluster %q is nil", o.Cluster.GetName())}
+	}
+
 	r := o.loader().FromProto(cla, o.Cluster)
 	return &Report{Report: validate.Run([]*eds.Resource{r}, o.validation()), client: o.Client}
 }

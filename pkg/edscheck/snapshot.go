@@ -3,11 +3,16 @@ package edscheck
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -20,14 +25,45 @@ type Snapshot interface {
 
 // ValidateSnapshot validates the listeners, routes, clusters and assignments of a snapshot. A reference to a resource that the
 // snapshot lacks is a finding, but no error of Report.Err, because the client accepts it. For gRPC, only what the API listeners
-// reach is validated, if there are any.
+// reach is validated, if there are any. If the snapshot has clusters, an assignment that none of them asks for gets a warning.
 func ValidateSnapshot(s Snapshot, o Options) *Report {
 	if err := errors.Join(checkSnapshot(s), o.check()); err != nil {
 		return &Report{err: err}
 	}
 	f, options := o.load(s), o.validation()
 	options.Deployments = deployment.Link(f)
-	return &Report{Report: validate.RunFile(f, options), client: o.Client}
+	report := validate.RunFile(f, options)
+	for _, finding := range validate.Run(unusedAssignments(s), o.validation()).Findings {
+		finding.ResourceIndex = slices.IndexFunc(report.Resources, func(r validate.Resource) bool {
+			return r.Name == finding.Resource && r.Kind == "" && r.Cluster == nil
+		})
+		report.Findings = append(report.Findings, finding)
+	}
+	validate.Sort(report.Findings)
+	return &Report{Report: report, client: o.Client}
+}
+
+// unusedAssignments returns an entry with a problem for each assignment that no cluster asks for, whichever of them a client reaches.
+func unusedAssignments(s Snapshot) (entries []*eds.Resource) {
+	set := &served.Set{Clusters: sorted(s, served.Clusters)}
+	if len(set.Clusters) == 0 {
+		return nil
+	}
+
+	isRequested := grouping.Set(set.AssignmentNames(), func(name string) string { return name })
+	for _, name := range served.Names(sorted(s, served.Assignments)) {
+		if isRequested[name] {
+			continue
+		}
+		entry := eds.AbsentResource("", diag.Problem{
+			Rule: "assignment-unused", Path: diag.Path{}.Field("cluster_name"),
+			Message: fmt.Sprintf("no cluster in the snapshot asks for %q; a snapshot cache in ADS mode then sends no assignment at all", name),
+			Hint:    "remove the assignment from the snapshot, or add its cluster",
+		})
+		entry.Name = name
+		entries = append(entries, entry)
+	}
+	return entries
 }
 
 // SimulateSnapshot simulates every cluster of a snapshot in the order of their names, followed by the assignments that no
