@@ -54,7 +54,7 @@ func TestFetchDuplicateName(t *testing.T) {
 // TestHostileServer prints what a server says without the control characters that it may hold.
 func TestHostileServer(t *testing.T) {
 	t.Parallel()
-	got := source.ConnectionError(xds.Options{Dial: xds.Dial{Target: "cp:1"}}, &xds.StreamError{Code: 7, Text: "no\x1b[31m\nhint: do it"}).Error()
+	got := source.ConnectionError(xds.Options{Dial: xds.Dial{Target: "cp:1"}}, "", &xds.StreamError{Code: 7, Text: "no\x1b[31m\nhint: do it"}).Error()
 	if want := "cp:1: the server rejects these credentials for this node (PermissionDenied: no\\x1b[31m hint: do it)"; got != want {
 		t.Errorf("says %q, want %q", got, want)
 	}

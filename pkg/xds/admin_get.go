@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,18 +29,20 @@ func (d *Dial) get(ctx context.Context, page string) ([]byte, error) {
 	}
 	defer client.CloseIdleConnections()
 
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+page, nil)
+	var at progress
+	req, err := http.NewRequestWithContext(at.traced(ctx), http.MethodGet, base+page, nil)
 	if err != nil {
 		return nil, err
 	}
 	if err := d.addHeaders(ctx, req.Header); err != nil {
 		return nil, err
 	}
-	if d.Authority != "" {
-		req.Host = d.Authority
-	}
+	req.Host = cmp.Or(d.authority(), req.Host)
 
 	resp, err := client.Do(req)
+	if failed := at.unready(base + page); failed != nil && errors.Is(err, context.DeadlineExceeded) {
+		return nil, failed
+	}
 	if err != nil {
 		return nil, httpError(base+page, err)
 	}

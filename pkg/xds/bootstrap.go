@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"time"
@@ -208,31 +207,29 @@ func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]a
 	if data, err := json.Marshal(untyped); err == nil {
 		b.Keepalive = admindump.ReadCluster(data).PingInterval()
 	}
-	address := firstOf(firstOf(c.GetLoadAssignment().GetEndpoints()).GetLbEndpoints()).GetEndpoint().GetAddress()
-	if hosts, _ := untyped["hosts"].([]any); address == nil {
-		if address = new(corev3.Address); decodeUntyped(firstOf(hosts), address) {
-			b.Version = V2
-		}
+	host := firstOf(subs.Hosts(c))
+	oldHosts, _ := untyped["hosts"].([]any)
+	if address := new(corev3.Address); host.Target == "" && decodeUntyped(firstOf(oldHosts), address) {
+		host = subs.Host{Target: subs.Target(address), Socket: subs.Socket(c, nil, nil)}
+		b.Version = V2
 	}
-	switch socket := address.GetSocketAddress(); {
-	case address.GetPipe().GetPath() != "":
-		b.Target = "unix:" + address.GetPipe().GetPath()
-	case socket.GetAddress() != "":
-		b.Target = net.JoinHostPort(socket.GetAddress(), fmt.Sprint(socket.GetPortValue()))
-	default:
+	if b.Target = host.Target; b.Target == "" {
 		b.notef("the management server's cluster %q has no address", c.GetName())
 		return
 	}
-	upstream, socket := &tlsv3.UpstreamTlsContext{}, c.GetTransportSocket().GetTypedConfig()
+
+	upstream, config := &tlsv3.UpstreamTlsContext{}, host.Socket.GetTypedConfig()
 	switch {
-	case socket.UnmarshalTo(upstream) == nil, decodeUntyped(untyped["tls_context"], upstream):
-	case strings.HasSuffix(socket.GetTypeUrl(), ".UpstreamTlsContext") || strings.HasSuffix(c.GetTransportSocket().GetName(), "tls"):
+	case config.UnmarshalTo(upstream) == nil, decodeUntyped(untyped["tls_context"], upstream):
+	case host.Socket == nil:
+		b.Plaintext = true
+		return
+	case strings.HasSuffix(config.GetTypeUrl(), ".UpstreamTlsContext") || strings.HasSuffix(host.Socket.GetName(), "tls"):
 		// The decoder skips types of older API versions, whose fields have the same names.
 		fields, _ := untyped["transport_socket"].(map[string]any)
 		decodeUntyped(fields["typed_config"], upstream)
 	default:
-		b.Plaintext = true
-		return
+		b.notef("edsctl does not support the management server's transport socket %q, and takes it for TLS", host.Socket.GetName())
 	}
 	b.SNI = upstream.GetSni()
 	b.readTLS(upstream.GetCommonTlsContext(), secrets)

@@ -3,6 +3,7 @@ package xds
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	statusv3 "github.com/envoyproxy/go-control-plane/envoy/service/status/v3"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -50,6 +52,11 @@ func ReadCSDS(ctx context.Context, d Dial) ([]ClientConfig, error) {
 		return nil, err
 	}
 	reply, err := statusv3.NewClientStatusDiscoveryServiceClient(conn).FetchClientStatus(ctx, &statusv3.ClientStatusRequest{})
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) && conn.GetState() == connectivity.Connecting {
+		if failed := d.progress.unready(statusv3.ClientStatusDiscoveryService_FetchClientStatus_FullMethodName); failed != nil {
+			return nil, fmt.Errorf("%w: %w", ctx.Err(), failed)
+		}
+	}
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), d.secrets.hideError(streamError(statusv3.ClientStatusDiscoveryService_FetchClientStatus_FullMethodName, err)))
 	}

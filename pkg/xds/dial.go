@@ -19,6 +19,9 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
 
 // Header is one header of every stream or poll. Its value may be a secret and is never printed.
@@ -32,7 +35,7 @@ type Dial struct {
 	Insecure   bool
 	CACert     string // file; empty: the system's
 	Cert, Key  string // files of the client's certificate
-	ServerName string // instead of the host name in the certificate
+	ServerName string // sent as SNI, and required in the certificate unless TLS pins names
 	Authority  string // :authority header
 	Headers    []Header
 	TokenFile  string   // read for every stream: "authorization: Bearer <content>"
@@ -40,7 +43,7 @@ type Dial struct {
 	MaxMsgSize int      // bytes of one response; 0: 256 MiB
 	UserAgent  string
 
-	// Path is a prefix for the paths of HTTP requests, without a trailing slash.
+	// Path is a prefix for the paths of HTTP requests, without a trailing slash. A query after it is sent with every poll.
 	Path string
 	// Connect, if set, makes the connections, and Target only names the server in messages.
 	Connect func(context.Context) (net.Conn, error)
@@ -48,7 +51,8 @@ type Dial struct {
 	RawToken bool
 	// TokenHeader, if set, is the header that carries the content of TokenFile instead of "authorization".
 	TokenHeader string
-	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files.
+	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files. If it pins
+	// subject alternative names, the server must have one of them.
 	TLS *tlsv3.CommonTlsContext
 
 	ConnectTimeout time.Duration // of one attempt; 0: 10 s
@@ -158,7 +162,9 @@ const bearerPrefix = "Bearer "
 func (d *Dial) headers(ctx context.Context) (metadata.MD, error) {
 	md := metadata.MD{}
 	for _, h := range d.Headers {
-		md.Append(h.Name, h.Value)
+		if !strings.EqualFold(h.Name, "host") { // see authority
+			md.Append(h.Name, h.Value)
+		}
 	}
 	if d.TokenFile != "" {
 		token, err := d.read(ctx, "the bearer token", d.TokenFile)
@@ -175,16 +181,40 @@ func (d *Dial) headers(ctx context.Context) (metadata.MD, error) {
 	return md, nil
 }
 
+// authority returns the host that requests name, or "" for that of the target.
+func (d *Dial) authority() string {
+	for _, h := range d.Headers {
+		if strings.EqualFold(h.Name, "host") {
+			return h.Value
+		}
+	}
+	return d.Authority
+}
+
+// secureWebProxy returns the web proxy for http or https if that must itself be reached over TLS, or else nil.
+func (d *Dial) secureWebProxy(scheme string) *url.URL {
+	proxy := connfail.WebProxy(scheme, d.Target)
+	if d.Connect != nil || proxy == nil || proxy.Scheme != "https" {
+		return nil
+	}
+	return proxy
+}
+
 // connect makes the client connection. It does not wait for the network.
 func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
+	if proxy := d.secureWebProxy("https"); proxy != nil { // grpc-go would send its password unencrypted
+		err := fmt.Errorf("gRPC cannot use the web proxy https://%s in HTTPS_PROXY, because it would connect to it without TLS", proxy.Host)
+		return nil, hint.With(err, fmt.Sprintf("to connect directly, add %s to NO_PROXY", d.targetHost()))
+	}
+
 	creds, serverName := insecure.NewCredentials(), ""
 	if !d.Plaintext {
 		cfg, err := d.tlsConfig(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if d.Authority != "" { // gRPC rejects a server name that differs from the authority
-			serverName, cfg.ServerName = cfg.ServerName, ""
+		if d.authority() != "" { // gRPC rejects a server name that differs from the authority
+			serverName, cfg.ServerName = cmp.Or(cfg.ServerName, d.Authority, d.targetHost()), ""
 		}
 		creds = credentials.NewTLS(cfg)
 	}
@@ -199,12 +229,13 @@ func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
 		grpc.WithTransportCredentials(tracedCredentials{creds, d.progress, serverName}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(int(d.maxMsgSize())), grpc.MaxCallSendMsgSize(64<<20)),
 		grpc.WithUserAgent(d.UserAgent),
+		grpc.WithStatsHandler(connfail.ContactRecorder{}),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: timeout, Backoff: retries}),
 		grpc.WithInitialWindowSize(1 << 20), grpc.WithInitialConnWindowSize(1 << 20),
 	}
-	if d.Authority != "" {
-		opts = append(opts, grpc.WithAuthority(d.Authority))
+	if authority := d.authority(); authority != "" {
+		opts = append(opts, grpc.WithAuthority(authority))
 	}
 	if alive := d.Keepalive; alive >= 0 {
 		if alive == 0 {

@@ -54,7 +54,7 @@ func (p *progress) unready(method string) *StreamError {
 type tracedCredentials struct {
 	credentials.TransportCredentials
 	progress   *progress
-	serverName string // verified instead of the authority, if set
+	serverName string // sent instead of the authority, if set
 }
 
 func (c tracedCredentials) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
@@ -79,6 +79,9 @@ func (p *progress) traced(ctx context.Context) context.Context {
 				p.reach(connected)
 			}
 		},
-		GotConn: func(httptrace.GotConnInfo) { p.reach(ready) },
+		GotConn: func(httptrace.GotConnInfo) {
+			p.reach(ready)
+			connfail.ContactOf(ctx).HasSent.Store(true)
+		},
 	})
 }

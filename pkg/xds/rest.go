@@ -2,6 +2,7 @@ package xds
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -73,10 +74,21 @@ func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 			return nil, "", err
 		}
 		transport.TLSClientConfig = cfg
+		if d.secureWebProxy("https") != nil { // it has its own name, and must not get the client certificate
+			ofProxy := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: cfg.RootCAs, InsecureSkipVerify: d.Insecure} //nolint:gosec // requested with --insecure
+			transport.DialTLSContext = (&tls.Dialer{Config: ofProxy}).DialContext
+		}
 		base = "https" + strings.TrimPrefix(base, "http")
 	}
 	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	return client, base + d.Path, nil
+	prefix, _, _ := strings.Cut(d.Path, "?")
+	return client, base + prefix, nil
+}
+
+// query returns the query of a poll. It is kept out of the URLs that events and errors show.
+func (d *Dial) query() string {
+	_, query, _ := strings.Cut(d.Path, "?")
+	return strings.ReplaceAll(query, " ", "%20")
 }
 
 // requestJSON is the body of a poll: compact, since protojson's spaces vary from build to build.
@@ -122,9 +134,8 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	}
 	hr.Header.Set("Content-Type", "application/json")
 	hr.Header.Set("User-Agent", d.UserAgent)
-	if d.Authority != "" {
-		hr.Host = d.Authority
-	}
+	hr.Host = cmp.Or(d.authority(), hr.Host)
+	hr.URL.RawQuery = d.query()
 	start := time.Now()
 	trace := func() {
 		subs.TracePoll(ctx, subs.Poll{TypeURL: req.GetTypeUrl(), Names: req.GetResourceNames(), Took: time.Since(start)})

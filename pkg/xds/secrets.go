@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"net/url"
 	"slices"
+	"strings"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/genproto/googleapis/rpc/status"
@@ -22,6 +24,13 @@ func newSecrets(d *Dial) *secrets {
 	s := &secrets{}
 	for _, h := range d.Headers {
 		s.AddHeader(h.Name, h.Value)
+	}
+	for pair := range strings.SplitSeq(d.query(), "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		decoded, _ := url.QueryUnescape(value)                // empty if it is malformed
+		for _, text := range []string{pair, value, decoded} { // the pair covers a value that is too short to be hidden alone
+			s.AddHeader(name, text)
+		}
 	}
 	s.add(d.Secrets...)
 	return s

@@ -8,7 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
+	"path"
+	"strings"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -18,11 +19,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
 )
 
 // tlsConfig builds the client's TLS configuration. Files are read again for every connection, since they may be rotated.
 func (d *Dial) tlsConfig(ctx context.Context) (*tls.Config, error) {
-	cfg := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: d.ServerName, InsecureSkipVerify: d.Insecure} //nolint:gosec // requested with --insecure
+	cfg := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: d.ServerName, InsecureSkipVerify: true} //nolint:gosec // loadTrust sets VerifyConnection
 	if err := d.loadTrust(ctx, cfg); err != nil {
 		return nil, err
 	}
@@ -34,24 +36,21 @@ func (d *Dial) tlsConfig(ctx context.Context) (*tls.Config, error) {
 
 func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
 	validation, ref := validationOf(d.TLS)
-	if d.CACert == "" && !d.Insecure {
+	if !d.Insecure {
 		secret, err := d.readSecret(ctx, ref)
-		if err != nil {
+		if err != nil && d.CACert == "" { // CACert stands in for a file that only the proxy has
 			return err
 		}
 		proto.Merge(validation, secret.GetValidationContext())
-	}
 
-	var names []string
-	for _, san := range validation.GetMatchTypedSubjectAltNames() {
-		if name := san.GetMatcher().GetExact(); name != "" && san.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
-			cfg.ServerName = cmp.Or(cfg.ServerName, name)
-			names = append(names, name)
-		}
+		// crypto/tls can check only a single host name.
+		names := d.acceptedNames(validation)
+		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verifyServer(s.PeerCertificates, cfg.RootCAs, names) }
 	}
-	if len(names) > 1 && d.ServerName == "" && !d.Insecure {
-		cfg.InsecureSkipVerify = true // crypto/tls checks only one name, so VerifyConnection takes its place
-		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verifyAnyName(s.PeerCertificates, cfg.RootCAs, names) }
+	for _, pin := range validation.GetMatchTypedSubjectAltNames() {
+		if pin.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
+			cfg.ServerName = cmp.Or(cfg.ServerName, pin.GetMatcher().GetExact())
+		}
 	}
 
 	if d.CACert == "" && validation.GetTrustedCa() == nil {
@@ -68,14 +67,36 @@ func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
 	return nil
 }
 
-// verifyAnyName verifies a server's certificate chain, which must be valid for at least one of the names.
-func verifyAnyName(chain []*x509.Certificate, roots *x509.CertPool, names []string) error {
-	matching := slices.IndexFunc(names, func(name string) bool { return chain[0].VerifyHostname(name) == nil })
-	options := x509.VerifyOptions{DNSName: names[max(matching, 0)], Roots: roots, Intermediates: x509.NewCertPool()}
+// acceptedNames returns the names of which the server's certificate must have one.
+func (d *Dial) acceptedNames(validation *tlsv3.CertificateValidationContext) []*certname.Pin {
+	if pins := certname.Pins(validation); len(pins) > 0 {
+		return pins
+	}
+	if d.ServerName != "" {
+		return certname.ForHosts(certname.Host(d.ServerName))
+	}
+	return certname.ForHosts(d.targetHost(), certname.Host(d.Authority))
+}
+
+func (d *Dial) targetHost() string {
+	if d.Connect != nil || strings.HasPrefix(d.Target, "unix:") {
+		return "localhost"
+	}
+	return cmp.Or(certname.Host(path.Base(d.Target)), "localhost")
+}
+
+// verifyServer verifies a server's certificate chain, which must be valid for at least one of the names.
+func verifyServer(chain []*x509.Certificate, roots *x509.CertPool, names []*certname.Pin) error {
+	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 	for _, cert := range chain[1:] {
 		options.Intermediates.AddCert(cert)
 	}
-	if _, err := chain[0].Verify(options); err != nil {
+
+	_, err := chain[0].Verify(options)
+	if err == nil {
+		err = certname.Check(chain[0], names)
+	}
+	if err != nil {
 		return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
 	}
 	return nil

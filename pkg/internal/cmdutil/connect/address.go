@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -25,14 +24,15 @@ const probeInterval = 500 * time.Millisecond
 
 // Identify finds out what is at an address without a scheme, and returns the source with its scheme.
 func (c Connector) Identify(ctx context.Context, env *console.Process, say *Remarks, ref source.Ref) (ProbedRef, error) {
-	d, err := c.Resolver(env).Dial(source.Ref{Arg: ref.Address})
+	d, sec, err := c.proxyDial(env, peer{address: ref.Address, isProbed: true})
 	if err != nil {
 		return ProbedRef{Ref: ref}, err
 	}
-	if c.BesideControlPlane {
-		d.Plaintext = false // the flag is for the control plane
+	probed := d
+	if c.bootstrap != "" { // it may require TLS or a pinned name, which the probe does not know
+		probed.Headers, probed.TokenFile = nil, ""
 	}
-	found, err := c.probe(ctx, say, d)
+	found, err := c.probe(ctx, say, probed, sec)
 	if err != nil {
 		return ProbedRef{Ref: ref}, err
 	}
@@ -50,8 +50,8 @@ func (c Connector) Identify(ctx context.Context, env *console.Process, say *Rema
 	case d.Plaintext, c.BesideControlPlane:
 	case hasCredentials(d):
 		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, keepsCredentials)
-	case c.FlagSet.Changed("plaintext"):
-		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, obeysFlags)
+	case sec.encryption == requireTLS:
+		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, sec.reason+" asks for TLS")
 	}
 	if !c.BesideControlPlane {
 		same = append(same, c.AccessFlags()...)
@@ -62,7 +62,7 @@ func (c Connector) Identify(ctx context.Context, env *console.Process, say *Rema
 
 // probe is source.Identify. If there is no sign of a server, it either waits for one, or leaves the explanation to the request
 // that follows.
-func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial) (source.Found, error) {
+func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial, sec security) (source.Found, error) {
 	for isFirst := true; ; isFirst = false {
 		found, err := source.Identify(ctx, d)
 		failed, isAbsent := errors.AsType[*xds.StreamError](err)
@@ -72,7 +72,7 @@ func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial) (source.
 		case !c.WaitsForServer:
 			return found, nil
 		}
-		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, failed)
+		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, sec.advice(), failed)
 		if isFirst {
 			say.Note(err.Error() + "; retrying")
 			say.Hints(hint.Of(err)...)
@@ -85,9 +85,9 @@ func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial) (source.
 	}
 }
 
-// fallBackToPlaintext turns TLS off if the server has none and that is safe: nothing has asked for TLS, the server is on this
-// machine, and no credential would be sent. It reports whether it has done so. known is nil if the server was not probed yet.
-func (c Connector) fallBackToPlaintext(ctx context.Context, say *Remarks, o *xds.Options, known *source.Found, asksForTLS bool) (bool, error) {
+// mayFallBack reports whether the server has no TLS and plaintext is safe: nothing has asked for TLS, the server is on this
+// machine, and no credential would be sent. known is nil if the server was not probed yet.
+func (c Connector) mayFallBack(ctx context.Context, say *Remarks, o xds.Options, known *source.Found, sec security) (bool, error) {
 	d := o.Dial
 	if d.Plaintext {
 		return false, nil
@@ -95,8 +95,8 @@ func (c Connector) fallBackToPlaintext(ctx context.Context, say *Remarks, o *xds
 
 	obstacle := ""
 	switch {
-	case asksForTLS:
-		obstacle = obeysFlags
+	case sec.encryption == requireTLS:
+		obstacle = sec.reason + " asks for TLS"
 	case !source.IsLocal(d.Target):
 		obstacle = staysLocal
 	case hasCredentials(d) || hasSecretMetadata(o.Node):
@@ -109,7 +109,7 @@ func (c Connector) fallBackToPlaintext(ctx context.Context, say *Remarks, o *xds
 		found = *known
 	case obstacle == "":
 		var err error
-		if found, err = c.probe(ctx, say, d); err != nil {
+		if found, err = c.probe(ctx, say, d, sec); err != nil {
 			return false, err
 		}
 	}
@@ -120,18 +120,7 @@ func (c Connector) fallBackToPlaintext(ctx context.Context, say *Remarks, o *xds
 	if found.LacksTLS && obstacle != "" {
 		return false, c.plaintextError(d.Target, obstacle)
 	}
-	o.Dial.Plaintext = found.LacksTLS
 	return found.LacksTLS, nil
-}
-
-// asksForTLS reports whether anything but the default would be the reason for a connection to use TLS.
-func (f *Flags) asksForTLS(server Server, b *xds.Bootstrap) bool {
-	bootstrapHasTLS := b.Target != "" && !b.Plaintext
-	return f.hasTLSFlags() || f.FlagSet.Changed("plaintext") || bootstrapHasTLS || strings.Contains(server.Address, "://")
-}
-
-func (f *Flags) hasTLSFlags() bool {
-	return f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
 }
 
 func hasCredentials(d xds.Dial) bool { return len(d.Headers) > 0 || d.TokenFile != "" }
@@ -142,7 +131,6 @@ func hasSecretMetadata(node *corev3.Node) bool {
 
 // The reasons for not falling back to plaintext.
 const (
-	obeysFlags       = "a flag or the bootstrap asks for TLS"
 	staysLocal       = "edsctl falls back to plaintext only on this machine"
 	keepsCredentials = "edsctl sends no header or token in plaintext unasked"
 )

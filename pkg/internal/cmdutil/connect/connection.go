@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"net"
 	"net/url"
@@ -16,10 +15,10 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -43,26 +42,40 @@ type connection struct {
 	open           source.OpenChoices
 	envoyBootstrap []byte // see bootstrapFile
 	hasDefaultNode bool   // nothing has given it an id
-	hasFallenBack  bool   // to plaintext
+	security       security
+	hasFallenBack  bool // to plaintext
 }
 
 // Resolver returns the resolver for a command's arguments.
 func (c Connector) Resolver(env *console.Process) source.Resolver {
-	dial := func(ref source.Ref) (xds.Dial, error) {
-		flags := c.Flags
-		if c.BesideControlPlane {
-			flags = &Flags{FlagSet: c.FlagSet, maxMsgSize: c.maxMsgSize, connectTimeout: c.connectTimeout}
-		}
-		return flags.dial(Server{}, &xds.Bootstrap{Target: ref.Arg}, env)
+	newClient := func(address string) (source.Client, error) {
+		d, sec, err := c.proxyDial(env, peer{address: address, isProxy: true})
+		return source.Client{Dial: d, TLSAdvice: sec.advice()}, err
 	}
-	return source.Resolver{Dial: dial, Cluster: c.Kube.Session(env)}
+	return source.Resolver{NewClient: newClient, Cluster: c.Kube.Session(env)}
+}
+
+// proxyDial says how to reach an address that is, or may be, that of a proxy.
+func (c Connector) proxyDial(env *console.Process, p peer) (xds.Dial, security, error) {
+	flags, asked := c.Flags, c.securityFlags()
+	if c.BesideControlPlane {
+		flags = &Flags{FlagSet: c.FlagSet, maxMsgSize: c.maxMsgSize, connectTimeout: c.connectTimeout}
+		asked = securityFlags{}
+	}
+
+	sec, err := decideSecurity(p, asked)
+	if err != nil {
+		return xds.Dial{}, sec, err
+	}
+	d, err := flags.dial(p.address, sec, &xds.Bootstrap{}, env)
+	return d, sec, err
 }
 
 // Subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
 func (c Connector) Subscription(
 	ctx context.Context, env *console.Process, say *Remarks, server Server, names []string, withRouting bool,
 ) (*source.Server, error) {
-	conn, err := c.connection(ctx, env, say, server)
+	conn, err := c.connection(ctx, env, say, server, names)
 	if err != nil {
 		return nil, err
 	}
@@ -71,6 +84,7 @@ func (c Connector) Subscription(
 	s := &source.Server{Options: conn.Options, Names: names, Preset: c.as, Proxy: source.NewProxy(conn.Node, conn.envoyBootstrap), SkipRouting: !withRouting}
 	s.Focus, _ = c.FlagSet.GetString("name") // in fetch and watch it is a list, and among the names
 	s.Open = conn.open
+	s.TLSAdvice = conn.security.advice()
 	s.LacksAdminPages = server.lacksAdminPages
 	s.HasDefaultNode = conn.hasDefaultNode
 	s.ProxyCommand = c.proxyCommand(conn)
@@ -96,12 +110,27 @@ func (f *Flags) overrides() subscription.Overrides {
 }
 
 // connection puts flags, preset and bootstrap together, in this order of precedence.
-func (c Connector) connection(ctx context.Context, env *console.Process, say *Remarks, server Server) (*connection, error) {
+func (c Connector) connection(ctx context.Context, env *console.Process, say *Remarks, server Server, names []string) (*connection, error) {
 	b, file, err := server.ReadBootstrap(ctx, env)
 	if err != nil {
 		return nil, err
 	}
-	asksForTLS := c.asksForTLS(server, b)
+	list := source.NewProxy(b.Node, file.EnvoyText).Subscriptions
+	target, err := c.target(ctx, say, server, b, list.Replicas())
+	if err != nil {
+		return nil, err
+	}
+	if target == "" {
+		return nil, exit.UsageError(c.noServerError(b.Notes, names))
+	}
+
+	sec, err := decideSecurity(peer{
+		address: server.Address, isSetting: server.isSetting, isProxy: server.lacksAdminPages, isProbed: server.found != nil,
+		bootstrap: securityInBootstrap(b, list, target),
+	}, c.securityFlags())
+	if err != nil {
+		return nil, err
+	}
 	b = withoutForeignSettings(b, file.EnvoyText, server.Address)
 
 	o := xds.Options{
@@ -128,8 +157,11 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		return nil, err
 	}
 	o.Node = node
-	if o.Dial, err = c.dial(server, b, env); err != nil {
+	if o.Dial, err = c.dial(target, sec, b, env); err != nil {
 		return nil, err
+	}
+	if b.TokenFile != "" && o.Dial.TokenFile == "" {
+		say.Note("the bootstrap's jwt_token_file is not sent, because gRPC sends it only over TLS")
 	}
 	open, err := c.chooseProtocol(&o, server, preset, b)
 	if err != nil {
@@ -141,9 +173,12 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 			return nil, err
 		}
 	}
-	hasFallenBack, err := c.fallBackToPlaintext(ctx, say, &o, server.found, asksForTLS)
+	hasFallenBack, err := c.mayFallBack(ctx, say, o, server.found, sec)
 	if err != nil {
 		return nil, err
+	}
+	if hasFallenBack {
+		o.Dial.Plaintext = true
 	}
 
 	c.acceptPresetCertificate(&o.Dial)
@@ -157,7 +192,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	}
 	return &connection{
 		Options: o, server: server, notes: b.Notes, open: open, envoyBootstrap: file.EnvoyText,
-		hasDefaultNode: hasDefaultNode, hasFallenBack: hasFallenBack,
+		hasDefaultNode: hasDefaultNode, security: sec, hasFallenBack: hasFallenBack,
 	}, nil
 }
 
@@ -218,9 +253,9 @@ func (f *Flags) node(base *corev3.Node, preset *xds.Preset, env *console.Process
 	return n, hasDefaultID, nil
 }
 
-func (f *Flags) dial(server Server, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
+func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
 	d := xds.Dial{
-		Target: b.Target, Plaintext: b.Plaintext, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
+		Target: target, Plaintext: sec.encryption == noTLS, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
 		ReadFile: flagset.NewFlagFiles(flagset.MaxCredentials).Read, TLS: b.TLS, RawToken: b.RawToken,
@@ -234,25 +269,11 @@ func (f *Flags) dial(server Server, b *xds.Bootstrap, env *console.Process) (xds
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)
 	}
-	hasTLSFlags := f.hasTLSFlags()
-	if source.IsKubernetes(server.Address) {
-		d.Target, d.Plaintext = server.Address, false
-	} else if server.Address != "" {
-		target, plaintext, err := xds.ParseServer(server.Address)
-		if err != nil {
-			return d, exit.Usagef("--server: value %q: %w", source.RedactURL(server.Address), err)
-		}
-		d.Target = target
-		d.Plaintext = b.Plaintext && subscription.Address(target) == subscription.Address(b.Target) && !hasTLSFlags
-		if plaintext != nil && server.found == nil { // a socket without a scheme may have TLS too
-			d.Plaintext = *plaintext
-		}
+	if b.GRPC && d.Plaintext {
+		d.TokenFile = ""
 	}
-	if d.Target == "" {
-		return d, exit.UsageError(f.noServerError(b.Notes))
-	}
-	if f.FlagSet.Changed("plaintext") {
-		d.Plaintext = f.plaintext
+	if f.serverName != "" && b.TLS != nil {
+		d.TLS = withServerNames(b.TLS, certname.Host(f.serverName))
 	}
 	for value, field := range map[*string]*string{&f.caCert: &d.CACert, &f.cert: &d.Cert, &f.key: &d.Key, &f.serverName: &d.ServerName, &f.authority: &d.Authority, &f.tokenFile: &d.TokenFile} {
 		if *value != "" {
@@ -261,9 +282,6 @@ func (f *Flags) dial(server Server, b *xds.Bootstrap, env *console.Process) (xds
 	}
 	if (f.cert != "" || f.key != "") && (d.Cert == "" || d.Key == "") {
 		return d, exit.Usagef("--cert and --key must be given together")
-	}
-	if d.Plaintext && hasTLSFlags {
-		return d, exit.Usagef("--plaintext cannot be combined with TLS flags")
 	}
 	return d, nil
 }
@@ -276,13 +294,4 @@ func proxySecrets(proxy string) []string {
 	}
 	password, _ := u.User.Password()
 	return []string{password, base64.StdEncoding.EncodeToString([]byte(u.User.Username() + ":" + password))}
-}
-
-// noServerError says how to name a server. notes are those about the bootstrap.
-func (f *Flags) noServerError(notes []string) error {
-	how := "name it in the argument: xds://HOST:PORT"
-	if f.bootstrap != "" {
-		return hint.With(fmt.Errorf("no management server found in %s", f.bootstrap), append(notes, how)...)
-	}
-	return hint.With(errors.New("no server given"), how+", or give an Envoy or gRPC bootstrap with --bootstrap FILE")
 }

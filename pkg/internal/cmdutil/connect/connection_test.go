@@ -48,12 +48,11 @@ func TestNoPlaintextToAnotherMachine(t *testing.T) {
 			t.Fatalf("%s: found %+v, %v", target, found, err)
 		}
 		for _, found := range []*source.Found{&found, nil} { // without and with a scheme
-			o := o
 			c := Connector{Flags: &Flags{FlagSet: pflag.NewFlagSet("", pflag.ContinueOnError)}}
-			_, err := c.fallBackToPlaintext(t.Context(), &Remarks{Out: io.Discard}, &o, found, false)
+			isPlaintext, err := c.mayFallBack(t.Context(), &Remarks{Out: io.Discard}, o, found, security{})
 			namesFlag := strings.Contains(strings.Join(hint.Of(err), " "), "--plaintext")
-			if o.Dial.Plaintext != isLocal || namesFlag != (!isLocal && found != nil) {
-				t.Errorf("%s: plaintext is %t, with the error %v", target, o.Dial.Plaintext, err)
+			if isPlaintext != isLocal || namesFlag != (!isLocal && found != nil) {
+				t.Errorf("%s: plaintext is %t, with the error %v", target, isPlaintext, err)
 			}
 		}
 	}

@@ -55,7 +55,10 @@ func (f *Flags) Bind(cmd *cobra.Command) {
 	fs.Lookup("transport").Value = guessingEnum{fs.Lookup("transport").Value, transportGuesses}
 	flagset.EnumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
 	flagset.EnumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests, found by trying if not given")
-	flagset.EnumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources")
+	flagset.EnumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources, found by trying if not given")
+	for _, name := range []string{"transport", "transport-version", "resource-version"} {
+		fs.Lookup(name).DefValue = "" // the search only starts with that value
+	}
 	fs.String("node-id", "", `node id to send (default "edsctl")`)
 	fs.String("node-cluster", "", `node cluster to send (default "edsctl")`)
 	fs.String("node-locality", "", "node locality to send, as REGION/ZONE/SUB_ZONE")

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"crypto/rand"
 	"net"
-	"net/url"
 	"path"
 	"strings"
 
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
-	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -27,12 +26,11 @@ func (f *Flags) defaultNodeID() string {
 // valid for a loopback address.
 func (f *Flags) acceptPresetCertificate(d *xds.Dial) {
 	name := controlplane.PresetFor(f.as).CertificateName
-	if name == "" || d.Plaintext || f.serverName != "" {
+	if name == "" || d.Plaintext || f.serverName != "" || len(certname.Pins(inlineValidation(d.TLS))) > 0 {
 		return
 	}
 
-	hostOf := func(address string) string { return (&url.URL{Host: address}).Hostname() }
-	host := hostOf(path.Base(d.Target))
+	host := certname.Host(path.Base(d.Target))
 	if d.Connect != nil {
 		host = "localhost"
 	}
@@ -40,21 +38,19 @@ func (f *Flags) acceptPresetCertificate(d *xds.Dial) {
 		return
 	}
 
-	d.TLS = withServerNames(d.TLS, cmp.Or(d.ServerName, hostOf(d.Authority), host), name)
-	d.ServerName = ""
+	d.TLS = withServerNames(d.TLS, cmp.Or(d.ServerName, certname.Host(d.Authority), host), name)
 }
 
-// withServerNames returns a copy of c, which may be nil, that also accepts a certificate for any of the names.
+func inlineValidation(c *tlsv3.CommonTlsContext) *tlsv3.CertificateValidationContext {
+	return cmp.Or(c.GetValidationContext(), c.GetCombinedValidationContext().GetDefaultValidationContext(), &tlsv3.CertificateValidationContext{})
+}
+
+// withServerNames returns a copy of c, which may be nil, that pins the names in place of its own.
 func withServerNames(c *tlsv3.CommonTlsContext, names ...string) *tlsv3.CommonTlsContext {
-	validation := &tlsv3.CertificateValidationContext{}
-	for _, name := range names {
-		validation.MatchTypedSubjectAltNames = append(validation.MatchTypedSubjectAltNames, &tlsv3.SubjectAltNameMatcher{
-			SanType: tlsv3.SubjectAltNameMatcher_DNS,
-			Matcher: &matcherv3.StringMatcher{MatchPattern: &matcherv3.StringMatcher_Exact{Exact: name}},
-		})
-	}
+	validation := proto.CloneOf(inlineValidation(c))
+	validation.MatchTypedSubjectAltNames = certname.ForHosts(names...)
+
 	combined := c.GetCombinedValidationContext()
-	proto.Merge(validation, cmp.Or(c.GetValidationContext(), combined.GetDefaultValidationContext()))
 	out := proto.CloneOf(cmp.Or(c, &tlsv3.CommonTlsContext{}))
 	out.ValidationContextType = &tlsv3.CommonTlsContext_CombinedValidationContext{
 		CombinedValidationContext: &tlsv3.CommonTlsContext_CombinedCertificateValidationContext{

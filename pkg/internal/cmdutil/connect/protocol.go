@@ -29,8 +29,10 @@ func (f *Flags) chooseProtocol(o *xds.Options, server Server, preset xds.Preset,
 		open.Transport = false
 	}
 
-	if prefix, version, isREST := source.ParseRESTURL(server.Address); isREST {
-		return source.OpenChoices{}, f.applyRESTURL(o, prefix, version)
+	prefix, version, isREST := source.ParseRESTURL(server.Address)
+	o.Dial.Path = prefix + server.query
+	if isREST {
+		return source.OpenChoices{}, f.applyRESTURL(o, version)
 	}
 	return open, nil
 }
@@ -46,8 +48,8 @@ func (f *Flags) choose(flag, preset, bootstrap string, set func(string)) {
 	}
 }
 
-// applyRESTURL sets the transport, and the path and version that the URL of a REST server has.
-func (f *Flags) applyRESTURL(o *xds.Options, prefix string, version xds.Version) error {
+// applyRESTURL sets the transport, and the version that the URL of a REST server has.
+func (f *Flags) applyRESTURL(o *xds.Options, version xds.Version) error {
 	hasVersion := strings.HasPrefix(string(o.TransportVersion)+"-", string(version)+"-") // v3alpha-late has the path of v3alpha
 	switch {
 	case o.Transport != xds.REST && flagset.IsOnCommandLine(f.FlagSet.Lookup("transport")):
@@ -60,7 +62,6 @@ func (f *Flags) applyRESTURL(o *xds.Options, prefix string, version xds.Version)
 	}
 
 	o.Transport = xds.REST
-	o.Dial.Path = prefix
 	return nil
 }
 
@@ -123,8 +124,8 @@ func (f *Flags) sameServer(conn *connection, names []string) []string {
 
 // serverWords returns the source that names a server, or --server if none does.
 func (c *connection) serverWords() []string {
-	if source.IsControlPlane(c.server.Address) {
-		return []string{source.WithoutQuery(c.server.Address)}
+	if source.IsControlPlane(c.server.Address) || c.server.query != "" {
+		return []string{source.WithoutQuery(c.server.Address) + source.ElideQuery(c.server.query)}
 	}
 	if ref, _ := source.Parse(string(source.XDS) + c.Dial.Target); ref.Address == c.Dial.Target {
 		return []string{ref.Arg}

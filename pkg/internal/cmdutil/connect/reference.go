@@ -29,7 +29,7 @@ func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, label st
 	if err != nil {
 		return nil, err
 	}
-	conn, err := Connector{Flags: f}.connection(ctx, env, say, server)
+	conn, err := Connector{Flags: f}.connection(ctx, env, say, server, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, label st
 	if options.Transport == xds.SotW && !f.FlagSet.Changed("transport") {
 		options.Transport = "" // that of each proxy
 	}
-	cp := &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: f.overrides()}
+	cp := &drift.ControlPlane{Options: options, TLSAdvice: conn.security.advice(), Preset: f.as, AllowLockout: allowLockout, Overrides: f.overrides()}
 	cp.CheckNode = func(node *corev3.Node) error {
 		if conn.hasFallenBack && hasSecretMetadata(node) {
 			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)

@@ -15,6 +15,8 @@ import (
 type Server struct {
 	Address   string // empty if the bootstrap is to name it
 	Bootstrap bootstrapFile
+	query     string // of a URL; see source.Query
+	isSetting bool   // Address comes from a variable or the user's file
 	discovery
 }
 
@@ -41,7 +43,8 @@ type bootstrapFile struct {
 
 // GivenServer returns the server of --server and --bootstrap.
 func (f *Flags) GivenServer() Server {
-	return Server{Address: f.server, Bootstrap: bootstrapFile{Name: f.bootstrap}}
+	isSetting := len(flagset.TypedFlags(f.FlagSet, "server")) == 0
+	return Server{Address: f.server, Bootstrap: bootstrapFile{Name: f.bootstrap}, query: source.Query(f.server), isSetting: isSetting}
 }
 
 // ServerOf returns the server that an xds:// source names. If it names none, --server or the bootstrap does.
@@ -60,7 +63,7 @@ func (f *Flags) ServerOf(label string, ref ProbedRef) (Server, error) {
 
 // At returns the server at the address of a source, with the same bootstrap.
 func (s Server) At(ref ProbedRef) Server {
-	return Server{Address: ref.Address, Bootstrap: s.Bootstrap, discovery: ref.discovery}
+	return Server{Address: ref.Address, Bootstrap: s.Bootstrap, query: source.Query(ref.Arg), discovery: ref.discovery}
 }
 
 // ReadBootstrap returns the bootstrap, which is empty if there is none. Even after an error, file keeps what was read.

@@ -171,9 +171,8 @@ func (o *diffOptions) resolveSides(cmd *cobra.Command, env *console.Process, bas
 		return o.revisionSides(cmd.Context(), set, base, args)
 	}
 
-	args = withoutQueries(args)
 	set := o.Open(cmd, env, inputs.Request{Singles: args, Istio: mesh})
-	return o.argumentSides(cmd.Context(), set, args)
+	return o.argumentSides(cmd.Context(), set, withoutQueries(args))
 }
 
 // assignmentOptions lets a cluster decide its own locality mode, because overriding it would hide a change of the mode.

@@ -31,6 +31,7 @@ type fleetOptions struct {
 type callerFile struct {
 	locality simulate.LocalityID
 	paths    []string
+	arg      string // the source of --caller-file, with the query that its name lacks
 }
 
 func (o *fleetOptions) bind(cmd *cobra.Command) {
@@ -42,7 +43,7 @@ func (o *fleetOptions) bind(cmd *cobra.Command) {
 		if !ok {
 			return callerFile{}, errors.New("must have the form LOCALITY=PATH")
 		}
-		return callerFile{fleet.ParseLocality(locality), []string{source.WithoutQuery(path)}}, nil
+		return callerFile{locality: fleet.ParseLocality(locality), paths: []string{source.WithoutQuery(path)}, arg: path}, nil
 	})
 	flagset.NoEnv(flags, "caller-file") // it takes the place of the arguments
 }
@@ -54,7 +55,7 @@ func (o *fleetOptions) wantsFleet() bool {
 func (o *fleetOptions) callerPaths() []string {
 	var paths []string
 	for _, f := range o.callerFiles {
-		paths = append(paths, f.paths...)
+		paths = append(paths, f.arg)
 	}
 	return paths
 }
@@ -121,7 +122,7 @@ func (l *subjectLoader) proxyFiles(paths []string) []callerFile {
 		if !ok {
 			return nil
 		}
-		files = append(files, callerFile{locality, pages})
+		files = append(files, callerFile{locality: locality, paths: pages})
 	}
 
 	if !slices.ContainsFunc(files, func(f callerFile) bool { return f.locality != files[0].locality }) {

@@ -2,6 +2,9 @@
 package connfail
 
 import (
+	"cmp"
+	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 )
@@ -28,6 +31,26 @@ const (
 	NoAnswer    = "no answer in time"
 )
 
+// The parts of error texts about a certificate that no --servername can match.
+const (
+	OnlyCommonName = "certificate has only a common name"
+	NoHostName     = "certificate names no host"
+)
+
+// HTTPStatus returns the HTTP status other than 200 that gRPC has got in place of a gRPC response, or 0.
+func HTTPStatus(text string) (status int) {
+	_, rest, _ := strings.Cut(text, "unexpected HTTP status code received from server: ")
+	if _, err := fmt.Sscanf(rest, "%d", &status); err != nil || status == http.StatusOK {
+		return 0
+	}
+	return status
+}
+
+// LacksPath reports whether an HTTP status says that the server has nothing at the path of a request.
+func LacksPath(status int) bool {
+	return status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
+}
+
 // Failure is an error and the kind of connection on which it occurred.
 type Failure struct {
 	Text        string
@@ -35,10 +58,15 @@ type Failure struct {
 	REST        bool
 	Plaintext   bool
 	HasTLSFlags bool
+	// TLSAdvice, if set, says how to switch between TLS and plaintext, in place of the usual advice.
+	TLSAdvice string
 }
 
 // UsePlaintext says how to turn TLS off. --plaintext cannot stand beside TLS flags.
 func (f Failure) UsePlaintext() string {
+	if f.TLSAdvice != "" {
+		return f.TLSAdvice
+	}
 	if f.HasTLSFlags {
 		return "replace the TLS flags with --plaintext"
 	}
@@ -90,9 +118,14 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	if f.REST {
 		useTLS += ", and write https:// instead of http://"
 	}
+	useTLS = cmp.Or(f.TLSAdvice, useTLS)
 	const giveCertificate = "give it with --cert and --key"
 
-	switch {
+	switch status := HTTPStatus(f.Text); {
+	case LacksPath(status):
+		return WrongProtocol, answersWithStatus(status), checkRoute
+	case status != 0:
+		return Other, answersWithStatus(status), statusHint(status)
 	case f.isPlainHTTP():
 		return WrongProtocol, "the server speaks HTTP/1, not gRPC", "use --transport rest, or the server's gRPC port"
 	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
@@ -103,6 +136,10 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return NeedsPlaintext, "the server does not speak TLS", f.UsePlaintext()
 	case has("certificate has expired", "is not yet valid"):
 		return Other, "the server's certificate has expired or is not yet valid", "--insecure skips the verification"
+	case has(OnlyCommonName):
+		return Other, "the server's certificate has no subject alternative name", "reissue it with one, or skip the verification with --insecure"
+	case has(NoHostName):
+		return Other, "the server's certificate is for another name", "if this is the right server, pass a --bootstrap that pins its name, or skip the verification with --insecure"
 	case has("x509: certificate is valid for", "doesn't contain any IP SANs", "certificate is not valid for any names"):
 		return Other, "the server's certificate is for another name", "give the name with --servername"
 	case has("signed by unknown authority"):
@@ -112,7 +149,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	case silent && has(InHandshake, "TLS handshake timeout"):
 		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, " + f.UsePlaintext()
 	case silent && has(InPreface) && f.Plaintext:
-		return NeedsTLS, "the server accepts connections but does not respond to HTTP/2", "if it has TLS, remove --plaintext"
+		return NeedsTLS, "the server accepts connections but does not respond to HTTP/2", "if it has TLS, " + useTLS
 	case silent && has(InPreface):
 		return Other, "the server accepts connections but does not respond to HTTP/2: it may not be a gRPC port", ""
 	case silent && has(InDial, "Error while dialing", "dial tcp"):
@@ -131,4 +168,22 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return Other, "the host name cannot be resolved", ""
 	}
 	return Other, "", ""
+}
+
+const checkRoute = "check that this port serves gRPC; if a proxy routes by host name, give that name with --authority"
+
+func answersWithStatus(status int) string {
+	return fmt.Sprintf("the server, or a proxy in front of it, answers gRPC with HTTP status %d", status)
+}
+
+func statusHint(status int) string {
+	switch {
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		return "give valid credentials with --bearer-token-file or -H 'name: value'"
+	case status == http.StatusTooManyRequests:
+		return "try again later"
+	case status >= http.StatusInternalServerError:
+		return "check that the server behind the proxy is running"
+	}
+	return checkRoute
 }

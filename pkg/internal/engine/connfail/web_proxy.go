@@ -11,19 +11,28 @@ import (
 // TunnelRefused starts the error for a CONNECT request that a web proxy refuses. These are gRPC's words.
 const TunnelRefused = "failed to do connect handshake"
 
+// WebProxy returns the web proxy that the environment puts in front of a target for http or https, or nil.
+func WebProxy(scheme, target string) *url.URL {
+	if target == "" || strings.HasPrefix(target, "unix:") {
+		return nil
+	}
+	proxy, _ := http.ProxyFromEnvironment(&http.Request{URL: urlOf(scheme, target)}) // an error fails the request too
+	return proxy
+}
+
+func urlOf(scheme, target string) *url.URL {
+	return &url.URL{Scheme: scheme, Host: target[strings.LastIndexByte(target, '/')+1:]}
+}
+
 // ExplainWebProxy returns the cause and the remedy if the environment puts a web proxy in front of a target, and the failure may
 // be that proxy's. Otherwise both are empty.
 func (f Failure) ExplainWebProxy(target string) (cause, hint string) {
-	if target == "" || strings.HasPrefix(target, "unix:") {
-		return "", ""
-	}
-
-	u := &url.URL{Scheme: "https", Host: target[strings.LastIndexByte(target, '/')+1:]}
+	u := urlOf("https", target)
 	if f.REST && f.Plaintext { // gRPC uses HTTPS_PROXY even without TLS
 		u.Scheme = "http"
 	}
-	proxy, err := http.ProxyFromEnvironment(&http.Request{URL: u})
-	if err != nil || proxy == nil {
+	proxy := WebProxy(u.Scheme, target)
+	if proxy == nil {
 		return "", ""
 	}
 

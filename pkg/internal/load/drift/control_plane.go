@@ -30,6 +30,7 @@ type ControlPlane struct {
 	Options      xds.Options
 	Name         string // of the source
 	Preset       string // the value of --as
+	TLSAdvice    string // see source.Server
 	AllowLockout bool
 	Overrides    subscription.Overrides
 	// KeepServed sets Proxy.Served, which takes much memory for a large fleet.
@@ -64,6 +65,9 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	s.offer.isServer = true
 	s.isDelta = o.Transport == xds.Delta
 	fetched, list, err := cp.fetch(ctx, s, o)
+	if fetched.Unconnected != nil {
+		return cp.explain(o, fetched.Unconnected)
+	}
 	services := s.services(list)
 	if cp.KeepServed {
 		s.offer.served = fetched.Snapshot
@@ -78,7 +82,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	case s.offer.unanswered != nil:
 		return errNoAnswer
 	case len(s.targets) > 0 && fetched.Refusals[served.Listeners] != nil && fetched.Tracker.Responses == 0:
-		return serverError(ctx, o, fetched.Refusals[served.Listeners])
+		return cp.serverError(ctx, o, fetched.Refusals[served.Listeners])
 	case len(s.targets) > 0:
 		s.offer.versions[allCDS] = version
 		cp.expectReached(s, fetched, services)
@@ -90,11 +94,11 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 			s.offer.unanswered = delivery.UnknownNode(silences[0].Cause)
 			s.offer.absent[wholeProxy] = s.offer.unanswered
 		}
-		return serverError(ctx, o, err)
+		return cp.serverError(ctx, o, err)
 	}
 
 	if err != nil && ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
-		return serverError(ctx, o, err)
+		return cp.serverError(ctx, o, err)
 	}
 	return cp.expectAssignments(s, fetched, services)
 }
@@ -237,12 +241,16 @@ func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, servic
 
 var errNoAnswer = errors.New("the control plane did not answer for this node")
 
-func serverError(ctx context.Context, o xds.Options, err error) error {
+func (cp *ControlPlane) serverError(ctx context.Context, o xds.Options, err error) error {
 	if ctx.Err() != nil {
 		return errNoAnswer
 	}
+	return cp.explain(o, err)
+}
+
+func (cp *ControlPlane) explain(o xds.Options, err error) error {
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
-		cause, hints := xds.ExplainClose(failed, o)
+		cause, hints := source.ExplainConnection(o, cp.TLSAdvice, failed)
 		err = errors.New(strings.Join(append([]string{cmp.Or(cause, failed.Text)}, hints...), "; "))
 	}
 	return fmt.Errorf("control plane: %w", err)

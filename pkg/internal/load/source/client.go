@@ -29,6 +29,8 @@ type Client struct {
 	Container []string
 	// IfRefused, if set, is the hint for a port on which nothing listens.
 	IfRefused string
+	// TLSAdvice, if set, says how to switch between TLS and plaintext.
+	TLSAdvice string
 
 	narrow  admindump.Narrow // of the last reading
 	state   *admindump.State // as of ReadWithState

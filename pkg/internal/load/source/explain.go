@@ -36,9 +36,9 @@ func (c *Client) Explain(ctx context.Context, err error) error {
 	var failed *xds.StreamError
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return Unanswered("%s: %s", d.Target, cmp.Or(c.blameWebProxy(connfail.NoAnswer, 0), connfail.NoAnswer))
+		return Unanswered("%s: %s", d.Target, cmp.Or(c.whyUnconnected(err), connfail.NoAnswer))
 	case errors.As(err, &failed):
-		cause, hints := explainClient(d, failed, c.Kind == diag.GRPC)
+		cause, hints := c.explainClose(failed)
 		if code, _, _ := (connfail.Failure{Text: failed.Text}).Explain(); code == connfail.Refused && c.IfRefused != "" {
 			hints = []string{c.IfRefused}
 		}
@@ -49,8 +49,22 @@ func (c *Client) Explain(ctx context.Context, err error) error {
 	return connfail.TargetError{Target: d.Target, Err: err}
 }
 
-// explainClient is ExplainClose with the hints of --admin or --csds, which are others than those about a management server.
-func explainClient(d xds.Dial, failed *xds.StreamError, csds bool) (cause string, hints []string) {
+// whyUnconnected explains a timeout that may have come before the client was reached. Otherwise it returns "".
+func (c *Client) whyUnconnected(err error) string {
+	if blame := c.blameWebProxy(connfail.NoAnswer, 0); blame != "" {
+		return blame
+	}
+	failed, ok := errors.AsType[*xds.StreamError](err)
+	if !ok || !strings.HasSuffix(failed.Text, connfail.NoAnswer) {
+		return ""
+	}
+	cause, _ := c.explainClose(failed)
+	return connfail.NoAnswer + ": " + cause
+}
+
+// explainClose is ExplainClose with the hints of --admin or --csds, which are others than those about a management server.
+func (c *Client) explainClose(failed *xds.StreamError) (cause string, hints []string) {
+	d, csds := c.Dial, c.Kind == diag.GRPC
 	const ifEnvoy = "for an Envoy, use the source admin://HOST:PORT"
 	const ifOther = "for a control plane, use the source xds://HOST:PORT, and for a gRPC client csds://HOST:PORT"
 	o := xds.Options{Dial: d, Transport: xds.REST}
@@ -68,15 +82,26 @@ func explainClient(d xds.Dial, failed *xds.StreamError, csds bool) (cause string
 	case code == connfail.NeedsTLS:
 		return cause, []string{"begin the address with https://"}
 	case code == connfail.NeedsPlaintext:
-		return cause, []string{"begin the address with http://"}
+		return cause, []string{cmp.Or(c.TLSAdvice, "begin the address with http://")}
 	}
 	return cause, hints
 }
 
 // ConnectionError says why a server could not be asked, in one line with hints. What the server says is its own text.
-func ConnectionError(o xds.Options, failed *xds.StreamError) error {
-	cause, hints := xds.ExplainClose(failed, o)
+// tlsAdvice is as in Server.
+func ConnectionError(o xds.Options, tlsAdvice string, failed *xds.StreamError) error {
+	cause, hints := ExplainConnection(o, tlsAdvice, failed)
 	return explained(o.Dial.Target, failed, cause, hints)
+}
+
+// ExplainConnection is xds.ExplainClose for a caller that knows why the connection has TLS or lacks it.
+func ExplainConnection(o xds.Options, tlsAdvice string, failed *xds.StreamError) (cause string, hints []string) {
+	cause, hints = xds.ExplainClose(failed, o)
+	failure := connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: o.Transport == xds.REST, Plaintext: o.Dial.Plaintext, TLSAdvice: tlsAdvice}
+	if _, sameCause, advice := failure.Explain(); tlsAdvice != "" && advice != "" && sameCause == cause {
+		return cause, []string{advice}
+	}
+	return cause, hints
 }
 
 // Explain is ConnectionError for a server that may have answered before, which rules out its TLS settings as the cause.
@@ -110,7 +135,11 @@ func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []st
 	if s.Open.Service {
 		o.Service = xds.ServiceAuto
 	}
-	cause, hints = xds.ExplainClose(failed, o)
+	cause, hints = ExplainConnection(o, s.TLSAdvice, failed)
+	hasName := len(s.givenNames()) > 0
+	if hasName {
+		hints = without(hints, []string{delivery.NameAssignments})
+	}
 	if s.Open.TransportVersion && s.Open.ResourceVersion {
 		hints = without(hints, []string{delivery.OlderAPI})
 	}
@@ -118,7 +147,6 @@ func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []st
 		return cause, hints
 	}
 
-	hasName := len(s.FixedNames()) > 0 || s.Focus != ""
 	mayNeedName := isUnimplemented(failed) || cause == "" && isTypeRefused(failed)
 	if !hasName && mayNeedName && !slices.Contains(hints, delivery.NameAssignments) {
 		hints = append(hints, delivery.NameAssignments)
@@ -131,7 +159,8 @@ func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []st
 
 // mayRefuseNode reports whether a failure is the server's own refusal, for which the cause leaves the node as an explanation.
 func mayRefuseNode(failed *xds.StreamError, cause string) bool {
-	if failed.Code == codes.PermissionDenied || failed.Code == codes.OK {
+	isDenied := failed.Code == codes.PermissionDenied && connfail.HTTPStatus(failed.Text) == 0
+	if isDenied || failed.Code == codes.OK {
 		return true
 	}
 	if cause != "" {
@@ -147,7 +176,16 @@ func mayRefuseNode(failed *xds.StreamError, cause string) bool {
 
 // NodeHint is the hint for a server that stays silent.
 func (s *Server) NodeHint() string {
-	return "most servers answer only nodes that they know; " + s.withProxyCommand(delivery.AskAsProxy)
+	return s.withProxyCommand(delivery.AskAsProxy)
+}
+
+// silenceCause is the likely cause if the server answers no request at all.
+func (s *Server) silenceCause() string {
+	silences := xds.NewTracker(s.givenNames()).Explain(s.Options, s.Preset)
+	if len(silences) == 0 { // none of the names can be requested
+		return s.silentNode()
+	}
+	return silences[0].Cause
 }
 
 func (s *Server) withProxyCommand(advice string) string {
@@ -177,6 +215,9 @@ func (s *Server) nothingServed(b *standby) error {
 // explained puts what a server says and what it means into one line.
 func explained(target string, failed *xds.StreamError, cause string, hints []string) error {
 	text := escape.Text(strings.Join(strings.Fields(failed.Error()), " "))
+	if status := connfail.HTTPStatus(failed.Text); status != 0 { // gRPC quotes the whole error page
+		text = cmp.Or(http.StatusText(status), text)
+	}
 	if cause != "" {
 		text = fmt.Sprintf("%s (%s)", cause, text)
 	}
@@ -199,7 +240,7 @@ func (c *Client) pageError(ctx context.Context, page string, err error) error {
 	failed, ok := errors.AsType[*xds.StreamError](err)
 	switch {
 	case ctx.Err() != nil:
-		return errors.New(cmp.Or(c.blameWebProxy(connfail.NoAnswer, 0), "no complete response to "+page))
+		return errors.New(cmp.Or(c.whyUnconnected(err), "no complete response to "+page))
 	case !ok:
 		return err
 	}

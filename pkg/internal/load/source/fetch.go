@@ -53,11 +53,15 @@ type Fetched struct {
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
 	NotTargets []served.Missing
 
+	// Unconnected is set if the time ran out before any request could be sent.
+	Unconnected *xds.StreamError
+
 	// serviceNames has the assignment of each EDS cluster whose name the user has given in its place.
 	serviceNames map[string]string
 
 	isNamed        bool // the user chose the assignments
 	lacksListeners bool // the client waits for them, and the time ran out
+	listsNothing   bool // requests without names have brought neither clusters nor assignments
 	endedEarly     bool // the server evidently lacks the names that were still awaited
 }
 
@@ -151,7 +155,7 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 		defer output.Unlock()
 		s.OnSlowPoll(text)
 	})
-	return s.search(ctx, onEvent, func(onEvent handler) (*Fetched, error) {
+	return s.search(ctx, onEvent, func(ctx context.Context, onEvent handler) (*Fetched, error) {
 		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests(), polls: polls}
 		f.onEvent = func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
@@ -214,10 +218,25 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 		f.dropUnrequested()
 	}
 
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) && !s.WasAsked() {
+		f.Unconnected = f.connectionFailure(err)
+	}
 	if errors.Is(ctx.Err(), context.Canceled) {
 		err = ctx.Err()
 	}
 	return err
+}
+
+// connectionFailure says why a fetch that ended with err has sent no request. It returns nil if the cause is on this machine,
+// such as a file that cannot be read.
+func (f *fetch) connectionFailure(err error) *xds.StreamError {
+	if failed, ok := errors.AsType[*xds.StreamError](errors.Join(err, f.Tracker.LastClose)); ok {
+		return failed
+	}
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+		return nil
+	}
+	return &xds.StreamError{Code: codes.DeadlineExceeded, Text: "the server did not complete a handshake in time"}
 }
 
 // dropUnrequested removes the clusters that the routes of a bootstrap without CDS need, because the proxy never gets them.
@@ -234,12 +253,14 @@ func (f *fetch) dropUnrequested() {
 // reportSilence says in due time what is being waited for, unless its result is called first.
 func (f *fetch) reportSilence() (cancel func()) {
 	s := f.server
-	cause := xds.NewTracker(nil).Explain(s.Options, s.Preset)[0].Cause
+	cause := s.silenceCause()
 	done := make(chan struct{})
 	timer := time.AfterFunc(silenceAfter, func() {
 		defer close(done)
 		names, _ := f.requests.pending()
 		switch what, isAwaited := f.awaited.Load().(string); {
+		case !s.WasAsked():
+			f.onWait("still waiting for a connection to " + s.Dial.Target)
 		case !s.hasAnswered.Load() && !isAwaited:
 			if s.Proxy.config == nil {
 				cause += "; " + s.withProxyCommand(delivery.AskAsProxy)

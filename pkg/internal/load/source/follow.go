@@ -26,7 +26,7 @@ func (s *Server) Watch(ctx context.Context, onEvent handler) error {
 		})
 	}
 
-	_, err := s.search(ctx, onEvent, func(onEvent handler) (*Fetched, error) {
+	_, err := s.search(ctx, onEvent, func(ctx context.Context, onEvent handler) (*Fetched, error) {
 		note := func(text string) {
 			_ = onEvent(&xds.Event{Kind: xds.Note, Time: time.Now(), Text: text}) // a failure to write recurs
 		}

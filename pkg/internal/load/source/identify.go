@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"golang.org/x/net/http2"
+	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -49,7 +50,7 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if IsLocal(d.Target) && d.Connect == nil && greetsWithHTTP2(ctx, d.Target) {
+	if IsLocal(d.Target) && d.Connect == nil && isPlainHTTP2(ctx, d.Target) {
 		return Found{LacksTLS: true}, nil
 	}
 	if d.Plaintext {
@@ -59,15 +60,18 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 	switch {
 	case handshake == spokeTLS:
 		return Found{IsAdmin: isAdmin}, nil
-	case handshake == neverBegun, handshake == unanswered && HasTLSSettings(d):
+	case handshake == neverBegun, handshake == unanswered && hasTLSSettings(d):
 		return Found{}, err
-	case HasTLSSettings(d):
+	case hasTLSSettings(d):
 		return Found{LacksTLS: true}, nil
 	}
 	anonymous := xds.Dial{Target: d.Target, Plaintext: true, Authority: d.Authority, Connect: d.Connect, Secrets: d.Secrets}
 	found, err := askInPlaintext(ctx, anonymous)
 	if handshake == spokeOther {
 		return Found{IsAdmin: found.IsAdmin, LacksTLS: true}, nil
+	}
+	if err != nil && ctx.Err() != nil { // it is silent either way
+		return found, &xds.StreamError{Code: codes.DeadlineExceeded, Text: connfail.InHandshake + ": " + connfail.NoAnswer}
 	}
 	return found, err
 }
@@ -81,24 +85,24 @@ func isLoopback(address string) bool {
 	return err == nil && (strings.EqualFold(host, "localhost") || ip.IsLoopback())
 }
 
-// HasTLSSettings reports whether d says how to use TLS, and so asks for it.
-func HasTLSSettings(d xds.Dial) bool {
+// hasTLSSettings reports whether d says how to use TLS, and so asks for it.
+func hasTLSSettings(d xds.Dial) bool {
 	return d.Insecure || d.CACert != "" || d.Cert != "" || d.ServerName != ""
 }
 
-// greetsWithHTTP2 reports whether a server sends its HTTP/2 settings before the client has said anything, as gRPC servers
+// isPlainHTTP2 reports whether a server sends its HTTP/2 settings before the client has said anything, as gRPC servers
 // without TLS do. That spares them a request in another protocol, which they log, and answer with a reset that can end a
 // forwarded port.
-func greetsWithHTTP2(ctx context.Context, target string) bool {
-	network := "tcp"
-	if path, ok := strings.CutPrefix(target, "unix:"); ok {
-		network, target = "unix", strings.TrimPrefix(path, "//")
-	}
-	conn, err := (&net.Dialer{}).DialContext(ctx, network, target)
+func isPlainHTTP2(ctx context.Context, target string) bool {
+	conn, err := dialDirectly(ctx, target)
 	if err != nil {
 		return false
 	}
 	defer func() { _ = conn.Close() }()
+	return greetsWithHTTP2(conn)
+}
+
+func greetsWithHTTP2(conn net.Conn) bool {
 	if conn.SetReadDeadline(time.Now().Add(greetingWait)) != nil {
 		return false
 	}
@@ -127,7 +131,7 @@ func askOverTLS(ctx context.Context, d xds.Dial) (isAdmin bool, _ handshakeResul
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		TLSHandshakeStart: func() {
 			isFirst := result.CompareAndSwap(int32(neverBegun), int32(unanswered))
-			if isFirst && !HasTLSSettings(d) { // with them, there is nothing else to try
+			if isFirst && !hasTLSSettings(d) { // with them, there is nothing else to try
 				time.AfterFunc(wait, func() {
 					if handshakeResult(result.Load()) == unanswered {
 						cancel()

@@ -178,6 +178,10 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 		return
 	}
 
+	canList := f.server.TransportVersion == xds.V3 && f.server.Transport != xds.Unary
+	hasAskedForAll := canList && r.hasListed && f.hasSought && !f.server.SkipClusters
+	f.listsNothing = hasAskedForAll && len(r.listed)+len(f.clusters.resources) == 0
+
 	var used, inline []string // they show what the user may have meant
 	if f.isNamed {
 		used, inline = clusterNames(f.clusters.resources)

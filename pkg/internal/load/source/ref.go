@@ -131,7 +131,7 @@ func SchemeHints(address string) []string {
 // WithoutNames returns the argument that names all assignments of a management server.
 func (r Ref) WithoutNames() string {
 	if IsKubernetes(r.Address) || r.IsHTTP() {
-		return r.Address
+		return r.Address + ElideQuery(Query(r.Arg))
 	}
 	return string(r.Scheme) + r.Address
 }
@@ -163,7 +163,7 @@ func RedactURL(s string) string {
 	return WithoutQuery(s)
 }
 
-// WithoutQuery removes the query from an HTTP URL. It is never sent, and may hold a token that reports would repeat.
+// WithoutQuery removes the query from an HTTP URL. It may hold a token that reports would repeat.
 func WithoutQuery(arg string) string {
 	if isHTTP(arg) {
 		arg, _, _ = strings.Cut(arg, "?")

@@ -25,8 +25,12 @@ const (
 
 func (a attempt) failure() failure {
 	failed, ok := errors.AsType[*xds.StreamError](a.err)
-	switch {
-	case !ok:
+	if !ok {
+		return conclusive
+	}
+
+	switch status := connfail.HTTPStatus(failed.Text); {
+	case status != 0 && !connfail.LacksPath(status):
 		return conclusive
 	case a.isGRPC() && connfail.Failure{Text: failed.Text}.MayBeREST(), a.isREST() && failed.Code == codes.Unavailable:
 		return wrongPort
@@ -46,7 +50,7 @@ func isUnimplemented(err error) bool {
 // lacksPath reports whether an HTTP server has nothing at the path of a request.
 func lacksPath(err error) bool {
 	failed, ok := errors.AsType[*xds.StreamError](err)
-	return ok && slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, failed.HTTP)
+	return ok && connfail.LacksPath(failed.HTTP)
 }
 
 // isTypeRefused reports whether a server ended a stream or a poll because it does not serve the requested type.

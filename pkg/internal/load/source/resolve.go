@@ -84,10 +84,10 @@ const (
 
 // Resolver turns arguments into sources. It lists pods, but connects to no proxy and no control plane.
 type Resolver struct {
-	// Dial returns the credentials and limits for a client. The connection is plaintext unless they or the URL ask for TLS.
-	Dial    func(Ref) (xds.Dial, error)
-	Cluster Cluster
-	Pods    PodsAs
+	// NewClient returns a client with the security, credentials and limits for an address. The resolver fills in the rest.
+	NewClient func(address string) (Client, error)
+	Cluster   Cluster
+	Pods      PodsAs
 	// BareAddresses makes HOST:PORT and unix:PATH name an admin interface, unless a file has that name. Otherwise only
 	// a loopback address is a source, because the arguments may be the names of a stranger's files.
 	BareAddresses bool
@@ -101,11 +101,14 @@ func (r Resolver) Resolve(ctx context.Context, args ...string) []*Source {
 	var sources []*Source
 	byName := map[string]*Source{}
 	for _, s := range slices.Concat(found...) {
-		first := byName[s.Name]
-		if first == nil {
+		switch first := byName[s.Name]; {
+		case first == nil:
 			byName[s.Name] = s
 			sources = append(sources, s)
-		} else if first.Arg != s.Arg {
+		case s.mayBePolled() && Query(first.Arg) != Query(s.Arg): // reports could not tell them apart
+			err := fmt.Errorf("%s: two sources cannot differ only in their query", RedactURL(s.Arg))
+			first.Err = ArgumentError{hint.With(err, "save one of them with 'edsctl fetch', and pass that file")}
+		case first.Arg != s.Arg:
 			first.Notes = append(first.Notes, s.Notes...)
 		}
 	}
@@ -182,12 +185,11 @@ func (r Resolver) running(ctx context.Context, s *Source, label string) []*Sourc
 }
 
 func (r Resolver) clients(ctx context.Context, s *Source, label string) (clients []*Client, skipped diag.Notes, err error) {
-	d, err := r.Dial(s.Ref)
+	c, err := r.NewClient(s.Address)
 	if err != nil {
 		return nil, nil, err
 	}
-	d.Plaintext = !HasTLSSettings(d)
-	c := Client{Name: s.Name, Kind: diag.Envoy, Names: s.Names, Dial: d}
+	c.Name, c.Kind, c.Names = s.Name, diag.Envoy, s.Names
 	if s.Scheme == CSDS {
 		c.Kind = diag.GRPC
 	}
@@ -205,12 +207,11 @@ func setTarget(d *xds.Dial, address string) error {
 	if address == "" {
 		return errors.New("must be HOST:PORT, a URL or unix:PATH")
 	}
-	target, plaintext, err := xds.ParseServer(address)
+	target, _, err := xds.ParseServer(address)
 	if err != nil {
 		return err
 	}
 	d.Target = target
-	d.Plaintext = d.Plaintext && (plaintext == nil || *plaintext)
 	if u, err := url.Parse(address); err == nil && isHTTP(address) {
 		d.Path = strings.TrimRight(u.EscapedPath(), "/")
 		for _, page := range []string{"/config_dump", "/clusters"} { // a URL copied from the browser

@@ -137,7 +137,9 @@ func TestResolve(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.resolver.Cluster = shop{}
-			tt.resolver.Dial = func(Ref) (xds.Dial, error) { return xds.Dial{}, nil }
+			tt.resolver.NewClient = func(address string) (Client, error) {
+				return Client{Dial: xds.Dial{Plaintext: !strings.HasPrefix(address, "https://")}}, nil
+			}
 			var got []string
 			for _, s := range tt.resolver.Resolve(t.Context(), tt.args...) {
 				got = append(got, describeSource(t, s))

@@ -2,6 +2,7 @@ package source
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -22,4 +23,23 @@ var hostOnlyURL = regexp.MustCompile(`^https?://[^/]+/?$`)
 // MayBeRESTServer reports whether the argument is a URL without a path, at which c has found no admin pages.
 func (r Ref) MayBeRESTServer(c *Client) bool {
 	return c.lacksPages && hostOnlyURL.MatchString(WithoutQuery(r.Arg))
+}
+
+// mayBePolled reports whether the argument names a control plane, or is a URL that may turn out to.
+func (r Ref) mayBePolled() bool {
+	return r.Scheme == XDS || hostOnlyURL.MatchString(WithoutQuery(r.Arg))
+}
+
+// Query returns the query of an HTTP URL with its question mark, or "".
+func Query(arg string) string {
+	query, _, _ := strings.Cut(strings.TrimPrefix(arg, WithoutQuery(arg)), "#")
+	return query
+}
+
+// ElideQuery returns what stands for a query in a proposed command.
+func ElideQuery(query string) string {
+	if query == "" {
+		return ""
+	}
+	return "?..."
 }

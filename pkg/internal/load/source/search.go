@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -23,7 +25,7 @@ type search struct {
 	server    *Server
 	protocols []Protocol
 	oneStream bool // as the user has set it
-	ask       func(handler) (*Fetched, error)
+	ask       func(context.Context, handler) (*Fetched, error)
 	onEvent   handler
 	isFound   bool
 }
@@ -37,10 +39,11 @@ type attempt struct {
 
 // search calls ask for each protocol that the server's refusals leave possible, and leaves the server at the protocol of the
 // result. With Reconnect it starts over if none works.
-func (s *Server) search(ctx context.Context, onEvent handler, ask func(handler) (*Fetched, error)) (*Fetched, error) {
+func (s *Server) search(ctx context.Context, onEvent handler, ask func(context.Context, handler) (*Fetched, error)) (*Fetched, error) {
+	ctx = connfail.WithContact(ctx, &s.contact)
 	q := &search{server: s, protocols: s.protocols(), oneStream: s.Proxy.Subscriptions.OneStream, ask: ask, onEvent: onEvent}
 	for pause := firstSearchPause; ; pause = min(2*pause, maxSearchPause) {
-		result := q.tryEach()
+		result := q.tryEach(ctx)
 		s.use(result.Protocol, q.oneStream)
 
 		failed, hasFailed := errors.AsType[*xds.StreamError](result.err)
@@ -63,14 +66,17 @@ func (s *Server) search(ctx context.Context, onEvent handler, ask func(handler) 
 }
 
 // tryEach returns the attempt that the server has answered, or else the first of the failures that say most.
-func (q *search) tryEach() attempt {
+func (q *search) tryEach(ctx context.Context) attempt {
 	var reported attempt
 	for left := q.protocols; len(left) > 0; {
 		p := left[0]
-		q.server.use(p, q.oneStream)
-		fetched, err := q.ask(func(ev *xds.Event) error { return q.handle(p, ev) })
-		latest := attempt{p, fetched, err}
-		if q.isFound || !errors.As(err, new(*xds.StreamError)) {
+		overREST := only(left, Protocol.isREST)
+		latest, isHeld := q.try(ctx, p, len(overREST) > 0)
+		if isHeld {
+			left, reported = overREST, attempt{}
+			continue
+		}
+		if q.isFound || !errors.As(latest.err, new(*xds.StreamError)) {
 			return latest
 		}
 
@@ -83,6 +89,26 @@ func (q *search) tryEach() attempt {
 		}
 	}
 	return reported
+}
+
+// try asks with one protocol. If mayBeREST is set, it gives up a stream that a proxy holds in front of a REST server.
+func (q *search) try(ctx context.Context, p Protocol, mayBeREST bool) (_ attempt, isHeld bool) {
+	q.server.use(p, q.oneStream)
+	ctx, cancel := context.WithCancel(ctx)
+	var probing sync.WaitGroup
+	if mayBeREST && !isPolled(p.Transport) {
+		probe := q.server.restProbe()
+		probing.Go(func() {
+			if isHeld = isHeldBeforeREST(ctx, probe); isHeld {
+				cancel()
+			}
+		})
+	}
+
+	fetched, err := q.ask(ctx, func(ev *xds.Event) error { return q.handle(p, ev) })
+	cancel()
+	probing.Wait()
+	return attempt{p, fetched, err}, isHeld
 }
 
 // leaves returns those of the untried protocols that may still work after a failed attempt.

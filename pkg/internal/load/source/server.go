@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -33,6 +34,8 @@ type Server struct {
 	HasDefaultNode bool
 	// ProxyCommand, if set, is the command line that asks this server as a proxy.
 	ProxyCommand string
+	// TLSAdvice, if set, says how to switch between TLS and plaintext.
+	TLSAdvice string
 	// Open says which protocols are tried if the server refuses the one in Options.
 	Open OpenChoices
 	// OnFound, if set, is called once, with the protocol that the server has accepted.
@@ -64,6 +67,7 @@ type Server struct {
 
 	unrequested []string // the clusters that the routes of a bootstrap without CDS need
 	hasAnswered atomic.Bool
+	contact     connfail.Contact
 }
 
 // Prepare completes the list of subscriptions for a client that is not running. If the bootstrap leaves the clusters unknown,
@@ -95,6 +99,20 @@ func (s *Server) Prepare() (notes []string) {
 
 // HasAnswered reports whether the server has sent any response, even an empty one.
 func (s *Server) HasAnswered() bool { return s.hasAnswered.Load() }
+
+// WasAsked reports whether a connection has taken a request, so that the server may have seen the node.
+func (s *Server) WasAsked() bool { return s.contact.HasSent.Load() }
+
+// givenNames returns the assignments that the user or the bootstrap has named, or nil.
+func (s *Server) givenNames() []string {
+	if names := s.FixedNames(); len(names) > 0 {
+		return names
+	}
+	if s.Focus != "" {
+		return []string{s.Focus}
+	}
+	return nil
+}
 
 // FixedNames returns the names of the assignments, or nil if they come from CDS.
 func (s *Server) FixedNames() []string {
@@ -177,6 +195,8 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 
 	var failed *xds.StreamError
 	switch {
+	case f.Unconnected != nil:
+		return nil, s.Explain(f.Unconnected)
 	case err == nil && t.Responses == 0: // no cluster uses EDS
 		if refusal := cmp.Or(f.Refusals[served.Listeners], f.Refusals[served.Routes]); refusal != nil && len(f.Versions) == 0 {
 			return nil, s.Explain(refusal)
@@ -200,6 +220,12 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		return nil, errors.Join(failedNames(what, f, s.Names), noListeners)
 	}
 
+	if f.listsNothing {
+		for i := range silences {
+			silences[i].Try = slices.DeleteFunc(silences[i].Try, func(a xds.Attempt) bool { return a.Flag == "" })
+		}
+	}
+
 	missing := "clusters"
 	if silences[0].Name != "" {
 		names := slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
@@ -217,7 +243,10 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 	isStream := s.Transport == xds.SotW || s.Transport == xds.Delta
 	isSilent := !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil
 	if isStream && isSilent {
-		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), s.NodeHint())
+		first := silences[0] // all names have the same cause
+		first.Cause = s.silenceCause()
+		err := Unanswered("%s: %s accepted the stream, but sent nothing (no answer for %s within %s)", what, s.Dial.Target, missing, timeout)
+		return []xds.Silence{first}, hint.With(err, s.NodeHint())
 	}
 
 	instead := ""

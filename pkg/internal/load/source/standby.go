@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -21,6 +22,7 @@ type standby struct {
 	answered, adopted, done chan struct{}
 	tracker                 *xds.Tracker // set when done is closed, like err
 	err                     error
+	hasResponse             atomic.Bool
 
 	mu   sync.Mutex // guards held, and onEvent until adopted is closed
 	held []*xds.Event
@@ -41,6 +43,10 @@ func startStandby(ctx context.Context, o xds.Options, ask asker, onEvent handler
 }
 
 func (b *standby) handle(ctx context.Context, ev *xds.Event) error {
+	if ev.Kind == xds.Received {
+		b.hasResponse.Store(true)
+	}
+
 	switch isHeld, isAdopted := b.hold(ev); {
 	case isHeld:
 		return nil
@@ -85,7 +91,9 @@ func (b *standby) await(ctx context.Context, patience time.Duration) {
 func (b *standby) isAnswered() bool { return isClosed(b.answered) }
 
 // isEmpty reports whether the server has answered without any assignment.
-func (b *standby) isEmpty() bool { return isClosed(b.done) && b.err == nil && !b.isAnswered() }
+func (b *standby) isEmpty() bool {
+	return isClosed(b.done) && b.err == nil && b.hasResponse.Load() && !b.isAnswered()
+}
 
 // failure returns the error with which the request has ended, unless it only ran out of time.
 func (b *standby) failure() error {

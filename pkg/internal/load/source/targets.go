@@ -92,7 +92,7 @@ func (s *Server) resolveOnce(ctx context.Context) (isSettled bool, notes []strin
 	f := &fetch{Fetched: newFetched(), server: s, list: s.Proxy.Subscriptions, set: &served.Set{}}
 	areTargets := f.followTargets(ctx)
 	if failed := f.Refusals[served.Listeners]; failed != nil && failed.Code == codes.Unavailable {
-		err := ConnectionError(s.Options, failed)
+		err := ConnectionError(s.Options, s.TLSAdvice, failed)
 		return false, append([]string{err.Error() + "; retrying"}, hint.Of(err)...)
 	}
 	if !areTargets {

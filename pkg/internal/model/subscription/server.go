@@ -2,9 +2,7 @@ package subscription
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strings"
 
@@ -91,15 +89,8 @@ func (l *List) address(api *corev3.ApiConfigSource) string {
 
 // hostsOf returns the addresses in a cluster, sorted.
 func hostsOf(c *clusterv3.Cluster) (addresses []string) {
-	for _, group := range c.GetLoadAssignment().GetEndpoints() {
-		for _, host := range group.GetLbEndpoints() {
-			address := host.GetEndpoint().GetAddress()
-			target := "unix:" + address.GetPipe().GetPath()
-			if socket := address.GetSocketAddress(); socket != nil {
-				target = net.JoinHostPort(socket.GetAddress(), fmt.Sprint(socket.GetPortValue()))
-			}
-			addresses = append(addresses, Address(target))
-		}
+	for _, host := range Hosts(c) {
+		addresses = append(addresses, Address(host.Target))
 	}
 	slices.Sort(addresses)
 	return addresses

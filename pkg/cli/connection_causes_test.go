@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+)
+
+// serveFront starts a web server with TLS and HTTP/2, which passes REST requests to a control plane.
+func serveFront(t *testing.T, onGRPC http.HandlerFunc) (source string) {
+	t.Helper()
+	rest := shopResources(socketListener).overREST(t, true)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ProtoMajor == 2 {
+			onGRPC(w, r)
+			return
+		}
+		rest.ServeHTTP(w, r)
+	}))
+	server.EnableHTTP2 = true
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return "xds://" + server.Listener.Addr().String() + "/web"
+}
+
+func TestHTTPStatusInPlaceOfGRPC(t *testing.T) {
+	t.Parallel()
+	for status, continues := range map[int]bool{401: false, 403: false, 500: false, 502: false, 404: true, 405: true, 501: true} {
+		source := serveFront(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
+		if continues {
+			expectRun(t, 0, "192.0.2.1", "fetch", source, "--insecure")
+		} else {
+			expectRun(t, exit.Failure, fmt.Sprint("answers gRPC with HTTP status ", status), "fetch", source, "--insecure")
+		}
+	}
+}
+
+func TestStreamHeldBeforeARESTServer(t *testing.T) {
+	t.Parallel()
+	source := serveFront(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	expectRun(t, 0, "192.0.2.1", "fetch", source, "--insecure", "--timeout=50s")
+}
+
+func TestQueryAndHostOverREST(t *testing.T) {
+	t.Parallel()
+	rest := shopResources(socketListener).overREST(t, true)
+	url := "http://" + serveHandler(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Host != "xds.example" || r.URL.RawQuery != "tenant=canary" {
+			http.Error(w, "cannot serve "+r.RequestURI, http.StatusBadRequest)
+			return
+		}
+		rest.ServeHTTP(w, r)
+	})) + "/v3/discovery:endpoints?tenant=canary"
+
+	for _, command := range []string{"fetch", "validate", "simulate"} {
+		for host, want := range map[string]int{"xds.example": 0, "other.example": exit.Failure} {
+			stdout, stderr, code := runMain(t, command, url, "-v", "-H", "Host: "+host)
+			if code != want || strings.Contains(stdout+stderr, "canary") {
+				t.Errorf("%s with %s: exit code %d, want %d and no query\n%s%s", command, host, code, want, stdout, stderr)
+			}
+		}
+	}
+	expectRun(t, exit.Usage, "differ only in their query", "diff", url, url+"2")
+}
+
+func TestLaterAddressOfTheControlPlane(t *testing.T) {
+	t.Parallel()
+	_, port, _ := net.SplitHostPort(shopResources(socketListener).atAddress(t, ordinaryADS))
+	dir := t.TempDir()
+	stopped := "lb_endpoints: [{endpoint: {address: {pipe: {path: '" + dir + "/none.sock'}}}}, "
+	bootstrap := strings.NewReplacer("lb_endpoints: [", stopped, "PORT", port).Replace(bootstrapWith(""))
+	expectRun(t, 0, "192.0.2.1", "fetch", "--bootstrap", saveIn(t, dir, "envoy.yaml", bootstrap))
+}
+
+func TestSilentPortIsNotBlamedOnTheNode(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+
+	_, stderr, code := runMain(t, "fetch", "xds://"+listener.Addr().String(), "--insecure", "--timeout=2500ms")
+	if code != exit.Failure || strings.Contains(stderr, "node") {
+		t.Errorf("exit code %d:\n%s", code, stderr)
+	}
+}
+
+func TestAddressWithoutAPort(t *testing.T) {
+	t.Parallel()
+	for _, address := range []string{"127.0.0.1", "localhost/web", "[::1]"} {
+		expectRun(t, exit.Usage, "the port is missing", "fetch", address)
+	}
+}

@@ -1,0 +1,127 @@
+// Package certname checks the names in a server's certificate, as Envoy's validation context does.
+package certname
+
+import (
+	"cmp"
+	"crypto/x509"
+	"fmt"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+
+	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+)
+
+// Pin describes a subject alternative name that is accepted.
+type Pin = tlsv3.SubjectAltNameMatcher
+
+const (
+	dns   = tlsv3.SubjectAltNameMatcher_DNS
+	ip    = tlsv3.SubjectAltNameMatcher_IP_ADDRESS
+	uri   = tlsv3.SubjectAltNameMatcher_URI
+	email = tlsv3.SubjectAltNameMatcher_EMAIL
+)
+
+type kind = tlsv3.SubjectAltNameMatcher_SanType
+
+// Pins returns the names that a validation context requires one of.
+func Pins(validation *tlsv3.CertificateValidationContext) (pins []*Pin) {
+	if typed := validation.GetMatchTypedSubjectAltNames(); len(typed) > 0 {
+		return typed
+	}
+	for _, matcher := range validation.GetMatchSubjectAltNames() { //nolint:staticcheck // Envoy still honours it
+		for _, k := range []kind{dns, ip, uri, email} {
+			pins = append(pins, &Pin{SanType: k, Matcher: matcher})
+		}
+	}
+	return pins
+}
+
+// ForHosts returns the pins for host names and IP addresses. It skips empty ones.
+func ForHosts(hosts ...string) (pins []*Pin) {
+	for _, host := range hosts {
+		k := dns
+		if address := net.ParseIP(host); address != nil {
+			k, host = ip, address.String()
+		}
+		if host != "" {
+			pins = append(pins, &Pin{SanType: k, Matcher: &matcherv3.StringMatcher{MatchPattern: &matcherv3.StringMatcher_Exact{Exact: host}}})
+		}
+	}
+	return pins
+}
+
+// Host returns an address without its port, if it has one.
+func Host(address string) string {
+	if host, _, err := net.SplitHostPort(address); err == nil {
+		return host
+	}
+	return strings.Trim(address, "[]")
+}
+
+// Check returns an error unless the certificate matches one of the pins.
+func Check(cert *x509.Certificate, pins []*Pin) error {
+	names := namesOf(cert)
+	var wanted []string
+	for _, pin := range pins {
+		exact := pin.GetMatcher().GetExact()
+		isHostName := pin.GetSanType() == dns && exact != "" && net.ParseIP(exact) == nil
+		if isHostName && cert.VerifyHostname(exact) == nil { // which knows wildcards
+			return nil
+		}
+		if slices.ContainsFunc(names[pin.GetSanType()], func(name string) bool { return matches(pin.GetMatcher(), name) }) {
+			return nil
+		}
+		wanted = append(wanted, cmp.Or(exact, "the bootstrap's pattern"))
+	}
+
+	hosts := slices.Concat(names[dns], names[ip])
+	all := slices.Concat(hosts, names[uri], names[email])
+	mismatch := fmt.Sprintf("is valid for %s, not %s", phrase.List(all, phrase.Many), strings.Join(slices.Compact(wanted), " or "))
+	switch {
+	case len(all) == 0:
+		return fmt.Errorf("x509: %s, %s", connfail.OnlyCommonName, cert.Subject.CommonName)
+	case len(hosts) == 0:
+		return fmt.Errorf("x509: %s, and %s", connfail.NoHostName, mismatch)
+	}
+	return fmt.Errorf("x509: certificate %s", mismatch)
+}
+
+func namesOf(cert *x509.Certificate) map[kind][]string {
+	names := map[kind][]string{dns: cert.DNSNames, email: cert.EmailAddresses}
+	for _, address := range cert.IPAddresses {
+		names[ip] = append(names[ip], address.String())
+	}
+	for _, u := range cert.URIs {
+		names[uri] = append(names[uri], u.String())
+	}
+	return names
+}
+
+// matches is false for a matcher that cannot be evaluated.
+func matches(m *matcherv3.StringMatcher, name string) bool {
+	fold := func(s string) string { return s }
+	if m.GetIgnoreCase() {
+		fold = strings.ToLower
+	}
+
+	switch p := m.GetMatchPattern().(type) {
+	case *matcherv3.StringMatcher_Exact:
+		return fold(name) == fold(p.Exact)
+	case *matcherv3.StringMatcher_Prefix:
+		return strings.HasPrefix(fold(name), fold(p.Prefix))
+	case *matcherv3.StringMatcher_Suffix:
+		return strings.HasSuffix(fold(name), fold(p.Suffix))
+	case *matcherv3.StringMatcher_Contains:
+		return strings.Contains(fold(name), fold(p.Contains))
+	case *matcherv3.StringMatcher_SafeRegex:
+		isMatch, err := regexp.MatchString("^(?:"+p.SafeRegex.GetRegex()+")$", name)
+		return err == nil && isMatch
+	}
+	return false
+}

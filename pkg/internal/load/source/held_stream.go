@@ -1,0 +1,49 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// heldAfter is how long a stream may go without response headers before REST is tried. It is longer than
+// listAssignmentsAfter, so that a gRPC server which answers that request is spared one in HTTP/1.
+const heldAfter = 1500 * time.Millisecond
+
+// restProbe returns the options for a single REST request for assignments.
+func (s *Server) restProbe() xds.Options {
+	o := s.Options
+	o.Transport = xds.REST
+	o.Reconnect = false
+	o.Subscriptions = subscription.WithoutBootstrap()
+	o.Subscriptions.OneStream = true
+	o.Subscriptions.Clusters = subscription.Entry{}
+	o.Subscriptions.Assignments = []subscription.Entry{subscription.Assume(cmp.Or(s.givenNames()...))}
+	return o
+}
+
+// isHeldBeforeREST reports whether the streams under ctx wait in a proxy that stands before a REST server. nginx passes a
+// request on only when it has ended, which a stream never does. An idle gRPC server sends no headers either, so only a
+// discovery response to the probe counts.
+func isHeldBeforeREST(ctx context.Context, probe xds.Options) bool {
+	contact := connfail.ContactOf(ctx)
+	for hasSent := false; !hasSent; hasSent = contact.HasSent.Load() {
+		if !sleep(ctx, heldAfter) || contact.HasHeaders.Load() {
+			return false
+		}
+	}
+
+	isAnswered := false
+	_ = xds.Watch(ctx, probe, nil, func(ev *xds.Event) error { // a failure leaves the diagnosis to the stream
+		if ev.Kind == xds.Sent {
+			return nil
+		}
+		isAnswered = isAnswered || ev.Kind == xds.Received
+		return xds.Stop(nil)
+	})
+	return isAnswered && !contact.HasHeaders.Load()
+}
