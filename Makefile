@@ -31,7 +31,7 @@ MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
 	$(addprefix pkg/internal/,task/rewrite engine/hostload)
 
-.PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
+.PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml e2e e2e-istio
 .PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes licenses
 
 # Envoy's API takes minutes to compile, and any other compiler flag or CGO_ENABLED would compile it again. So these targets keep
@@ -148,8 +148,14 @@ conformance: build
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	$(GO) run ./conformance/gate -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(GATEFLAGS) || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./pkg/xds/serve || failed=1; \
+	$(MAKE) conformance-advice || failed=1; \
 	$(MAKE) conformance-yaml || failed=1; \
 	exit $$failed
+
+# Envoy runs the clusters that result from following the advice of why and validate.
+conformance-advice:
+	sh conformance/install $(ENVOY_VERSION)
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -run '^TestEnvoy' ./pkg/internal/task/diagnose
 
 # The YAML parser alone: MUTANTS mutated documents, and as many random texts.
 MUTANTS ?= 5000

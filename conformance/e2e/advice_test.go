@@ -54,7 +54,7 @@ func remedies() []remedy {
 			changing(incident{hosts: hostList(healthy, healthy, nil)}, cluster, detection("max_ejection_percent: $1")),
 		},
 		{
-			"most hosts are dead", "has no outlier_detection", percent + ", and set common_lb_config.healthy_panic_threshold to 0",
+			"most hosts are dead", "has no outlier_detection", percent + ", and set common_lb_config.healthy_panic_threshold.value to 0",
 			changing(incident{hosts: hostList(healthy, nil, nil, nil)}, cluster,
 				detection("max_ejection_percent: $1")+"common_lb_config: {healthy_panic_threshold: {value: 0}}\n"),
 		},

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 )
 
 var failoverRules = []string{
@@ -136,7 +137,7 @@ func checkEjectionLimit(c *Context, report func(diag.Problem)) {
 	if c.ClusterType() == TypeStrictDNS {
 		p.Message += " (counting one host per DNS name)"
 	}
-	p.Hint = fmt.Sprintf("set max_ejection_percent to at least %d", (100*needed+hosts-1)/hosts)
+	p.Hint = fmt.Sprintf("set %s to at least %d", remedy.MaxEjectionPercent(c.Resource), (100*needed+hosts-1)/hosts)
 	if needed == 1 {
 		p.Hint += ", or always_eject_one_host to true"
 	}

@@ -2,11 +2,15 @@ package lint
 
 import (
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -19,23 +23,64 @@ func policyWeightChecks(c *Context, report func(diag.Problem)) {
 		return
 	}
 	weights, first, differs := localityWeights(c)
+	policy := c.Policy(diag.Envoy)
 	if differs >= 0 {
-		message := "the localities of a priority have different weights, but the policy is not locality-weighted: set locality_weighted_lb_config"
-		if c.Policy(diag.Envoy).LocalityWeights() {
+		message := "the localities of a priority have different weights, but the policy is not locality-weighted: " +
+			remedy.Join(remedy.LocalityWeights(policy))
+		if policy.LocalityWeights() {
 			message = fmt.Sprintf("gRPC's %s ignores locality weights outside wrr_locality", c.Policy(diag.GRPC).Picker().Name)
 		}
 		report(diag.Problem{Rule: "locality-weight-ignored", Path: groupPath(differs).Field("load_balancing_weight"), Message: message})
 	}
-	if subset := c.Policy(diag.Envoy).Find("subset"); subset != nil && weights && len(c.Resource.Assignment.GetEndpoints()) > 1 && c.Policy(diag.Envoy).LocalityWeights() {
-		message := "subsets ignore locality weights unless locality_weight_aware is set"
-		if subset.Subset.LocalityWeightAware {
-			message = "a subset may leave a locality empty: the others then share its traffic by weight"
-		}
-		report(diag.Problem{Rule: "subset-locality-weights", Path: groupPath(first).Field("load_balancing_weight"), Message: message})
+	if policy.Has("subset") && policy.LocalityWeights() && weights && len(c.Resource.Assignment.GetEndpoints()) > 1 {
+		subsetWeights(c, groupPath(first).Field("load_balancing_weight"), report)
 	}
-	if p := c.Policy(diag.Envoy); p.Picker().Name == "random" && !p.Has("subset") {
+	if policy.Picker().Name == "random" && !policy.Has("subset") {
 		randomSkew(c, report)
 	}
+}
+
+// subsetWeights reports the subsets of a locality-weighted cluster that do not split their requests as the weights say.
+func subsetWeights(c *Context, at diag.Path, report func(diag.Problem)) {
+	const rule = "subset-locality-weights"
+	policy := c.Policy(diag.Envoy)
+	switch {
+	case !policy.Find("subset").Subset.LocalityWeightAware:
+		report(problemf(rule, at, "the subsets ignore locality weights: %s", remedy.Join(remedy.LocalityWeights(policy))))
+	case slices.ContainsFunc(subsetKeyLists(policy), c.localitiesDifferIn):
+		p := problemf(rule, at, "a subset may leave a locality empty: the others then share its traffic by weight")
+		p.Hint = "if the split must hold for every subset, give each one endpoints in every locality"
+		report(p)
+	}
+}
+
+// subsetKeyLists returns the keys of the default subset, and those of each selector.
+func subsetKeyLists(policy *eds.PolicyConfig) [][]string {
+	config := policy.Find("subset").Subset
+	lists := [][]string{slices.Collect(maps.Keys(config.DefaultSubset))}
+	for _, selector := range config.Selectors {
+		lists = append(lists, selector.Keys)
+	}
+	return lists
+}
+
+// localitiesDifferIn reports whether a locality lacks values of some envoy.lb keys that another of its priority has.
+func (c *Context) localitiesDifferIn(keys []string) bool {
+	byPriority := map[uint32]map[string]bool{}
+	for _, group := range c.Resource.Assignment.GetEndpoints() {
+		subsets := map[string]bool{}
+		for _, e := range group.GetLbEndpoints() {
+			labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
+			values := grouping.Map(keys, func(key string) any { return labels[key].AsInterface() })
+			subsets[fmt.Sprintf("%#v", values)] = true
+		}
+
+		if other, seen := byPriority[group.GetPriority()]; seen && !maps.Equal(subsets, other) {
+			return true
+		}
+		byPriority[group.GetPriority()] = subsets
+	}
+	return false
 }
 
 // localityWeights tells whether a locality with endpoints has a weight and which is the first, and finds the first whose

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -218,7 +219,8 @@ func (s *run) whatIfNotes() {
 	s.result.noteMissed()
 	if s.o.SetsLocalityWeights() && s.client == diag.Envoy && s.cluster() != nil && s.o.LocalityWeighted == nil {
 		if config := eds.EnvoyPolicy(s.cluster(), s.version()); !config.LocalityWeights() {
-			s.result.note("no-effect", "the new locality weights have no effect, because the cluster is not locality-weighted")
+			s.result.note("no-effect", "the new locality weights have no effect, because the cluster is not locality-weighted: %s",
+				remedy.Join(remedy.LocalityWeights(&config)))
 		}
 	}
 	if s.client == diag.GRPC && (s.o.PanicThreshold != nil || s.o.OverprovisioningFactor != nil || s.o.LocalityWeighted != nil || s.o.NodeLocality != nil || s.o.LocalCluster != nil || len(s.o.Runtime) > 0 || len(s.o.MetadataMatch) > 0) {

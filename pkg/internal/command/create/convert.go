@@ -23,6 +23,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -207,7 +208,7 @@ func (o *convertOptions) noteIgnoredWeights(env *console.Process, in []convert.I
 	}
 	if len(names) > 0 {
 		console.PrintLine(env.Stderr, "note: Envoy ignores the locality weights of %s; to use them, add %s to the new cluster",
-			phrase.Names(names), "common_lb_config.locality_weighted_lb_config")
+			phrase.Names(names), remedy.DefaultLocalityWeights)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // Remedy says how to make the shares independent of the load.
-const Remedy = "active_request_bias: 0 keeps the weights exact"
+const Remedy = "active_request_bias: {default_value: 0, runtime_key: bias} keeps the weights exact"
 
 // Differ reports whether a share changes enough under load to show both: by a tenth of a point, or of its value.
 func Differ(idle, busy float64) bool {

@@ -31,6 +31,33 @@ func FailingShare(r *simulate.Result) float64 {
 	return share
 }
 
+// OnlyDrains reports whether all the requests that count as failing go to clusters whose hosts are all draining. Envoy panics,
+// and those hosts may still answer.
+func OnlyDrains(r *simulate.Result) bool {
+	hasOtherHosts := map[string]bool{}
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; e.Health != "DRAINING" {
+			hasOtherHosts[e.Cluster] = true
+		}
+	}
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; IsDown(e.Health) && e.Share > 0 && hasOtherHosts[e.Cluster] {
+			return false
+		}
+	}
+	return unsentShare(r) <= negligible
+}
+
+// DrainingShare is the share of the requests that goes to draining hosts.
+func DrainingShare(r *simulate.Result) (share float64) {
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; e.Health == "DRAINING" {
+			share += e.Share
+		}
+	}
+	return share
+}
+
 func unsentShare(r *simulate.Result) float64 { return r.Dropped + r.Unavailable }
 
 // IsDown reports whether a health_status marks a host as down or as being shut down.

@@ -47,7 +47,10 @@ func (in *inspection) connections() {
 	in.connection(allLDS, serverOf(in.boot.Dynamic.LDS.API), in.stats.Of(LDSScope))
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {
-			in.addServer(serverOf(route.Source.API))
+			if to := serverOf(route.Source.API); to != nil {
+				in.addServer(to)
+				in.serverOf[Subject{OfRoutes, route.Name}] = to
+			}
 		}
 	}
 	for name, scope := range in.stats[RouteScope] {
@@ -56,6 +59,39 @@ func (in *inspection) connections() {
 	for name, c := range in.clusters {
 		in.connection(clusterNamed(name), serverOf(c.EDS.Source.API), in.ClusterStats(name))
 	}
+	in.markReachedServers()
+}
+
+// markReachedServers finds the subscriptions that lack a stream although the connection to their server works.
+func (in *inspection) markReachedServers() {
+	lost := map[Subject]*Fact{}
+	for _, f := range in.Facts {
+		if f.Code == Disconnected {
+			lost[f.Subject] = f
+		}
+	}
+	if len(lost) == 0 {
+		return
+	}
+
+	reached := map[string]bool{}
+	for of, to := range in.serverOf {
+		if name := to.streamCluster(); name != "" && lost[of] == nil {
+			streams, _ := in.openStreams(name)
+			reached[name] = streams > 0
+		}
+	}
+	for of, f := range lost {
+		f.ServerIsReached = of != wholeProxy && reached[in.serverOf[of].streamCluster()]
+	}
+}
+
+// streamCluster returns the only cluster that leads to a gRPC server, or "".
+func (s *server) streamCluster() string {
+	if s == nil || s.rest || len(s.clusters) != 1 {
+		return ""
+	}
+	return s.clusters[0]
 }
 
 // addServer records the clusters of a management server, which may be nil.

@@ -72,6 +72,9 @@ type Fact struct {
 	Why      *delivery.Explanation // if the pages show it
 	Unusable bool                  // a gRPC client has no valid version of the subject
 	Line     int                   // in the config dump, if the loader has found the subject there
+
+	// ServerIsReached is set for a subscription without a stream if another one has a stream to the same server.
+	ServerIsReached bool
 }
 
 // Code identifies a kind of fact.

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -173,7 +174,8 @@ func (w *walk) explainEmpty(p *part) {
 
 	state := w.proxies[p.proxy]
 	idle := state != nil && state.ShowsListeners && !state.listens
-	if (idle || !p.routed) && !w.narrowed() {
+	isUnused := !p.routed && w.weightKey(p) == ""
+	if (idle || isUnused) && !w.narrowed() {
 		w.emptyUnused = append(w.emptyUnused, p.Name)
 		return
 	}
@@ -263,7 +265,7 @@ func (w *walk) panicRelief(p *part) string {
 	if healthyHostsFail || !slices.ContainsFunc(p.hosts, func(h host) bool { return h.isUsable() && h.Share > 0 }) {
 		return ""
 	}
-	return "; if the healthy hosts can take all the load, lower common_lb_config.healthy_panic_threshold"
+	return "; if the healthy hosts can take all the load, lower " + remedy.PanicThreshold(p.resource)
 }
 
 // explainUnavailable reports whether its cause says why hosts are not healthy.

@@ -40,6 +40,7 @@ type HostState struct {
 	*simulate.Endpoint
 	Flags            *adminv3.HostHealthStatus // nil without /clusters
 	Requests, Errors int64
+	LocalityWeight   uint32 // 0 if there is none, or the input does not show it
 }
 
 // heldCluster is a cluster of one proxy.
@@ -170,6 +171,9 @@ func (h heldCluster) hostStates(simulated *part) (out []HostState) {
 
 	for _, host := range simulated.hosts {
 		state := HostState{Endpoint: host.Endpoint, Flags: host.status.GetHealthStatus()}
+		if _, locality := simulated.placeOf(host); locality != nil {
+			state.LocalityWeight = locality.Weight
+		}
 		if same := copies[host.Address]; len(same) > 0 {
 			state.Requests = same[0].now(hostRequests)
 			state.Errors = max(same[0].now(hostErrorCount), same[0].now(hostRefusals)) // a TCP proxy counts only the latter

@@ -54,7 +54,7 @@ func settingsOf(r *eds.Resource, members []string) *Settings {
 	s.Source = sourceSettings(r)
 	s.Balancing = append(policySettings(c), healthSettings(r)...)
 	if len(c.GetHealthChecks()) > 0 { // Envoy allows only one
-		s.Checks = checkSettings(c.GetName(), c.GetHealthChecks()[0])
+		s.Checks = checkSettings(r, c.GetHealthChecks()[0])
 		s.Checks = appendIf(s.Checks, c.GetIgnoreHealthOnHostRemoval(), "ignore_health_on_host_removal")
 	}
 	if c.GetOutlierDetection() != nil {
@@ -146,8 +146,8 @@ func healthSettings(r *eds.Resource) []Setting {
 	return append(out, Setting{"overprovisioning_factor", fmt.Sprint(factor), factor == envoy.DefaultOverprovisioningFactor})
 }
 
-func checkSettings(cluster string, check *corev3.HealthCheck) []Setting {
-	out := appendDuration([]Setting{checkRequest(cluster, check)}, "interval", check.GetInterval())
+func checkSettings(r *eds.Resource, check *corev3.HealthCheck) []Setting {
+	out := appendDuration([]Setting{checkRequest(r, check)}, "interval", check.GetInterval())
 	out = append(out, durationSetting("no_traffic_interval", check.GetNoTrafficInterval(), defaultNoTrafficInterval))
 	out = appendDuration(out, "no_traffic_healthy_interval", check.GetNoTrafficHealthyInterval())
 	out = appendDuration(out, "unhealthy_interval", check.GetUnhealthyInterval())
@@ -160,17 +160,37 @@ func checkSettings(cluster string, check *corev3.HealthCheck) []Setting {
 }
 
 // checkRequest says what a health check sends, without the query, headers and payload, which can hold secrets.
-func checkRequest(cluster string, check *corev3.HealthCheck) Setting {
+func checkRequest(r *eds.Resource, check *corev3.HealthCheck) Setting {
 	switch http, grpc := check.GetHttpHealthCheck(), check.GetGrpcHealthCheck(); {
 	case http != nil:
 		path, _, _ := strings.Cut(http.GetPath(), "?")
-		return Setting{Name: "HTTP", Value: cmp.Or(http.GetHost(), cluster) + path}
+		if host := commonCheckHost(r, http.GetHost()); host != "" {
+			return Setting{Name: "HTTP", Value: host + path}
+		}
+		return Setting{Name: "HTTP", Value: path + " with a Host that depends on the endpoint"}
 	case grpc != nil:
-		return Setting{Name: "gRPC", Value: fmt.Sprintf("service %q at %s", grpc.GetServiceName(), cmp.Or(grpc.GetAuthority(), cluster))}
+		authority := cmp.Or(commonCheckHost(r, grpc.GetAuthority()), "an authority that depends on the endpoint")
+		return Setting{Name: "gRPC", Value: fmt.Sprintf("service %q at %s", grpc.GetServiceName(), authority)}
 	case check.GetTcpHealthCheck() != nil:
 		return Setting{Name: "TCP"}
 	}
 	return Setting{Name: check.GetCustomHealthCheck().GetName()}
+}
+
+// commonCheckHost returns the host name that the checks of all endpoints send, or "" if they differ.
+func commonCheckHost(r *eds.Resource, ofCheck string) string {
+	usual := cmp.Or(ofCheck, r.Cluster.Message.GetName())
+	common := ""
+	for _, group := range r.Assignment.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			own := cmp.Or(e.GetEndpoint().GetHealthCheckConfig().GetHostname(), usual)
+			if common != "" && own != common {
+				return ""
+			}
+			common = own
+		}
+	}
+	return cmp.Or(common, usual)
 }
 
 func outlierSettings(o failover.Outlier) (rules, limits []Setting) {

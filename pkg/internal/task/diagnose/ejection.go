@@ -3,12 +3,12 @@ package diagnose
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 )
 
 const (
@@ -62,20 +62,11 @@ func (q *inquiry) explainNoEjection(c *Cause, failing int) {
 		subject, object = "they are", "them"
 	}
 	c.Message += "; " + subject + " not ejected, because " + because
-	c.Fix += "; to take " + object + " out of service, " + joinSteps(steps)
-	c.toEject = joinSteps(steps)
+	c.Fix += "; to take " + object + " out of service, " + remedy.Join(steps)
+	c.toEject = remedy.Join(steps)
 	if q.stats != nil {
 		c.Evidence = append(c.Evidence, q.evidence(ejectionsRefused, ejectionsDetected, ejectionsEnforced, gatewayDetections, percentageDetections)...)
 	}
-}
-
-// joinSteps lists changes that are all needed.
-func joinSteps(steps []string) string {
-	last := len(steps) - 1
-	if last < 1 {
-		return strings.Join(steps, "")
-	}
-	return strings.Join(steps[:last], ", ") + ", and " + steps[last]
 }
 
 // countedObstacle is configuredObstacle for a cluster whose settings are not in the input.
@@ -125,11 +116,11 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 
 	needed := min(hosts, q.ejected()+failing)
 	if limit := failover.MaxEjections(cluster, hosts, runtime); needed > limit.Limit {
-		add(limit.String(), fmt.Sprintf("set max_ejection_percent to at least %d", (100*needed+hosts-1)/hosts))
+		add(limit.String(), fmt.Sprintf("set %s to at least %d", remedy.MaxEjectionPercent(q.assignment.Resource), (100*needed+hosts-1)/hosts))
 	}
 	wouldPanic := 2*needed > hosts && cluster.GetCommonLbConfig().GetHealthyPanicThreshold() == nil
 	if wouldPanic && len(steps) > 0 {
-		steps = append(steps, "set common_lb_config.healthy_panic_threshold to 0, since Envoy uses ejected hosts in panic")
+		steps = append(steps, "set "+remedy.PanicThreshold(q.assignment.Resource)+" to 0, since Envoy uses ejected hosts in panic")
 	}
 
 	ejections := q.stats.now(ejectionsEnforced)
@@ -141,11 +132,18 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 	switch {
 	case len(obstacles) > 0:
 	case wasEjected:
-		add("each ejection ends after a time; the cluster has had "+escape.Count(int(ejections), "ejection"), "raise base_ejection_time")
+		add("each ejection ends after a time; the cluster has had "+escape.Count(int(ejections), "ejection"), lengthenEjections(cluster))
 	default:
 		add(fmt.Sprintf("outlier detection waits for %.0f errors in a row", trigger.Failures), "lower "+trigger.Name)
 	}
 	return obstacles[0], steps
+}
+
+func lengthenEjections(cluster *clusterv3.Cluster) string {
+	if cluster.GetOutlierDetection().GetMaxEjectionTime() != nil { // Envoy rejects a maximum below the base
+		return "raise base_ejection_time, and max_ejection_time to at least that"
+	}
+	return "raise base_ejection_time"
 }
 
 // checksEndEjections reports whether a host that passes its health check returns to service, whatever base_ejection_time is.

@@ -23,6 +23,7 @@ type findingIndex struct {
 	rejected       map[resourceKey]bool
 	losesTraffic   map[resourceKey]bool // a finding says that the client drops something
 	ignoresWeights map[resourceKey]bool
+	ignoresZones   map[resourceKey]bool
 	unknownCluster map[string]bool // files that are rejected for a route to a missing cluster
 	unreadable     map[string]bool // files that are errors of the input
 	assignments    map[resourceKey]*eds.Resource
@@ -37,7 +38,7 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	x := findingIndex{
 		Validation: v, rejected: map[resourceKey]bool{}, losesTraffic: map[resourceKey]bool{}, ignoresWeights: map[resourceKey]bool{},
 		unknownCluster: map[string]bool{}, unreadable: map[string]bool{}, assignments: map[resourceKey]*eds.Resource{},
-		hostWarnings: map[hostKey][]Evidence{},
+		hostWarnings: map[hostKey][]Evidence{}, ignoresZones: map[resourceKey]bool{},
 	}
 	for _, a := range d.inv.Assignments {
 		x.assignments[resourceKey{a.Resource.File, a.Name}] = a.Resource
@@ -70,6 +71,9 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 		}
 		if plays(f.Rule, ignoresWeights) && f.Severity == diag.Warning {
 			x.ignoresWeights[resourceKey{f.File, f.Resource}] = true
+		}
+		if plays(f.Rule, ignoresZones) {
+			x.ignoresZones[resourceKey{f.File, f.Resource}] = true
 		}
 		x.indexHostWarning(&f)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -14,11 +15,13 @@ func (d *diagnosis) fixFor(f *diag.Finding) string {
 	if plays(f.Rule, ofUnknownType) && f.RemovedAPI {
 		return "use the v3 type of the extension"
 	}
+
+	r := d.findings.assignments[resourceKey{f.File, f.Resource}]
 	if plays(f.Rule, ofEndpointWeights) && d.Client == diag.Envoy {
-		return "use the policy ROUND_ROBIN or LEAST_REQUEST, which follow the weights, or remove them"
+		return remedy.RoundRobin(envoyPolicy(r)) + ", or remove the weights"
 	}
 	whole := ""
-	if r := d.findings.assignments[resourceKey{f.File, f.Resource}]; r != nil && plays(f.Rule, ofLocalityWeights) && d.Client == diag.Envoy {
+	if r != nil && plays(f.Rule, ofLocalityWeights) && d.Client == diag.Envoy {
 		whole = fixLocalityWeights(r)
 	}
 	return cmp.Or(whole, f.Hint, fittingFix(f))

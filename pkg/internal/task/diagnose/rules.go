@@ -17,6 +17,7 @@ const (
 	losesUpdate                        // the proxy accepts an update, but does not apply it
 	idlesHosts                         // it is only a hint for validate, but explains a share
 	ignoresWeights                     // it answers why weights have no effect
+	ignoresZones                       // zone-aware routing is set up, but inactive
 	ofLocalityWeights                  // its fix is one of several that make the weights of localities count
 	ofEndpointWeights                  // the policy does not use them
 	ofNewAPI                           // it may not apply to an earlier version of Envoy
@@ -74,13 +75,13 @@ var ruleRoles = map[string]role{
 	"load-assignment-in-eds-cluster": looksLikeHosts,
 
 	"priority-without-health-source":   idlesHosts,
-	"zone-aware-inactive":              idlesHosts,
+	"zone-aware-inactive":              idlesHosts | ignoresZones,
 	"endpoint-weight-ignored":          ignoresWeights | ofEndpointWeights,
 	"locality-duplicate":               ignoresWeights | ofLocalityWeights,
 	"locality-weight-ignored":          ignoresWeights | ofLocalityWeights,
 	"locality-weight-missing":          ignoresWeights | ofLocalityWeights,
 	"locality-weight-without-locality": ignoresWeights | ofLocalityWeights,
-	"subset-locality-weights":          ignoresWeights,
+	"subset-locality-weights":          ignoresWeights | ofLocalityWeights,
 
 	"v2-type":                          ofNewAPI,
 	"transport-api-version-v2":         ofNewAPI,

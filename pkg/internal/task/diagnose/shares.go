@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -22,8 +23,8 @@ func (w *walk) explainShares(p *part) {
 
 	w.selected = true
 	if !w.explainShadowedCluster(p) && !p.routed {
-		w.add(p.cause(clusterUnused, Share, atRoute, fmt.Sprintf("no route or TCP proxy sends requests to cluster %q", p.Name),
-			"add a route to the cluster, or give it a weight above 0", p.place(nil, "cluster", p.Name)))
+		x := w.explainUnused(p)
+		w.add(p.cause(x.code, Share, atRoute, x.because, x.fix, p.place(nil, "cluster", p.Name)))
 	}
 
 	var groups hostGroups
@@ -111,7 +112,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{standbyPriority, fmt.Sprintf("earlier members of aggregate cluster %q are healthy enough to take all the load", p.Aggregate),
 			"use weighted_clusters in the route to share the load between clusters"}, at(nil, "cluster", p.Why)
 	case p.Share == 0:
-		return explanation{clusterUnused, "the route gives the cluster no share", "raise the cluster's weight in the route"}, at(nil, "cluster", p.Why)
+		return w.explainUnused(p), at(nil, "cluster", p.Why)
 	case h.Share == 0 && p.excludesBySubset(h):
 		return explanation{outsideSubset, "the host's envoy.lb metadata is not in the subset that is selected", "change the route's metadata_match, or the host's metadata"},
 			at(h.path().Field("metadata"), "subset", p.result.Subset.Reason)
@@ -128,7 +129,8 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		}
 		return explanation{panicMode, because, "restore the hosts" + w.panicRelief(p)}, p.priorityEvidence
 	case locality != nil && locality.ZoneReason != "":
-		return explanation{zoneAware, locality.ZoneReason, fixZoneShare}, at(h.groupPath().Field("locality"), "zone-aware routing", p.result.ZoneAware.Reason)
+		fix := "spread the hosts over the zones as the callers are; " + remedy.ZoneRouting(envoyPolicy(p.resource))
+		return explanation{zoneAware, locality.ZoneReason, fix}, at(h.groupPath().Field("locality"), "zone-aware routing", p.result.ZoneAware.Reason)
 	case locality != nil && p.followsLocalityWeights(priority):
 		return explanation{localityWeight, fmt.Sprintf("locality %s has weight %d and %d of %d hosts healthy, and its weight decides what its hosts get together", phrase.Place(h.Locality), locality.Weight, locality.Healthy, locality.Hosts),
 			"change the locality's load_balancing_weight"}, at(h.groupPath().Field("load_balancing_weight"), "weight of "+phrase.Place(h.Locality).String(), locality.Weight)
@@ -144,14 +146,14 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 	case w.findings.ignoresWeights[resourceKey{p.resource.File, p.resource.Name}]:
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike, although the assignment has weights",
 			"follow the warning about the weights, if they are meant to count"}, at(nil, "policy", p.Policy)
+	case w.findings.ignoresZones[resourceKey{p.resource.File, p.resource.Name}]:
+		return explanation{evenShare, p.Policy + " treats the usable hosts alike while zone-aware routing is inactive",
+			"follow the warning about zone-aware routing, if requests should stay in the proxy's zone"}, at(nil, "policy", p.Policy)
 	default:
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike", ""}, at(nil, "policy", p.Policy)
 	}
 	return explanation{neverChosen, "the load balancer passes over the host: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
 }
-
-const fixZoneShare = "spread the hosts over the zones as the callers are, or change zone_aware_lb_config; a routing_enabled of 0 turns it off, " +
-	"and force_local_zone in a load_balancing_policy keeps requests in the proxy's zone"
 
 func (p *part) hashes() bool { return p.Policy == "ring_hash" || p.Policy == "maglev" }
 

@@ -208,6 +208,7 @@ func (p *proxy) hidesServer(cluster string) bool {
 		return false
 	}
 	return !slices.ContainsFunc(p.Facts, func(f *admindump.Fact) bool {
-		return Code(f.Code.Names().Cause) == disconnected && p.explanationOf(f) == nil && !p.hasPassed(f)
+		isExplained := f.ServerIsReached || p.explanationOf(f) != nil
+		return Code(f.Code.Names().Cause) == disconnected && !isExplained && !p.hasPassed(f)
 	})
 }

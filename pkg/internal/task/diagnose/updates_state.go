@@ -20,7 +20,7 @@ const (
 )
 
 // sharedFaults has the clusters that one fault of a stream or response affects, so that it is one cause.
-type sharedFaults struct{ disconnected, rejected []string }
+type sharedFaults struct{ disconnected, refused, rejected []string }
 
 func (p *proxy) findSharedFaults() {
 	for _, f := range p.Facts {
@@ -28,6 +28,9 @@ func (p *proxy) findSharedFaults() {
 		case f.Kind != admindump.OfCluster:
 		case Code(f.Code.Names().Cause) == disconnected:
 			p.shared.disconnected = append(p.shared.disconnected, f.Name)
+			if f.ServerIsReached {
+				p.shared.refused = append(p.shared.refused, f.Name)
+			}
 		case p.isInSharedResponse(f):
 			p.shared.rejected = append(p.shared.rejected, f.Name)
 		}
@@ -75,12 +78,25 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 	cds := p.Find(admindump.Subject{Kind: admindump.OfType, Name: "CDS"}, admindump.Disconnected)
 	lds := p.Find(admindump.Subject{Kind: admindump.OfType, Name: "LDS"}, admindump.Disconnected)
 	switch {
+	case f.ServerIsReached && p.explanationOf(f) == nil:
+		c.Message = "the proxy gets no updates of " + p.nameDisconnected(f) + ", because the control plane refuses this service or has just ended its stream; " +
+			"another stream to the same server is connected"
+		c.Fix = fmt.Sprintf("run '%s', which shows the server's answer; if it serves these resources only over ADS, use ads: {} as the config source",
+			p.compareCommand(f.Name))
 	case cds != nil && lds != nil: // without ADS, each subscription reports the same outage
 		c.Message = "the proxy is not connected to its control plane, so it gets no updates"
 	case f.Kind == admindump.OfCluster && len(p.shared.disconnected) > 1:
 		c.Message = "the proxy has no stream to its control plane for " + nameClusters(p.shared.disconnected) + ", so they get no updates"
 	}
 	c.explain(p.explanationOf(f))
+}
+
+// nameDisconnected names the subject of a fact, with the other clusters whose streams a reachable server has ended.
+func (p *proxy) nameDisconnected(f *admindump.Fact) string {
+	if f.Kind == admindump.OfCluster {
+		return nameClusters(p.shared.refused)
+	}
+	return f.Subject.String()
 }
 
 // addFailingPolls adds the REST servers that failed every poll of the window. One reading shows that only some seconds later.

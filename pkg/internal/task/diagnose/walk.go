@@ -26,6 +26,7 @@ type walk struct {
 	routesKnown      map[*deployment.Deployment]bool // a cluster that no route leads to gets no requests
 	endpointsMissing map[string]bool                 // by cluster
 	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
+	weightKeys       map[weightedCluster]string      // see findWeightKeys
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
 
@@ -77,6 +78,7 @@ func (d *diagnosis) followTraffic() error {
 	}
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
 	w.shownByProxies = map[string]bool{}
+	w.weightKeys = map[weightedCluster]string{}
 	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
 
 	follow := w.followRoutes
@@ -84,6 +86,7 @@ func (d *diagnosis) followTraffic() error {
 		follow = w.followRequest
 	}
 	for _, p := range inv.Proxies() {
+		w.findWeightKeys(p)
 		if err := follow(p); err != nil {
 			return err
 		}

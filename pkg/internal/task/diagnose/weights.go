@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 )
 
 // fixLocalityWeights returns all the changes after which Envoy follows the weights of localities, or "" if they ask for no split.
@@ -37,27 +38,21 @@ func fixLocalityWeights(r *eds.Resource) string {
 	if slices.ContainsFunc(groups, unweighted) {
 		steps = append(steps, "give every entry a load_balancing_weight")
 	}
-	return joinSteps(append(steps, stepsToWeighLocalities(r)...))
+	return remedy.Join(append(steps, stepsToWeighLocalities(r)...))
 }
 
 // stepsToWeighLocalities returns the changes that the cluster needs.
-func stepsToWeighLocalities(r *eds.Resource) (steps []string) {
+func stepsToWeighLocalities(r *eds.Resource) []string {
 	if r.Cluster == nil {
-		return []string{"check that the cluster has common_lb_config.locality_weighted_lb_config"}
+		return []string{"check that the cluster has " + remedy.DefaultLocalityWeights + ", or its equivalent in load_balancing_policy"}
 	}
-	settings := r.Cluster.Message
-	policy := eds.EnvoyPolicy(settings, eds.NewestEnvoy)
-	switch {
-	case policy.LocalityWeights():
-	case settings.GetLoadBalancingPolicy() != nil:
-		steps = append(steps, "set locality_weighted_lb_config: {} in the policy that load_balancing_policy names")
-	case settings.GetCommonLbConfig().GetZoneAwareLbConfig() != nil:
-		steps = append(steps, "replace common_lb_config.zone_aware_lb_config with locality_weighted_lb_config: {}")
-	default:
-		steps = append(steps, "set common_lb_config.locality_weighted_lb_config: {}")
+	return remedy.LocalityWeights(envoyPolicy(r))
+}
+
+// envoyPolicy returns the policy of a resource's cluster, or the default one if that is not known.
+func envoyPolicy(r *eds.Resource) *eds.PolicyConfig {
+	if r == nil || r.Cluster == nil {
+		return new(eds.EnvoyPolicy(nil, eds.NewestEnvoy))
 	}
-	if subsets := settings.GetLbSubsetConfig(); subsets != nil && !subsets.GetLocalityWeightAware() {
-		steps = append(steps, "set lb_subset_config.locality_weight_aware: true")
-	}
-	return steps
+	return new(eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy))
 }

@@ -67,8 +67,12 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 
 	failures := hostload.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
-		message := fmt.Sprintf("more requests of %s fail%s: %s -> %s",
-			theSubject, client, phrase.Percent(failures.Before), phrase.Percent(failures.After))
+		outcome, before := "fail", failures.Before
+		if hostload.OnlyDrains(t.After) {
+			outcome, before = "go to draining endpoints", hostload.DrainingShare(t.Before)
+		}
+		message := fmt.Sprintf("more requests of %s %s%s: %s -> %s",
+			theSubject, outcome, client, phrase.Percent(before), phrase.Percent(failures.After))
 		failing := newReason(reasonFailures, r.Name, at, message).causedBy(r.edit)
 		failing.Display.Text = r.unmatched
 		if check != "" {

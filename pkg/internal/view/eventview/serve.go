@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
@@ -119,7 +120,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o layout.Options) er
 	}
 	if len(s.WeightsIgnored) > 0 {
 		fmt.Fprintf(&b, "note: Envoy ignores the locality weights of %s; to use them, pass --cluster FILE with %s\n",
-			layout.Printable(phrase.List(s.WeightsIgnored, phrase.Many)), "common_lb_config.locality_weighted_lb_config")
+			layout.Printable(phrase.List(s.WeightsIgnored, phrase.Many)), remedy.DefaultLocalityWeights)
 	}
 	if len(s.KeptOver) > 0 {
 		fmt.Fprintf(&b, "%s %s\n", p.Paint("no longer skipped:", layout.Bold|layout.Green), layout.Printable(strings.Join(s.KeptOver, ", ")))

@@ -151,9 +151,13 @@ func localityState(hosts hostStates) stateRow {
 		}
 	}
 
+	weight := ""
+	if hosts[0].LocalityWeight > 0 {
+		weight = fmt.Sprint(hosts[0].LocalityWeight)
+	}
 	return stateRow{
 		name: report.LocalityName(hosts[0].Priority, hosts[0].Locality), health: fmt.Sprintf("%d of %d", healthy, len(hosts)),
-		share: phrase.PercentColumn(share), requests: fmt.Sprint(requests), errors: fmt.Sprint(errors),
+		weight: weight, share: phrase.PercentColumn(share), requests: fmt.Sprint(requests), errors: fmt.Sprint(errors),
 		trouble: float64(troubled) / float64(len(hosts)),
 	}
 }

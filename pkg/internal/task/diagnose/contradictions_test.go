@@ -1,0 +1,102 @@
+package diagnose_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+)
+
+// checkAnswer looks for parts of the causes of a scenario, as checkText does.
+func checkAnswer(t *testing.T, s scenario, parts ...string) {
+	t.Helper()
+	report, err := s.ask(t)
+	must(t, err)
+	checkText(t, causesText(report), parts)
+}
+
+func causesText(report *diagnose.Report) (text string) {
+	for _, c := range report.Causes {
+		text += fmt.Sprintf("%s [%s]\nfix: %s\n", c.Message, c.Code, c.Fix)
+	}
+	return text
+}
+
+func dumpWithBootstrap(fields string, clusters ...string) string {
+	return "configs: " + list(typed("admin.v3.BootstrapConfigDump", "bootstrap: "+object(fields)), clustersDump(clusters, nil))
+}
+
+func TestInactiveZonesOfARunningProxy(t *testing.T) {
+	zones := []string{zone("a", hosts(host(1))), zone("b", hosts(host(2)))}
+	dump := dumpWithBootstrap("node: {locality: {zone: a}}, cluster_manager: {local_cluster_name: self}",
+		cluster("web", "", zones...), cluster("self", "", zones...))
+	input := files{"config_dump.yaml": dump, "stats.txt": "server.live: 1\nserver.state: 0\n"}
+
+	checkAnswer(t, scenario{files: input, cluster: "web", endpoint: "zone=b"}, "min_cluster_size, 6 [zone-aware-inactive]", "!fix: nothing")
+	checkAnswer(t, scenario{files: input}, "![zone-aware-inactive]")
+}
+
+func TestAWeightFromTheRuntime(t *testing.T) {
+	split := strings.Replace(splitTo("next", 0), "{clusters:", "{runtime_key_prefix: shift, clusters:", 1)
+	input := proxy(routes(split), clusterOf("a", host(1)), clusterOf("next", host(2)), clusterOf("spare", host(3)))
+
+	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.2"}, "key shift.next", "!no route")
+	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.2", route: "shop/"}, "key shift.next")
+	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.3"}, "no route", "!shift.")
+}
+
+func TestOneStreamIsRefused(t *testing.T) {
+	source := func(server string) string {
+		return "{api_config_source: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: " + server + "}}]}}"
+	}
+	askingAt := func(server string, streams int) scenario {
+		web := "{name: web, type: EDS, eds_cluster_config: {eds_config: " + source(server) + "}}"
+		return scenario{files: files{
+			"config_dump.yaml": dumpWithBootstrap("dynamic_resources: {cds_config: "+source("xds")+"}", web, clusterOf("xds", host(1)), clusterOf("other", host(2))),
+			"stats.txt": "cluster.web.control_plane.connected_state: 0\ncluster_manager.cds.control_plane.connected_state: 1\n" +
+				fmt.Sprintf("cluster.xds.upstream_rq_active: %d\n", streams),
+		}}
+	}
+
+	checkAnswer(t, askingAt("xds", 1), "refuses this service", "xds://", "!TLS")
+	checkAnswer(t, askingAt("xds", 0), "!refuses this service", "TLS")
+	checkAnswer(t, askingAt("other", 1), "!refuses this service", "TLS")
+}
+
+func TestDescribedCheckHostAndLocalityWeight(t *testing.T) {
+	check := strings.Replace(tcpCheck, "tcp_health_check: {}", "http_health_check: {path: /up}", 1)
+	named := func(n int) string {
+		return strings.Replace(host(n), "endpoint: {", "endpoint: {health_check_config: {hostname: own}, ", 1)
+	}
+	for want, endpoints := range map[string]string{
+		"web/up": hosts(host(1), host(2)),
+		"own/up": hosts(named(1), named(2)),
+		"/up with a Host that depends on the endpoint": hosts(host(1), named(2)),
+	} {
+		s := scenario{files: pages("", cluster("web", check, zone("a", "load_balancing_weight: 7", endpoints)))}
+		report, err := s.ask(t)
+		must(t, err)
+
+		if got := report.Cluster.Settings.Checks[0].Value; got != want {
+			t.Errorf("got the check %q, want %q", got, want)
+		}
+		if got := report.Cluster.Hosts[0].LocalityWeight; got != 7 {
+			t.Errorf("got the locality weight %d, want 7", got)
+		}
+	}
+}
+
+func TestLongerEjectionsNeedALongerMaximum(t *testing.T) {
+	r := rig{settings: "outlier_detection: {max_ejection_percent: 50, max_ejection_time: 30s}"}
+	returning := among(30, erring).plus(count("web: outlier_detection.ejections_enforced_total=6"))
+	checkAnswer(t, r.lifetime("", returning), "raise base_ejection_time, and max_ejection_time")
+}
+
+func TestASubsetWithoutALocality(t *testing.T) {
+	const settings = "common_lb_config: {locality_weighted_lb_config: {}}, " +
+		"lb_subset_config: {locality_weight_aware: true, fallback_policy: ANY_ENDPOINT, subset_selectors: [{keys: [track]}]}"
+	const weight, canary = "load_balancing_weight: 1", "metadata: {filter_metadata: {envoy.lb: {track: canary}}}"
+	input := toWeb(cluster("web", settings, zone("a", weight, hosts(host(1), host(2, canary))), zone("b", weight, hosts(host(3)))))
+	checkAnswer(t, scenario{files: input}, "[subset-locality-weights]", "in every locality", "!locality_weight_aware")
+}
