@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -36,7 +37,7 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 	edits := slices.ContainsFunc(o.Changes, func(c Change) bool { return c.Kind != Unreachable && c.Kind != SetAge })
 	if edits || len(o.Drops) > 0 || o.OverprovisioningFactor != nil {
 		clone := *r
-		clone.Assignment = editable(r.Assignment)
+		clone.Assignment = shallow.Assignment(r.Assignment)
 		if !hasUnhealthy(r.Assignment) {
 			clone.CoarseHealth = false // the health that a what-if sets is exact
 		}
@@ -106,7 +107,7 @@ func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref
 		refs = spread(refs)[:c.amount(len(refs))]
 	}
 	for _, ref := range refs {
-		e := editableEndpoint(cla, ref.Group, ref.Index)
+		e := shallow.Endpoint(cla, ref.Group, ref.Index)
 		switch c.Kind {
 		case SetHealth:
 			e.HealthStatus = c.Health

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -50,11 +51,11 @@ func TestEditable(t *testing.T) {
 	group := filled(cla.Endpoints[0])
 	filled(group.LbEndpoints[0])
 	before := proto.CloneOf(cla)
-	got := editable(cla)
+	got := shallow.Assignment(cla)
 	if diff := cmp.Diff(before, got, protocmp.Transform()); diff != "" {
 		t.Errorf("copy (-want +got):\n%s", diff)
 	}
-	e := editableEndpoint(got, 0, 0)
+	e := shallow.Endpoint(got, 0, 0)
 	if diff := cmp.Diff(before, got, protocmp.Transform()); diff != "" {
 		t.Errorf("copy of the endpoint (-want +got):\n%s", diff)
 	}

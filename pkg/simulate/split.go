@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
@@ -265,7 +266,7 @@ func (c *composite) divideChanges() error {
 			all.Endpoints, owners = append(all.Endpoints, groups...), append(owners, slices.Repeat([]*upstream{u}, len(groups))...)
 		}
 	}
-	all = editable(all)
+	all = shallow.Assignment(all)
 	for i, change := range c.o.Changes {
 		refs, misses := hostselect.SelectEach(change.Selector, all)
 		if len(misses) > 0 && !c.o.Optional {

@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 )
 
 // probeWeights notes ignored weights for a program that supplies no findings. The rules import this package and cannot be
@@ -67,7 +68,7 @@ func (s *run) sharesFollow(weightOf func(*Endpoint) uint32) bool {
 
 // keepsShares reports whether the shares stay the same after an edit of each locality.
 func (s *run) keepsShares(edit func(*endpointv3.LocalityLbEndpoints)) bool {
-	cla := proto.CloneOf(s.assignment())
+	cla := shallow.WithEndpoints(s.assignment())
 	for _, g := range cla.GetEndpoints() {
 		edit(g)
 	}

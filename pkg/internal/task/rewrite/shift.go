@@ -7,11 +7,11 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -62,7 +62,7 @@ func differ(a, b float64) bool { return math.Abs(a-b) > 1e-9 }
 // ShiftVerb returns the edit for s. The share must hold for every selected client and for every cluster that uses
 // the assignment. If the cluster is unknown, it must hold with and without locality weighting.
 func (f *File) ShiftVerb(s *Shift) author.Verb {
-	linked := f.assignments(f.Parse(f.Data))
+	linked := f.assignments(f.File.File)
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
 		simulators, modes := s.simulators(usersOf(cla, linked), f.Profile.Validation.Clients)
 		if len(simulators) == 0 {
@@ -128,7 +128,7 @@ func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simula
 		return solveShift(cla, s.Selector, s.Share, simulators...)
 	}
 	s.Drained = true
-	undrained := proto.CloneOf(cla)
+	undrained := shallow.WithEndpoints(cla)
 	for _, r := range draining {
 		at(undrained, r).HealthStatus = corev3.HealthStatus_UNKNOWN
 	}
@@ -136,7 +136,7 @@ func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simula
 	if err != nil {
 		return nil, nil, err
 	}
-	shifted = proto.CloneOf(shifted) // the outcomes refer to it
+	shifted = shallow.WithEndpoints(shifted) // the outcomes refer to it
 	for _, r := range draining {
 		at(shifted, r).HealthStatus = corev3.HealthStatus_DRAINING
 	}

@@ -6,9 +6,10 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -28,6 +29,7 @@ type shiftProblem struct {
 
 // trial is a simulated choice of weights.
 type trial struct {
+	problem    *shiftProblem // under whose simulator
 	assignment *endpointv3.ClusterLoadAssignment
 	result     *simulate.Result
 	share      float64 // of the selection
@@ -59,7 +61,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 		return nil, &UnreachableError{Reason: p.before.Client + " does not accept the assignment", Rejected: p.before}
 	}
 
-	current := &trial{assignment: p.original, result: p.before, share: p.share(p.before)}
+	current := &trial{problem: p, assignment: p.original, result: p.before, share: p.share(p.before)}
 	if p.endpointWeights != nil {
 		var err error
 		if current, err = p.evaluate(p.endpointWeights); err != nil {
@@ -139,19 +141,24 @@ func (p *shiftProblem) aim(all pools) float64 {
 
 // usesLocalityWeights changes the weight of one locality in each priority and reports whether any traffic moves.
 func (p *shiftProblem) usesLocalityWeights() (bool, error) {
-	probe, changed := proto.CloneOf(p.original), map[uint32]bool{}
+	probe, changed := shallow.Assignment(p.original), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
-		w := probe.Endpoints[e.Group].GetLoadBalancingWeight()
+		group := probe.Endpoints[e.Group]
+		w := group.GetLoadBalancingWeight()
 		if w == nil || e.Share == 0 || changed[e.Priority] {
 			continue
 		}
 		changed[e.Priority] = true
 		if w.Value < 1000 {
-			w.Value *= 10
+			group.LoadBalancingWeight = wrapperspb.UInt32(w.Value * 10)
 		} else {
-			w.Value /= 10
+			group.LoadBalancingWeight = wrapperspb.UInt32(w.Value / 10)
 		}
 	}
+	if len(changed) == 0 {
+		return false, nil
+	}
+
 	result, err := p.simulate(probe)
 	if err != nil {
 		return false, err
@@ -194,7 +201,7 @@ func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, 
 	if err != nil {
 		return nil, err
 	}
-	t := &trial{assignment: cla, result: result, share: p.share(result)}
+	t := &trial{problem: p, assignment: cla, result: result, share: p.share(result)}
 	if !result.Accepted() || !p.before.Accepted() {
 		return t, nil
 	}

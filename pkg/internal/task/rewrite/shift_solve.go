@@ -101,9 +101,11 @@ func solveAndCheck(problems []*shiftProblem, s selector.Selector) (*endpointv3.C
 
 	var outcomes []Traffic
 	for _, p := range problems {
-		t, err := p.evaluate(found.assignment)
-		if err != nil {
-			return nil, nil, err
+		t := found
+		if found.problem != p {
+			if t, err = p.evaluate(found.assignment); err != nil {
+				return nil, nil, err
+			}
 		}
 		if !p.accepts(t) {
 			return nil, nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",

@@ -7,16 +7,16 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // reweigh returns a copy of the assignment in which the selection weighs factor times as much. Priorities in which the
 // selection gets no traffic are left alone. round writes each set of competing weights, and ok is false if it cannot.
 func (p *shiftProblem) reweigh(factor float64, round func([]weight) bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
-	cla = proto.CloneOf(cmp.Or(p.endpointWeights, p.original))
+	cla = shallow.WithEndpoints(cmp.Or(p.endpointWeights, p.original))
 	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
 		shares[e.Group][p.side(refOf(e))] += e.Share

@@ -1,4 +1,6 @@
-package simulate
+// Package shallow copies only the parts of an assignment that a what-if or a trial of weights changes. A deep copy of 100,000
+// endpoints takes longer than balancing over them.
+package shallow
 
 import (
 	"slices"
@@ -7,10 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// editable copies an assignment as far as what-ifs edit it: its policy, its groups and their lists of endpoints are its
-// own; the endpoints are shared until editableEndpoint copies one. A deep copy of 100,000 endpoints takes longer than
-// balancing over them.
-func editable(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssignment {
+// Assignment returns a copy with its own policy, groups and lists of endpoints. The endpoints are shared until Endpoint copies
+// one. Weights are shared too, so replace them instead of changing their values.
+func Assignment(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssignment {
 	out := &endpointv3.ClusterLoadAssignment{
 		ClusterName: cla.ClusterName, NamedEndpoints: cla.NamedEndpoints, Policy: proto.CloneOf(cla.Policy),
 		Endpoints: make([]*endpointv3.LocalityLbEndpoints, len(cla.Endpoints)),
@@ -27,8 +28,19 @@ func editable(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssi
 	return out
 }
 
-// editableEndpoint puts a copy of an endpoint into its place, whose health and weight are its own.
-func editableEndpoint(cla *endpointv3.ClusterLoadAssignment, group, index int) *endpointv3.LbEndpoint {
+// WithEndpoints is Assignment with a copy of every endpoint.
+func WithEndpoints(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssignment {
+	out := Assignment(cla)
+	for g, group := range out.Endpoints {
+		for i := range group.LbEndpoints {
+			Endpoint(out, g, i)
+		}
+	}
+	return out
+}
+
+// Endpoint puts a copy of an endpoint into its place, whose health and weight are its own.
+func Endpoint(cla *endpointv3.ClusterLoadAssignment, group, index int) *endpointv3.LbEndpoint {
 	e := cla.Endpoints[group].LbEndpoints[index]
 	out := &endpointv3.LbEndpoint{
 		HostIdentifier: e.HostIdentifier, HealthStatus: e.HealthStatus, Metadata: e.Metadata, LoadBalancingWeight: e.LoadBalancingWeight,
