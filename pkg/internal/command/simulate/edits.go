@@ -98,7 +98,11 @@ func (r *simulateRun) applyEdits(set *inputs.Set) (_ *inputs.Set, effects editEf
 		set = set.WithUnsaved(result.Contents)
 
 		effects.changed = append(effects.changed, result.Changed...)
+		isRepeated := slices.Contains(r.edits[i+1:], r.edits[i])
 		for _, note := range result.Notes {
+			if note.Code == "next-run" && isRepeated { // that run is previewed too
+				continue
+			}
 			if !slices.ContainsFunc(effects.notes, func(known diag.Note) bool { return known.Code == note.Code }) {
 				effects.notes.Add(note)
 			}
