@@ -73,8 +73,7 @@ state before those failures, unless it uses the list of them:
 
 Exits 1 if the client rejects an assignment, an assertion is false, an endpoint
 exceeds --capacity, or more requests fail than --max-failed allows.`,
-		Example: `  edsctl simulate envoy.yaml
-  edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
+		Example: `  edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
   edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
   edsctl simulate --edit 'remove 192.0.2.1' --failures zone envoy.yaml
