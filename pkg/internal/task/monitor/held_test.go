@@ -42,7 +42,7 @@ func TestHostsBelongToTheirCluster(t *testing.T) {
 	}{
 		"a timeout with ADS": {
 			func(s *session) { s.cds(plainCluster).eds(oneHost).cds(plainCluster + change).timeOut().eds(oneHost) },
-			"clusters 1, first 1, clusters 1, stalled",
+			"clusters 1, first 1, clusters 1, stalled, update", // which shows the new setting
 		},
 		"a timeout without ADS": {
 			func(s *session) { s.cds(ownStream).eds(oneHost).cds(ownStream + change).timeOut().eds(oneHost) },

@@ -150,7 +150,7 @@ func TestWatchJudgesWholeResponses(t *testing.T) {
 		"a changed cluster outside the rejected response": {xds.SotW, []sent{{apiCluster, webCluster}, {grownAPI}, {changedAPI, webCluster}, {noWeight}, {web}, {grownAPI}},
 			"clusters 1, api 2, clusters 3, web 4 rejected web:endpoint-weight-zero, stalled 4, NACK, web 5, api 6 1, done"},
 		"a changed cluster that has had its assignment": {xds.SotW, started(sent{changedAPI, webCluster}, sent{api}, sent{api, noWeight}),
-			start + "clusters 3, web 5 rejected web:endpoint-weight-zero, NACK"},
+			start + "clusters 3, api 4, web 5 rejected web:endpoint-weight-zero, NACK"},
 		"a changed cluster whose assignment is removed": {xds.Delta, started(sent{changedAPI}, sent{{Name: "api"}}, sent{api}),
 			start + "clusters 3, removed 4, stalled 4, api 5 1"},
 		"a return after a removal": {xds.Delta, started(sent{{Name: "api"}}, sent{grownAPI}), start + "removed 3, api 4 0.5, done"},
