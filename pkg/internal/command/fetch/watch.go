@@ -164,6 +164,9 @@ func (o *watchOptions) watchServer(
 	hints := &watchHints{server: sub, say: say}
 	emit := w.Emit
 	w.Emit = func(ev monitor.Event) {
+		if ev.Code == monitor.CodeNoResponse && !sub.WasAsked() { // the connection's own failure follows
+			return
+		}
 		if ev.Code == monitor.CodeNoResponse && sub.HasAnswered() { // with an empty list, which the watcher does not see
 			return
 		}
