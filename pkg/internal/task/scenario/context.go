@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -42,7 +44,9 @@ type ResultContext struct {
 	FailsHosts  bool // a what-if does
 	// IsUnselected is set if all what-ifs select hosts, and none of this result.
 	IsUnselected bool
-	Weighted     []Weighted
+	// HasEditedAssignment is set if an edit changes the assignment, even if no traffic moves.
+	HasEditedAssignment bool
+	Weighted            []Weighted
 	// NodeLocality is where the proxy runs. It is zero if that is unknown.
 	NodeLocality simulate.LocalityID
 	// MayNeedNoHosts is set if a proxy reports no hosts for a cluster of unknown type. Some types serve requests without any.
@@ -121,6 +125,10 @@ func contextOf(s *Subject) (c ResultContext) {
 	if r := s.Resource; r != nil {
 		reportsNoHosts := r.Reported() && len(r.Assignment.GetEndpoints()) == 0
 		c.MayNeedNoHosts = reportsNoHosts && r.Cluster == nil && len(r.ProxyState()) == 0
+
+		if s.Unedited != nil && s.Unedited.Resource != nil {
+			c.HasEditedAssignment = !proto.Equal(r.Assignment, s.Unedited.Resource.Assignment)
+		}
 	}
 	return c
 }

@@ -169,7 +169,7 @@ func (a *answer) allClear() string {
 	atFirst := cmp.Or(a.context.BeforeDetection, a.Result)
 	switch {
 	case kind == failUntilDetected && a.Dropped > 0: // the claim counts the drops too
-		return phrase.Share(a.Dropped) + " are still dropped after detection by " + detectionMeans(a.Result)
+		return "only the drops remain after detection by " + detectionMeans(a.Result)
 	case kind == failUntilDetected:
 		return "none after detection by " + detectionMeans(a.Result)
 	case kind < withinCapacity && !a.retriesAll():

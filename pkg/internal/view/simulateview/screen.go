@@ -50,6 +50,9 @@ func affected(all []subject) []subject {
 	if shown, _ := layout.Partition(all, subject.isAffected); len(shown) > 0 {
 		return shown
 	}
+	if i := slices.IndexFunc(all, subject.hasEditedAssignment); i >= 0 {
+		return []subject{all[i]}
+	}
 	return []subject{all[max(slices.IndexFunc(all, subject.isSelected), 0)]}
 }
 

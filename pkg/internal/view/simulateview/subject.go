@@ -84,6 +84,8 @@ func (s subject) isAffected() bool {
 
 func (s subject) isSelected() bool { return hasShares(s[0].Result) && !s[0].context.IsUnselected }
 
+func (s subject) hasEditedAssignment() bool { return s[0].context.HasEditedAssignment }
+
 // isSplit reports whether the requests have more than one place to go.
 func (s subject) isSplit() bool {
 	return slices.ContainsFunc(s, func(a *answer) bool { return len(a.Endpoints) > 1 || len(a.Clusters) > 1 })
