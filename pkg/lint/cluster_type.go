@@ -73,7 +73,8 @@ func (b *build) useHostname(factory string) {
 	if b.m.GetClusterType().GetTypedConfig() != nil {
 		factory = ""
 	}
-	b.envoy(stageHostname, "use-hostname-for-hashing-type", at, "use_hostname_for_hashing in common_lb_config needs a STRICT_DNS cluster: use it in the extension of the policy",
+	b.envoy(stageHostname, "use-hostname-for-hashing-type", at, "use_hostname_for_hashing in common_lb_config needs a STRICT_DNS cluster: "+
+		"move consistent_hashing_lb_config into a ring_hash or maglev policy in load_balancing_policy",
 		fmt.Sprintf("Cannot use hostname for consistent hashing loadbalancing for cluster of type: '%s'", factory))
 }
 

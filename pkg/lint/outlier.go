@@ -12,6 +12,9 @@ import (
 
 const ruleOutlierNotEnforced = "outlier-not-enforced"
 
+// hintMinimumHosts completes the advice to enforce a failure percentage, which alone ejects nothing in a small cluster.
+const hintMinimumHosts = "; if the cluster has fewer hosts than `failure_percentage_minimum_hosts` (5 by default), lower that too"
+
 // checkOutlierThresholds reports the thresholds of outlier detection that never eject a host.
 func checkOutlierThresholds(c *Context, report func(diag.Problem)) {
 	config := c.Cluster.Message.GetOutlierDetection()
@@ -24,13 +27,15 @@ func checkOutlierThresholds(c *Context, report func(diag.Problem)) {
 		p.Hint = fmt.Sprintf("set `%s: 100`", u.Enforcing)
 		if u.GatewayErrorsOnly { // enforcing it would not help gRPC
 			p.GRPC.Effect = new(diag.None)
+		} else {
+			p.Hint += hintMinimumHosts
 		}
 		report(p)
 	}
 	hasRuleForGRPC := config.GetEnforcingFailurePercentage().GetValue() > 0 || config.GetEnforcingSuccessRate().GetValue() > 0
 	if field := consecutiveThreshold(config); field != "" && !hasRuleForGRPC {
 		p := problemf(ruleOutlierNotEnforced, at, "%s never ejects a host in gRPC, whose outlier detection uses only success rates and failure percentages", field)
-		p.Hint = "set `failure_percentage_threshold` and `enforcing_failure_percentage: 100`"
+		p.Hint = "set `failure_percentage_threshold` and `enforcing_failure_percentage: 100`" + hintMinimumHosts
 		p.Envoy.Effect = new(diag.None)
 		report(p)
 	}

@@ -71,6 +71,9 @@ func (c *Context) localitiesDifferIn(keys []string) bool {
 		subsets := map[string]bool{}
 		for _, e := range group.GetLbEndpoints() {
 			labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
+			if slices.ContainsFunc(keys, func(key string) bool { return labels[key] == nil }) {
+				continue // the endpoint is in none of these subsets
+			}
 			values := grouping.Map(keys, func(key string) any { return labels[key].AsInterface() })
 			subsets[fmt.Sprintf("%#v", values)] = true
 		}

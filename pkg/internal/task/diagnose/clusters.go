@@ -203,6 +203,10 @@ func (w *walk) explainEmpty(p *part) {
 		w.gap("whether the assignments of clusters without hosts have arrived", saveLog)
 	}
 
+	if key := w.weightKey(p); key != "" && !p.routed {
+		c.Message += "; it gets requests whenever the runtime key " + key + " is above 0"
+	}
+
 	asksAboutWholeProxy := state != nil && !state.narrowed && !w.narrowed()
 	if c.Effect != Warning && asksAboutWholeProxy && state.isUnused(p.Name) {
 		c.Effect = Warning

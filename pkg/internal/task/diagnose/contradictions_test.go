@@ -44,6 +44,10 @@ func TestAWeightFromTheRuntime(t *testing.T) {
 	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.2"}, "key shift.next", "!no route")
 	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.2", route: "shop/"}, "key shift.next")
 	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.3"}, "no route", "!shift.")
+
+	empty := []string{clusterOf("a", host(1)), clusterOf("next")}
+	checkAnswer(t, scenario{files: proxy(routes(split), empty...)}, "key shift.next is above 0 [no-hosts]")
+	checkAnswer(t, scenario{files: proxy(routes(splitTo("next", 0)), empty...)}, "!runtime key")
 }
 
 func TestOneStreamIsRefused(t *testing.T) {
@@ -99,4 +103,12 @@ func TestASubsetWithoutALocality(t *testing.T) {
 	const weight, canary = "load_balancing_weight: 1", "metadata: {filter_metadata: {envoy.lb: {track: canary}}}"
 	input := toWeb(cluster("web", settings, zone("a", weight, hosts(host(1), host(2, canary))), zone("b", weight, hosts(host(3)))))
 	checkAnswer(t, scenario{files: input}, "[subset-locality-weights]", "in every locality", "!locality_weight_aware")
+
+	input = toWeb(cluster("web", settings, zone("a", weight, hosts(host(1), host(2, canary))), zone("b", weight, hosts(host(3, canary)))))
+	checkAnswer(t, scenario{files: input}, "![subset-locality-weights]")
+}
+
+func TestAFailurePercentageNeedsEnoughHosts(t *testing.T) {
+	input := toWeb(cluster("web", "outlier_detection: {max_ejection_percent: 50, failure_percentage_threshold: 50}", object(hosts(host(1), host(2)))))
+	checkAnswer(t, scenario{files: input, endpoint: "192.0.2.2"}, "[outlier-not-enforced]", "failure_percentage_minimum_hosts")
 }

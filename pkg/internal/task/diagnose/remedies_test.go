@@ -160,6 +160,33 @@ func policyRemedies() []remedy {
 	return all
 }
 
+func hostnameRemedies() (all []remedy) {
+	const byName, finding = "consistent_hashing_lb_config: {use_hostname_for_hashing: true}", "use-hostname-for-hashing-type"
+	named := func(n int) string {
+		return strings.Replace(host(n), "endpoint: {", fmt.Sprintf("endpoint: {hostname: web%d, ", n), 1)
+	}
+	for _, policy := range []string{"ring_hash", "maglev"} {
+		all = append(all, remedy{
+			name: "hashing by hostname, " + policy, input: webWith(object(hosts(named(1), named(2)))), finding: finding, percent: 50,
+			before: "lb_policy: " + strings.ToUpper(policy) + ", common_lb_config: " + object(byName),
+			advice: "move `consistent_hashing_lb_config`", after: typedPolicy(policy, byName),
+		})
+	}
+	return all
+}
+
+func fallbackRemedies() []remedy {
+	const keys, fallback = "subset_selectors: [{keys: [track]}]", "fallback_policy: ANY_ENDPOINT"
+	inner := "subset_lb_policy: " + policyList("round_robin")
+	row := func(name, before, after string) remedy {
+		return remedy{name: name, input: webWith(object(hosts(host(1), host(2)))), before: before, advice: "set a fallback_policy", after: after, percent: 50}
+	}
+	return []remedy{
+		row("fallback", "lb_subset_config: "+object(keys), "lb_subset_config: "+object(keys, fallback)),
+		row("fallback, typed", typedPolicy("subset", keys, inner), typedPolicy("subset", keys, inner, fallback)),
+	}
+}
+
 // healthRemedies are for the settings beside the policy, each with lb_policy and with load_balancing_policy.
 func healthRemedies() (all []remedy) {
 	const half, key = "max_ejection_percent: 50", "upstream.healthy_panic_threshold"
@@ -203,7 +230,7 @@ func healthRemedies() (all []remedy) {
 }
 
 func remedies() []remedy {
-	return slices.Concat(localityWeightRemedies(), zoneRemedies(), policyRemedies(), healthRemedies())
+	return slices.Concat(localityWeightRemedies(), zoneRemedies(), policyRemedies(), hostnameRemedies(), fallbackRemedies(), healthRemedies())
 }
 
 // causesWith asks about host 2 of the cluster with some settings. It also returns the causes as text.
