@@ -2,11 +2,15 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
+
+	"golang.org/x/net/http2"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
@@ -89,6 +93,51 @@ func TestSilentPortIsNotBlamedOnTheNode(t *testing.T) {
 	if code != exit.Failure || strings.Contains(stderr, "node") {
 		t.Errorf("exit code %d:\n%s", code, stderr)
 	}
+}
+
+func TestSilentPortInStatusAndWatch(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = listener.Close() })
+
+	for _, command := range []string{"status csds://", "watch --max-updates=1 xds://"} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			stdout, stderr, _ := runMain(t, strings.Fields(command+listener.Addr().String()+" --insecure --timeout=4s")...)
+			if strings.Count(stdout+stderr, "does not respond to the TLS handshake") != 1 {
+				t.Errorf("the cause must be named once:\n%s%s", stdout, stderr)
+			}
+		})
+	}
+}
+
+// A gRPC server resets a connection in HTTP/1, which can end a forwarded port.
+func TestIdleGRPCServerGetsNoRESTRequest(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			serving.Go(func() {
+				defer func() { _ = conn.Close() }()
+				_ = http2.NewFramer(conn, nil).WriteSettings()
+				if got, _ := io.ReadAll(conn); strings.HasPrefix(string(got), "POST") {
+					t.Errorf("the server got %q", got)
+				}
+			})
+		}
+	})
+
+	runMain(t, "fetch", "xds://"+listener.Addr().String(), "--plaintext", "--timeout=3s")
+	_ = listener.Close()
+	serving.Wait()
 }
 
 func TestAddressWithoutAPort(t *testing.T) {

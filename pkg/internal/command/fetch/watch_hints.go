@@ -21,10 +21,11 @@ type watchHints struct {
 	given     []string
 }
 
-// explainClose covers the failures that are retried. Any other ends the watch with an error that has the hints.
+// explainClose covers the failures that are retried, and a connection that --timeout cuts short. Any other ends the watch with
+// an error that has the hints.
 func (h *watchHints) explainClose(ev *xds.Event) {
 	h.hasAnswer = h.hasAnswer || ev.Kind == xds.Received
-	if h.hasAnswer || ev.Kind != xds.Closed || ev.Retry < 0 {
+	if h.hasAnswer || ev.Kind != xds.Closed {
 		return
 	}
 
@@ -32,6 +33,11 @@ func (h *watchHints) explainClose(ev *xds.Event) {
 	if !ok {
 		return
 	}
+	isCutShort := failed.Code == codes.DeadlineExceeded && !h.server.WasAsked()
+	if ev.Retry < 0 && !isCutShort {
+		return
+	}
+
 	cause, hints := h.server.Advise(failed)
 	if cause != "" && len(hints) > 0 {
 		hints[0] = cause + "; " + hints[0]

@@ -66,7 +66,7 @@ func firstReadingOf(proxy Source) Source {
 func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
-		return nil, err
+		return nil, c.CSDSError(ctx, err)
 	}
 	var out []*snapshot
 	byNode := map[string]*snapshot{} // gRPC has one client per channel target, all with the same node

@@ -260,6 +260,14 @@ func (c *Client) pageError(ctx context.Context, page string, err error) error {
 	}
 }
 
+// CSDSError words an error of reading a gRPC client under ctx for a table row.
+func (c *Client) CSDSError(ctx context.Context, err error) error {
+	if cause := c.whyUnconnected(err); ctx.Err() != nil && cause != "" {
+		return errors.New(cause)
+	}
+	return err
+}
+
 // isRefusal reports whether err is an HTTP status from 400 to 499.
 func isRefusal(err error) bool {
 	failed, ok := errors.AsType[*xds.StreamError](err)

@@ -14,6 +14,9 @@ import (
 // listAssignmentsAfter, so that a gRPC server which answers that request is spared one in HTTP/1.
 const heldAfter = 1500 * time.Millisecond
 
+// slowGreetingWait is the last part of heldAfter, in which a server may greet through a forwarded port.
+const slowGreetingWait = time.Second
+
 // restProbe returns the options for a single REST request for assignments.
 func (s *Server) restProbe() xds.Options {
 	o := s.Options
@@ -32,9 +35,17 @@ func (s *Server) restProbe() xds.Options {
 func isHeldBeforeREST(ctx context.Context, probe xds.Options) bool {
 	contact := connfail.ContactOf(ctx)
 	for hasSent := false; !hasSent; hasSent = contact.HasSent.Load() {
-		if !sleep(ctx, heldAfter) || contact.HasHeaders.Load() {
+		if !sleep(ctx, heldAfter-slowGreetingWait) || contact.HasHeaders.Load() {
 			return false
 		}
+	}
+
+	due := time.Now().Add(slowGreetingWait)
+	if probe.Dial.Plaintext && isPlainHTTP2(ctx, probe.Dial, slowGreetingWait) {
+		return false // it speaks no HTTP/1
+	}
+	if !sleep(ctx, time.Until(due)) || contact.HasHeaders.Load() {
+		return false
 	}
 
 	isAnswered := false

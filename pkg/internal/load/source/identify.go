@@ -50,7 +50,7 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if IsLocal(d.Target) && d.Connect == nil && isPlainHTTP2(ctx, d.Target) {
+	if isPlainHTTP2(ctx, d, greetingWait) {
 		return Found{LacksTLS: true}, nil
 	}
 	if d.Plaintext {
@@ -92,18 +92,23 @@ func hasTLSSettings(d xds.Dial) bool {
 
 // isPlainHTTP2 reports whether a server sends its HTTP/2 settings before the client has said anything, as gRPC servers
 // without TLS do. That spares them a request in another protocol, which they log, and answer with a reset that can end a
-// forwarded port.
-func isPlainHTTP2(ctx context.Context, target string) bool {
-	conn, err := dialDirectly(ctx, target)
+// forwarded port. It is false for a server on another machine.
+func isPlainHTTP2(ctx context.Context, d xds.Dial, wait time.Duration) bool {
+	if !IsLocal(d.Target) || d.Connect != nil {
+		return false
+	}
+
+	conn, err := dialDirectly(ctx, d.Target)
 	if err != nil {
 		return false
 	}
 	defer func() { _ = conn.Close() }()
-	return greetsWithHTTP2(conn)
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	return greetsWithHTTP2(conn, wait)
 }
 
-func greetsWithHTTP2(conn net.Conn) bool {
-	if conn.SetReadDeadline(time.Now().Add(greetingWait)) != nil {
+func greetsWithHTTP2(conn net.Conn, wait time.Duration) bool {
+	if conn.SetReadDeadline(time.Now().Add(wait)) != nil {
 		return false
 	}
 	header, err := http2.ReadFrameHeader(bufio.NewReader(conn))

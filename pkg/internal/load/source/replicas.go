@@ -30,7 +30,7 @@ func FirstReachable(ctx context.Context, targets []string, connectTimeout time.D
 		if err != nil {
 			return false
 		}
-		greetsWithHTTP2(conn) // closing with an unread greeting would reset the connection
+		greetsWithHTTP2(conn, greetingWait) // closing with an unread greeting would reset the connection
 		_ = conn.Close()
 		return true
 	})
