@@ -44,6 +44,13 @@ func TestHTTPStatusInPlaceOfGRPC(t *testing.T) {
 	}
 }
 
+func TestQuerySelectsREST(t *testing.T) {
+	t.Parallel()
+	source := serveFront(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
+	url := strings.NewReplacer("xds://", "https://", "/web", "/?key=canary").Replace(source)
+	expectRun(t, 0, "192.0.2.1", "fetch", "--server", url, "--insecure")
+}
+
 func TestStreamHeldBeforeARESTServer(t *testing.T) {
 	t.Parallel()
 	source := serveFront(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
@@ -70,6 +77,10 @@ func TestQueryAndHostOverREST(t *testing.T) {
 		}
 	}
 	expectRun(t, exit.Usage, "differ only in their query", "diff", url, url+"2")
+
+	base := strings.Replace(url, "v3/discovery:endpoints", "", 1)
+	expectRun(t, 0, "192.0.2.1", "fetch", base, "-H", "Host: xds.example")
+	expectRun(t, exit.Usage, "/v3/discovery:endpoints?...", "fetch", base, "--record", t.TempDir()+"/out.rec")
 }
 
 func TestLaterAddressOfTheControlPlane(t *testing.T) {
@@ -103,7 +114,7 @@ func TestSilentPortInStatusAndWatch(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = listener.Close() })
 
-	for _, command := range []string{"status csds://", "watch --max-updates=1 xds://"} {
+	for _, command := range []string{"status csds://", "watch --max-updates=1 xds://", "watch --max-updates=1 https://"} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()
 			stdout, stderr, _ := runMain(t, strings.Fields(command+listener.Addr().String()+" --insecure --timeout=4s")...)

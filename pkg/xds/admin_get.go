@@ -40,7 +40,7 @@ func (d *Dial) get(ctx context.Context, page string) ([]byte, error) {
 	req.Host = cmp.Or(d.authority(), req.Host)
 
 	resp, err := client.Do(req)
-	if failed := at.unready(base + page); failed != nil && errors.Is(err, context.DeadlineExceeded) {
+	if failed := at.unready(base + page); failed != nil && err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil, failed
 	}
 	if err != nil {

@@ -229,7 +229,7 @@ func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
 		grpc.WithTransportCredentials(tracedCredentials{creds, d.progress, serverName}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(int(d.maxMsgSize())), grpc.MaxCallSendMsgSize(64<<20)),
 		grpc.WithUserAgent(d.UserAgent),
-		grpc.WithStatsHandler(connfail.ContactRecorder{}),
+		grpc.WithStatsHandler(contactRecorder{}),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: timeout, Backoff: retries}),
 		grpc.WithInitialWindowSize(1 << 20), grpc.WithInitialConnWindowSize(1 << 20),

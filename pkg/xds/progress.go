@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/stats"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
@@ -85,3 +86,19 @@ func (p *progress) traced(ctx context.Context) context.Context {
 		},
 	})
 }
+
+// contactRecorder is the stats.Handler that records gRPC calls in their context's Contact.
+type contactRecorder struct{}
+
+func (contactRecorder) HandleRPC(ctx context.Context, event stats.RPCStats) {
+	switch event.(type) {
+	case *stats.OutHeader:
+		connfail.ContactOf(ctx).HasSent.Store(true)
+	case *stats.InHeader, *stats.InTrailer:
+		connfail.ContactOf(ctx).HasHeaders.Store(true)
+	}
+}
+
+func (contactRecorder) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context   { return ctx }
+func (contactRecorder) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Context { return ctx }
+func (contactRecorder) HandleConn(context.Context, stats.ConnStats)                       {}

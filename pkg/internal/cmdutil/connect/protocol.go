@@ -24,7 +24,8 @@ func (f *Flags) chooseProtocol(o *xds.Options, server Server, preset xds.Preset,
 		Transport:        !f.FlagSet.Changed("transport") && preset.Transport == "" && b.Transport == "",
 		Service:          o.Service == xds.ServiceAuto,
 	}
-	if server.lacksAdminPages && open.Transport {
+	suggestsREST := server.lacksAdminPages || server.query != "" // gRPC cannot send a query
+	if suggestsREST && open.Transport {
 		o.Transport = xds.REST
 		open.Transport = false
 	}

@@ -3,11 +3,13 @@ package fetch
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -64,7 +66,7 @@ func (c *clientFlags) locate(
 	case at == nil:
 		return &locatedSource{server: given.server}, nil
 	case record != "":
-		return nil, exit.Usagef("--record saves what a management server sends: it cannot be combined with %s", at.label)
+		return nil, cannotRecordError(at.label, url)
 	case given.server.Address != "" || given.server.Bootstrap.Name != "":
 		return nil, exit.Usagef("%s cannot be combined with --server or --bootstrap", at.label)
 	}
@@ -72,6 +74,15 @@ func (c *clientFlags) locate(
 	s := via.Resolver(env).ResolveFlag(ctx, at.label, at.scheme, at.address, given.names)
 	say.NotesAbout(s.Arg, s.Notes)
 	return &locatedSource{client: s.Client, url: url, server: given.server}, s.Err
+}
+
+// cannotRecordError refuses --record for a source that is taken for a client. url may be nil.
+func cannotRecordError(label string, url *source.Ref) error {
+	err := fmt.Errorf("--record saves what a management server sends: it cannot be combined with %s", label)
+	if url != nil && source.RESTURL(url.Arg) != "" {
+		err = hint.With(err, "for a REST server, write "+source.RESTURL(url.Arg))
+	}
+	return exit.UsageError(err)
 }
 
 // fetchFromClient prints the assignments of a running client.

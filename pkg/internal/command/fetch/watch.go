@@ -136,7 +136,17 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.Refresh == 0 || !o.FlagSet.Changed("refresh-delay")
-	if err := w.Poll(ctx, c.Poll, cmp.Or(o.Refresh, xds.DefaultRefreshDelay), say.Event); err != nil {
+
+	isFirst := true
+	poll := func(pollCtx context.Context) (*source.Snapshot, error) {
+		snapshot, err := c.Poll(pollCtx)
+		if isFirst && err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) { // the watch's own error names only its limit
+			say.Note(c.Explain(ctx, err).Error())
+		}
+		isFirst = false
+		return snapshot, err
+	}
+	if err := w.Poll(ctx, poll, cmp.Or(o.Refresh, xds.DefaultRefreshDelay), say.Event); err != nil {
 		return c.Explain(ctx, err)
 	}
 	return nil

@@ -3,8 +3,6 @@ package connfail
 import (
 	"context"
 	"sync/atomic"
-
-	"google.golang.org/grpc/stats"
 )
 
 // Contact records how far the requests under a context have come, which tells the kinds of silence apart.
@@ -27,19 +25,3 @@ func ContactOf(ctx context.Context) *Contact {
 	}
 	return &Contact{}
 }
-
-// ContactRecorder is the stats.Handler that records gRPC calls in their context's Contact.
-type ContactRecorder struct{}
-
-func (ContactRecorder) HandleRPC(ctx context.Context, event stats.RPCStats) {
-	switch event.(type) {
-	case *stats.OutHeader:
-		ContactOf(ctx).HasSent.Store(true)
-	case *stats.InHeader, *stats.InTrailer:
-		ContactOf(ctx).HasHeaders.Store(true)
-	}
-}
-
-func (ContactRecorder) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context   { return ctx }
-func (ContactRecorder) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Context { return ctx }
-func (ContactRecorder) HandleConn(context.Context, stats.ConnStats)                       {}

@@ -36,8 +36,8 @@ type Client struct {
 	state   *admindump.State // as of ReadWithState
 	reading *Reading         // likewise
 
-	wasRead    bool // at least once, so a later 404 is only an outage
-	lacksPages bool // the server has no /config_dump, and so is no Envoy
+	wasRead   bool  // at least once, so a later 404 is only an outage
+	dumpError error // of /config_dump before that, which may show that the server is no Envoy
 }
 
 // Reading is the admin pages of an Envoy at one time.
@@ -86,8 +86,8 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 // readAdmin reads the config dump and the hosts of an Envoy.
 func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
 	admin, pages, err := applied.Read(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
-	if failed, ok := errors.AsType[*xds.StreamError](err); ok && !c.wasRead {
-		c.lacksPages = lacksPath(failed) && strings.Contains(failed.Method, "/config_dump")
+	if failed, ok := errors.AsType[*xds.StreamError](err); ok && !c.wasRead && strings.Contains(failed.Method, "/config_dump") {
+		c.dumpError = failed
 	}
 	if err != nil {
 		return nil, nil, err

@@ -22,7 +22,17 @@ var hostOnlyURL = regexp.MustCompile(`^https?://[^/]+/?$`)
 
 // MayBeRESTServer reports whether the argument is a URL without a path, at which c has found no admin pages.
 func (r Ref) MayBeRESTServer(c *Client) bool {
-	return c.lacksPages && hostOnlyURL.MatchString(WithoutQuery(r.Arg))
+	mayNeedQuery := Query(r.Arg) != "" && isRefusal(c.dumpError) // only polls carry it
+	return (lacksPath(c.dumpError) || mayNeedQuery) && hostOnlyURL.MatchString(WithoutQuery(r.Arg))
+}
+
+// RESTURL returns the URL that names a REST server at a URL without a path. For other arguments it returns "".
+func RESTURL(arg string) string {
+	base := RedactURL(arg)
+	if !hostOnlyURL.MatchString(base) {
+		return ""
+	}
+	return strings.TrimSuffix(base, "/") + "/v3/discovery:endpoints" + ElideQuery(Query(arg))
 }
 
 // mayBePolled reports whether the argument names a control plane, or is a URL that may turn out to.
