@@ -66,6 +66,10 @@ func TestOneStreamIsRefused(t *testing.T) {
 	checkAnswer(t, askingAt("xds", 1), "refuses this service", "xds://", "!TLS")
 	checkAnswer(t, askingAt("xds", 0), "!refuses this service", "TLS")
 	checkAnswer(t, askingAt("other", 1), "!refuses this service", "TLS")
+
+	explained := askingAt("xds", 1)
+	explained.files["stats.txt"] += "cluster.xds.upstream_rq_pending_overflow: 3\ncluster.xds.circuit_breakers.default.rq_open: 1\n"
+	checkAnswer(t, explained, "circuit breaker", "although another stream", "!not connected", "!refuses this service")
 }
 
 func TestDescribedCheckHostAndLocalityWeight(t *testing.T) {

@@ -87,6 +87,8 @@ func localityWeightRemedies() []remedy {
 	add("typed and zone-aware", ignored, typedPolicy("random", "locality_lb_config: {zone_aware_lb_config: {}}"),
 		"replace locality_lb_config.zone_aware_lb_config", typedPolicy("random", nested))
 	add("in the wrong place", "lb-policy-conflict", typedPolicy("random")+", "+common, "inside `locality_lb_config`", typedPolicy("random", nested))
+	add("beside a panic threshold", "lb-policy-conflict", typedPolicy("random")+", common_lb_config: "+object(field, "healthy_panic_threshold: {value: 0}"),
+		"move only the settings for localities", typedPolicy("random", nested)+", "+noPanic)
 	add("the wrong child", "wrr-locality-child", typedPolicy("wrr_locality", picking("round_robin")),
 		"locality_lb_config."+field, typedPolicy("round_robin", nested))
 
@@ -98,8 +100,8 @@ func localityWeightRemedies() []remedy {
 	typedSubsets := typedPolicy("subset", keys, aware, inner("round_robin", nested))
 	add("typed subsets", ignored, typedPolicy("subset", keys, inner("round_robin")), "round_robin policy, and set "+aware+" in the subset", typedSubsets)
 	add("typed, weighted subsets", inSubsets, typedPolicy("subset", keys, inner("round_robin", nested)), aware+" in the subset", typedSubsets)
-	add("subsets beside a typed policy", "lb-policy-conflict", typedPolicy("round_robin", nested)+", lb_subset_config: "+object(keys, aware),
-		"`subset_lb_policy`", typedSubsets)
+	add("subsets beside a typed policy", "lb-policy-conflict", typedPolicy("round_robin", nested)+", lb_subset_config: "+object(keys),
+		"`subset_lb_policy`. To follow locality weights, the subset policy also needs `"+aware, typedSubsets)
 	return all
 }
 

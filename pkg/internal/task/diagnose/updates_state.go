@@ -83,6 +83,8 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 			"another stream to the same server is connected"
 		c.Fix = fmt.Sprintf("run '%s', which shows the server's answer; if it serves these resources only over ADS, use ads: {} as the config source",
 			p.compareCommand(f.Name))
+	case f.ServerIsReached:
+		c.Message = "the proxy gets no updates of " + p.nameDisconnected(f) + ", although another stream to the same server is connected"
 	case cds != nil && lds != nil: // without ADS, each subscription reports the same outage
 		c.Message = "the proxy is not connected to its control plane, so it gets no updates"
 	case f.Kind == admindump.OfCluster && len(p.shared.disconnected) > 1:
