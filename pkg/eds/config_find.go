@@ -33,7 +33,7 @@ func (r *reader) findConfigs() {
 		}
 
 		outer := r.around
-		r.listedResponses(doc.Root)
+		r.listedResponses(doc)
 		f.find(doc.Root, 0)
 		r.around = outer
 	}

@@ -198,7 +198,7 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 	if shape == ShapeList && r.opts.Shape == "" {
 		r.listedBootstrap(root)
 	}
-	r.listedResponses(root)
+	r.listedResponses(doc)
 	r.shape(root, shape)
 	for i, n := range listedConfigs(root) {
 		r.decodeConfig(n, newConfigMessage(n, true), i)
@@ -220,19 +220,25 @@ func (r *reader) listedBootstrap(list document.Node) {
 	}
 }
 
-// listedResponses reports a document that is a list of responses, unless they were saved from a stream. A referenced file has an
+// listedResponses reports a JSON array of several responses, unless they were saved from a server. A referenced file has an
 // error instead.
-func (r *reader) listedResponses(root document.Node) {
-	if !envoyjson.IsSequence(root) || r.kind != "" || r.opts.Shape != "" {
+func (r *reader) listedResponses(doc *document.Document) {
+	isArray := doc.Format == document.JSON && envoyjson.IsSequence(doc.Root)
+	if !isArray || r.kind != "" || r.opts.Shape != "" {
 		return
 	}
 
-	isFileResponse := func(n document.Node) bool {
-		return envoyjson.Has(n, "resources") && envoyjson.TextOf(n, "nonce") == "" && evidentShape(n) == ShapeResponse
+	count := 0
+	for _, n := range envoyjson.Items(doc.Root) {
+		seemsFile := r.infersDelivery() && envoyjson.TextOf(n, "nonce") == ""
+		isFile := seemsFile || r.opts.Source == FromFile
+		if isFile && envoyjson.Has(n, "resources") && evidentShape(n) == ShapeResponse {
+			count++
+		}
 	}
-	if slices.ContainsFunc(envoyjson.Items(root), isFileResponse) {
+	if count > 1 {
 		r.around = append(slices.Clip(r.around), diag.Problem{
-			Rule: "response-list", Span: root.Span(), Message: "the file is a list of responses, which Envoy cannot load",
+			Rule: "response-list", Span: doc.Root.Span(), Message: "the file is a list of responses, which Envoy cannot load",
 			Hint: "put each response in its own file, without a list around it",
 		})
 	}

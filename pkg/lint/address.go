@@ -81,6 +81,10 @@ func resolveSocket(s *corev3.SocketAddress) address {
 // notIP tells what is wrong with a text that is not a valid IP address.
 func notIP(text string) string {
 	words := strconv.Quote(text) + " is not a valid IP address"
+	if strings.Contains(text, "\u00a0") {
+		return words + ": it has a no-break space (U+00A0)"
+	}
+
 	isLetter := func(r rune) bool { return r >= 'g' && r <= 'z' || r >= 'G' && r <= 'Z' }
 	if strings.ContainsFunc(text, isLetter) && !strings.ContainsAny(text, ":%/") {
 		words += ": host names need a STRICT_DNS or LOGICAL_DNS cluster"

@@ -238,8 +238,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		return err
 	}
 
-	result.Findings = validateview.WithoutRepeats(result.Findings) // after the baseline, which knows a finding by its resource
-	r.outcome.Failure = output.ValidationFailure(result, r.failOn)
+	r.outcome.Failure = output.ValidationFailure(result.WithoutRepeats(), r.failOn)
 	r.outcome.IsQuiet = r.quiet
 
 	// A server's partial answer replaces earlier reports. After any other gap, they are kept.

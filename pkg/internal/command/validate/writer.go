@@ -16,8 +16,11 @@ import (
 func (r *validateRun) reportWriter(v *validateview.Validation) func(io.Writer, string, layout.Options) error {
 	return func(w io.Writer, format string, options layout.Options) error {
 		shown := *v
+		if format != "junit" { // there, each assignment is a test that fails on its own
+			shown = *v.WithoutRepeats()
+		}
 		if hasFixesAsData := format == "json" || format == "sarif"; !r.canFix && !hasFixesAsData {
-			shown.Findings = slices.Clone(v.Findings)
+			shown.Findings = slices.Clone(shown.Findings)
 			for i := range shown.Findings {
 				shown.Findings[i].Fix = nil
 			}

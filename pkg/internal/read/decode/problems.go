@@ -24,6 +24,9 @@ func (d *Decoder) problem(n document.Node, rule, format string, args ...any) dia
 }
 
 func (d *Decoder) add(p diag.Problem) {
+	if strings.Contains(p.Message, `\u00a0`) { // in a quoted name or value
+		p.Hint = `\u00a0 is a no-break space; replace it with an ordinary space, or delete it`
+	}
 	d.abridge(&p)
 	d.Problems = append(d.Problems, p)
 }

@@ -134,7 +134,11 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 	if acceptsRest && len(v.affectedBySiblings(client)) == 0 {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 		if v.needsXDS(client, hasErrors) {
-			text = append(text, layout.Span{Text: " (bare assignments over xDS)"})
+			condition := " over xDS"
+			if v.HasBareFile {
+				condition = " (bare assignments over xDS)"
+			}
+			text = append(text, layout.Span{Text: condition})
 		}
 	}
 

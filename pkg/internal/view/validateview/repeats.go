@@ -1,10 +1,6 @@
 package validateview
 
-import (
-	"slices"
-
-	"github.com/edsctl/edsctl/pkg/diag"
-)
+import "github.com/edsctl/edsctl/pkg/diag"
 
 // statement is what a finding says about a place. The aliases of a YAML anchor make it once each, with another resource or path.
 type statement struct {
@@ -14,18 +10,27 @@ type statement struct {
 
 func statementOf(f *diag.Finding) statement { return statement{f.File, f.Rule, f.Message, f.Span} }
 
-// WithoutRepeats keeps the first of the findings that say the same about one place, and have the same effects.
-func WithoutRepeats(findings []diag.Finding) []diag.Finding {
+// WithoutRepeats returns a copy with only the first of the findings that say the same about one place, and have the same effects.
+func (v *Validation) WithoutRepeats() *Validation {
 	type key struct {
 		statement statement
 		mistake   mistake
 	}
 
+	listed := *v
+	listed.Findings, listed.Identities = make([]diag.Finding, 0, len(v.Findings)), nil
 	seen := map[key]bool{}
-	return slices.DeleteFunc(slices.Clone(findings), func(f diag.Finding) bool {
+	for i, f := range v.Findings {
 		k := key{statementOf(&f), mistakeOf(&f)}
-		isRepeat := seen[k] && f.Span.IsKnown()
+		if seen[k] && f.Span.IsKnown() {
+			continue
+		}
+
 		seen[k] = true
-		return isRepeat
-	})
+		listed.Findings = append(listed.Findings, f)
+		if i < len(v.Identities) {
+			listed.Identities = append(listed.Identities, v.Identities[i])
+		}
+	}
+	return &listed
 }

@@ -2,6 +2,7 @@ package validateview
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -171,9 +172,10 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Span
 	return text
 }
 
-// needsXDS reports whether a pass holds only if a control plane sends the bare assignments, which Envoy cannot load from a file.
+// needsXDS reports whether a pass holds only if a control plane sends the resources, because Envoy cannot load their file.
 func (v *Validation) needsXDS(client diag.Client, hasErrors bool) bool {
-	return v.HasBareFile && client == diag.Envoy && !hasErrors
+	hasResponseList := slices.ContainsFunc(v.Findings, func(f diag.Finding) bool { return f.Rule == "response-list" })
+	return (v.HasBareFile || hasResponseList) && client == diag.Envoy && !hasErrors
 }
 
 // someOf names n of the things that were just counted.
