@@ -31,7 +31,7 @@ func (c Choice) RouteFiles(ctx context.Context, s *Scope, cluster string) ([]*in
 	warnings := workspace.MissingConfigNotes(loaded)
 	for _, in := range s.referencedConfigs(ctx, loaded) {
 		if f := s.Workspace.Read(ctx, in); f.Err == nil && hasRoute(f) {
-			const text = "did not change the route to %q in %s; to edit it, name that file or its directory before the verb"
+			const text = "the edit does not reach the route to %q in %s; to include it, name the directory instead of the bootstrap"
 			warnings.Add(diag.Notef("file-left-alone", text, cluster, in.Name))
 		}
 	}

@@ -41,7 +41,9 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	if len(errs) > 0 {
 		return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 }), false
 	}
-	return append(findings, f.newWarnings(after, &report)...), true
+
+	warnings := f.newWarnings(after, &report)
+	return slices.Concat(findings, warnings, f.ignoredEqualWeights(after, warnings)), true
 }
 
 // newWarnings returns the warnings of a version that the original does not have, or not for the same hosts or weights.

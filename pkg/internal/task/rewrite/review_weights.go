@@ -19,12 +19,42 @@ const (
 
 // coversChangedWeight reports whether a finding says that the cluster ignores a locality weight that the edit has changed.
 func coversChangedWeight(x diag.Finding, before, after *eds.File) bool {
-	if x.Rule != ruleWeightIgnored {
-		return false
+	return x.Rule == ruleWeightIgnored && changesLocalityWeight(x.Resource, before, after)
+}
+
+// ignoredEqualWeights warns of ignored locality weights that the edit makes equal. The rule reports only weights that differ, so
+// the original's findings tell which are ignored.
+func (f *File) ignoredEqualWeights(after *eds.File, reported []diag.Finding) (warnings []diag.Finding) {
+	if slices.Equal(allLocalityWeights(f.File.File), allLocalityWeights(after)) { // this spares a validation
+		return nil
 	}
 
-	was := weightsByLocality(before, x.Resource)
-	for locality, weights := range weightsByLocality(after, x.Resource) {
+	for _, x := range f.originalReport().Findings {
+		isSame := func(other diag.Finding) bool { return other.Rule == x.Rule && other.Resource == x.Resource }
+		if x.Severity != diag.Warning || slices.ContainsFunc(reported, isSame) || !coversChangedWeight(x, f.File.File, after) {
+			continue
+		}
+		x.Span = diag.Span{} // the lines may have moved
+		x.Message = "the new locality weights of " + x.Resource + " have no effect, because the policy is not locality-weighted"
+		warnings = append(warnings, x)
+	}
+	return warnings
+}
+
+func allLocalityWeights(f *eds.File) (weights []uint32) {
+	for _, r := range f.Resources {
+		for _, g := range r.Assignment.GetEndpoints() {
+			if w := g.GetLoadBalancingWeight(); w != nil {
+				weights = append(weights, w.GetValue())
+			}
+		}
+	}
+	return weights
+}
+
+func changesLocalityWeight(assignment string, before, after *eds.File) bool {
+	was := weightsByLocality(before, assignment)
+	for locality, weights := range weightsByLocality(after, assignment) {
 		if old := was[locality]; len(old) == len(weights) && !slices.Equal(old, weights) {
 			return true
 		}

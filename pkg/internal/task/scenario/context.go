@@ -74,9 +74,17 @@ func (c *Context) Of(result int) ResultContext {
 // Context returns what a report for people needs.
 func (o *Outcome) Context(notes InputNotes) Context {
 	if o.plan.Sweep != nil {
-		return Context{Question: o.plan.question(), Swept: o.Swept}
+		return Context{Question: o.plan.question(), Results: o.unsweptContexts(), Swept: o.Swept}
 	}
 	return Context{Question: o.plan.question(), Results: o.contexts, EditNotes: notes.OfEdits}
+}
+
+// unsweptContexts returns the context of each result in NotSwept.
+func (o *Outcome) unsweptContexts() (contexts []ResultContext) {
+	for _, r := range o.NotSwept {
+		contexts = append(contexts, o.contexts[slices.Index(o.Results, r)])
+	}
+	return contexts
 }
 
 func (p *Plan) question() *Question {
