@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -286,4 +287,55 @@ func TestFetchChecksEveryClusterOfAnAssignment(t *testing.T) {
 			t.Errorf("%s: exit code %d, want 1 and one finding:\n%s", source, code, stderr)
 		}
 	}
+}
+
+func TestNamedFetchNotesAMissingCluster(t *testing.T) {
+	t.Parallel()
+	address := shopResources(socketListener).with("eds_config:", "service_name: other, eds_config:").atAddress(t, ordinaryADS)
+
+	_, want, _ := runMain(t, "validate", address+"/web", patientWait)
+	_, got, code := runMain(t, "fetch", address+"/web", patientWait)
+	if code != 0 || got == "" || got != want {
+		t.Errorf("exit code %d and %q, want 0 and the note of validate, %q", code, got, want)
+	}
+}
+
+func TestNameFollowsItsClusterOffADS(t *testing.T) {
+	t.Parallel()
+	const api = "{api_type: GRPC, transport_api_version: V3, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}"
+	resources := assignmentOf("web", "192.0.2.1").plus("cds name: web, type: EDS, eds_cluster_config: {eds_config: {api_config_source: " + api + "}}")
+	bodies := map[string][]*anypb.Any{}
+	for _, r := range resources.decoded(t) {
+		bodies[r.Any.GetTypeUrl()] = []*anypb.Any{r.Any}
+	}
+
+	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
+		typeURL := xds.AssignmentURL(xds.V3)
+		if method, _ := grpc.MethodFromServerStream(stream); strings.Contains(method, "Aggregated") {
+			typeURL = xds.ClusterURL(xds.V3)
+		}
+		err := stream.SendMsg(&discoveryv3.DiscoveryResponse{TypeUrl: typeURL, VersionInfo: "1", Nonce: "n", Resources: bodies[typeURL]})
+		for err == nil {
+			err = stream.RecvMsg(&discoveryv3.DiscoveryRequest{})
+		}
+		return err
+	})
+	t.Cleanup(stop)
+
+	bootstrap := filepath.Join(t.TempDir(), "envoy.yaml")
+	host, port, _ := strings.Cut(address, ":")
+	text := fmt.Appendf(nil, `node: {id: edge, cluster: edge}
+dynamic_resources: {cds_config: {ads: {}}, ads_config: %s}
+static_resources:
+  clusters:
+  - name: xds
+    http2_protocol_options: {}
+    load_assignment: {cluster_name: xds, endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: %s, port_value: %s}}}}]}]}
+`, api, host, port)
+	if err := os.WriteFile(bootstrap, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	expectRun(t, 0, "192.0.2.1", "fetch", "web", "--bootstrap", bootstrap)
+	expectRun(t, 0, "1 endpoint", "watch", "web", "--bootstrap", bootstrap, "--until=size(endpoints) == 1", "--timeout=30s")
 }

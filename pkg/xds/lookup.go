@@ -148,12 +148,18 @@ func (s *session) renew(renewals []renewal, now time.Time) {
 
 	switch {
 	case s.needsNewStream:
-		s.eds = s.subscription(s.edsURL, false)
-		subscribe(s.eds, s.lookup.names)
+		s.restartNames()
 	case len(renewals) > 0 && !s.delta:
 		subscribe(s.eds, s.lookup.names)
 		s.flush(s.eds)
 	}
+}
+
+// restartNames requests the names on a new stream and without a version, so that the server sends them again.
+func (s *session) restartNames() {
+	s.needsNewStream = true
+	s.eds = s.subscription(s.edsURL, false)
+	subscribe(s.eds, s.lookup.names)
 }
 
 // endLink ends a stream without an event. If it is still needed, it is opened again at once.
@@ -203,10 +209,37 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 
 // mayLookUpOverADS reports whether the server has turned out to lack the CDS service, and ADS is left to try.
 func (r *runner) mayLookUpOverADS(in incoming) bool {
-	if r.ads || r.looksUpOverADS || r.o.keepsService {
+	keepsService := r.o.replaced != nil && r.o.replaced.OneStream
+	if r.ads || r.looksUpOverADS || keepsService {
 		return false
 	}
 	return status.Code(in.err) == codes.Unimplemented && slices.Contains(in.link.types, r.session.cdsURL)
+}
+
+// mustLeaveADS reports whether the names are requested over ADS, although the client of the bootstrap gets them all from EDS.
+func (r *runner) mustLeaveADS() bool {
+	s, list := r.session, r.o.replaced
+	hasBootstrap := list != nil && !list.Clusters.Assumed
+	if !s.ads || s.lookup == nil || !hasBootstrap {
+		return false
+	}
+
+	used := map[string]bool{}
+	for _, c := range s.lookup.clusters {
+		e, _ := subs.OfCluster(c.Message)
+		if list.IsStatic(c.Name) || list.Stream(e) != subs.Own || list.IsDelta(e, s.delta) != s.delta {
+			return false
+		}
+		used[c.Service] = true
+	}
+	return len(used) == len(s.fixed)
+}
+
+// leaveADS moves the names to the EDS service. Their clusters stay on ADS.
+func (r *runner) leaveADS() {
+	r.ads, r.session.ads = false, false
+	r.looksUpOverADS, r.waited = true, true
+	r.session.restartNames()
 }
 
 // rejectsLookup reports whether a stream may have ended because it asked for clusters. Unavailable usually means that the

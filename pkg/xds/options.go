@@ -102,9 +102,9 @@ type Options struct {
 	// during the call. Other programs leave it nil, and get the assignments of all clusters.
 	Subscriptions *subs.List
 
-	keepsService bool          // the user has chosen the service
-	isFetch      bool          // each assignment is needed only once
-	opened       *atomic.Int64 // counts the streams of all runners
+	replaced *subs.List    // the Subscriptions that names have replaced, or nil
+	isFetch  bool          // each assignment is needed only once
+	opened   *atomic.Int64 // counts the streams of all runners
 }
 
 func (o Options) withDefaults() Options {

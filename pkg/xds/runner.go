@@ -207,6 +207,9 @@ func (r *runner) wait() time.Duration {
 
 // reopen starts the streams whose time has come.
 func (r *runner) reopen(ctx context.Context) error {
+	if r.mustLeaveADS() {
+		r.leaveADS()
+	}
 	if l := r.links[r.session.edsURL]; l != nil && r.session.needsNewStream {
 		r.endLink(l)
 	}

@@ -19,7 +19,7 @@ func Watch(ctx context.Context, opts Options, names []string, fn func(*Event) er
 	if len(names) == 0 {
 		opts.ClusterWait = 0
 	} else {
-		opts.keepsService = opts.Subscriptions != nil && opts.Subscriptions.OneStream
+		opts.replaced = opts.Subscriptions
 		opts.Subscriptions = opts.defaultSubscriptions() // the names replace those of the client
 	}
 	o := opts.withDefaults()

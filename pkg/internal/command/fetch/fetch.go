@@ -177,8 +177,12 @@ func (o *fetchOptions) fetchFromServer(
 			return err
 		}
 	}
-	if hasTable && !check.Off {
-		noteUnseenClusters(say, fetched.Snapshot, len(sub.Names) > 0 && sub.ClusterWait == 0)
+	switch isNamed := len(sub.Names) > 0; {
+	case check.Off, o.printsDump(): // a dump has its own note
+	case isNamed && sub.ClusterWait > 0:
+		say.NoCluster(fetched.WithoutCluster()...)
+	case hasTable:
+		noteUnseenClusters(say, fetched.Snapshot, isNamed)
 	}
 	say.NotesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
 	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
