@@ -155,6 +155,18 @@ func TestFaults(t *testing.T) {
 
 		{"emptied after a reconnection", func(s *session) { s.cds(plainCluster).eds(oneHost).reconnect().eds(noHost) }, "emptied@0s", `emptied "web"`},
 		{"no clusters after a reconnection", func(s *session) { s.cds(plainCluster).reconnect().cds() }, "emptied@0s", "all clusters"},
+		{"emptied on the stream of a changed cluster", func(s *session) {
+			s.stream = 1
+			s.cds(plainCluster).eds(oneHost).cds(plainCluster + "connect_timeout: 2s")
+			s.stream = 2
+			s.eds(noHost)
+		}, "", ""},
+		{"no clusters in a poll after a search", func(s *session) {
+			s.w.Transport = xds.REST
+			s.cds(plainCluster)
+			s.stream++
+			s.cds()
+		}, "", ""},
 		{"scaled to zero", func(s *session) { s.cds(plainCluster).eds(oneHost).reconnect().eds(oneHost).eds(noHost) }, "", ""},
 
 		{"loop of NACKs", func(s *session) { s.ack = xds.NACK; s.cds(plainCluster).repeat(6, 0) }, "resend_loop@0s", "every NACK"},

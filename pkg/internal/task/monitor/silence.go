@@ -72,8 +72,9 @@ func (w *Watcher) likelyCause(name string) string {
 func (w *Watcher) checkEmptied(ev *xds.Event, name string, before, after *version) {
 	s := w.state(name)
 	isFirstOnStream := ev.Stream > s.stream // clusters that share the assignment take turns
+	hasReconnected := isFirstOnStream && w.current().lastLost >= s.stream
 	s.stream = max(s.stream, ev.Stream)
-	if w.polled || !w.current().streaming || !isFirstOnStream {
+	if w.polled || !w.current().streaming || !hasReconnected {
 		return
 	}
 

@@ -32,6 +32,7 @@ type run struct {
 	open      map[string]bool                  // the methods that have a stream
 	node      *corev3.Node                     // of the requests
 	streaming bool
+	lastLost  int // the newest stream that has ended, apart from those that edsctl has replaced
 	warned    map[timerKey]bool
 	timers    map[timerKey]timer
 	next      time.Time // no timer is due earlier

@@ -90,6 +90,9 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 
 	switch ev.Kind {
 	case xds.Sent:
+		if w.Transport == xds.REST || w.Transport == xds.Unary { // the search may have tried streams first
+			w.run.streaming = false
+		}
 		x := w.exchange(ev)
 		x.answer, x.answeredAt = ev.Ack, ev.Time
 		w.awaitResponse(ev)
@@ -115,7 +118,11 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		delete(w.run.open, ev.Method)
 		maps.DeleteFunc(w.run.exchanges, func(key exchangeKey, _ *exchange) bool { return key.stream == ev.Stream })
 		delete(w.run.timers, timerKey{CodeNoResponse, ""})
-		if !w.down && !triesOtherService(ev) {
+		if triesOtherService(ev) {
+			break
+		}
+		w.run.lastLost = max(w.run.lastLost, ev.Stream)
+		if !w.down {
 			w.down = true
 			w.Emit(Event{Kind: Disconnected, Time: ev.Time, Text: w.closeText(ev)})
 		}
