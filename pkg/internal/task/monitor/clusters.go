@@ -25,7 +25,12 @@ type clusterLog struct {
 	awaited []string
 }
 
-func (w *Watcher) held() clusterSet { return w.Checker.clusters.held }
+func (w *Watcher) held() clusterSet {
+	if w.Checker == nil { // the source was never reached
+		return clusterSet{}
+	}
+	return w.Checker.clusters.held
+}
 
 // receivedClusters reports what a CDS response has changed.
 func (w *Watcher) receivedClusters(ev *xds.Event, before clusterSet) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -81,5 +82,13 @@ func TestHostsBelongToTheirCluster(t *testing.T) {
 		if got := s.story(); got != test.want {
 			t.Errorf("%s:\n got: %s\nwant: %s", name, got, test.want)
 		}
+	}
+}
+
+func TestUntilIsUnmetBeforeTheSourceIsReached(t *testing.T) {
+	t.Parallel()
+	w := &Watcher{Until: []*assertion.Assertion{{}}}
+	if w.Unmet() == nil {
+		t.Error("the condition holds without any assignment")
 	}
 }
