@@ -173,7 +173,7 @@ func expectedClaim(r *simulate.Result) (words string, share float64) {
 		return "busiest endpoint", r.Failures[0].Hottest.Share
 	case r.Outcome != nil && r.Outcome.Detection[0].Detected > 0:
 		return "until detection", 0
-	case r.Dropped > 0:
+	case r.Dropped > 0 && len(r.WhatIfs) == 0: // none of these what-ifs changes a drop
 		return "dropped", r.Dropped
 	case spilled > 0:
 		return "spill over", spilled
