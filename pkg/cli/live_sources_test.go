@@ -184,6 +184,10 @@ func TestPresetHeaders(t *testing.T) {
 	t.Parallel()
 	seen := make(chan string, 1)
 	addr := serveHandler(t, func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, ":endpoints") {
+			http.NotFound(w, r)
+			return
+		}
 		seen <- r.Host + " " + r.Header.Get("Authorization") + "|" + r.Header.Get("X-Consul-Token")
 		fmt.Fprint(w, `{"resources": [`+liveAssignment+`]}`)
 	})
