@@ -102,7 +102,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 		if files, err = serve.WatchFiles(source.Watched); err != nil {
 			return err
 		}
-		defer files.Close()
+		defer func() { _ = files.Close() }()
 	}
 	loaded, err := source.Load(ctx)
 	if err != nil {

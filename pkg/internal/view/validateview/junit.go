@@ -150,12 +150,12 @@ func xmlText(s string) string { return escape.Text(s) }
 
 func writeXML(w io.Writer, doc any) error {
 	out := bufio.NewWriter(w)
-	out.WriteString(xml.Header)
+	fmt.Fprint(out, xml.Header)
 	enc := xml.NewEncoder(out)
 	enc.Indent("", "  ")
 	if err := enc.Encode(doc); err != nil {
 		return err
 	}
-	out.WriteString("\n")
+	fmt.Fprint(out, "\n")
 	return out.Flush()
 }
