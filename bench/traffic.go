@@ -22,8 +22,8 @@ func trafficRows(o options, p programs) []row {
 	return []row{
 		{name: "--routes on 5,000 routes to 20 maglev clusters, against round_robin", edsctl: scaled("many-routes-MAGLEV", "--routes"), baseline: scaled("many-routes-ROUND_ROBIN", "--routes"), bar: 2, maxMB: 500},
 		{name: "--failures endpoint on 1,000 weighted clusters, against 100", edsctl: weighted("weighted-1000"), baseline: weighted("weighted-100"), bar: 15},
-		{name: "--failures zone on 300 unequal zones, against 100", edsctl: scaled("zones-300", "--failures", "zone"), baseline: scaled("zones-100", "--failures", "zone"), bar: 10},
-		{name: "--failures zone on 10,000 endpoints in 30 unequal zones, against simulate", edsctl: unequal("--failures", "zone"), baseline: unequal(), bar: 7},
+		{name: "--failures zone on 300 unequal zones, against 100", edsctl: scaled("zones-300", "--failures", "zone"), baseline: scaled("zones-100", "--failures", "zone"), bar: 9.1},
+		{name: "--failures zone on 10,000 endpoints in 30 unequal zones, against simulate", edsctl: unequal("--failures", "zone"), baseline: unequal(), bar: 4.6},
 		{name: "--fleet on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--fleet"), baseline: simulate(), bar: 5},
 		{name: "--failures endpoint on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--failures", "endpoint"), baseline: simulate(), bar: 20},
 		{name: "diff of 2,000 ring_hash clusters with 20 changed, against round_robin", edsctl: diff("RING_HASH"), baseline: diff("ROUND_ROBIN"), bar: 3},
