@@ -9,10 +9,10 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -104,7 +104,7 @@ func renewalsBetween(before, after map[string]Cluster) (renewals []renewal) {
 		wasUsed[c.Service] = wasUsed[c.Service] || c.wanted()
 	}
 	for name, c := range after {
-		if c.wanted() && !proto.Equal(before[name].Message, c.Message) {
+		if c.wanted() && !envoyapi.SameContent(before[name].Message, c.Message) {
 			e, _ := subs.OfCluster(c.Message)
 			renewals = append(renewals, renewal{Entry: e, isSubscribed: wasUsed[e.Name] && e.Source.GetAds() != nil})
 		}

@@ -13,9 +13,9 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -180,7 +180,7 @@ func (s *ownStreams) update(ctx context.Context) (err error) {
 	}
 
 	for key, stream := range s.streams {
-		if !slices.EqualFunc(stream.entries, wanted[key], func(a, b subs.Entry) bool { return proto.Equal(a.Cluster, b.Cluster) }) {
+		if !slices.EqualFunc(stream.entries, wanted[key], func(a, b subs.Entry) bool { return envoyapi.SameContent(a.Cluster, b.Cluster) }) {
 			stream.cancel()
 			delete(s.streams, key)
 		}

@@ -1,15 +1,15 @@
 package xds
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	"google.golang.org/protobuf/proto"
 
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // warming follows Envoy's cluster manager as far as it shows on the wire (cluster_manager_impl.cc, cds_api_helper.cc):
@@ -44,7 +44,6 @@ type change struct {
 // instance is one version of a cluster.
 type instance struct {
 	name, service string // service is empty for a cluster without EDS
-	bytes         []byte // deterministic encoding of the cluster
 	message       *clusterv3.Cluster
 	answered      bool
 	deadline      time.Time // zero: waits for ever
@@ -105,19 +104,15 @@ func (w *warming) clustersOver() {
 }
 
 func (w *warming) put(c *Cluster, now time.Time) {
-	enc, err := proto.MarshalOptions{Deterministic: true}.Marshal(c.Message)
-	if err != nil {
-		return
-	}
 	newest := w.warm[c.Name]
 	if newest == nil {
 		newest = w.active[c.Name]
 	}
-	if newest != nil && bytes.Equal(newest.bytes, enc) {
+	if newest != nil && envoyapi.SameContent(newest.message, c.Message) {
 		return
 	}
 	e, _ := subs.OfCluster(c.Message)
-	in := &instance{name: c.Name, service: c.Service, bytes: enc, message: c.Message, answered: w.list.Stream(e) != subs.Shared}
+	in := &instance{name: c.Name, service: c.Service, message: c.Message, answered: w.list.Stream(e) != subs.Shared}
 	if in.answered {
 		// An old one that the start waits for stays among these: Envoy looks for it among clusters of the new one's kind.
 		w.unwatch(w.active[c.Name])

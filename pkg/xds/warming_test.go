@@ -10,10 +10,12 @@ import (
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/structpb"
 )
 
 // dialogue drives a session by lines of text and tells its requests in the same form.
@@ -286,5 +288,34 @@ func TestWarming(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestReencodedClusterDoesNotWarm sends a cluster again with the entries of a map inside an extension in another order.
+func TestReencodedClusterDoesNotWarm(t *testing.T) {
+	t.Parallel()
+	d := newDialogue(t, SotW)
+	send := func(version string, keys ...string) string {
+		options := anyOf(t, &structpb.Struct{})
+		for _, key := range keys {
+			entry := &structpb.Struct{Fields: map[string]*structpb.Value{key: structpb.NewBoolValue(true)}}
+			options.Value = append(options.Value, anyOf(t, entry).GetValue()...)
+		}
+		c := edsCluster("a", "")
+		c.Metadata = &corev3.Metadata{TypedFilterMetadata: map[string]*anypb.Any{"example": options}}
+
+		r := &discoveryv3.DiscoveryResponse{TypeUrl: d.s.cdsURL, VersionInfo: version, Nonce: "n" + version, Resources: []*anypb.Any{anyOf(t, c)}}
+		d.s.receive(fromSotW(r), d.now, &Event{}, func(*Event) error { return nil })
+		return d.say("wait 0")
+	}
+	d.say("open")
+	send("1", "x", "y")
+	d.say("eds 1 a")
+
+	if got, want := send("2", "y", "x"), "cds 2 n2"; got != want {
+		t.Errorf("after the same content: got the requests %q, want %q", got, want)
+	}
+	if got, want := send("3", "y", "z"), "eds [a] 1 n1"; got != want {
+		t.Errorf("after other content: got the requests %q, want %q", got, want)
 	}
 }

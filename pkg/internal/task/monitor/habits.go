@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -183,7 +184,7 @@ func contentOf(ev *xds.Event, i int) digest {
 	case r.Assignment != nil:
 		m = r.Assignment.Original
 	case len(ev.Clusters) == len(ev.Resources) && ev.Clusters[i].Message != nil:
-		m = withSortedExtensions(ev.Clusters[i].Message)
+		m = envoyapi.WithSortedExtensions(ev.Clusters[i].Message)
 	default:
 		return sha256.Sum256(r.Any.GetValue())
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -95,7 +95,7 @@ func successor(old *cluster, c xds.Cluster) *cluster {
 	if old == nil {
 		return next
 	}
-	if proto.Equal(old.message, c.Message) || proto.Equal(withSortedExtensions(old.message), withSortedExtensions(c.Message)) {
+	if envoyapi.SameContent(old.message, c.Message) {
 		return old
 	}
 

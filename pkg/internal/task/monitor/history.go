@@ -4,9 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -73,7 +72,7 @@ func withCluster(r *eds.Resource, c xds.Cluster) *eds.Resource {
 		return r
 	}
 	if old := r.Cluster; old != nil {
-		isNewVersion := old.Message.GetName() == c.Name && !proto.Equal(old.Message, c.Message)
+		isNewVersion := old.Message.GetName() == c.Name && !envoyapi.SameContent(old.Message, c.Message)
 		if !isNewVersion {
 			return r
 		}

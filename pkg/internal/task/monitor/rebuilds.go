@@ -8,10 +8,9 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protopath"
-	"google.golang.org/protobuf/reflect/protorange"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -70,10 +69,10 @@ func (w *Watcher) awaitAssignment(ev *xds.Event, c *cluster) {
 
 // reorderedFields returns the fields that differ, if two versions of a cluster differ only in the order of their lists.
 func reorderedFields(old, next *clusterv3.Cluster) []string {
-	if old == nil || !proto.Equal(normalized(old, sortLists), normalized(next, sortLists)) {
+	if old == nil || !proto.Equal(envoyapi.Normalized(old, sortLists), envoyapi.Normalized(next, sortLists)) {
 		return nil
 	}
-	old, next = withSortedExtensions(old), withSortedExtensions(next)
+	old, next = envoyapi.WithSortedExtensions(old), envoyapi.WithSortedExtensions(next)
 	var fields []string
 	for field, value := range next.ProtoReflect().Range {
 		if !value.Equal(old.ProtoReflect().Get(field)) {
@@ -81,27 +80,6 @@ func reorderedFields(old, next *clusterv3.Cluster) []string {
 		}
 	}
 	return slices.Sorted(slices.Values(fields))
-}
-
-// withSortedExtensions returns a copy in which equal extensions have equal bytes. Envoy too compares their content.
-func withSortedExtensions(m *clusterv3.Cluster) *clusterv3.Cluster {
-	return normalized(m, func(protoreflect.Value) {})
-}
-
-// normalized returns a copy after calling visit for each of its values, innermost first. Each Any of a known type is
-// visited too, and encoded again deterministically.
-func normalized(m *clusterv3.Cluster, visit func(protoreflect.Value)) *clusterv3.Cluster {
-	m = proto.CloneOf(m)
-	_ = protorange.Options{}.Range(m.ProtoReflect(), nil, func(at protopath.Values) error {
-		visit(at.Index(-1).Value)
-		if step := at.Index(-1); step.Step.Kind() == protopath.AnyExpandStep {
-			packed := at.Index(-2).Value.Message()
-			data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(step.Value.Message().Interface())
-			packed.Set(packed.Descriptor().Fields().ByName("value"), protoreflect.ValueOfBytes(data))
-		}
-		return nil
-	}) // the callback never fails
-	return m
 }
 
 func sortLists(value protoreflect.Value) {
