@@ -6,13 +6,13 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
-	"regexp"
 	"slices"
 	"strings"
 
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
@@ -74,8 +74,10 @@ func Check(cert *x509.Certificate, pins []*Pin) error {
 		if isHostName && cert.VerifyHostname(exact) == nil { // which knows wildcards
 			return nil
 		}
-		if slices.ContainsFunc(names[pin.GetSanType()], func(name string) bool { return matches(pin.GetMatcher(), name) }) {
-			return nil
+		for _, name := range names[pin.GetSanType()] {
+			if isMatch, _ := envoyapi.MatchString(pin.GetMatcher(), name); isMatch {
+				return nil
+			}
 		}
 		wanted = append(wanted, cmp.Or(exact, "the bootstrap's pattern"))
 	}
@@ -101,27 +103,4 @@ func namesOf(cert *x509.Certificate) map[kind][]string {
 		names[uri] = append(names[uri], u.String())
 	}
 	return names
-}
-
-// matches is false for a matcher that cannot be evaluated.
-func matches(m *matcherv3.StringMatcher, name string) bool {
-	fold := func(s string) string { return s }
-	if m.GetIgnoreCase() {
-		fold = strings.ToLower
-	}
-
-	switch p := m.GetMatchPattern().(type) {
-	case *matcherv3.StringMatcher_Exact:
-		return fold(name) == fold(p.Exact)
-	case *matcherv3.StringMatcher_Prefix:
-		return strings.HasPrefix(fold(name), fold(p.Prefix))
-	case *matcherv3.StringMatcher_Suffix:
-		return strings.HasSuffix(fold(name), fold(p.Suffix))
-	case *matcherv3.StringMatcher_Contains:
-		return strings.Contains(fold(name), fold(p.Contains))
-	case *matcherv3.StringMatcher_SafeRegex:
-		isMatch, err := regexp.MatchString("^(?:"+p.SafeRegex.GetRegex()+")$", name)
-		return err == nil && isMatch
-	}
-	return false
 }

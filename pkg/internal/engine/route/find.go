@@ -8,6 +8,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -104,7 +105,7 @@ func routeName(r *routev3.Route, index int) string {
 // "prefix*", then "*". Case is ignored, by grpc-go since 1.86. Only Envoy needs at least one character for a wildcard.
 func findHost(config *routev3.RouteConfiguration, r *received, client diag.Client) *routev3.VirtualHost {
 	name, _ := r.header(":authority")
-	fold, least := folding(true), 1
+	fold, least := envoyapi.Folding(true), 1
 	if client == diag.GRPC {
 		if HasInvalidGRPCDomain(config) {
 			return nil

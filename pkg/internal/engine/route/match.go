@@ -12,6 +12,7 @@ import (
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // matcher tests the conditions of one route. A condition that it cannot decide passes and is added to undecided.
@@ -88,7 +89,7 @@ func (m *matcher) path(match *routev3.RouteMatch) bool {
 	if method, _ := m.request.header(":method"); method == "CONNECT" || match.GetConnectMatcher() != nil {
 		return method == "CONNECT" && match.GetConnectMatcher() != nil
 	}
-	fold := folding(match.GetCaseSensitive() != nil && !match.GetCaseSensitive().GetValue())
+	fold := envoyapi.Folding(match.GetCaseSensitive() != nil && !match.GetCaseSensitive().GetValue())
 	path := m.request.path
 	switch p := match.GetPathSpecifier().(type) {
 	case *routev3.RouteMatch_Prefix:
@@ -188,36 +189,18 @@ func (m *matcher) queryParameter(q *routev3.QueryParameterMatcher) bool {
 }
 
 func (m *matcher) text(pattern *matcherv3.StringMatcher, value string) bool {
-	fold := folding(pattern.GetIgnoreCase())
-	switch p := pattern.GetMatchPattern().(type) {
-	case *matcherv3.StringMatcher_Exact:
-		return fold(value) == fold(p.Exact)
-	case *matcherv3.StringMatcher_Prefix:
-		return strings.HasPrefix(fold(value), fold(p.Prefix))
-	case *matcherv3.StringMatcher_Suffix:
-		return strings.HasSuffix(fold(value), fold(p.Suffix))
-	case *matcherv3.StringMatcher_Contains:
-		return strings.Contains(fold(value), fold(p.Contains))
-	case *matcherv3.StringMatcher_SafeRegex:
-		return m.regex(p.SafeRegex.GetRegex(), value)
+	isMatch, isKnown := envoyapi.MatchString(pattern, value)
+	switch {
+	case isKnown:
+		return isMatch
+	case pattern.GetSafeRegex() != nil:
+		return m.cannotDecide(fmt.Sprintf("the regular expression %q, which does not compile", pattern.GetSafeRegex().GetRegex()))
 	}
 	return m.cannotDecide("a custom string matcher")
 }
 
 // regex reports whether an expression matches the whole value.
 func (m *matcher) regex(expression, value string) bool {
-	re, err := regexp.Compile(expression)
-	if err != nil {
-		return m.cannotDecide(fmt.Sprintf("the regular expression %q, which does not compile", expression))
-	}
-	re.Longest()
-	at := re.FindStringIndex(value)
-	return at != nil && at[0] == 0 && at[1] == len(value)
-}
-
-func folding(ignoreCase bool) func(string) string {
-	if ignoreCase {
-		return strings.ToLower
-	}
-	return func(s string) string { return s }
+	pattern := &matcherv3.StringMatcher_SafeRegex{SafeRegex: &matcherv3.RegexMatcher{Regex: expression}}
+	return m.text(&matcherv3.StringMatcher{MatchPattern: pattern}, value)
 }
