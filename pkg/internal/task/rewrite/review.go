@@ -84,9 +84,15 @@ func (f *File) isElsewhere(x *diag.Finding, after *eds.File) bool {
 func inBootstrap(x *diag.Finding) bool { return len(x.Path) > 0 && x.Path[0].Name == "bootstrap" }
 
 func (f *File) originalReport() *validate.Report {
-	if f.report == nil {
-		f.report = new(f.validate(f.Parse(f.Data)))
+	if f.report != nil {
+		return f.report
 	}
+
+	original := f.File.File
+	if f.IsTemplate() { // which was not loaded in the way that new versions are
+		original = f.Parse(f.Data)
+	}
+	f.report = new(f.validate(original))
 	return f.report
 }
 
