@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -20,7 +21,8 @@ import (
 // compareReferences compares the files that a configuration names and the loader does not follow, such as scripts,
 // certificates and SDS resources. It adds the names of those that differ to reported.
 func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
-	names := c.now.references(p.New)
+	isLoaded := loadedEDSPaths(p.Old)
+	names := slices.DeleteFunc(c.now.references(p.New), func(name string) bool { return isLoaded[name] })
 	if len(names) > 0 && !sameText(p.Old, p.New) {
 		before := c.was.references(p.Old)
 		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
@@ -65,6 +67,18 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		r.Changes = []diff.Change{change}
 		c.add(r)
 	}
+}
+
+// loadedEDSPaths returns the paths, as the clusters write them, of the EDS files that the loader has read. A site has hundreds,
+// which need not be read again.
+func loadedEDSPaths(f *workspace.File) map[string]bool {
+	paths := map[string]bool{}
+	for _, r := range f.Resources {
+		if r.NamedBy != nil && r.Followed && !r.Embedded {
+			paths[envoyapi.SourceFile(r.NamedBy.Cluster.Message.GetEdsClusterConfig().GetEdsConfig())] = true
+		}
+	}
+	return paths
 }
 
 // readReferenced also finds a file among the keys of the ConfigMaps in the file that refers to it.

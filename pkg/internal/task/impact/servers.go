@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -49,7 +50,10 @@ func (l *listener) isComparableWith(others []*listener) bool {
 
 // comparedListeners returns the listeners of a pair of proxies, and the names of those that cannot be compared.
 func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, skipped []string) {
-	was, now := c.was.listenersOf(p.Old), c.now.listenersOf(p.New)
+	var was []*listener
+	wait := parallel.Go(func() { was = c.was.listenersOf(p.Old) })
+	now := c.now.listenersOf(p.New)
+	wait()
 	if !c.hasServedSide() {
 		return was, now, nil
 	}
