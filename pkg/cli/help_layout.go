@@ -76,7 +76,8 @@ type flagGroup struct{ title, flags string }
 var flagGroups = []flagGroup{
 	{"What-if flags", "edit fail set-health set-weight set-locality-weight set-drop unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor compare sweep"},
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
-	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
+	{"Capacity flags", "failures capacity max-failed rps"},
+	{"Fleet flags", "fleet caller caller-file"},
 	{"Gate flags", "base gate max-load max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
 }
