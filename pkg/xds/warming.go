@@ -7,9 +7,8 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
-	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
-
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // warming follows Envoy's cluster manager as far as it shows on the wire (cluster_manager_impl.cc, cds_api_helper.cc):
