@@ -78,7 +78,7 @@ var flagGroups = []flagGroup{
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
 	{"Capacity flags", "failures capacity max-failed rps"},
 	{"Fleet flags", "fleet caller caller-file"},
-	{"Gate flags", "base gate max-load max-shift accept"},
+	{"Gate flags", "gate max-load max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
 }
 
@@ -94,7 +94,7 @@ var sharedFlagGroups = []flagGroup{
 // ungroupedFlags has, by command, the flags that mean something else there than their usual heading says.
 var ungroupedFlags = map[string][]string{
 	"create": {"service", "overprovisioning-factor"},
-	"edit":   {"service", "max-load"},
+	"edit":   {"service", "max-load", "lb-policy", "locality-weighted"},
 	"watch":  {"timeout"},
 }
 

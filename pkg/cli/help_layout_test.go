@@ -36,10 +36,13 @@ func TestHeadingFollowsTheMeaningOfAFlag(t *testing.T) {
 	for _, tt := range []struct{ command, flag, heading string }{
 		{"diff", "gate", "Gate flags"},
 		{"diff", "max-load", "Gate flags"},
+		{"diff", "base", "Flags"},
+		{"edit", "locality-weighted", "Flags"},
 		{"edit", "max-load", "Flags"},
 		{"edit", "service", "Flags"},
 		{"create", "overprovisioning-factor", "Flags"},
 		{"simulate", "overprovisioning-factor", "What-if flags"},
+		{"simulate", "failures", "Capacity flags"},
 	} {
 		section := regexp.MustCompile(`(?m)^` + tt.heading + `:\n(.+\n)* {6}--` + tt.flag + ` `)
 		if !section.MatchString(helpOf(t, tt.command)) {
