@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -84,8 +85,11 @@ func (c *controlPlane) serve(name string, cluster *clusterv3.Cluster, cla *endpo
 }
 
 // StreamAggregatedResources answers what is asked for the first time of each list of names; what follows are ACKs.
+// A response has every resource that the stream has asked for so far. While grpc-go resolves an aggregate cluster, a request may
+// lack a cluster that it already holds, and it would take an answer without that cluster for its removal.
 func (c *controlPlane) StreamAggregatedResources(stream discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesServer) error {
 	answered := map[string]string{}
+	requested := map[string][]string{} // by type URL
 	for {
 		request, err := stream.Recv()
 		if err != nil {
@@ -96,9 +100,14 @@ func (c *controlPlane) StreamAggregatedResources(stream discoveryv3.AggregatedDi
 			continue
 		}
 		answered[request.GetTypeUrl()] = names
+
+		all := append(requested[request.GetTypeUrl()], request.GetResourceNames()...)
+		slices.Sort(all)
+		requested[request.GetTypeUrl()] = slices.Compact(all)
+
 		response := &discoveryv3.DiscoveryResponse{TypeUrl: request.GetTypeUrl(), VersionInfo: "1", Nonce: names}
 		c.mu.Lock()
-		for _, name := range request.GetResourceNames() {
+		for _, name := range requested[request.GetTypeUrl()] {
 			if r := c.resources[request.GetTypeUrl()][name]; r != nil {
 				response.Resources = append(response.Resources, r)
 			}
