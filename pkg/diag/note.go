@@ -136,6 +136,7 @@ func (list Notes) WithAdvice(advice Advice) Notes {
 // Behind returns a note for each of the lines that were formatted from the list. The lines have the last word, because
 // programs may change or append them, and secrets are redacted only there.
 func (list Notes) Behind(lines []string) (notes Notes) {
+	notes = slices.Grow(notes, len(lines))
 	for i, line := range lines {
 		var n Note
 		if i < len(list) {

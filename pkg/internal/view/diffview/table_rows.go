@@ -60,6 +60,7 @@ func shiftRows(t *diff.Traffic) (rows []shiftRow) {
 	for _, l := range t.Localities {
 		add(localityShift, report.LocalityName(l.Priority, l.LocalityID), l.Shift)
 	}
+	rows = slices.Grow(rows, len(t.Endpoints))
 	for _, e := range t.Endpoints {
 		rows = append(rows, shiftRow{kind: hostShift, name: e.Address, Shift: e.Shift, busy: e.UnderLoad()})
 	}
