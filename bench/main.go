@@ -141,6 +141,9 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	return missed, w.Flush()
 }
 
+// editCopyScript takes edsctl, a file, the name of its copy, and the edit to make in that copy.
+const editCopyScript = `cp "$1" "$2" && shift && exec "$0" edit "$@"`
+
 // row is one comparison. A ratio is edsctl's least over the baseline's.
 type row struct {
 	name             string
@@ -156,7 +159,9 @@ func rows(o options, p programs, in inputs) []row {
 	}
 	validate := func(path string) command { return command{p.edsctl, "validate", "--color", "never", path} }
 	// Each run starts from a fresh copy, because a second shift would find nothing to change.
-	shift := command{"sh", "-c", `cp "$1" "$2" && exec "$0" edit "$2" shift zone=zone-7 2% --locality-weighted`, p.edsctl, in.yaml, filepath.Join(o.dir, "shifted.yaml")}
+	shift := func(flags ...string) command {
+		return append(command{"sh", "-c", editCopyScript, p.edsctl, in.yaml, filepath.Join(o.dir, "shifted.yaml"), "shift", "zone=zone-7", "2%"}, flags...)
+	}
 	return []row{
 		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 0.6, 1.6, 0},
 		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0, 0},
@@ -164,7 +169,8 @@ func rows(o options, p programs, in inputs) []row {
 		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0, 0},
 		{"20,000 clusters in separate files, against 2,000", validate(filepath.Join(o.dir, "deployment-20000")), validate(filepath.Join(o.dir, "deployment-2000")), 12, 12, 0},
 		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0, 0},
-		{"edit shift by locality weights in 100,000 endpoints, against validate", shift, validate(in.yaml), 5.5, 0, 0},
+		{"edit shift by locality weights in 100,000 endpoints, against validate", shift("--locality-weighted"), validate(in.yaml), 5.5, 0, 0},
+		{"edit shift that rewrites 100,000 weights, against validate", shift(), validate(in.yaml), 12, 0, 0},
 	}
 }
 

@@ -39,8 +39,7 @@ func syncRows(ctx context.Context, o options, p programs) ([]row, error) {
 		return nil, err
 	}
 	edit := func(args ...string) command {
-		const script = `cp "$1" "$2" && shift && exec "$0" edit "$@"`
-		return append(command{"sh", "-c", script, p.edsctl, path("original.yaml"), path("edited.yaml")}, args...)
+		return append(command{"sh", "-c", editCopyScript, p.edsctl, path("original.yaml"), path("edited.yaml")}, args...)
 	}
 	checked := "--cluster=" + path("cluster.yaml")
 	return []row{
