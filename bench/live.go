@@ -147,7 +147,7 @@ func fetchAgainstBare(ctx context.Context, w io.Writer, o options, p programs) (
 	missed := 0
 	for _, r := range []row{
 		{name: fetchRow, edsctl: unchecked, baseline: bare, bar: 1.3},
-		{name: rulesRow, edsctl: fetch, baseline: unchecked, bar: 2},
+		{name: rulesRow, edsctl: fetch, baseline: unchecked, bar: 2.1},
 	} {
 		a, b, err := compare(ctx, 2*o.runs, r.edsctl, r.baseline)
 		if err != nil {

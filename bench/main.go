@@ -170,7 +170,7 @@ func rows(o options, p programs, in inputs) []row {
 		{"20,000 clusters in separate files, against 2,000", validate(filepath.Join(o.dir, "deployment-20000")), validate(filepath.Join(o.dir, "deployment-2000")), 12, 12, 0},
 		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0, 0},
 		{"edit shift by locality weights in 100,000 endpoints, against validate", shift("--locality-weighted"), validate(in.yaml), 5.5, 0, 0},
-		{"edit shift that rewrites 100,000 weights, against validate", shift(), validate(in.yaml), 12, 0, 0},
+		{"edit shift that rewrites 100,000 weights, against validate", shift(), validate(in.yaml), 11.6, 0, 0},
 	}
 }
 

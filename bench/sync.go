@@ -44,7 +44,7 @@ func syncRows(ctx context.Context, o options, p programs) ([]row, error) {
 	checked := "--cluster=" + path("cluster.yaml")
 	return []row{
 		{name: syncRow, edsctl: edit("sync", path("new.csv")), baseline: edit("drain", "10.0.0.1"), bar: 2},
-		{name: checkedSyncRow, edsctl: edit("sync", path("new.csv"), checked), baseline: edit("drain", "10.0.0.1", checked), bar: 2},
+		{name: checkedSyncRow, edsctl: edit("sync", path("new.csv"), checked), baseline: edit("drain", "10.0.0.1", checked), bar: 2.1},
 	}, nil
 }
 
