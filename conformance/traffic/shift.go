@@ -63,6 +63,8 @@ func (g *generator) shiftCase(n int) (c shiftCase, selection string) {
 			ip := fmt.Sprintf("127.1.%d.%d", i, j+1)
 			e := endpoint(ip, g.port)
 			e["load_balancing_weight"] = 1 + g.rng.IntN(4)
+			// The port differs in each run. If it shaped the ring, a share could be out of reach in some runs of one seed.
+			e["metadata"] = tree{"filter_metadata": tree{"envoy.lb": tree{"hash_key": ip}}}
 			if j == 0 {
 				e["endpoint"].(tree)["hostname"] = "canary"
 			} else if j == 2 && g.chance(50) {
