@@ -120,7 +120,8 @@ func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
 	return sides
 }
 
-// loadSides loads both sides in parallel.
+// loadSides loads both sides in parallel. It reads unchanged files too, because the gate checks whether a new host belonged to
+// another cluster.
 func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, after impact.Side, err error) {
 	var sides [2]impact.Side
 	var errs [2]error
