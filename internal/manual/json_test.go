@@ -14,7 +14,14 @@ import (
 const jsonIntro = `# JSON fields
 
 Every report has the format version "1". Shares are fractions from 0 to 1, and times are RFC 3339 in UTC. An optional field is
-left out when it is empty, zero or false. [Codes](codes.md) explains the codes and the kinds of reasons.`
+left out when it is empty, zero or false. [Codes](codes.md) explains the codes and the kinds of reasons.
+
+These commands list the errors in a directory, and the share of each endpoint:
+
+` + "```sh" + `
+edsctl validate deploy -o json | jq -r '.findings[] | select(.severity == "error") | [.file, .line, .rule] | @tsv'
+edsctl simulate deploy -o json | jq -r '.results[].endpoints[] | [.address, .share] | @tsv'
+` + "```"
 
 // jsonDocuments are the sections of the page, with the type that each command writes.
 var jsonDocuments = []struct{ title, dir, typeName string }{
