@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -54,10 +55,10 @@ const rulesIntro = `# Rules
 What ` + "`edsctl validate`" + ` reports, by id. ` + "`edsctl rules ID`" + ` explains one on the terminal.
 
 The table gives the severity for Envoy. A finding has a lower severity if the mistake does less
-harm in that input.
+harm in that input. A rule's page leaves out a client that the rule does not concern.
 
-A client stops at the first error, so the order of its checks decides which error it reports. Each page gives the rule's stage in
-that order, or "-" if the rule does not affect the verdict.
+A client stops at the first error, so the order of its checks decides which error it reports. ` + "`edsctl rules -o json`" + ` gives
+each rule's stages in that order. A rule that does not affect the verdict has none.
 
 | Client | Stages |
 |---|---|
@@ -80,21 +81,17 @@ func ruleIndex() string {
 func rulePage(t *testing.T, r *lint.Rule) string {
 	t.Helper()
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\n> %s\n\n| | |\n|---|---|\n", r.ID, r.Summary)
+	fmt.Fprintf(&b, "# %s\n\n> %s\n\n", r.ID, r.Summary)
 	var explained strings.Builder
 	if err := render.RuleExplanations(&explained, []lint.Rule{*r}); err != nil {
 		t.Fatal(err)
 	}
 	severity := regexp.MustCompile(`(?m)^  severity +(.*)`).FindStringSubmatch(explained.String())[1]
-	fmt.Fprintf(&b, "| severity | %s |\n", severity)
-	for _, client := range diag.Clients {
-		fmt.Fprintf(&b, "| %s | %s |\n", map[diag.Client]string{diag.Envoy: "Envoy", diag.GRPC: "gRPC"}[client], strings.ReplaceAll(render.EffectInWords(r, client), "|", `\|`))
-	}
-	fmt.Fprintf(&b, "| needs | %s |\n", render.NeedsInWords(r.Needs))
+	fmt.Fprintf(&b, "Severity: %s. Needs: %s.", severity, render.NeedsInWords(r.Needs))
 	if r.Since != "" {
-		fmt.Fprintf(&b, "| since | Envoy %s |\n", r.Since)
+		fmt.Fprintf(&b, " Since: Envoy %s.", r.Since)
 	}
-	b.WriteString("\n" + strings.TrimSpace(lint.Explanation(r.ID)) + "\n")
+	b.WriteString("\n\n" + strings.TrimSpace(lint.Explanation(r.ID)) + "\n")
 	return b.String()
 }
 
@@ -103,17 +100,18 @@ func examples(t *testing.T, id string, bad, good []lintInput) string {
 	t.Helper()
 	var b strings.Builder
 	for _, in := range bad {
-		writeInput(t, &b, "Fires", in)
+		writeInput(t, &b, "Fires", in, nil)
 		b.WriteString("\nreports\n\n" + fenced("text", reported(t, in, id)))
 	}
 	for _, in := range good {
-		writeInput(t, &b, "Silent", in)
+		writeInput(t, &b, "Silent", in, bad)
 	}
 	return b.String()
 }
 
-// writeInput shows an input with the flags that it was given with, and the files beside it.
-func writeInput(t *testing.T, b *strings.Builder, title string, in lintInput) {
+// writeInput shows an input with the flags that it was given with, and the files beside it. If that is shorter, it shows
+// only the difference from the first of the earlier inputs.
+func writeInput(t *testing.T, b *strings.Builder, title string, in lintInput, earlier []lintInput) {
 	t.Helper()
 	fmt.Fprintf(b, "\n## %s: `%s`\n\n", title, in.name)
 	if words := append(append([]string{}, in.env...), in.flags...); len(words) > 0 {
@@ -127,7 +125,15 @@ func writeInput(t *testing.T, b *strings.Builder, title string, in lintInput) {
 		return
 	}
 
-	b.WriteString(shown(t, in.path()))
+	content := shown(t, in.path())
+	if len(earlier) > 0 && filepath.Ext(earlier[0].name) == filepath.Ext(in.name) {
+		changes := shownAsDiff(earlier[0].name, shown(t, earlier[0].path()), in.name, content)
+		if len(changes) < len(content) {
+			content = changes
+		}
+	}
+	b.WriteString(content)
+
 	src, err := os.ReadFile(in.path())
 	if err != nil {
 		t.Fatal(err)
@@ -174,6 +180,22 @@ func shown(t *testing.T, path string) string {
 		b.WriteString(line)
 	}
 	return fenced(ext, b.String())
+}
+
+// shownAsDiff is the unified diff of two blocks that shown returned.
+func shownAsDiff(oldName, oldBlock, newName, newBlock string) string {
+	if oldBlock == newBlock {
+		return "The file is the same as `" + oldName + "`.\n"
+	}
+
+	unified := diff.Diff(oldName, unfenced(oldBlock), newName, unfenced(newBlock))
+	_, withoutCommand, _ := strings.Cut(string(unified), "\n")
+	return fenced("diff", withoutCommand)
+}
+
+func unfenced(block string) []byte {
+	_, body, _ := strings.Cut(block, "\n")
+	return []byte(strings.TrimSuffix(body, "```\n"))
 }
 
 func fenced(language, text string) string {

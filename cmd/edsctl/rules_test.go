@@ -14,7 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/render"
 )
 
 const lintInputs = "../../testdata/lint"
@@ -186,6 +188,30 @@ func golden(t *testing.T, path, got string) {
 	}
 }
 
+// checkExplanation requires a fix, and a paragraph for each client that the rule affects. Exceptions for DNS clusters are
+// common and easy to forget, so the paragraph or the description must mention them.
+func checkExplanation(t *testing.T, rule *lint.Rule) {
+	t.Helper()
+	text := lint.Explanation(rule.ID)
+	if !strings.Contains(text, "\n\n**Fix:** ") {
+		t.Errorf("the explanation of %s has no fix", rule.ID)
+	}
+
+	description, _, _ := strings.Cut(text, "\n\n**")
+	for client, title := range map[diag.Client]string{diag.Envoy: "**Envoy** ", diag.GRPC: "**gRPC** "} {
+		_, rest, found := strings.Cut(text, "\n\n"+title)
+		if !found && rule.Effects[client].Strongest() != diag.None {
+			t.Errorf("the explanation of %s has no paragraph for %s", rule.ID, client)
+		}
+
+		paragraph, _, _ := strings.Cut(rest, "\n\n")
+		effects := render.EffectInWords(rule, client)
+		if strings.Contains(effects, "_DNS") && !strings.Contains(description+paragraph, "DNS") {
+			t.Errorf("the explanation of %s lacks the exception for %s: %s", rule.ID, client, effects)
+		}
+	}
+}
+
 // TestRuleExplanations: each rule has an explanation, and there are no others.
 func TestRuleExplanations(t *testing.T) {
 	t.Parallel()
@@ -199,12 +225,7 @@ func TestRuleExplanations(t *testing.T) {
 		}
 	}
 	for _, rule := range lint.Rules() {
-		text := lint.Explanation(rule.ID)
-		for _, part := range []string{"\n\n**Envoy** ", "\n\n**gRPC** ", "\n\n**Fix:** "} {
-			if !strings.Contains(text, part) {
-				t.Errorf("the explanation of %s has no paragraph %q", rule.ID, strings.TrimSpace(part))
-			}
-		}
+		checkExplanation(t, &rule)
 	}
 	folders, err := os.ReadDir(lintInputs)
 	if err != nil {

@@ -90,9 +90,6 @@ func ruleGrid(r *lint.Rule) layout.Grid {
 	g := layout.Grid{Header: []string{"property", "value"}, HideHeader: true, Indent: "  ", Overflow: layout.WrapLastColumn}
 	add := func(property, value string) { g.Rows = append(g.Rows, layout.TextCells(property, value)) }
 	add("severity", severityInWords(r))
-	for _, client := range diag.Clients {
-		add(client.String(), EffectInWords(r, client))
-	}
 	add("needs", NeedsInWords(r.Needs))
 	if r.Since != "" {
 		add("since", "Envoy "+r.Since)
@@ -125,8 +122,6 @@ func severityInWords(r *lint.Rule) string {
 		text += "; error with --client grpc"
 	case effect > diag.None && r.Severity < diag.Warning:
 		text += "; warning with --client grpc"
-	case r.Departs:
-		text += ", whatever the effects"
 	}
 	return text
 }
