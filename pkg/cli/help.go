@@ -83,14 +83,19 @@ func exitCodesHelp() string {
 
 func environmentHelp(root *cobra.Command) string {
 	var b strings.Builder
-	b.WriteString(`A flag that is not on the command line takes its value from EDSCTL_<FLAG>, then from the project's .edsctl.yaml (in the
-working directory or above), then from edsctl/config.yaml in the user's configuration directory. Separate the values of a
-repeatable flag with commas, or with newlines if the values can contain commas, as selectors and assertions can. Flags that
-write files have no variable.
+	b.WriteString(`A flag that is not on the command line takes its value from its variable, then from the project's .edsctl.yaml (in the
+working directory or above), then from edsctl/config.yaml in the user's configuration directory.
 
+The variable is EDSCTL_ followed by the flag's name in capitals, with underscores for hyphens: EDSCTL_FAIL_ON sets --fail-on.
+Separate the values of a repeatable flag with commas, or with newlines if the values can contain commas, as selectors and
+assertions can.
+
+These flags have no variable, mostly because they write files or choose the input:
 `)
-	for _, name := range flagset.SettableFlags(root) {
-		fmt.Fprintf(&b, "  %-30s --%s\n", flagset.EnvName(name), name)
+	for _, cmd := range root.Commands() {
+		if names := flagset.CommandLineFlags(cmd); len(names) > 0 {
+			fmt.Fprintf(&b, "  %-9s  --%s\n", cmd.Name(), strings.Join(names, ", --"))
+		}
 	}
 	b.WriteString(`
 Also read:

@@ -19,6 +19,12 @@ func ProjectFlags(root *cobra.Command) []string {
 		func(f *pflag.Flag) bool { return hasEnv(f) && hasProject(f) })
 }
 
+// CommandLineFlags lists the flags of a command that have no variable, sorted.
+func CommandLineFlags(cmd *cobra.Command) []string {
+	return flagNames(cmd, func(c *cobra.Command) bool { return c == cmd },
+		func(f *pflag.Flag) bool { return !hasEnv(f) && !f.Hidden && f.Name != "help" })
+}
+
 func flagNames(root *cobra.Command, of func(*cobra.Command) bool, settable func(*pflag.Flag) bool) []string {
 	seen := map[string]bool{}
 	var walk func(*cobra.Command)
