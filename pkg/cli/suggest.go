@@ -60,6 +60,9 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 	if spelling := formatSpelling(cmd, name); spelling != "" {
 		return flagset.SuggestAny("", []string{spelling})
 	}
+	if cmd.Flags().Lookup("set-"+name) != nil {
+		return flagset.SuggestAny("--set-", []string{name})
+	}
 	if advice := suggestPreview(cmd, name); advice != "" {
 		return []string{advice}
 	}

@@ -82,7 +82,8 @@ func (f *Flags) Bind(cmd *cobra.Command) {
 		return f.Refresh == 0 || f.Refresh >= 100*time.Millisecond && f.Refresh <= 24*time.Hour
 	})
 	flagset.LimitFlag(fs, "max-msg-size", "a number of bytes, at least 1", func() bool { return f.maxMsgSize > 0 })
-	flagset.EnumVar(cmd, &f.ack, "ack", string(xds.AckAlways), texts(xds.AckModes), "which responses to acknowledge: all, those that the client would accept, or none")
+	flagset.EnumVar(cmd, &f.ack, "ack", string(xds.AckAlways), texts(xds.AckModes), "")
+	cmd.Flags().Lookup("ack").Usage = `acknowledge responses "always", "never", or only if they are "valid" for the client`
 	flagset.NoProject(fs, "server", "bootstrap", "as", "transport", "service", "transport-version", "resource-version", "node-id", "node-cluster", "node-locality",
 		"node-metadata", "plaintext", "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "connect-timeout",
 		"keepalive", "refresh-delay", "max-msg-size", "ack")

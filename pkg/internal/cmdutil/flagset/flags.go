@@ -3,6 +3,7 @@ package flagset
 import (
 	"errors"
 	"fmt"
+	"go/version"
 	"regexp"
 	"slices"
 	"strconv"
@@ -70,7 +71,25 @@ func OneOf(word string, allowed []string) (string, error) {
 	if i := slices.IndexFunc(allowed, func(a string) bool { return NormalizeWord(a) == NormalizeWord(word) }); i >= 0 {
 		return allowed[i], nil
 	}
-	return "", hint.With(errors.New("must be one of "+strings.Join(allowed, ", ")), DidYouMean(word, allowed, "")...)
+	return "", hint.With(errors.New("must be one of "+strings.Join(allowed, ", ")), suggestValue(word, allowed)...)
+}
+
+// suggestValue returns the hint for a word that is not allowed. Releases are near each other by number, not by spelling.
+func suggestValue(word string, allowed []string) []string {
+	if !releaseNumber.MatchString(word) || !slices.ContainsFunc(allowed, releaseNumber.MatchString) {
+		return DidYouMean(word, allowed, "")
+	}
+
+	oldest := slices.MinFunc(allowed, compareReleases)
+	if compareReleases(word, oldest) < 0 {
+		return []string{"use " + oldest + ", the oldest version that edsctl models"}
+	}
+	return []string{"use " + slices.MaxFunc(allowed, compareReleases) + ", the newest version that edsctl models"}
+}
+
+// compareReleases orders releases of Envoy, which are numbered like those of Go.
+func compareReleases(a, b string) int {
+	return version.Compare("go"+NormalizeWord(a), "go"+NormalizeWord(b))
 }
 
 var releaseNumber = regexp.MustCompile(`^v?(\d+\.\d+)(\.\d+)?$`)
@@ -102,8 +121,15 @@ func AliasFormatFlag(cmd *cobra.Command) {
 // default means that the flag has none.
 func EnumVar(cmd *cobra.Command, value *string, name, byDefault string, allowed []string, help string) {
 	*value = byDefault
-	cmd.Flags().Var(enum{value, allowed}, name, help+": "+strings.Join(allowed, ", "))
+	cmd.Flags().Var(enum{value, allowed}, name, "")
 	DeclareValues(cmd, name, allowed)
+	DescribeEnum(cmd, name, help)
+}
+
+// DescribeEnum sets the help of a flag that EnumVar declared, and appends the flag's values.
+func DescribeEnum(cmd *cobra.Command, name, help string) {
+	f := cmd.Flags().Lookup(name)
+	f.Usage = help + ": " + strings.Join(f.Annotations[ValuesAnnotation], ", ")
 }
 
 // ValuesAnnotation lists the values that a flag accepts.

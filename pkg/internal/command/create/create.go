@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
@@ -229,7 +231,22 @@ func (o *createOptions) report(env *console.Process, c *gathered, assignment *en
 		}
 	}
 	if failed && !o.allowInvalid {
-		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway"))
+		advice := []string{"use --allow-invalid to write it anyway"}
+		if eds.APIVersion(o.version) == eds.V3 && refusesHostName(assignment, findings) { // older versions are checked without their cluster
+			advice = slices.Insert(advice, 0, "for host names, use --to-shape cluster, which writes a STRICT_DNS cluster")
+		}
+		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), advice...))
 	}
 	return nil
+}
+
+// refusesHostName reports whether a finding is about a host name, as opposed to a mistyped IP address.
+func refusesHostName(assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) bool {
+	return slices.ContainsFunc(findings, func(f diag.Finding) bool {
+		if f.Rule != "endpoint-not-ip" {
+			return false
+		}
+		host := rewrite.EndpointAt(assignment, f.Path).GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
+		return strings.ContainsFunc(host, unicode.IsLetter) && !strings.Contains(host, ":")
+	})
 }

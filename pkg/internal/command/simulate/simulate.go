@@ -95,7 +95,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 	o.Files.Bind(cmd)
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
-	flags.Lookup("client").Usage = "client to simulate"
+	flagset.DescribeEnum(cmd, "client", "client to simulate")
 	flags.StringVar(&o.ClusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
 	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
