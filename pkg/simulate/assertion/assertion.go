@@ -1,5 +1,6 @@
 // Package assertion evaluates CEL expressions over simulation results: the fields of the JSON output by their names, and
-// share(SELECTOR), the share of the endpoints that a selector picks. Numbers within 1e-12 compare as equal.
+// share, count and healthy, which take a selector and return the share of its endpoints, their number and the number of the
+// healthy ones. Numbers within 1e-12 compare as equal, and addresses, health and localities compare as in selectors.
 package assertion
 
 import (
@@ -10,7 +11,6 @@ import (
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
-	"cel.dev/cel-go/common/types/ref"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
@@ -21,8 +21,9 @@ import (
 
 // Assertion is a compiled expression.
 type Assertion struct {
-	text string
-	ast  *cel.Ast
+	text     string
+	ast      *cel.Ast
+	analysis *expression.Analysis
 }
 
 // Compile parses and checks expressions. An error names the expression and what is wrong in it.
@@ -30,7 +31,7 @@ func Compile(texts []string) ([]*Assertion, error) {
 	if len(texts) == 0 {
 		return nil, nil
 	}
-	env, err := newEnvironment(func(ref.Val) ref.Val { return types.NewErr("share cannot be used here") })
+	env, err := newEnvironment(nil)
 	if err != nil {
 		return nil, err
 	}
@@ -43,20 +44,20 @@ func Compile(texts []string) ([]*Assertion, error) {
 		if t := checked.OutputType(); !t.IsExactType(types.BoolType) && !t.IsExactType(types.DynType) {
 			return nil, fmt.Errorf("assertion %q: must be true or false, but has type %s", text, t)
 		}
-		out = append(out, &Assertion{text: text, ast: checked})
+
+		analysis := expression.Analyze(checked)
+		for _, argument := range analysis.Arguments(expression.CountFunction, expression.HealthyFunction) {
+			if _, err := selector.Parse(argument); err != nil {
+				return nil, fmt.Errorf("assertion %q: %w", text, err)
+			}
+		}
+		out = append(out, &Assertion{text: text, ast: checked, analysis: analysis})
 	}
 	return out, nil
 }
 
 // String is the expression as written.
 func (a *Assertion) String() string { return a.text }
-
-// fieldNames are the fields of a result.
-func fieldNames() []string {
-	return []string{"name", "file", "line", "client", "cluster", "api_version", "policy", "verdict", "message", "method", "notes",
-		"dropped", "drops", "unavailable", "panic", "zone_aware", "subset", "priorities", "endpoints", "keys", "rps", "sample", "steps",
-		"route", "clusters", "local_reply", "untraced", "fleet", "failures", "capacity", "outcome"}
-}
 
 // Outcome is what an assertion came to.
 type Outcome struct {
@@ -66,8 +67,8 @@ type Outcome struct {
 	Values []string
 }
 
-// Evaluate applies assertions to a result. Errors: an expression cannot be computed, for instance because a selector
-// matches nothing.
+// Evaluate applies assertions to a result. Errors: an expression cannot be computed, for instance because the selector
+// of a share matches nothing.
 func Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome, error) {
 	return new(Scope).Evaluate(assertions, r)
 }
@@ -77,17 +78,13 @@ func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome
 	if len(assertions) == 0 {
 		return nil, nil
 	}
-	env, err := newEnvironment(func(arg ref.Val) ref.Val { return s.share(r, arg) })
-	if err != nil {
-		return nil, err
-	}
 	fields, err := fieldsOf(r)
 	if err != nil {
 		return nil, err
 	}
 	var out []Outcome
 	for _, a := range assertions {
-		outcome, err := a.evaluate(env, fields)
+		outcome, err := a.evaluate(s.functions(a, r), fields)
 		if err != nil {
 			return nil, fmt.Errorf("assertion %q: %w", a.text, oneLine(err))
 		}
@@ -96,8 +93,12 @@ func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome
 	return out, nil
 }
 
-func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, error) {
-	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), expression.TolerantComparisons())
+func (a *Assertion) evaluate(functions selectorFunctions, fields map[string]any) (Outcome, error) {
+	env, err := newEnvironment(functions)
+	if err != nil {
+		return Outcome{}, err
+	}
+	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), a.analysis.Operators())
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -126,23 +127,29 @@ func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, erro
 	return out, nil
 }
 
-func (s *Scope) share(r *simulate.Result, arg ref.Val) ref.Val {
-	text, ok := arg.Value().(string)
-	if !ok {
-		return types.MaybeNoSuchOverloadErr(arg)
-	}
-	selection, err := selector.Parse(text)
-	if err != nil {
-		return types.WrapErr(err)
-	}
+func (s *Scope) functions(a *Assertion, r *simulate.Result) selectorFunctions {
+	return func(name string, selection selector.Selector) (float64, error) {
+		if name == expression.ShareFunction {
+			return s.share(r, selection)
+		}
 
+		s.recordTerms(a, selection, r) // Add does not see a selector that the expression computes
+		all, healthy := count(r, selection)
+		if name == expression.HealthyFunction {
+			return float64(healthy), nil
+		}
+		return float64(all), nil
+	}
+}
+
+func (s *Scope) share(r *simulate.Result, selection selector.Selector) (float64, error) {
 	for _, member := range hostselect.Members(selection) {
 		if _, err := r.Share(member); err != nil && !s.matched[member.String()] {
-			return types.WrapErr(err)
+			return 0, err
 		}
 	}
 	sum, _ := r.Share(selection) // it is 0 if the selector matches only in other results
-	return types.Double(sum)
+	return sum, nil
 }
 
 // fieldsOf is a result as the JSON output has it. Fields that are left out there are null, so that an expression can ask
@@ -156,9 +163,12 @@ func fieldsOf(r *simulate.Result) (map[string]any, error) {
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return nil, err
 	}
-	fields["local_reply"], fields["untraced"] = r.LocalReply, r.Untraced // JSON omits them when they are 0
-	for _, name := range fieldNames() {
-		if _, ok := fields[name]; !ok {
+	for _, name := range expression.Variables() {
+		switch {
+		case fields[name] != nil:
+		case expression.IsShare(name): // JSON omits some when they are 0
+			fields[name] = 0.0
+		default:
 			fields[name] = nil
 		}
 	}

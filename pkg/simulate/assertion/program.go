@@ -3,24 +3,50 @@ package assertion
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"cel.dev/cel-go/cel"
-	"cel.dev/cel-go/common/functions"
+	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/ref"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// newEnvironment declares the fields of a result and the share function. All are dynamically typed, so that they can
-// be compared with integers too.
-func newEnvironment(share functions.UnaryOp) (*cel.Env, error) {
+// selectorFunctions computes share, count or healthy.
+type selectorFunctions func(name string, selection selector.Selector) (float64, error)
+
+func (compute selectorFunctions) declare(name string) cel.EnvOption {
+	binding := cel.UnaryBinding(func(arg ref.Val) ref.Val {
+		text, ok := arg.Value().(string)
+		if !ok {
+			return types.MaybeNoSuchOverloadErr(arg)
+		}
+		selection, err := selector.Parse(text)
+		if err != nil {
+			return types.WrapErr(err)
+		}
+
+		value, err := compute(name, selection)
+		if err != nil {
+			return types.WrapErr(err)
+		}
+		return types.Double(value)
+	})
+	return cel.Function(name, cel.Overload(name+"_string", []*cel.Type{cel.StringType}, cel.DynType, binding))
+}
+
+// newEnvironment declares the fields of a result and the functions, which may be nil if nothing is evaluated. All are
+// dynamically typed, so that they can be compared with integers too.
+func newEnvironment(functions selectorFunctions) (*cel.Env, error) {
 	options := []cel.EnvOption{
 		cel.CrossTypeNumericComparisons(true),
-		cel.Function(expression.ShareFunction, cel.Overload("share_string", []*cel.Type{cel.StringType}, cel.DynType, cel.UnaryBinding(share))),
+		functions.declare(expression.ShareFunction),
+		functions.declare(expression.CountFunction),
+		functions.declare(expression.HealthyFunction),
 	}
-	for _, name := range fieldNames() {
+	for _, name := range expression.Variables() {
 		options = append(options, cel.Variable(name, cel.DynType))
 	}
 	return cel.NewEnv(options...)
@@ -39,7 +65,7 @@ func compile(env *cel.Env, text string) (*cel.Ast, error) {
 
 	err := oneLine(errors.Join(errs...))
 	if strings.Contains(err.Error(), "undeclared reference") {
-		return nil, hint.With(err, "the variables are "+strings.Join(slices.Sorted(slices.Values(fieldNames())), ", "))
+		return nil, hint.With(err, "the variables are "+strings.Join(expression.Variables(), ", "))
 	}
 	return nil, err
 }

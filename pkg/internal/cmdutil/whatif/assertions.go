@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// CompileAssertions compiles the expressions of a flag, and warns of comparisons whose result is always the same.
+// CompileAssertions compiles the expressions of a flag, and warns of their likely mistakes.
 func CompileAssertions(env *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
@@ -27,5 +27,5 @@ func CompileAssertions(env *console.Process, flag string, texts []string) ([]*as
 }
 
 func WarnOfAssertion(env *console.Process, flag, text, warning string) {
-	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(flagset.ShellQuoted(text)), warning)
+	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(flagset.ShellQuoted(text)), escape.Line(warning))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -39,6 +40,7 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 	)
 	r.noteBesideCSV(r.env, outcome.Reported())
 	reportViolations(r.env, outcome)
+	r.warnOfUnmatched(outcome)
 
 	gaps := inputs.Gaps{Notes: notes.All, Skipped: loaded.gaps.Skipped}
 	if r.printsTable() { // which names the obstacles itself
@@ -111,6 +113,14 @@ func reportViolations(env *console.Process, outcome *scenario.Outcome) {
 	}
 	report("warning", outcome.Warnings)
 	report("edsctl", outcome.Violations)
+}
+
+func (r *simulateRun) warnOfUnmatched(outcome *scenario.Outcome) {
+	for _, a := range r.compiled {
+		for _, warning := range redact.HideConfidential(outcome.Unmatched[a], r.env.Confidential) {
+			whatif.WarnOfAssertion(r.env, "--assert", a.String(), warning)
+		}
+	}
 }
 
 // simulatedFiles are the files of what is simulated, and of its clusters.

@@ -1,48 +1,28 @@
-// Package expression adapts CEL to shares: it compares numbers with a tolerance, and finds mistakes in assertions.
+// Package expression adapts CEL to the results of simulations. It describes their fields, compares numbers with a tolerance
+// and names as selectors do, and finds mistakes in assertions.
 package expression
 
 import (
 	"math"
 	"slices"
 
-	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
 	"cel.dev/cel-go/common/types/traits"
-	"cel.dev/cel-go/interpreter"
 )
 
-// tolerance is absolute for shares, and relative for larger numbers such as rates.
+// tolerance is absolute for shares, and relative for larger numbers such as rates. Rounding the shares instead would break
+// sums, and comparisons with fractions such as 1.0/3.0.
 const tolerance = 1e-12
 
-// TolerantComparisons makes a program treat numbers as equal if they differ only by a rounding error. Rounding the shares
-// instead would break sums, and comparisons with fractions such as 1.0/3.0.
-func TolerantComparisons() cel.ProgramOption {
-	return cel.CustomDecoratorV2(func(step interpreter.InterpretableV2) (interpreter.InterpretableV2, error) {
-		call, isCall := step.(interpreter.InterpretableCall)
-		if !isCall {
-			return step, nil
-		}
-		compare := comparisonOf(call.Function())
-		if compare == nil {
-			return step, nil
-		}
-
-		apply := func(args ...ref.Val) ref.Val { return compare(args[0], args[1]) }
-		return interpreter.NewCall(call.ID(), call.Function(), call.OverloadID(), call.Args(), apply), nil
-	})
-}
-
-type comparison func(a, b ref.Val) ref.Val
-
-// comparisonOf returns nil for a function that is not a comparison.
-func comparisonOf(function string) comparison {
+// comparison returns nil for a function that is not a comparison.
+func (o operands) comparison(function string) operator {
 	switch function {
 	case operators.Equals:
-		return func(a, b ref.Val) ref.Val { return types.Bool(equal(a, b)) }
+		return func(a, b ref.Val) ref.Val { return types.Bool(o.equal(a, b)) }
 	case operators.NotEquals:
-		return func(a, b ref.Val) ref.Val { return types.Bool(!equal(a, b)) }
+		return func(a, b ref.Val) ref.Val { return types.Bool(!o.equal(a, b)) }
 	case operators.Less:
 		return ordered(-1)
 	case operators.LessEquals:
@@ -52,13 +32,13 @@ func comparisonOf(function string) comparison {
 	case operators.GreaterEquals:
 		return ordered(0, 1)
 	case operators.In:
-		return isIn
+		return o.isIn
 	}
 	return nil
 }
 
 // ordered returns the comparison that holds if a minus b has one of the signs.
-func ordered(signs ...types.Int) comparison {
+func ordered(signs ...types.Int) operator {
 	return func(a, b ref.Val) ref.Val {
 		comparer, hasOrder := a.(traits.Comparer)
 		switch {
@@ -78,26 +58,28 @@ func ordered(signs ...types.Int) comparison {
 	}
 }
 
-func equal(a, b ref.Val) bool {
+func (o operands) equal(a, b ref.Val) bool {
 	left, leftIsList := a.(traits.Lister)
 	right, rightIsList := b.(traits.Lister)
 	if leftIsList && rightIsList {
-		return slices.EqualFunc(itemsOf(left), itemsOf(right), equal)
+		return slices.EqualFunc(itemsOf(left), itemsOf(right), operands{o.left.element(), o.right.element()}.equal)
+	}
+	if o.left.isNamedBy(a, b) || o.right.isNamedBy(b, a) {
+		return true
 	}
 	return areClose(a, b) || types.Equal(a, b) == types.True
 }
 
-func isIn(item, container ref.Val) ref.Val {
-	switch c := container.(type) {
-	case traits.Lister:
-		return types.Bool(slices.ContainsFunc(itemsOf(c), func(other ref.Val) bool { return equal(item, other) }))
-	case traits.Container:
-		return c.Contains(item)
+func (o operands) isIn(item, container ref.Val) ref.Val {
+	members, ok := container.(traits.Iterable) // a list, or the keys of a map
+	if !ok {
+		return types.NoSuchOverloadErr()
 	}
-	return types.NoSuchOverloadErr()
+	sides := operands{o.left, o.right.element()}
+	return types.Bool(slices.ContainsFunc(itemsOf(members), func(member ref.Val) bool { return sides.equal(item, member) }))
 }
 
-func itemsOf(list traits.Lister) (items []ref.Val) {
+func itemsOf(list traits.Iterable) (items []ref.Val) {
 	for it := list.Iterator(); it.HasNext() == types.True; {
 		items = append(items, it.Next())
 	}

@@ -6,14 +6,12 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
-	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
+	"cel.dev/cel-go/parser"
 )
-
-// ShareFunction is the name of the function that adds up the shares of a selection.
-const ShareFunction = "share"
 
 // percentage captures a number before a % that has no second operand. It matches strings too, so as to skip them.
 var percentage = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|(\d*\.?\d+)\s*%\s*(?:$|[^\w\s(])`)
@@ -36,74 +34,139 @@ func adviseFraction(percent float64) string {
 	return fmt.Sprintf("%s, so write %.12g for %g%%", rule, percent/100, percent)
 }
 
-// Warnings describes each comparison of a share with a constant that no share can reach.
+// Warnings describes each field that no result can have, and each comparison whose result is always the same.
 func Warnings(text string) (warnings []string) {
-	for _, e := range find(text, ast.CallKind) {
-		call := e.AsCall()
-		if comparisonOf(call.FunctionName()) == nil {
-			continue
-		}
-
-		for i, operand := range call.Args() {
-			constant, isConstant := number(operand.AsLiteral())
-			if isConstant && constant > upperBound(call.Args()[1-i]) {
-				warnings = append(warnings, fmt.Sprintf("the comparison with %g always has the same result; %s", constant, adviseFraction(constant)))
+	a := analyzeText(text)
+	for _, e := range a.parts {
+		for _, warning := range a.mistakesIn(e) {
+			if !slices.Contains(warnings, warning) {
+				warnings = append(warnings, warning)
 			}
 		}
 	}
-	return slices.Compact(warnings)
+	return warnings
 }
 
-// Uses reports whether an expression refers to a variable.
-func Uses(text, variable string) bool {
-	return slices.ContainsFunc(find(text, ast.IdentKind), func(e ast.NavigableExpr) bool { return e.AsIdent() == variable })
+// operand is a value with the words by which a warning refers to it.
+type operand struct {
+	description
+	text string
 }
 
-// find returns the parts of an expression that are of one kind. Errors are left to the compiler.
-func find(text string, kind ast.ExprKind) []ast.NavigableExpr {
-	env, err := cel.NewEnv()
+func (a *Analysis) operand(e ast.Expr) operand {
+	text, err := parser.Unparse(e, a.source, parser.WrapOnColumn(math.MaxInt32))
 	if err != nil {
+		text = "the value"
+	}
+	return operand{a.of(e), text}
+}
+
+func (o operand) member() operand { return operand{o.element(), "each item of " + o.text} }
+
+func (a *Analysis) mistakesIn(e ast.Expr) []string {
+	if e.Kind() == ast.SelectKind {
+		return unknownFields(a.operand(e.AsSelect().Operand()), e.AsSelect().FieldName())
+	}
+	args := e.AsCall().Args()
+	if len(args) != 2 {
 		return nil
 	}
-	parsed, issues := env.Parse(text)
-	if issues.Err() != nil {
+
+	left, right := a.operand(args[0]), a.operand(args[1])
+	switch e.AsCall().FunctionName() {
+	case operators.Index:
+		return unknownFields(left, right.literals...)
+	case operators.In:
+		if right.kind == objectKind {
+			return unknownFields(right, left.literals...)
+		}
+		return neverEqual(left, right.member())
+	case operators.Equals, operators.NotEquals:
+		return append(neverEqual(left, right), a.unreachableNumbers(args)...)
+	case operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals:
+		return append(differentKinds(left, right), a.unreachableNumbers(args)...)
+	}
+	return nil
+}
+
+func unknownFields(o operand, names ...string) (warnings []string) {
+	isOpenObject := o.kind == objectKind && o.fields == nil
+	if o.kind == unknownKind || isOpenObject {
 		return nil
 	}
-	return ast.MatchDescendants(ast.NavigateAST(parsed.NativeRep()), ast.KindMatcher(kind))
+
+	for _, name := range names {
+		if _, exists := o.fields[name]; !exists {
+			warnings = append(warnings, fmt.Sprintf("%s never has a field %q; it is %s", o.text, name, o.forms()))
+		}
+	}
+	return warnings
+}
+
+func neverEqual(left, right operand) []string {
+	switch {
+	case left.kind == listKind && right.kind == listKind:
+		return neverEqual(left.member(), right.member())
+	case left.hasName() && right.hasName():
+		return append(impossibleNames(left, right.literals), impossibleNames(right, left.literals)...)
+	}
+	return differentKinds(left, right)
+}
+
+// hasName reports whether a value can equal a string.
+func (d description) hasName() bool { return d.kind == stringKind || d.role == localityRole }
+
+func differentKinds(left, right operand) []string {
+	if left.kind == right.kind || left.kind == unknownKind || right.kind == unknownKind {
+		return nil
+	}
+	return []string{fmt.Sprintf("the two sides can never match: %s is %s, but %s is %s", left.text, left.forms(), right.text, right.forms())}
+}
+
+func impossibleNames(field operand, names []string) (warnings []string) {
+	for _, name := range names {
+		switch {
+		case field.role == localityRole && !isLocalityName(name):
+			const format = `%q is compared with the whole name of a locality, such as "eu/b"; for a part of it, use locality.zone or locality.region`
+			warnings = append(warnings, fmt.Sprintf(format, name))
+		case !field.canBe(name):
+			warnings = append(warnings, fmt.Sprintf("%s is never %q; it is %s", field.text, name, field.forms()))
+		}
+	}
+	return warnings
+}
+
+func (d description) canBe(name string) bool {
+	switch {
+	case d.role == addressRole && name == "":
+		return d.mayBeEmpty
+	case d.role == addressRole:
+		return canNameAddress(name)
+	case d.role == healthRole:
+		return slices.ContainsFunc(d.words, func(word string) bool { return strings.EqualFold(word, name) })
+	}
+	return d.words == nil || slices.Contains(d.words, name)
+}
+
+// unreachableNumbers describes a comparison of a share with a constant that no share can reach.
+func (a *Analysis) unreachableNumbers(sides []ast.Expr) (warnings []string) {
+	for i, side := range sides {
+		constant, isConstant := number(side.AsLiteral())
+		if isConstant && constant > a.upperBound(sides[1-i]) {
+			warnings = append(warnings, fmt.Sprintf("the comparison with %g always has the same result; %s", constant, adviseFraction(constant)))
+		}
+	}
+	return warnings
 }
 
 // upperBound limits the value of a share, or of a sum or difference of shares. It is infinite for anything else.
-func upperBound(e ast.Expr) float64 {
-	if isShare(e) {
+func (a *Analysis) upperBound(e ast.Expr) float64 {
+	if a.of(e).role == shareRole {
 		return 1
 	}
 	switch call := e.AsCall(); call.FunctionName() {
 	case operators.Add, operators.Subtract:
-		return upperBound(call.Args()[0]) + upperBound(call.Args()[1])
+		return a.upperBound(call.Args()[0]) + a.upperBound(call.Args()[1])
 	}
 	return math.Inf(1)
-}
-
-func isShare(e ast.Expr) bool {
-	switch e.Kind() {
-	case ast.CallKind:
-		return e.AsCall().FunctionName() == ShareFunction
-	case ast.IdentKind:
-		return isShareField("", e.AsIdent())
-	case ast.SelectKind:
-		return isShareField(e.AsSelect().Operand().AsIdent(), e.AsSelect().FieldName())
-	}
-	return false
-}
-
-func isShareField(object, field string) bool {
-	switch field {
-	case "share", "busy_share", "peak_share", "sampled_share", "configured", "cross_zone", "lost", "to_dead", "fail_reported", "fail_unreported":
-		return true
-	case "dropped", "unavailable", "local_reply", "untraced":
-		return object != "sample" // which counts requests
-	case "success", "failed":
-		return object == "outcome" // a failure counts hosts
-	}
-	return false
 }

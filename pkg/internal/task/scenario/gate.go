@@ -75,6 +75,15 @@ func (o *Outcome) scope() *assertion.Scope {
 	return &scope
 }
 
+func (o *Outcome) unmatchedIn(scope *assertion.Scope) map[*assertion.Assertion][]string {
+	checked := slices.DeleteFunc(slices.Clone(o.Results), func(r *simulate.Result) bool { return !hasShares(r) })
+	warnings := map[*assertion.Assertion][]string{}
+	for _, a := range o.plan.Assertions {
+		warnings[a] = scope.Unmatched(a, checked)
+	}
+	return warnings
+}
+
 func falseAssertions(scope *assertion.Scope, assertions []*assertion.Assertion, r *simulate.Result) (out []Violation, err error) {
 	outcomes, err := scope.Evaluate(assertions, r)
 	if err != nil {

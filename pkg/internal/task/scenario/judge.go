@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// judge sets Violations, Warnings and Failure.
+// judge sets Violations, Warnings, Failure and Unmatched.
 func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	o.noteCheckedMode() // first, because assertions may read the notes
 
@@ -33,6 +33,9 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	}
 	o.Warnings = warnings
 	o.Failure = o.firstFailure()
+	if o.Failure == "" {
+		o.Unmatched = o.unmatchedIn(scope)
+	}
 	return nil
 }
 
