@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -51,7 +52,7 @@ To gate a rollout, combine --until with --timeout, which exits 4.
 SIGTERM exits 130 if the condition of --until does not hold yet.`,
 		Example: `  edsctl watch 127.0.0.1:18000
   edsctl watch --bootstrap envoy.yaml -o json | jq .
-  edsctl watch 127.0.0.1:18000/backend --timeout 60s --until 'size(endpoints.filter(e, e.class == "healthy")) >= 3'`,
+  edsctl watch 127.0.0.1:18000/backend --timeout 60s --until 'healthy("all") >= 3'`,
 		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
@@ -64,7 +65,7 @@ SIGTERM exits 130 if the condition of --until does not hold yet.`,
 	flagset.LimitFlag(fs, "max-updates", "a number of changes, or 0 for no limit", func() bool { return o.maxUpdates >= 0 })
 	fs.DurationVar(&o.duration, "for", 0, "stop after this time; 0: no limit")
 	flagset.LimitFlag(fs, "for", "a duration like 60s, or 0 for no limit", func() bool { return o.duration >= 0 })
-	fs.StringVar(&o.until, "until", "", "stop when this CEL expression holds for every assignment (as in simulate --assert)")
+	fs.StringVar(&o.until, "until", "", "stop when this CEL expression holds for every assignment (see 'edsctl help assertions')")
 	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
 	flagset.NoEnv(fs, "record")
@@ -92,6 +93,7 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	defer cancel()
 	w := &monitor.Watcher{Names: given.names, Until: until, MaxUpdates: o.maxUpdates}
 	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
+	out.subsets.waitsForShares = o.until != "" && expression.UsesShares(o.until)
 	w.Emit = func(ev monitor.Event) {
 		if out.write(ev); out.err != nil {
 			cancel()

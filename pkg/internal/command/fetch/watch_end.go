@@ -3,11 +3,15 @@ package fetch
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 )
 
@@ -16,6 +20,7 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 	var unmet error
 	if o.until != "" {
 		unmet = out.watcher.Unmet()
+		out.subsets.checkEnd(out.watcher)
 	}
 
 	hasTimedOut := errors.Is(cause, errWatchTimeout)
@@ -23,7 +28,7 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 	case hasTimedOut && o.until == "":
 		return out.timeOut(fmt.Errorf("fewer than %s within %s", escape.Count(o.maxUpdates, "update"), o.timeout))
 	case hasTimedOut && unmet != nil:
-		return out.timeOut(fmt.Errorf("--until did not hold within %s: %w", o.timeout, unmet))
+		return out.timeOut(fmt.Errorf("--until did not hold within %s: %w", o.timeout, explainUnmet(unmet, out.watcher.KeptHosts())))
 	case unmet != nil && errors.Is(cause, exit.ErrTerminated):
 		console.PrintLine(env.Stderr, "edsctl: watch: terminated before the condition of --until was met: %v", unmet)
 		return exit.WithCode(exit.Interrupted, nil)
@@ -31,8 +36,30 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 		console.PrintLine(env.Stderr, "warning: the condition of --until was not met: %v", unmet)
 	case !out.hasUpdate:
 		console.PrintLine(env.Stderr, "warning: no assignment was received")
+	default:
+		for _, warning := range out.watcher.Unmatched() {
+			whatif.WarnOfAssertion(env, "--until", o.until, warning)
+		}
 	}
 	return nil
+}
+
+// explainUnmet adds the values in a false condition and the removed hosts that Envoy keeps, in lines of their own.
+func explainUnmet(unmet error, kept []string) error {
+	var values strings.Builder
+	if isFalse, ok := errors.AsType[*monitor.FalseError](unmet); ok {
+		for _, value := range isFalse.Values {
+			values.WriteString("\n  " + escape.Line(value))
+		}
+	}
+	err := fmt.Errorf("%w%s", unmet, &values)
+	if len(kept) == 0 {
+		return err
+	}
+
+	const reason = "a host that is removed from the assignment stays until it fails a health check"
+	err = fmt.Errorf("%w\n  Envoy keeps %s, because %s", err, escape.Line(phrase.Names(kept)), reason)
+	return hint.With(err, "drain a host before you remove it, and wait until it is drained or gone; 'edsctl help assertions' has the condition")
 }
 
 // timeOut writes the last event, and returns the error of the run.

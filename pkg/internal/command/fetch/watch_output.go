@@ -27,12 +27,14 @@ type watchOutput struct {
 	err     error      // of the first failed write
 
 	hasUpdate bool
+	subsets   subsetWarning
 }
 
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
 	return &watchOutput{
 		stdout: env.Stdout, say: connect.NewRemarks(env, cmd, verbose), watcher: w, format: format,
 		options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
+		subsets: subsetWarning{stderr: env.Stderr},
 	}
 }
 
@@ -78,5 +80,6 @@ func (o *watchOutput) write(ev monitor.Event) {
 		}
 	}
 
+	o.subsets.checkEvent(ev)
 	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
 }

@@ -101,6 +101,8 @@ type Change struct {
 	Moved, Dropped, Unavailable float64
 	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
 	NoCluster bool
+	// HasSubsets is set if the fractions cover only the requests without a metadata match.
+	HasSubsets bool
 }
 
 // version is one version of an assignment with its traffic.
@@ -161,7 +163,7 @@ func (c *Checker) withoutEndpoints(r *eds.Resource) *version {
 
 // compare describes the step from one version to the next. before is nil for the first version.
 func compare(before, after *version, o validate.Options) *Change {
-	change := &Change{NoCluster: after.resource.Cluster == nil, Endpoints: after.endpoints()}
+	change := &Change{NoCluster: after.resource.Cluster == nil, HasSubsets: after.hasSubsets(), Endpoints: after.endpoints()}
 	if after.traffic != nil {
 		change.Dropped, change.Unavailable = after.traffic.Dropped, after.traffic.Unavailable
 	}

@@ -26,10 +26,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		start := time.Now()
 		current, err := read(readCtx)
 		cancel()
-		pause := interval
-		if w.SparesClient && err == nil {
-			pause = max(interval, source.PauseAfter(time.Since(start)))
-		}
+		reading := time.Since(start)
 
 		var events []*xds.Event
 		switch {
@@ -65,12 +62,31 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			w.followState(current.State, time.Now())
 		}
 
+		pause := interval
+		if w.SparesClient && err == nil {
+			pause = w.pauseAfter(ctx, reading, interval)
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(pause):
 		}
 	}
+}
+
+// pauseAfter returns how long to spare a client after a reading. If the watch waits for something, a long pause ends in time
+// for a last reading before the deadline, even if that takes twice as long.
+func (w *Watcher) pauseAfter(ctx context.Context, reading, interval time.Duration) time.Duration {
+	pause := source.PauseAfter(reading)
+	if pause <= interval {
+		return interval
+	}
+
+	isWaiting := len(w.Until) > 0 || w.MaxUpdates > 0
+	if deadline, ok := ctx.Deadline(); ok && isWaiting {
+		return min(pause, max(0, time.Until(deadline)-2*reading))
+	}
+	return pause
 }
 
 // resolve replaces cluster names by the names of their assignments. Without names it returns all that come from EDS.

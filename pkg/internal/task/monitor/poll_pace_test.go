@@ -29,3 +29,25 @@ func TestPollSparesASlowClient(t *testing.T) {
 		})
 	}
 }
+
+func TestPollReadsAgainBeforeTheDeadline(t *testing.T) {
+	for timeout, want := range map[time.Duration]time.Duration{15 * time.Second: 11 * time.Second, 5 * time.Second: 2 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			defer cancel()
+			start := time.Now()
+			var readings []time.Duration
+			read := func(context.Context) (*source.Snapshot, error) {
+				readings = append(readings, time.Since(start))
+				time.Sleep(2 * time.Second)
+				return &source.Snapshot{}, nil
+			}
+
+			w := &Watcher{Checker: &Checker{}, Emit: func(Event) {}, SparesClient: true, MaxUpdates: 1}
+			err := w.Poll(ctx, read, time.Second, func(*xds.Event) {})
+			if !errors.Is(err, context.DeadlineExceeded) || len(readings) < 2 || readings[1] != want {
+				t.Errorf("timeout %v: readings at %v and %v, want the second at %v", timeout, readings, err, want)
+			}
+		})
+	}
+}

@@ -404,7 +404,7 @@ func (w *Watcher) unmet(name string) error {
 	}
 	for _, outcome := range outcomes {
 		if !outcome.Holds {
-			return fmt.Errorf("it is false for %q", name)
+			return &FalseError{Name: name, Values: outcome.Values}
 		}
 	}
 	return nil
