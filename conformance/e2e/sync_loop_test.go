@@ -70,21 +70,27 @@ func (c loopCase) run(t *testing.T, cluster string) {
 	}
 }
 
-// startGuideLoop runs the script of the manual, with the test's own values in place of some of its text.
-func startGuideLoop(t *testing.T, values map[string]string) *process {
+// manualScript returns the script under a heading of the manual, with the test's own values in place of some of its text.
+func manualScript(t *testing.T, file, heading string, values map[string]string) string {
 	t.Helper()
-	page, err := os.ReadFile(installed(t, "docs/reference/sync.md"))
-	block := regexp.MustCompile("(?s)## Leave sync running.*?```sh\n(.*?)```").FindSubmatch(page)
+	page, err := os.ReadFile(installed(t, file))
+	block := regexp.MustCompile("(?s)## " + heading + ".*?```sh\n(.*?)```").FindSubmatch(page)
 	if block == nil {
-		t.Fatalf("the manual has no loop (%v)", err)
+		t.Fatalf("the manual has no script under %q (%v)", heading, err)
 	}
 	script := string(block[1])
 	for text, value := range values {
 		if !strings.Contains(script, text) {
-			t.Fatalf("the manual's loop lacks %q", text)
+			t.Fatalf("the manual's script lacks %q", text)
 		}
 		script = strings.ReplaceAll(script, text, value)
 	}
+	return script
+}
+
+func startGuideLoop(t *testing.T, values map[string]string) *process {
+	t.Helper()
+	script := manualScript(t, "docs/reference/sync.md", "Leave sync running", values)
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", script)
 	cmd.Dir = t.TempDir()
 	cmd.Env = []string{"PATH=" + filepath.Dir(edsctlPath(t)) + ":" + os.Getenv("PATH")}

@@ -67,7 +67,7 @@ func helpTopics(root *cobra.Command) []*cobra.Command {
 		{Use: optionsTopic, Short: "Input, proxy, Istio, connection and security flags", Long: optionsHelp},
 		{Use: "exit-codes", Short: "What the exit codes mean", Long: exitCodesHelp()},
 		{Use: "selectors", Short: "How endpoints are selected", Long: selectorsHelp},
-		{Use: "assertions", Short: "What --assert checks", Long: assertionsHelp},
+		{Use: "assertions", Short: "Conditions for --assert and --until", Long: assertionsHelp()},
 		{Use: "environment", Short: "Variables and configuration files", Long: environmentHelp(root)},
 	}
 }

@@ -20,17 +20,3 @@ nothing, unless the key is health.
 Several joined with "," must all hold: "zone=a,health=HEALTHY". Double quotes keep a comma: 'hostname="a,b"'.
 One list of addresses, localities or values of one key means any of them: "192.0.2.1,192.0.2.3", "zone=a,zone=b".
 A selector or a member of a list that matches nothing is an error that names near values.`
-
-const assertionsHelp = `An assertion is a CEL expression (cel.dev) over one result of simulate; a false one makes the exit code 1 and shows the
-values in it. Its variables are the fields of the result in the JSON output, and there is one function more:
-
-  share("SELECTOR")   the sum of the shares of the endpoints that a selector picks ('edsctl help selectors')
-
-Shares are fractions of all requests: dropped + unavailable + the shares of all endpoints = 1.
-
-  share("zone=a") <= 0.5                          no more than half of the traffic goes to zone a
-  endpoints.all(e, e.share < 0.2)                 no endpoint gets 20 % or more
-  dropped == 0.0 && unavailable == 0.0            every request gets an endpoint
-  priorities[0].load.healthy == 100               everything stays in the highest priority
-  !priorities.exists(p, p.panic)                  no priority is in panic
-  verdict == "accept"                             the client takes the assignment`
