@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -25,6 +26,7 @@ func TestGuideReplacesAHost(t *testing.T) {
 			var clients []*steadyTraffic
 			for range 16 {
 				clients = append(clients, startTraffic(t, r.expand("http://127.0.0.1:$LISTENER/")))
+				time.Sleep(200 * time.Millisecond) // so that their requests do not all end together
 			}
 			eventually(t, "requests on the old host", func() bool { return old.requests.Load() > 0 })
 
@@ -32,24 +34,30 @@ func TestGuideReplacesAHost(t *testing.T) {
 			time.AfterFunc(machineStartup, func() { next.isStarting.Store(false) })
 			output := runScript(t, filepath.Dir(file), manualScript(t, "docs/guide/authoring.md", "Replace a host on a running Envoy", map[string]string{
 				"192.0.2.1:8080": old.address(), "192.0.2.7:8080": next.address(), "127.0.0.1:9901/backend": r.admin() + "/web",
-				"sleep 30": "sleep 3", "stop-host": "echo stopping",
+				"sleep 30": "sleep 6", "stop-host": "echo stopping",
 			}))
 			if !strings.HasSuffix(output, "stopping "+old.address()+"\n") || strings.Contains(output, "warning: --until") {
 				t.Fatalf("want no warning about a condition, and the old host stopped last:\n%s", output)
 			}
 			old.CloseClientConnections() // Close alone would let running requests finish
 			old.Close()
-			clients[0].await(t)
+			before := next.requests.Load()
+			eventually(t, "more requests on the new host", func() bool { return next.requests.Load() > before+8 })
+
+			var stopping sync.WaitGroup
+			for _, client := range clients {
+				stopping.Go(client.stop)
+			}
+			stopping.Wait()
 
 			var sent, failed int64
 			for _, client := range clients {
-				client.stop()
 				sent += client.sent.Load()
 				failed += client.failed.Load()
 			}
 			t.Logf("%d requests, %d failed, %d on the new host", sent, failed, next.requests.Load())
-			if failed > 0 || next.requests.Load() == 0 {
-				t.Error("want no failed request, and some on the new host")
+			if failed > 0 {
+				t.Error("requests failed")
 			}
 		})
 	}
@@ -64,7 +72,7 @@ func startSlowMachine(t *testing.T) *machine {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		} else if r.URL.Path != "/ready" {
 			m.requests.Add(1)
-			time.Sleep(500 * time.Millisecond)
+			time.Sleep(3 * time.Second)
 		}
 	}))
 	t.Cleanup(m.Close)
