@@ -29,7 +29,7 @@ take a selector ('edsctl help selectors'):
 
   count("SELECTOR")     the number of selected endpoints, which may be 0
   healthy("SELECTOR")   the number of those whose class is healthy
-  share("SELECTOR")     their fraction of all requests, from 0 to 1
+  share("SELECTOR")     their fraction of all requests, from 0 to 1; it is an error if the selector has never matched
 
 In endpoints.all(e, e.share < 0.2) or endpoints.exists(e, ...), an endpoint has these fields:
 
@@ -37,7 +37,8 @@ In endpoints.all(e, e.share < 0.2) or endpoints.exists(e, ...), an endpoint has 
 
 const assertionComparisons = `
 An IP equals that IP with any port, a locality equals its name, such as "eu/b", and class and health_status compare in any
-case. For Envoy, the class of a DRAINING endpoint is excluded. Without health checks, healthy does not mean ready.`
+case. A healthy endpoint often has the health_status UNKNOWN, so test its class. For Envoy, a DRAINING endpoint has the
+class "excluded". Without health checks, healthy does not mean ready.`
 
 func assertionsHelp() string {
 	var always, optional strings.Builder
