@@ -87,6 +87,7 @@ func TestConditionsThatHold(t *testing.T) {
 		`endpoints.exists(e, e.address in ["192.0.2.1", "192.0.2.9"] && e.address in {"192.0.2.1": true})`,
 		`endpoints.map(e, e.class) == ["HEALTHY", "Healthy", "unhealthy"] && endpoints[2].health_status == "unhealthy"`,
 		`endpoints[2].locality == "eu/b" && endpoints[2].locality == "zone=b" && endpoints[2].locality != "/b"`,
+		`endpoints.all(e, e.locality == "region=eu" && e.locality != "region=us" && e.locality != "region=eu,zone=c")`,
 		`"eu/a" in priorities[0].localities && endpoints[0].locality == endpoints[1].locality`,
 		`name != "WEB" && endpoints[1].hostname != "two" && "192.0.2.1" != "192.0.2.1:80"`,
 	} {
@@ -118,6 +119,15 @@ func TestConditionsThatFindNothing(t *testing.T) {
 	}
 }
 
+func TestFalseConditionNamesALocality(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "eds.yaml")
+	if err := os.WriteFile(file, []byte(conditionHosts), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expectRun(t, 1, `e = 192.0.2.3:80 e.locality = "eu/b"`, "simulate", file, "--assert", `endpoints.all(e, e.locality != "eu/b")`)
+}
+
 func TestConditionBlockedByAKeptHost(t *testing.T) {
 	t.Parallel()
 	const address = `"address": {"socket_address": {"address": "192.0.2.1", "port_value": 80}}`
@@ -133,4 +143,6 @@ func TestConditionBlockedByAKeptHost(t *testing.T) {
 
 	expectRun(t, 4, `count\("192.0.2.1"\) = 1 Envoy keeps 192.0.2.1:80, .* health check`,
 		"watch", "admin://"+admin.Listener.Addr().String(), "--until", `count("192.0.2.1") == 0`, "--timeout", "3s")
+	expectRun(t, 4, `= 0 selector "192.0.2.9" matches nothing: .* "192.0.2.1:80"`,
+		"watch", "admin://"+admin.Listener.Addr().String(), "--until", `healthy("192.0.2.9") > 0`, "--timeout", "3s")
 }

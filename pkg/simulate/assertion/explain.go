@@ -3,6 +3,7 @@ package assertion
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 
@@ -10,6 +11,9 @@ import (
 	"cel.dev/cel-go/common/types/ref"
 	"cel.dev/cel-go/interpreter"
 	"cel.dev/cel-go/parser"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 )
 
 // maxValueLength bounds how much of a value is shown.
@@ -74,14 +78,10 @@ func (x *explainer) element(variable string, e ast.Expr) {
 	if !ok || x.seen[variable] {
 		return
 	}
-	switch value.Value().(type) {
-	case string, float64, bool:
-	default:
-		return // lists and objects cannot be compared
-	}
 	for _, candidate := range x.variables[variable] {
 		fields, _ := candidate.(map[string]any)
-		if name, ok := cmp.Or(fields["address"], fields["name"]).(string); ok && fields[e.AsSelect().FieldName()] == value.Value() {
+		name, hasName := cmp.Or(fields["address"], fields["name"]).(string)
+		if hasName && reflect.DeepEqual(fields[e.AsSelect().FieldName()], value.Value()) {
 			x.seen[variable] = true
 			x.out = append(x.out, variable+" = "+name)
 			return
@@ -119,7 +119,11 @@ func show(v ref.Val) string {
 	case []any:
 		text = fmt.Sprintf("a list of %d", len(x))
 	case map[string]any:
-		text = fmt.Sprintf("an object with %d fields", len(x))
+		if locality := expression.Locality(v); locality != nil {
+			text = strconv.Quote(canonical.Place(locality).String())
+		} else {
+			text = fmt.Sprintf("an object with %d fields", len(x))
+		}
 	default:
 		text = fmt.Sprint(x)
 	}

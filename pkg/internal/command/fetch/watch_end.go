@@ -3,6 +3,7 @@ package fetch
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,8 +48,9 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 // explainUnmet adds the values in a false condition and the removed hosts that Envoy keeps, in lines of their own.
 func explainUnmet(unmet error, kept []string) error {
 	var values strings.Builder
-	if isFalse, ok := errors.AsType[*monitor.FalseError](unmet); ok {
-		for _, value := range isFalse.Values {
+	condition, isFalse := errors.AsType[*monitor.FalseError](unmet)
+	if isFalse {
+		for _, value := range slices.Concat(condition.Values, condition.Unmatched) {
 			values.WriteString("\n  " + escape.Line(value))
 		}
 	}
@@ -59,6 +61,9 @@ func explainUnmet(unmet error, kept []string) error {
 
 	const reason = "a host that is removed from the assignment stays until it fails a health check"
 	err = fmt.Errorf("%w\n  Envoy keeps %s, because %s", err, escape.Line(phrase.Names(kept)), reason)
+	if !isFalse {
+		return err // draining would not help
+	}
 	return hint.With(err, "drain a host before you remove it, and wait until it is drained or gone; 'edsctl help assertions' has the condition")
 }
 

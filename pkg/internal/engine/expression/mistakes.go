@@ -34,11 +34,12 @@ func adviseFraction(percent float64) string {
 	return fmt.Sprintf("%s, so write %.12g for %g%%", rule, percent/100, percent)
 }
 
-// Warnings describes each field that no result can have, and each comparison whose result is always the same.
+// Warnings describes each field that no result can have, each comparison whose result is always the same, and each value that
+// is used as a condition but is never true or false.
 func Warnings(text string) (warnings []string) {
 	a := analyzeText(text)
 	for _, e := range a.parts {
-		for _, warning := range a.mistakesIn(e) {
+		for _, warning := range append(a.mistakesIn(e), a.nonBooleansIn(e)...) {
 			if !slices.Contains(warnings, warning) {
 				warnings = append(warnings, warning)
 			}
@@ -85,6 +86,34 @@ func (a *Analysis) mistakesIn(e ast.Expr) []string {
 		return append(neverEqual(left, right), a.unreachableNumbers(args)...)
 	case operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals:
 		return append(differentKinds(left, right), a.unreachableNumbers(args)...)
+	}
+	return nil
+}
+
+// nonBooleansIn finds mistakes such as !healthy(X), which the compiler accepts because values are dynamically typed.
+func (a *Analysis) nonBooleansIn(e ast.Expr) (warnings []string) {
+	for _, condition := range a.conditionsIn(e) {
+		switch o := a.operand(condition); o.kind {
+		case boolKind, unknownKind:
+		case numberKind:
+			warnings = append(warnings, fmt.Sprintf("%s is a number, not true or false; compare it, as in %[1]s > 0", o.text))
+		default:
+			warnings = append(warnings, fmt.Sprintf("%s is %s, not true or false", o.text, o.kind))
+		}
+	}
+	return warnings
+}
+
+// conditionsIn returns what must be true or false: the operands of a logical operator, or the whole expression.
+func (a *Analysis) conditionsIn(e ast.Expr) []ast.Expr {
+	switch call := e.AsCall(); call.FunctionName() {
+	case operators.LogicalNot, operators.LogicalAnd, operators.LogicalOr:
+		return call.Args()
+	case operators.Conditional:
+		return call.Args()[:1]
+	}
+	if whole := a.parts[len(a.parts)-1]; e.ID() == whole.ID() {
+		return []ast.Expr{whole}
 	}
 	return nil
 }

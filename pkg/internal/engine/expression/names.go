@@ -9,9 +9,11 @@ import (
 
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 )
 
 // isNamedBy reports whether a string names the value of a field, as it would in a selector.
@@ -28,8 +30,8 @@ func (d description) isNamedBy(value, other ref.Val) bool {
 	case healthRole:
 		return strings.EqualFold(string(name), string(text))
 	case localityRole:
-		fields, isObject := value.Value().(map[string]any)
-		return isObject && namesLocality(string(name), fields)
+		locality := Locality(value)
+		return locality != nil && namesLocality(string(name), locality)
 	}
 	return false
 }
@@ -52,16 +54,25 @@ func parseIP(text string) netip.Addr {
 	return ip
 }
 
-func namesLocality(name string, fields map[string]any) bool {
-	region, _ := fields["region"].(string)
-	zone, _ := fields["zone"].(string)
-	subZone, _ := fields["sub_zone"].(string)
-
-	named := canonical.ParseLocalityArgument(name)
-	if named.GetRegion() == canonical.AnyRegion {
-		named.Region = region
+// Locality returns the locality that a value of a result stands for, or nil.
+func Locality(value ref.Val) *corev3.Locality {
+	fields, _ := value.Value().(map[string]any)
+	region, hasRegion := fields["region"].(string)
+	zone, hasZone := fields["zone"].(string)
+	subZone, hasSubZone := fields["sub_zone"].(string)
+	if !hasRegion || !hasZone || !hasSubZone {
+		return nil
 	}
-	return canonical.Locality(named) == phrase.Locality(region, zone, subZone)
+	return &corev3.Locality{Region: region, Zone: zone, SubZone: subZone}
+}
+
+// namesLocality compares a path such as "eu/b" as a whole, and for terms such as "region=eu" only the parts that they name.
+func namesLocality(name string, locality *corev3.Locality) bool {
+	if strings.Contains(name, "=") && isLocalityName(name) {
+		terms, err := hostselect.Parse(name)
+		return err == nil && terms.Match(&endpointv3.LocalityLbEndpoints{Locality: locality}, nil)
+	}
+	return canonical.Locality(canonical.ParseLocality(name)) == canonical.Locality(locality)
 }
 
 var (

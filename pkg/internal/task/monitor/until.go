@@ -12,8 +12,9 @@ import (
 
 // FalseError says that the condition of a watch is false for an assignment.
 type FalseError struct {
-	Name   string
-	Values []string // of the parts of the condition
+	Name      string
+	Values    []string // of the parts of the condition
+	Unmatched []string // why terms of count and healthy have never matched
 }
 
 func (e *FalseError) Error() string { return fmt.Sprintf("it is false for %q", e.Name) }

@@ -404,7 +404,7 @@ func (w *Watcher) unmet(name string) error {
 	}
 	for _, outcome := range outcomes {
 		if !outcome.Holds {
-			return &FalseError{Name: name, Values: outcome.Values}
+			return &FalseError{Name: name, Values: outcome.Values, Unmatched: w.seen.Unmatched(outcome.Assertion, nil)}
 		}
 	}
 	return nil
