@@ -3,7 +3,6 @@ package simulate
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -24,10 +23,9 @@ import (
 // changedResource is a resource with the what-ifs in it.
 type changedResource struct {
 	*eds.Resource
-	unreachable []Change // that gRPC has to apply: connections, not settings
-	missed      []Missed
-	failed      []selector.Ref
-	notes       diag.Notes // on changes that do less than they say
+	outages
+	missed []Missed
+	notes  diag.Notes // on changes that do less than they say
 }
 
 // applyChanges returns the resource with the what-ifs in it, itself when there are none. The resource that was passed in
@@ -47,7 +45,8 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 		out.Resource = &clone
 	}
 	for i, c := range o.Changes {
-		refs, misses := hostselect.SelectEach(c.Selector, selectable(out.Resource))
+		view := selectable(out.Resource)
+		refs, misses := hostselect.SelectEach(c.Selector, view)
 		if len(misses) > 0 && !o.Optional {
 			return out, misses[0]
 		}
@@ -59,12 +58,10 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 		case len(refs) == 0:
 		case c.Kind == SetAge: // not part of the assignment; see applyAges
 		case c.Kind == Unreachable:
-			out.unreachable = append(out.unreachable, c)
+			out.record(c, view, refs)
 		default:
 			out.notes = append(out.notes, c.shortfall(len(refs))...)
-			if refs = c.apply(out.Assignment, refs); c.Kind == Fail {
-				out.failed = append(out.failed, refs...)
-			}
+			c.apply(out.Assignment, out.record(c, view, refs))
 		}
 	}
 	if factor := o.OverprovisioningFactor; factor != nil {
@@ -101,11 +98,8 @@ func (c Change) shortfall(selected int) diag.Notes {
 	return diag.Notes{{Code: "selects-fewer", Text: fmt.Sprintf("%q selects fewer than %d endpoints: all of them fail", c.Selector, *c.Count)}}
 }
 
-// apply edits the selected endpoints, or as many of them as the change asks for, and returns those.
-func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref) []selector.Ref {
-	if c.Kind == Fail {
-		refs = spread(refs)[:c.amount(len(refs))]
-	}
+// apply edits the given endpoints.
+func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref) {
 	for _, ref := range refs {
 		e := shallow.Endpoint(cla, ref.Group, ref.Index)
 		switch c.Kind {
@@ -121,43 +115,4 @@ func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref
 			}
 		}
 	}
-	return refs
-}
-
-// amount is how many of n endpoints fail.
-func (c Change) amount(n int) int {
-	switch {
-	case c.Count != nil:
-		return min(*c.Count, n)
-	case c.Percent != nil:
-		return int(math.Round(*c.Percent * float64(n) / 100))
-	default:
-		return n
-	}
-}
-
-// spread orders endpoints so that each prefix takes the same part of every group: endpoint j of the g that are selected
-// in a group stands at (j + 1/2) / g. Equal places keep document order. Two groups of 2 and 4 fail in the order b0 a0 b1 b2
-// a1 b3.
-func spread(refs []selector.Ref) []selector.Ref {
-	type placed struct {
-		selector.Ref
-		at float64
-	}
-	size := map[int]int{}
-	for _, r := range refs {
-		size[r.Group]++
-	}
-	seen := map[int]int{}
-	order := make([]placed, len(refs))
-	for i, r := range refs {
-		order[i] = placed{r, (float64(seen[r.Group]) + 0.5) / float64(size[r.Group])}
-		seen[r.Group]++
-	}
-	slices.SortStableFunc(order, func(a, b placed) int { return cmp.Compare(a.at, b.at) })
-	out := make([]selector.Ref, len(order))
-	for i, p := range order {
-		out[i] = p.Ref
-	}
-	return out
 }

@@ -64,7 +64,8 @@ func (r *Result) correctUnit() {
 func (s *run) noteOpenConnections() {
 	drained := func(e Endpoint) bool {
 		mayBeRunning := e.markedDown() && len(s.failed) == 0
-		return e.Share == 0 && (e.Health == "DRAINING" || mayBeRunning)
+		isDraining := e.Health == "DRAINING" && !e.Failed
+		return e.Share == 0 && (isDraining || mayBeRunning)
 	}
 	if s.result.Unit != UnitRequests && slices.ContainsFunc(s.result.Endpoints, drained) {
 		s.result.note("open-connections", failover.OpenConnections)

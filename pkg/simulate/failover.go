@@ -65,11 +65,6 @@ func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
 
 // countUncheckedFailures counts the failed hosts that have no active health check, and all hosts.
 func (s *run) countUncheckedFailures() (unchecked, hosts int) {
-	isFailed := make(map[selector.Ref]bool, len(s.failed))
-	for _, ref := range s.failed {
-		isFailed[ref] = true
-	}
-
 	for i := range s.result.Endpoints {
 		e := &s.result.Endpoints[i]
 		if e.Class == ClassDuplicate {
@@ -78,7 +73,7 @@ func (s *run) countUncheckedFailures() (unchecked, hosts int) {
 
 		hosts++
 		_, definition := s.result.Definition(e)
-		if isFailed[selector.Ref{Group: e.Group, Index: e.Index}] && !failover.Checked(s.cluster(), definition.GetEndpoint()) {
+		if s.failed.has(selector.Ref{Group: e.Group, Index: e.Index}) && !failover.Checked(s.cluster(), definition.GetEndpoint()) {
 			unchecked++
 		}
 	}

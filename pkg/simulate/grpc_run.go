@@ -43,7 +43,7 @@ func (s *run) grpc() {
 }
 
 func (s *run) grpcModel() (*grpc.Assignment, *grpc.Result) {
-	a := grpcAssignment(s.result.cla, readGRPCEnv(s.o.Getenv), s.reachable())
+	a := grpcAssignment(s.result.cla, readGRPCEnv(s.o.Getenv), s.reachable)
 	if s.kind == kindLogicalDNS {
 		a = logicalDNSAssignment(a)
 	}
@@ -52,18 +52,13 @@ func (s *run) grpcModel() (*grpc.Assignment, *grpc.Result) {
 
 // reachable tells whether connections to an address succeed, after the Unreachable changes. A selector by address makes
 // only the addresses that it names unreachable, any other all of the endpoint's.
-func (s *run) reachable() func(*endpointv3.LocalityLbEndpoints, *endpointv3.LbEndpoint, *corev3.Address) bool {
-	if len(s.unreachable) == 0 {
-		return func(*endpointv3.LocalityLbEndpoints, *endpointv3.LbEndpoint, *corev3.Address) bool { return true }
-	}
-	return func(group *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint, a *corev3.Address) bool {
-		for _, c := range s.unreachable {
-			if c.Selector.MatchAddress(group, e, a) {
-				return false
-			}
+func (o *outages) reachable(group *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint, a *corev3.Address) bool {
+	for _, c := range o.unreachable {
+		if c.Selector.MatchAddress(group, e, a) {
+			return false
 		}
-		return true
 	}
+	return true
 }
 
 // firstIndices are the places in the result of the first endpoint of each locality.

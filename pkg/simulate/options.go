@@ -110,7 +110,8 @@ type Change struct {
 	Health   corev3.HealthStatus // SetHealth
 	Weight   uint32              // SetWeight, SetLocalityWeight
 	// Count and Percent bound how many of the selected endpoints Fail takes: the first Count, or Percent of them rounded to
-	// the nearest, spread evenly over the localities. Both nil: all.
+	// the nearest. Both nil: all. Serving endpoints come first, then those that an earlier change made unreachable, then
+	// draining and then unhealthy ones. Each kind is spread evenly over the localities.
 	Count   *int
 	Percent *float64
 	Age     time.Duration // SetAge

@@ -38,18 +38,18 @@ func (o *Options) wantsOutcome() bool {
 }
 
 // refuses reports whether connections to an endpoint fail.
-func (e *Endpoint) refuses() bool { return e.Unreachable || e.markedDown() }
+func (e *Endpoint) refuses() bool { return e.Failed || e.Unreachable || e.markedDown() }
 
 func (e *Endpoint) markedDown() bool { return e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" }
 
 // isUnreachable reports whether the what-ifs leave an endpoint no address that accepts connections.
-func (s *run) isUnreachable(group *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
-	if len(s.unreachable) == 0 {
+func (o *outages) isUnreachable(group *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+	if len(o.unreachable) == 0 || o.reachable(group, e, e.GetEndpoint().GetAddress()) {
 		return false
 	}
-	reachable := s.reachable()
-	return !reachable(group, e, e.GetEndpoint().GetAddress()) &&
-		!slices.ContainsFunc(e.GetEndpoint().GetAdditionalAddresses(), func(a *endpointv3.Endpoint_AdditionalAddress) bool { return reachable(group, e, a.GetAddress()) })
+	return !slices.ContainsFunc(e.GetEndpoint().GetAdditionalAddresses(), func(a *endpointv3.Endpoint_AdditionalAddress) bool {
+		return o.reachable(group, e, a.GetAddress())
+	})
 }
 
 // addOutcome computes the attempts of each endpoint, if they are wanted and the result has shares.

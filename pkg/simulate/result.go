@@ -219,6 +219,8 @@ type Endpoint struct {
 	// set if the result has an Outcome.
 	Attempts    float64 `json:"attempts,omitempty"`
 	Unreachable bool    `json:"unreachable,omitempty"`
+	// Failed is set if a Fail change took the endpoint. It then refuses connections, even if its Health stays DRAINING.
+	Failed bool `json:"-"`
 	*Sampled
 	Why string `json:"why"`
 	// IdleReason is Why in a few words, if the load balancer has a reason to pass over the endpoint.

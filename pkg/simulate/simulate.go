@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
-	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // FromResource simulates an assignment or an aggregate cluster for one client. o may be nil. It fails if a what-if
@@ -56,6 +55,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 			return nil, err
 		}
 	}
+	s.markFailed(s.result.Endpoints)
 	s.result.correctUnit()
 	s.noteIneffective(r)
 	s.applyRequestHash()
@@ -75,11 +75,10 @@ type run struct {
 	arrival arrival
 	rate    float64 // of the requests to the cluster, if it is one of several
 
-	resource    *eds.Resource // with what-ifs and the policy of the options in it
-	unreachable []Change
-	failed      []selector.Ref // by what-ifs
-	kind        clusterKind
-	result      *Result
+	resource *eds.Resource // with what-ifs and the policy of the options in it
+	outages
+	kind   clusterKind
+	result *Result
 
 	ignoredWeights coverage.IgnoredWeights // as validation found them
 
@@ -117,7 +116,7 @@ func (s *run) prepare(r *eds.Resource) error {
 		changed = overXDS(changed)
 		_, s.kind = describeCluster(clusterOf(changed), changed.Source)
 	}
-	s.resource, s.unreachable, s.failed = changed, what.unreachable, what.failed
+	s.resource, s.outages = changed, what.outages
 	if s.ignoresLocalityWeights() {
 		s.o = new(*s.o)
 		s.o.LocalityWeighted = new(false)

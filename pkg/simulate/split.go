@@ -267,6 +267,8 @@ func (c *composite) divideChanges() error {
 		}
 	}
 	all = shallow.Assignment(all)
+
+	var down outages
 	for i, change := range c.o.Changes {
 		refs, misses := hostselect.SelectEach(change.Selector, all)
 		if len(misses) > 0 && !c.o.Optional {
@@ -281,8 +283,11 @@ func (c *composite) divideChanges() error {
 		}
 
 		c.result.AddNotes(change.shortfall(len(refs))...)
+		refs = down.record(change, all, refs)
+		change.apply(all, refs)
+
 		counts := map[*upstream]int{}
-		for _, ref := range change.apply(all, refs) {
+		for _, ref := range refs {
 			counts[owners[ref.Group]]++
 		}
 		for u, count := range counts {

@@ -72,7 +72,8 @@ func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simula
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: flagset.AdviceFor(cmd),
 		Cache: &simulate.Cache{},
 	}
-	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.fail, o.unreachable, o.age)
+	// A partial failure passes over the endpoints that are unreachable by then.
+	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.unreachable, o.fail, o.age)
 	for _, d := range o.setDrop {
 		out.Drops = append(out.Drops, simulate.DropChange(d))
 	}

@@ -28,19 +28,18 @@ func (d damage) plus(other damage) damage {
 // damage summarizes a result in which the endpoints of a fault, which may be nil, are known to have failed.
 func (m meter) damage(r *simulate.Result, f *fault) damage {
 	d := damage{lost: r.Unavailable, untraced: r.Untraced, reported: r.Outcome.Success, unreported: r.Outcome.Success}
-	failed := func(e *simulate.Endpoint) bool { return f != nil && f.selector.Match(r.Definition(e)) }
-	dead := func(e *simulate.Endpoint) bool { return isDown(e) || failed(e) }
+	isInFault := func(e *simulate.Endpoint) bool { return f != nil && f.selector.Match(r.Definition(e)) }
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
-		if !dead(e) {
+		if !IsDead(e) {
 			continue
 		}
 		d.toDead += e.Share
-		if e.Class != simulate.ClassDuplicate && failed(e) {
+		if e.Class != simulate.ClassDuplicate && isInFault(e) {
 			d.failed++
 		}
 	}
-	d.loads = m.loads(r, dead)
+	d.loads = m.loads(r)
 	return d
 }
 

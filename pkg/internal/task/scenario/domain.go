@@ -115,11 +115,11 @@ func priorityFaults(r *simulate.Result) []fault {
 // endpointClass is everything about an endpoint that a symmetric policy can see.
 type endpointClass struct {
 	level
-	locality             simulate.LocalityID
-	health, labels       string
-	weight               uint32
-	share, slowStart     float64
-	unreachable, checked bool
+	locality                   simulate.LocalityID
+	health, labels             string
+	weight                     uint32
+	share, slowStart           float64
+	dead, unreachable, checked bool
 }
 
 // classOf returns the class of an endpoint, without its locality.
@@ -128,7 +128,7 @@ func classOf(r *simulate.Result, e *simulate.Endpoint) endpointClass {
 	check := definition.GetEndpoint().GetHealthCheckConfig()
 	class := endpointClass{
 		level: level{e.Cluster, e.Priority}, health: e.Class, weight: e.Weight, share: e.Share, slowStart: e.SlowStart,
-		unreachable: e.Unreachable, checked: !check.GetDisableActiveHealthCheck() && check.GetAddress() == nil,
+		dead: IsDead(e), unreachable: e.Unreachable, checked: !check.GetDisableActiveHealthCheck() && check.GetAddress() == nil,
 	}
 	if labels := definition.GetMetadata().GetFilterMetadata()["envoy.lb"]; labels != nil && (r.Subset != nil || len(r.Clusters) > 0) {
 		class.labels = fmt.Sprintf("%#v", labels.AsMap())

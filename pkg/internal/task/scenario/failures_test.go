@@ -94,7 +94,7 @@ func failAddress(t *testing.T, s Subject, address string) (lost, toDead, hottest
 		t.Fatal(err)
 	}
 	for _, e := range r.Endpoints {
-		if e.Address == address || isDown(&e) {
+		if e.Address == address || IsDead(&e) {
 			toDead += e.Share
 		} else {
 			hottest = max(hottest, e.Share)

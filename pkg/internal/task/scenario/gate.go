@@ -137,7 +137,7 @@ func failUnreported(s *Subject, r *simulate.Result) (float64, error) {
 	}
 	down := map[host]bool{}
 	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; isDown(e) {
+		if e := &r.Endpoints[i]; IsDead(e) {
 			down[hostOf(r.Definition(e))] = true
 		}
 	}

@@ -11,19 +11,20 @@ type level struct {
 	priority uint32
 }
 
-// isDown reports whether the assignment or a what-if says that an endpoint cannot serve. A DRAINING endpoint still can.
-func isDown(e *simulate.Endpoint) bool {
-	return e.Unreachable || e.Health == "UNHEALTHY" || e.Health == "TIMEOUT"
+// IsDead reports whether the assignment or a what-if says that an endpoint cannot serve. A DRAINING endpoint still can,
+// unless it has failed.
+func IsDead(e *simulate.Endpoint) bool {
+	return e.Failed || e.Unreachable || e.Health == "UNHEALTHY" || e.Health == "TIMEOUT"
 }
 
 // Hottest returns the live host with the most traffic, or nil if none has any.
 func Hottest(r *simulate.Result) *simulate.HostLoad {
-	return meterFor(r, 0).loads(r, isDown).hottest(r.RPS)
+	return meterFor(r, 0).loads(r).hottest(r.RPS)
 }
 
 // Loads returns the share of each live host, by address.
 func Loads(r *simulate.Result) map[string]float64 {
-	shares, _ := meterFor(r, 0).measure(r, isDown)
+	shares, _ := meterFor(r, 0).measure(r)
 	return shares
 }
 
@@ -60,8 +61,8 @@ type loads struct {
 	hosts, overloaded int
 }
 
-func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loads {
-	_, summary := m.measure(r, dead)
+func (m meter) loads(r *simulate.Result) loads {
+	_, summary := m.measure(r)
 	return summary
 }
 
@@ -70,7 +71,7 @@ func (m meter) isOverloaded(rate float64) bool {
 }
 
 // measure returns the share of each live host, and their summary.
-func (m meter) measure(r *simulate.Result, dead func(*simulate.Endpoint) bool) (map[string]float64, loads) {
+func (m meter) measure(r *simulate.Result) (map[string]float64, loads) {
 	active := map[level]bool{}
 	for _, p := range r.Priorities {
 		active[level{p.Cluster, p.Priority}] = p.Share > 0
@@ -88,7 +89,7 @@ func (m meter) measure(r *simulate.Result, dead func(*simulate.Endpoint) bool) (
 		// Idle hosts count towards the mean unless they are standing by in an unused priority.
 		isIdleButReady := load <= 0 && e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
 		serving := load > 0 || isIdleButReady
-		if !serving || dead(e) {
+		if !serving || IsDead(e) {
 			continue
 		}
 

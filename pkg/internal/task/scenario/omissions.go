@@ -60,7 +60,7 @@ func reachesFailedHosts(r *simulate.Result, c *ResultContext) bool {
 		return false
 	}
 	isUndetected := c.FailUndetected > r.Dropped+r.Unavailable+tolerance
-	return isUndetected || slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 && isDown(&e) })
+	return isUndetected || slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 && IsDead(&e) })
 }
 
 func mentionsRetries(r *simulate.Result) bool {

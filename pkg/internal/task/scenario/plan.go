@@ -223,7 +223,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		noteOneZone(s.Options, result)
 	}
 	if p.Capacity > 0 {
-		loads := meterFor(result, p.Capacity).loads(result, isDown)
+		loads := meterFor(result, p.Capacity).loads(result)
 		result.Capacity = &simulate.Capacity{RPS: p.Capacity, Hottest: loads.hottest(result.RPS), Overloaded: loads.overloaded}
 		if result.Untraced > 0 {
 			result.AddNotes(diag.Note{Code: "capacity", Text: "--capacity does not count the requests that are not traced to an endpoint"})

@@ -121,7 +121,7 @@ func isSameState(a, b *simulate.Result) bool {
 		return false
 	}
 	return slices.EqualFunc(a.Endpoints, b.Endpoints, func(x, y simulate.Endpoint) bool {
-		if identityOf(&x) != identityOf(&y) {
+		if identityOf(&x) != identityOf(&y) || scenario.IsDead(&x) != scenario.IsDead(&y) {
 			return false
 		}
 		return x.Health == y.Health && x.Weight == y.Weight && x.Unreachable == y.Unreachable

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -168,7 +169,7 @@ func (t shareTable) endpointGrid() layout.Grid {
 	if slices.ContainsFunc(listed, func(e listedEndpoint) bool { return e.Locality != simulate.LocalityID{} }) {
 		column("locality", func(e endpoint) layout.Cell { return layout.TextCell(report.LocalityLabel(e.Locality)) })
 	}
-	column("health", func(e endpoint) layout.Cell { return layout.TextCell(e.Health).AlertIf(isDead(e.Endpoint)) })
+	column("health", func(e endpoint) layout.Cell { return layout.TextCell(e.Health).AlertIf(scenario.IsDead(e.Endpoint)) })
 	column("weight", func(e endpoint) layout.Cell { return layout.NumberCell(e.weightText(), float64(e.Weight)) })
 
 	for _, c := range t {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -89,11 +90,6 @@ func (n *flowNode) unserved(dropped, unavailable, localReply, untraced float64) 
 	add("untraced", untraced, htmlreport.Neutral)
 }
 
-// isDead reports whether an endpoint is known to be unable to serve.
-func isDead(e *simulate.Endpoint) bool {
-	return e.Unreachable || e.Health == "UNHEALTHY" || e.Health == "TIMEOUT"
-}
-
 func resultFlow(r *simulate.Result) *htmlreport.Node { return ResultTree(r).Diagram() }
 
 func ResultTree(r *simulate.Result) *flowNode {
@@ -114,7 +110,7 @@ func ResultTree(r *simulate.Result) *flowNode {
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
 		locality := root.priority(e.Cluster, e.Priority, panics[levelOf(e)], e.Share).locality(e.Locality, e.Share)
-		if isDead(e) {
+		if scenario.IsDead(e) {
 			endpoint := locality.send("unhealthy endpoints", e.Address, e.Share)
 			endpoint.state = "unhealthy"
 			endpoint.tone = htmlreport.Bad

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -33,9 +34,9 @@ func (t shareTable) hostReason(key endpointKey) (text string, differs bool) {
 
 func hostReason(r *simulate.Result, e *simulate.Endpoint) string {
 	switch {
-	case e.Unreachable:
+	case e.Unreachable, e.Failed && e.Health == "DRAINING":
 		return "refuses connections"
-	case e.Share > 0, isDead(e): // the column of health says it
+	case e.Share > 0, scenario.IsDead(e): // the column of health says it
 		return ""
 	case e.IdleReason != "":
 		return e.IdleReason

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -29,7 +30,7 @@ type priorityMeans map[level]float64
 func meansOf(r *simulate.Result) priorityMeans {
 	means, hosts := priorityMeans{}, map[level]float64{}
 	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; e.Share > 0 && !isDead(e) {
+		if e := &r.Endpoints[i]; e.Share > 0 && !scenario.IsDead(e) {
 			means[levelOf(e)] += e.Share
 			hosts[levelOf(e)]++
 		}
@@ -42,7 +43,7 @@ func meansOf(r *simulate.Result) priorityMeans {
 
 // times returns the share of a host as a multiple of the mean of its priority.
 func (m priorityMeans) times(e *simulate.Endpoint) float64 {
-	if e.Share == 0 || isDead(e) {
+	if e.Share == 0 || scenario.IsDead(e) {
 		return 0
 	}
 	return e.Share / m[levelOf(e)]

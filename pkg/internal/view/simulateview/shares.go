@@ -24,7 +24,7 @@ func failsAtHosts(r *simulate.Result) bool {
 	return r.Outcome != nil && r.Outcome.Failed > r.Dropped+r.Unavailable+report.RoundingError
 }
 
-func DeadShare(r *simulate.Result) float64 { return shareOf(r, isDead) }
+func DeadShare(r *simulate.Result) float64 { return shareOf(r, scenario.IsDead) }
 
 func shareOf(r *simulate.Result, selected func(*simulate.Endpoint) bool) (share float64) {
 	for i := range r.Endpoints {
@@ -81,7 +81,7 @@ func failedShare(r *simulate.Result) float64 {
 }
 
 func countDead(r *simulate.Result) int {
-	dead, _ := layout.Partition(layout.PointersTo(r.Endpoints), isDead)
+	dead, _ := layout.Partition(layout.PointersTo(r.Endpoints), scenario.IsDead)
 	return len(dead)
 }
 
@@ -97,7 +97,7 @@ func shareAt(r *simulate.Result, positions []int) (share float64) {
 }
 
 func shareWithHealth(r *simulate.Result, health string) float64 {
-	return shareOf(r, func(e *simulate.Endpoint) bool { return e.Health == health && !isDead(e) })
+	return shareOf(r, func(e *simulate.Endpoint) bool { return e.Health == health && !scenario.IsDead(e) })
 }
 
 func shareInZone(r *simulate.Result, zone simulate.LocalityID) float64 {
