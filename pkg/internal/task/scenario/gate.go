@@ -40,10 +40,21 @@ func (v Violation) String() string {
 // Text is String in the words of the reports for people. JSON keeps the released ones.
 func (v Violation) Text() string {
 	message := v.Message
-	if v.kind == overload {
+	switch v.kind {
+	case tooManyFail:
+		message += orDropped(v.Result)
+	case overload:
 		message = strings.Replace(message, "a host", "an endpoint", 1)
 	}
 	return fmt.Sprintf("%s (%s): %s", v.Result.Name, phrase.Client(v.Result.Client), message)
+}
+
+// orDropped follows "fail" in a text about Plan.MaxFailed, which counts drops too.
+func orDropped(r *simulate.Result) string {
+	if r.Dropped > 0 {
+		return " or are dropped"
+	}
+	return ""
 }
 
 // check applies the assertions and limits to one result, and records in its context which of them it breaks.
@@ -159,7 +170,7 @@ func excessFailures(r *simulate.Result, unreported float64, limit *float64) (lin
 
 	add := func(when string, failed float64) {
 		if exceeds(failed, limit) {
-			lines = append(lines, fmt.Sprintf("%s, %s of requests fail", when, phrase.ShareBeside(failed, *limit)))
+			lines = append(lines, fmt.Sprintf("%s, %s of requests fail%s", when, phrase.ShareBeside(failed, *limit), orDropped(r)))
 		}
 	}
 	if unreported > r.Outcome.Failed+tolerance {

@@ -65,6 +65,7 @@ type List struct {
 type Frame struct {
 	Label   string
 	State   string  // a heading for the figures and the flow; may be empty
+	When    string  // follows each figure, so that it is not taken for that of the headline; may be empty
 	Percent float64 // position on the chart
 	Figures []Figure
 	Flow    *Node // may be nil

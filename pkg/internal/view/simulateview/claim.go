@@ -153,12 +153,14 @@ func (a *answer) isAskedFor(c claim) bool {
 	switch c.kind {
 	case withinCapacity:
 		return a.Capacity != nil
-	case weightedShare, stayInZone:
+	case weightedShare:
 		return c.name != ""
+	case stayInZone:
+		return c.name != "" && !a.keeps(c)
 	case areDropped:
-		return !a.keepsDrops() || busiestShare(a.Result) == 0 // then nothing else can be said
+		return !a.keeps(c) || busiestShare(a.Result) == 0 // then nothing else can be said
 	case crossZones:
-		return a.Fleet != nil
+		return a.Fleet != nil && !a.keeps(c)
 	case smallestCluster:
 		return c.name != "" && !a.isWhatIf()
 	case busiestLoad:
@@ -167,9 +169,13 @@ func (a *answer) isAskedFor(c claim) bool {
 	return true
 }
 
-// keepsDrops reports whether there are what-ifs, and they leave the dropped share as it was.
-func (a *answer) keepsDrops() bool {
-	return a.before != nil && isSameShare(a.before.Dropped, a.Dropped)
+// keeps reports whether there are what-ifs, and they leave the figure of a claim as it was.
+func (a *answer) keeps(c claim) bool {
+	if a.before == nil || !hasShares(a.before) {
+		return false
+	}
+	before := answer{Result: a.before, context: scenario.ResultContext{NodeLocality: a.context.NodeLocality}}
+	return isSameShare(before.measure(c), a.measure(c))
 }
 
 // recipient returns the name for a claim of a kind, or "" if there is none.

@@ -38,6 +38,19 @@ var fates = map[claimKind]verb{
 	stayInZone:        regularVerb("stay in the proxy's zone"),
 }
 
+// fate says what happens to the requests of the claim. Only --max-failed counts drops together with failures.
+func (a *answer) fate() verb {
+	if a.claim.kind == overMaxFailed && a.countsDrops() {
+		return verb{"fail or are dropped", "would fail or be dropped"}
+	}
+	return fates[a.claim.kind]
+}
+
+// countsDrops reports whether the figure for --max-failed includes drops, before or after the what-ifs.
+func (a *answer) countsDrops() bool {
+	return a.Dropped > 0 || cmp.Or(a.before, a.Result).Dropped > 0
+}
+
 // claimText words the claim about the shares. ending names the client or weighting for which it holds, and may be empty.
 func (a *answer) claimText(ending string) string {
 	c := a.claim
@@ -59,7 +72,7 @@ func (a *answer) statement(withRate bool) string {
 	if withRate {
 		requests += " (" + phrase.Rate(c.share*a.RPS) + ")"
 	}
-	fate := requests + " " + a.inflect(fates[c.kind])
+	fate := requests + " " + a.inflect(a.fate())
 	busiest := "the busiest endpoint " + a.inflect(verbGets) + " " + a.figureText(c)
 
 	switch c.kind {
@@ -199,7 +212,7 @@ func (a *answer) status() string {
 	case assertionIsFalse:
 		return "false assertion"
 	case overMaxFailed:
-		return a.shareText(a.claim) + " fail, over the limit"
+		return a.shareText(a.claim) + " " + a.fate().present + ", over the limit"
 	case overCapacity:
 		return "over capacity"
 	case requestsFail:

@@ -168,8 +168,6 @@ func (a *answer) allClear() string {
 	kind := a.claim.kind
 	atFirst := cmp.Or(a.context.BeforeDetection, a.Result)
 	switch {
-	case kind == failUntilDetected && a.Dropped > 0: // the claim counts the drops too
-		return "only the drops remain after detection by " + detectionMeans(a.Result)
 	case kind == failUntilDetected:
 		return "none after detection by " + detectionMeans(a.Result)
 	case kind < withinCapacity && !a.retriesAll():
@@ -276,6 +274,9 @@ func (s subject) limits() []string {
 
 	if limit := lead.question.MaxFailed; limit != nil {
 		text := phrase.ExactPercent(*limit) + " of " + unitOf(lead.Result) + " may fail"
+		if lead.countsDrops() {
+			text += " or be dropped"
+		}
 		if slices.ContainsFunc(s, func(a *answer) bool { return a.context.BeforeDetection != nil }) {
 			text += ", counted after detection"
 		}

@@ -102,8 +102,13 @@ func (a *answer) frame(c column) htmlreport.Frame {
 	f := resultFrame(capitalized(c.title), c.result)
 	switch {
 	case c.isBefore:
+		f.When = "before the what-ifs"
 	case len(a.Failures) > 0:
 		f.State = "Traffic before any of the failures that are ranked below"
+		f.When = "before the failure"
+		if a.before != nil { // the what-ifs may include another failure
+			f.When = "before the ranked failure"
+		}
 	case a.context.FailsHosts:
 		f.State = "Traffic once the endpoints are marked unhealthy"
 	case a.context.BeforeDetection != nil:
@@ -133,7 +138,8 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 		lossFigure("To unhealthy endpoints", DeadShare(r), "share sent there by panic mode or for lack of detection"),
 	}}
 	if o := r.Outcome; o != nil {
-		f.Figures = slices.Insert(f.Figures, 0, lossFigure("Failed", o.Failed, fmt.Sprintf("with %.2f attempts per request", o.AttemptsPerRequest)))
+		attempts := fmt.Sprintf("with %.2f attempts per request", o.AttemptsPerRequest)
+		f.Figures = slices.Insert(f.Figures, 0, lossFigure("Failed", withoutDrops(r, o.Failed), attempts))
 	}
 	if r.Fleet != nil {
 		f.Figures = append(f.Figures, ShareFigure("Cross-zone", r.Fleet.CrossZone, "over all callers"))

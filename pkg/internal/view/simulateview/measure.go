@@ -26,7 +26,7 @@ func (a *answer) measure(c claim) float64 {
 	case overCapacity, withinCapacity, busiestLoad:
 		return busiestShare(r)
 	case requestsFail:
-		return failedShare(r)
+		return withoutDrops(r, failedShare(r))
 	case findNoEndpoint:
 		return r.Unavailable
 	case reachUnhealthy:
@@ -94,7 +94,7 @@ func (a *answer) untilDetected() float64 {
 	if at == nil || at.Outcome.Failed <= failedShare(a.Result)+report.RoundingError {
 		return 0
 	}
-	return at.Outcome.Failed
+	return withoutDrops(at, at.Outcome.Failed)
 }
 
 // untilMarked returns the largest loss that marking the failed endpoints unhealthy reduces. Its share is 0 if there is none.
@@ -139,7 +139,7 @@ func (a *answer) movedKeys() float64 {
 // losses returns the ways in which requests go on failing, largest first.
 func losses(r *simulate.Result) []claim {
 	if failsAtHosts(r) {
-		return []claim{{kind: requestsFail, share: r.Outcome.Failed}}
+		return []claim{{kind: requestsFail, share: withoutDrops(r, r.Outcome.Failed)}}
 	}
 	return lossesAfter(&simulate.Failure{Lost: r.Unavailable, ToDead: DeadShare(r)})
 }
@@ -161,9 +161,9 @@ func (a *answer) lossesOfClaim() []claim {
 	return losses(a.Result)
 }
 
-// failureNamed returns one of the ranked failures, or nil.
+// failureNamed returns the row of a ranked failure, which it may share with others, or nil.
 func failureNamed(r *simulate.Result, name string) *simulate.Failure {
-	at := slices.IndexFunc(r.Failures, func(f simulate.Failure) bool { return f.Name == name })
+	at := slices.IndexFunc(r.Failures, func(f simulate.Failure) bool { return f.Name == name || slices.Contains(f.Equivalent, name) })
 	if at < 0 {
 		return nil
 	}

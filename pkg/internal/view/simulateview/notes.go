@@ -97,6 +97,7 @@ func (a *answer) takeAsFact(n diag.Note) bool {
 		a.object(f, n.Format(nil))
 	case slices.Contains(caveatCodes, n.Code):
 		a.caveats = append(a.caveats, n.Format(nil))
+	case n.Code == "max-failed" && n.Routine && a.Dropped > 0: // "failing" has its figure without the drops
 	case n.Code == subsetPanic:
 		a.reasons = append(a.reasons, n.Format(nil))
 	case scenario.IsAboutUnnoticedFailure(n) && a.untilMarked().share > 0:

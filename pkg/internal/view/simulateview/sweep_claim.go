@@ -20,14 +20,23 @@ type turningPoint struct {
 	*simulate.SweepPoint
 }
 
-func turningPointOf(s *simulate.Sweep) turningPoint {
+// firstLoss returns the first step of a sweep that fails requests.
+func firstLoss(s *simulate.Sweep) (_ turningPoint, found bool) {
 	for _, p := range layout.PointersTo(s.Points) {
 		switch {
 		case p.Unavailable > 0:
-			return turningPoint{claim{kind: findNoEndpoint, share: p.Unavailable}, p}
+			return turningPoint{claim{kind: findNoEndpoint, share: p.Unavailable}, p}, true
 		case p.ToUnhealthy > 0, len(p.Panic) > 0:
-			return turningPoint{claim{kind: reachUnhealthy, share: p.ToUnhealthy}, p}
+			return turningPoint{claim{kind: reachUnhealthy, share: p.ToUnhealthy}, p}, true
 		}
+	}
+	return turningPoint{}, false
+}
+
+// turningPointOf falls back on the spillover of start, the state before the first step, if no step adds to it.
+func turningPointOf(s *simulate.Sweep, start *simulate.Result) turningPoint {
+	if loss, found := firstLoss(s); found {
+		return loss
 	}
 
 	for _, p := range layout.PointersTo(s.Points) {
@@ -39,6 +48,10 @@ func turningPointOf(s *simulate.Sweep) turningPoint {
 			}
 			earlierLevelLoses = earlierLevelLoses || gain < -report.RoundingError
 		}
+	}
+
+	if spilled := spillover(start); spilled.share > 0 {
+		return turningPoint{spilled, &simulate.SweepPoint{}}
 	}
 	return turningPoint{claim{kind: endpointsShare}, &simulate.SweepPoint{}}
 }
@@ -63,35 +76,37 @@ func (p turningPoint) text(selected int, failsUntilMarked bool) string {
 	if p.share > 0 {
 		requests = phrase.Share(p.share) + " of requests"
 	}
-	step := fmt.Sprintf("without %d of %s", p.Failed, escape.Count(selected, "endpoint"))
-	if p.Failed == 0 {
-		step = "before the first step"
+	return layout.JoinNonEmpty(" ", requests, fates[p.kind].conditional, layout.Labelled("to", p.name), stepName(p.Failed, selected))
+}
+
+func stepName(failed, selected int) string {
+	if failed == 0 {
+		return "before the first step"
 	}
-	return layout.JoinNonEmpty(" ", requests, fates[p.kind].conditional, layout.Labelled("to", p.name), step)
+	return fmt.Sprintf("without %d of %s", failed, escape.Count(selected, "endpoint"))
 }
 
 // headlinedSweep is a sweep with what a report says about it first.
 type headlinedSweep struct {
 	*simulate.Sweep
 	headline
+	rank rank
 }
 
 // headlined returns the sweeps, worst first, and the notes that several of them share.
 func (s *Sweeps) headlined(o layout.Options) (all []headlinedSweep, shared []string) {
 	withOwnNotes, shared := s.withNotesOnce(o)
 	for i, sweep := range withOwnNotes.Sweeps {
-		all = append(all, headlinedSweep{sweep, s.headlineOf(i, o)})
+		turn := turningPointOf(sweep, s.startOf(i).Result)
+		all = append(all, headlinedSweep{sweep, s.headlineOf(i, turn, o), turn.rank()})
 	}
 
-	slices.SortStableFunc(all, func(a, b headlinedSweep) int {
-		return turningPointOf(a.Sweep).rank().compare(turningPointOf(b.Sweep).rank())
-	})
+	slices.SortStableFunc(all, func(a, b headlinedSweep) int { return a.rank.compare(b.rank) })
 	return all, shared
 }
 
-func (s *Sweeps) headlineOf(i int, o layout.Options) headline {
+func (s *Sweeps) headlineOf(i int, turn turningPoint, o layout.Options) headline {
 	sweep, start := s.Sweeps[i], subject{s.startOf(i)}
-	turn := turningPointOf(sweep)
 	unnoticed, _ := splitSweepNotes(sweep)
 	failsUntilMarked := len(unnoticed) > 0
 	h := headline{
@@ -133,7 +148,7 @@ func (s *Sweeps) headlineOf(i int, o layout.Options) headline {
 func splitSweepNotes(s *simulate.Sweep) (unnoticed []string, rest diag.Notes) {
 	all := inReportWords(s.TypedNotes())
 	areUsed := len(s.Points) > 0 && s.Points[0].Selection > 0
-	if !areUsed || turningPointOf(s).kind.isLoss() {
+	if _, losesRequests := firstLoss(s); !areUsed || losesRequests {
 		return nil, all
 	}
 

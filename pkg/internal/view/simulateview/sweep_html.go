@@ -60,6 +60,7 @@ func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 		p := &s.Points[i*(len(s.Points)-1)/max(frames-1, 1)]
 		frame := htmlreport.Frame{
 			Label:   fmt.Sprintf("%d of %s failed (%s)", p.Failed, escape.Count(s.Selected, "endpoint"), phrase.Share(p.Percent/100)),
+			When:    stepName(p.Failed, s.Selected),
 			Percent: p.Percent,
 			Flow:    sweepFlow(s.Name, p),
 			Figures: []htmlreport.Figure{
