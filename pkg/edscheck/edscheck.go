@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -154,8 +155,12 @@ func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *
 	options := validator.SimulationOptions(whatIf)
 	options.Check, options.Judge = nil, validator.Whole
 	result, err := simulate.FromResource(r, o.Client, options)
-	if err != nil || result.Accepted() || options.Force {
-		return result, err
+	if err != nil {
+		return nil, err
+	}
+	if result.Accepted() || options.Force {
+		result.Labels = labelshare.Of(result)
+		return result, nil
 	}
 
 	report := &Report{client: o.Client}

@@ -59,6 +59,8 @@ type Result struct {
 	Priorities []Priority `json:"priorities"`
 	Endpoints  []Endpoint `json:"endpoints"`      // in document order
 	Keys       []Key      `json:"keys,omitempty"` // with hash keys
+	// Labels has the envoy.lb labels whose keys have two to five values. The simulate command and package edscheck set it.
+	Labels []Label `json:"labels,omitempty"`
 
 	RPS    float64 `json:"rps,omitempty"`
 	Sample *Run    `json:"sample,omitempty"` // with --requests
@@ -233,6 +235,14 @@ type Endpoint struct {
 	Index int `json:"-"`
 	// Name is the host name that Address was resolved from; empty unless --resolve was used.
 	Name string `json:"resolved_from,omitempty"`
+}
+
+// Label is the traffic to the endpoints that have one value of an envoy.lb label.
+type Label struct {
+	Key       string  `json:"key"`
+	Value     string  `json:"value"`
+	Endpoints int     `json:"endpoints"`
+	Share     float64 `json:"share"` // of all requests
 }
 
 // The classes of endpoints.

@@ -31,8 +31,11 @@ func (r *Result) Share(s selector.Selector) (float64, error) {
 }
 
 // Definition returns the messages that define one of the result's endpoints, with what-ifs applied. They must not be
-// modified.
+// modified. They are nil if the result does not come from a simulation.
 func (r *Result) Definition(e *Endpoint) (*endpointv3.LocalityLbEndpoints, *endpointv3.LbEndpoint) {
+	if r.cla == nil {
+		return nil, nil
+	}
 	group := r.cla.GetEndpoints()[e.Group]
 	return group, group.GetLbEndpoints()[e.Index]
 }

@@ -78,6 +78,7 @@ func (s *Sum) start(r *Result) {
 	t.Dropped, t.Unavailable, t.LocalReply, t.Untraced = 0, 0, 0, 0
 	t.Notes, t.Drops, t.Priorities, t.Clusters = []string{}, []Drop{}, []Priority{}, nil
 	t.Keys, t.Sample, t.Steps, t.pick, t.ring, t.routing = nil, nil, nil, nil, nil, nil
+	t.Labels = nil
 	t.Missed, t.Endpoints = slices.Clone(r.Missed), slices.Clone(r.Endpoints)
 	for i := range t.Endpoints {
 		t.Endpoints[i].setShares(0, 0)

@@ -214,7 +214,7 @@ func TestGRPCHashPicks(t *testing.T) {
 	for _, tt := range v.Scenarios {
 		t.Run(tt.ID, func(t *testing.T) {
 			cla := message(t, tt.Assignment, &endpointv3.ClusterLoadAssignment{})
-			a := grpcAssignment(cla, readGRPCEnv(nil), (&run{}).reachable())
+			a := grpcAssignment(cla, readGRPCEnv(nil), (&run{}).reachable)
 			g := grpc.Simulate(a, grpcPolicy(edsCluster(t, tt.Cluster, "EDS"), readGRPCEnv(nil)))
 			wrong := 0
 			for i := range tt.Keys.Count {

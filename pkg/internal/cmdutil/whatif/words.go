@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// whatIfFlags make a result depart from the input. They are in the order in which they are applied.
+// whatIfFlags make a result depart from the input. Reports list them in this order.
 var whatIfFlags = []string{
 	"set-health", "set-weight", "set-locality-weight", "set-drop", "fail", "unreachable", "age",
 	"lb-policy", "locality-weighted", "panic-threshold", "overprovisioning-factor", "as-documented", "force",
@@ -63,7 +63,7 @@ func (o *Flags) Question(flags *pflag.FlagSet, compares bool) scenario.Question 
 	return q
 }
 
-// whatIfsInWords returns a clause for each what-if, in the order in which they are applied.
+// whatIfsInWords returns a clause for each what-if, in the order of whatIfFlags.
 func (o *Flags) whatIfsInWords(flags *pflag.FlagSet) []string {
 	clauses := grouping.Map(slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight), changeInWords)
 	for _, drop := range o.setDrop {

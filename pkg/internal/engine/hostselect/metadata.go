@@ -59,16 +59,25 @@ func collect(m *corev3.Metadata, f func(path, value string)) {
 }
 
 func collectStruct(s *structpb.Struct, prefix string, scope redact.Scope, f func(path, value string)) {
-	message := s.ProtoReflect()
-	entries := message.Descriptor().Fields().ByName("fields")
-	text := entries.MapValue().Message().Fields().ByName("string_value")
 	for key, v := range s.GetFields() {
 		path := prefix + "." + key
-		inner := scope.Label(entries, message.Get(entries).Map(), key)
+		inner := scopeOfEntry(scope, s, key)
 		if v.GetStructValue() != nil {
 			collectStruct(v.GetStructValue(), path, inner, f)
 		} else if isScalar(v) {
-			f(path, inner.Text(text, scalar(v)))
+			f(path, textIn(inner, scalar(v)))
 		}
 	}
+}
+
+func scopeOfEntry(outer redact.Scope, s *structpb.Struct, key string) redact.Scope {
+	message := s.ProtoReflect()
+	entries := message.Descriptor().Fields().ByName("fields")
+	return outer.Label(entries, message.Get(entries).Map(), key)
+}
+
+// textIn returns the text of a scalar without its secrets.
+func textIn(scope redact.Scope, text string) string {
+	field := (*structpb.Value)(nil).ProtoReflect().Descriptor().Fields().ByName("string_value")
+	return scope.Text(field, text)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -37,12 +38,15 @@ func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subj
 	}
 }
 
-// simulateModes is Simulate, with Result.LocalityWeighted if the locality mode is unknown and matters.
+// simulateModes is Simulate for a result that is reported. It adds the Labels, and Result.LocalityWeighted if
+// the locality mode is unknown and matters.
 func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 	result, err := s.Simulate(o)
 	if err != nil {
 		return result, err
 	}
+	result.Labels = labelshare.Of(result)
+
 	isOneAssignment := s.Resource != nil && result.Route == nil
 	if !isOneAssignment || !simulate.LocalityModeUnknown(s.Resource, s.Client, o) {
 		return result, nil
@@ -50,6 +54,7 @@ func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 
 	weighted, err := s.Simulate(sharesOnly(o).WithLocalityWeights())
 	if err == nil && !weighted.SameShares(result) {
+		weighted.Labels = labelshare.Of(weighted)
 		result.LocalityWeighted = weighted
 	}
 	return result, err

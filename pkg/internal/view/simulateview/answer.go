@@ -114,7 +114,7 @@ func (a *answer) isUnchanged() bool {
 }
 
 func isSameState(a, b *simulate.Result) bool {
-	if a.Policy != b.Policy || !a.SameShares(b) {
+	if a.Policy != b.Policy || !a.SameShares(b) || !hasSameLabels(a, b) {
 		return false
 	}
 	if !slices.EqualFunc(a.Clusters, b.Clusters, func(x, y simulate.ClusterShare) bool { return isSameShare(x.Share, y.Share) }) {

@@ -93,7 +93,7 @@ func (a *answer) section() htmlreport.Section {
 	}
 	s.Frames = append(s.Frames, a.frame(table.main())) // the last one is shown first
 	layout.AddToHTML(&s, a.detailBlocks("", true), failureGrid(layout.InHTML, r), fleetBlocks(layout.InHTML, r.Fleet, "", layout.Options{}))
-	layout.AddToHTML(&s, table.endpointGrid(), traceBlocks(layout.InHTML, r, a.before, ""))
+	layout.AddToHTML(&s, table.endpointGrid(), table.labelBlocks(layout.InHTML), traceBlocks(layout.InHTML, r, a.before, ""))
 	return s
 }
 

@@ -72,7 +72,8 @@ func (s subject) blocks(m layout.Medium, o layout.Options) (page layout.Blocks) 
 	}
 
 	if !onlyRanking {
-		page.Add(newShareTable(s).blocks(o.ShowsEverything()))
+		table := newShareTable(s)
+		page.Add(table.blocks(o.ShowsEverything()), table.labelBlocks(m))
 		for _, a := range s {
 			page.Add(fleetBlocks(m, a.Fleet, client(a, layout.Affixes{Before: " (", After: ")"}), o))
 		}

@@ -162,23 +162,23 @@ const connectionsTitle = "Shares of new connections"
 type addColumn = func(title string, cell func(*shareRow) layout.Cell)
 
 func (t shareTable) addShareColumns(add addColumn) {
-	format := phrase.PercentColumn
+	rps := 0.0
 	if t.showsRates() {
-		format = func(share float64) string { return phrase.Rate(share * t.main().result.RPS) }
+		rps = t.main().result.RPS
 	}
 
 	for i, c := range t {
-		add(c.title, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].share, format) })
+		add(c.title, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].share, rps) })
 		if busyshare.Visible(c.result) {
-			add(BusyTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].busy, format) })
+			add(BusyTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].busy, rps) })
 		}
 		if hasRetries(c.result) {
-			add(attemptsTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].attempts, format) })
+			add(attemptsTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].attempts, rps) })
 		}
 	}
 	if t.showsChange() && onlyShares(t.main().result) {
 		add("change", func(row *shareRow) layout.Cell {
-			return layout.FigureCell(layout.Signed(visibleChange(row.figures[0].share, row.figures[1].share)))
+			return layout.ChangeCell(visibleChange(row.figures[0].share, row.figures[1].share))
 		})
 	}
 }
@@ -192,11 +192,13 @@ func (t shareTable) addRateColumns(add addColumn) {
 	}
 
 	add(rateTitle(r), func(row *shareRow) layout.Cell {
-		return layout.FigureCell(rateRange(row.figures[i].share, row.figures[i].busy, r.RPS))
+		f := row.figures[i]
+		return layout.NumberCell(rateRange(f.share, f.busy, r.RPS), f.share*r.RPS)
 	})
 	if hasRetries(r) {
 		add("attempts/s", func(row *shareRow) layout.Cell {
-			return layout.FigureCell(phrase.RateColumn(row.figures[i].attempts * r.RPS))
+			attempts := row.figures[i].attempts * r.RPS
+			return layout.NumberCell(phrase.RateColumn(attempts), attempts)
 		})
 	}
 }
@@ -230,12 +232,12 @@ func rateTitle(r *simulate.Result) string {
 	return "requests/s"
 }
 
-// cell is a share in a column; "-" where the client does not take the assignment.
-func (c column) cell(share float64, format func(float64) string) layout.Cell {
+// cell is a share in a column, or its rate unless rps is 0; "-" where the client does not take the assignment.
+func (c column) cell(share float64, rps float64) layout.Cell {
 	if !hasShares(c.result) {
 		return layout.FigureCell("-")
 	}
-	cell := layout.FigureCell(format(share))
+	cell := loadCell(share, rps)
 	if share == 0 {
 		cell.Style = layout.Dim
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// shareRow is a node of the tree cluster > priority > locality > endpoint.
+// shareRow is a node of the tree cluster > priority > locality > endpoint, or the sum for a label.
 type shareRow struct {
 	name, health, weight string
 	reason               string
@@ -22,10 +22,19 @@ type shareRow struct {
 	children             []shareRow
 	hosts                []shareRow // of a level that is summarized, in place of children
 	depth                int        // once the tree is flat
+	members              int        // of a label: its endpoints in the main column
 }
 
 // figures are the shares of one row in one column.
 type figures struct{ share, busy, attempts, sampled float64 }
+
+func figuresOf(e *simulate.Endpoint) figures {
+	f := figures{share: e.Share, busy: e.ShareUnderLoad(), attempts: e.Attempts}
+	if e.Sampled != nil {
+		f.sampled = e.SampledShare
+	}
+	return f
+}
 
 func (f *figures) add(other figures) {
 	f.share += other.share
@@ -79,13 +88,8 @@ func (t shareTable) hostRow(e listedEndpoint, described shareTable) shareRow {
 	reason, differs := described.hostReason(e.key)
 	row.reason, row.isMinor = e.remark(reason), differs
 	for i, c := range t {
-		own := c.endpoints[e.key]
-		if own == nil {
-			continue
-		}
-		row.figures[i] = figures{share: own.Share, busy: own.ShareUnderLoad(), attempts: own.Attempts}
-		if own.Sampled != nil {
-			row.figures[i].sampled = own.SampledShare
+		if own := c.endpoints[e.key]; own != nil {
+			row.figures[i] = figuresOf(own)
 		}
 	}
 	return row

@@ -1,0 +1,97 @@
+package simulateview
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+const (
+	maxLabelKeys = 3
+	noLabel      = "(none)"
+)
+
+// labelBlocks is the table of the shares by label. It is empty unless the endpoints differ in one.
+func (t shareTable) labelBlocks(m layout.Medium) layout.Blocks {
+	keys := labelshare.Keys(grouping.Map(t, func(c column) *simulate.Result { return c.result })...)
+	hidden := t.confidentialKeys()
+	keys = slices.DeleteFunc(keys, func(key labelshare.Key) bool { return hidden[key.Name] })
+	if len(keys) == 0 {
+		return nil
+	}
+
+	var rows []shareRow
+	for _, key := range keys[:min(len(keys), maxLabelKeys)] {
+		rows = append(rows, t.labelRows(key)...)
+	}
+
+	g := layout.Grid{Overflow: layout.FewerColumns, Spare: []string{"change"}}
+	if m == layout.InHTML {
+		g.Title = "Labels"
+	}
+	add := layout.ColumnsOf(&g, rows)
+	add("label", (*shareRow).nameCell)
+	add("endpoints", func(row *shareRow) layout.Cell { return layout.CountCell(row.members) })
+	t.addShareColumns(add)
+	t.addRateColumns(add)
+	return layout.Blocks{layout.Gap{}, g}
+}
+
+// confidentialKeys returns the keys of which the results hide a value, because it comes from a Kubernetes Secret.
+func (t shareTable) confidentialKeys() map[string]bool {
+	hidden := map[string]bool{}
+	for _, c := range t {
+		for _, label := range c.result.Labels {
+			if strings.Contains(label.Value, redact.Placeholder) {
+				hidden[label.Key] = true
+			}
+		}
+	}
+	return hidden
+}
+
+// labelRows has a row for each value of a key, and then one for the endpoints that lack it.
+func (t shareTable) labelRows(key labelshare.Key) (rows []shareRow) {
+	prefix := hostselect.LabelKey(key.Name) + "="
+	for _, v := range key.Values {
+		name := v.Selector
+		if v.Text == noLabel {
+			name = prefix + `"` + noLabel + `"`
+		}
+		rows = append(rows, t.labelRow(name, v.Members))
+	}
+
+	lacking := make([][]int, len(t))
+	for i, c := range t {
+		lacking[i] = key.Lacking(i, len(c.result.Endpoints))
+	}
+	if slices.ContainsFunc(lacking, func(positions []int) bool { return len(positions) > 0 }) {
+		rows = append(rows, t.labelRow(prefix+noLabel, lacking))
+	}
+	return rows
+}
+
+// labelRow adds up some endpoints, which members gives by their positions in each column.
+func (t shareTable) labelRow(name string, members [][]int) shareRow {
+	row := shareRow{name: name, members: len(members[t.mainIndex()]), figures: make([]figures, len(t))}
+	for i, c := range t {
+		for _, position := range members[i] {
+			row.figures[i].add(figuresOf(&c.result.Endpoints[position]))
+		}
+	}
+	return row
+}
+
+// hasSameLabels reports whether each label has as many endpoints, and the same share, in two results.
+func hasSameLabels(a, b *simulate.Result) bool {
+	return slices.EqualFunc(a.Labels, b.Labels, func(x, y simulate.Label) bool {
+		isSameLabel := x.Key == y.Key && x.Value == y.Value
+		return isSameLabel && x.Endpoints == y.Endpoints && isSameShare(x.Share, y.Share)
+	})
+}
