@@ -96,10 +96,12 @@ type Previewed struct {
 	Contents map[string][]byte // of the changed files, by name
 	Changed  []string          // the assignments, or the cluster of a route
 	Notes    diag.Notes
+	Warnings Warnings // of the changed files, from this edit and the earlier ones
 }
 
-// Apply runs the edit without saving it. The request needs no command, flags or scope.
-func (p *Preview) Apply(ctx context.Context, r Request, ws *workspace.Workspace, paths []string) (*Previewed, error) {
+// Apply runs the edit without saving it. The request needs no command, flags or scope. earlier has the warnings of
+// the edits before it, which it may resolve.
+func (p *Preview) Apply(ctx context.Context, r Request, ws *workspace.Workspace, paths []string, earlier Warnings) (*Previewed, error) {
 	scope, err := FindScope(ctx, ws, paths)
 	if err != nil {
 		return nil, err
@@ -107,7 +109,7 @@ func (p *Preview) Apply(ctx context.Context, r Request, ws *workspace.Workspace,
 	scope.IsPreview = true
 	r.Cmd, r.Flags, r.Scope, r.DryRun = p.holder, &p.options, scope, true
 
-	out := &Previewed{Contents: map[string][]byte{}}
+	out := &Previewed{Contents: map[string][]byte{}, Warnings: Warnings{}}
 	err = r.Run(ctx, p.Verb, func(edits []*Planned) error {
 		for _, e := range edits {
 			if e.Refusal != nil {
@@ -116,6 +118,7 @@ func (p *Preview) Apply(ctx context.Context, r Request, ws *workspace.Workspace,
 			out.Notes = append(out.Notes, previewNotes(e)...)
 			if !e.IsEmpty() {
 				out.Contents[e.Target.Name] = e.Data
+				out.Warnings[e.Target.Name] = append(e.Target.Remaining(earlier[e.Target.Name], e.File), e.Warnings...)
 				out.Changed = append(out.Changed, p.changedBy(e)...)
 			}
 		}

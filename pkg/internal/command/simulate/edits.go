@@ -3,6 +3,7 @@ package simulate
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -55,7 +56,7 @@ func isLive(arg string) bool {
 // editEffects is what the report says about the edits, besides the shares.
 type editEffects struct {
 	changed []string   // see editing.Previewed
-	notes   diag.Notes // one of each kind
+	notes   diag.Notes // one of each kind, and then the new warnings
 }
 
 // loadEdited is load for the files as the edits would leave them. Each subject has its counterpart in the files as they are.
@@ -90,12 +91,14 @@ func (r *simulateRun) loadEdited(set *inputs.Set) (loadedSubjects, error) {
 
 // applyEdits gives each edit the result of the previous one.
 func (r *simulateRun) applyEdits(set *inputs.Set) (_ *inputs.Set, effects editEffects, _ error) {
+	warnings := editing.Warnings{}
 	for i := range r.previews {
-		result, err := r.applyEdit(set, i)
+		result, err := r.applyEdit(set, i, warnings)
 		if err != nil {
 			return nil, effects, err
 		}
 		set = set.WithUnsaved(result.Contents)
+		maps.Copy(warnings, result.Warnings)
 
 		effects.changed = append(effects.changed, result.Changed...)
 		isRepeated := slices.Contains(r.edits[i+1:], r.edits[i])
@@ -111,10 +114,12 @@ func (r *simulateRun) applyEdits(set *inputs.Set) (_ *inputs.Set, effects editEf
 			effects.notes.Add(diag.Notef("edit-empty", "%s changes nothing", editAsTyped(r.edits[i])))
 		}
 	}
+
+	effects.notes = append(effects.notes, warnings.Notes()...)
 	return set, effects, nil
 }
 
-func (r *simulateRun) applyEdit(set *inputs.Set, position int) (*editing.Previewed, error) {
+func (r *simulateRun) applyEdit(set *inputs.Set, position int, earlier editing.Warnings) (*editing.Previewed, error) {
 	ctx := r.cmd.Context()
 	ws, err := r.openForEdit(set)
 	if err != nil {
@@ -128,11 +133,11 @@ func (r *simulateRun) applyEdit(set *inputs.Set, position int) (*editing.Preview
 	}
 
 	rerun := flagset.Rerun(r.cmd, set.Names...)
-	for _, earlier := range r.edits[:position] {
-		rerun = rerun.With("edit", flagset.PrintableValue("edit", earlier))
+	for _, text := range r.edits[:position] {
+		rerun = rerun.With("edit", flagset.PrintableValue("edit", text))
 	}
 	request := editing.Request{Env: r.env, Caller: &r.CallerFlags, Simulation: client, MaxBytes: r.MaxBytes, Verbose: r.Verbose > 0, Previewer: rerun}
-	return r.previews[position].Apply(ctx, request, ws, set.Names)
+	return r.previews[position].Apply(ctx, request, ws, set.Names, earlier)
 }
 
 // openForEdit returns a workspace in which --as-documented also decides what is valid, as it does in edit.

@@ -64,6 +64,17 @@ func (f *File) newWarnings(after *eds.File, report *validate.Report) []diag.Find
 	})
 }
 
+// Remaining returns the warnings of a version that have the resource and rule of one of the earlier ones.
+func (f *File) Remaining(earlier []diag.Finding, after *eds.File) []diag.Finding {
+	if len(earlier) == 0 {
+		return nil
+	}
+
+	known := countWarnings(&validate.Report{Findings: earlier})
+	report := f.validate(after)
+	return filter(&report, func(x diag.Finding) bool { return x.Severity == diag.Warning && known[key{x.Resource, x.Rule}] > 0 })
+}
+
 // isElsewhere reports whether an old finding is in a neighbour, or in a part of a bootstrap outside the edited clusters.
 func (f *File) isElsewhere(x *diag.Finding, after *eds.File) bool {
 	if x.File != f.Name {
