@@ -120,7 +120,7 @@ func (w *walk) weightIgnored() string {
 	return "endpoint weights differ: Envoy uses them, but gRPC does so only with ring_hash"
 }
 
-// panics reports priorities that are in panic and get traffic, so that their unhealthy endpoints do.
+// panics reports priorities that are in panic and get traffic, which then fails or reaches their unhealthy endpoints.
 func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 	for p, c := range w.traffic.counts {
 		bad := c.Hosts - c.Healthy - c.Degraded
@@ -136,12 +136,23 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 			w.report(problemf(rulePanicUnknown, nil, "only %d of the %d hosts of priority %d are usable; whether the others get traffic depends on the panic threshold, which /clusters does not show", usable, c.Hosts, p))
 			continue
 		}
-		w.report(diag.Problem{
-			Rule: "panic-ignores-health", Path: groupPath(firstOf(w.c.Resource.Assignment, uint32(p), unhealthy)),
-			Message: fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so its %d UNHEALTHY or DRAINING endpoints get traffic too",
-				p, percent, cfg.PanicThreshold, bad),
-		})
+
+		problem := diag.Problem{Rule: "panic-ignores-health", Path: groupPath(firstOf(w.c.Resource.Assignment, uint32(p), unhealthy))}
+		effect := fmt.Sprintf("its %d UNHEALTHY or DRAINING endpoints get traffic too", bad)
+		if w.failsOnPanic() {
+			effect = "its requests fail because of fail_traffic_on_panic"
+			problem.Envoy.Effect = new(diag.Drop)
+		}
+		problem.Message = fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so %s",
+			p, percent, cfg.PanicThreshold, effect)
+		w.report(problem)
 	}
+}
+
+// failsOnPanic reports whether fail_traffic_on_panic is set for a policy that reads it.
+func (w *walk) failsOnPanic() bool {
+	p := w.c.Policy(diag.Envoy)
+	return p.Picker().ZoneAware.FailTrafficOnPanic && !p.Has("ring_hash", "maglev", "load_aware_locality")
 }
 
 func unhealthy(h corev3.HealthStatus) bool {
