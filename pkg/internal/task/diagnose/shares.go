@@ -138,14 +138,14 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 	case priority.Share < p.Share-p.Dropped-p.Unavailable-1e-9:
 		return explanation{spillover, fmt.Sprintf("the load is divided between priorities by their health, and priority %d has %s", h.Priority, phrase.Percent(priority.Share/p.Share)),
 			"restore the hosts of the highest priority, or change policy.overprovisioning_factor"}, p.priorityEvidence
-	case p.hashes() && !weighted:
-		return p.byHash(), at(h.path(), "policy", p.Policy)
 	case weighted:
 		return explanation{hostWeight, fmt.Sprintf("%s follows the weights of the hosts, and this weight is %d", p.Policy, h.Weight), "change the endpoint's load_balancing_weight"},
 			at(h.path().Field("load_balancing_weight"), "weight", h.Weight)
 	case w.findings.ignoresWeights[resourceKey{p.resource.File, p.resource.Name}]:
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike, although the assignment has weights",
 			"follow the warning about the weights, if they are meant to count"}, at(nil, "policy", p.Policy)
+	case p.hashes():
+		return p.byHash(), at(h.path(), "policy", p.Policy)
 	case w.findings.ignoresZones[resourceKey{p.resource.File, p.resource.Name}]:
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike while zone-aware routing is inactive",
 			"follow the warning about zone-aware routing, if requests should stay in the proxy's zone"}, at(nil, "policy", p.Policy)
