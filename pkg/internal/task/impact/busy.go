@@ -38,7 +38,9 @@ func (r *Result) withBusyShift(reasons []Reason, t *diff.Traffic, idle float64, 
 	}
 	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle); the limit is %s",
 		phrase.Percent(moved), theSubject, phrase.Percent(idle), phrase.ExactPercent(*limit))
-	return append(reasons, newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit))
+	reason := newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit)
+	reason.share = moved
+	return append(reasons, reason)
 }
 
 // withBusyLoad adds a reason if a host's load factor exceeds the limit under load.

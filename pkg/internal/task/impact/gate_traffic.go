@@ -33,10 +33,7 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 		own := r.trafficReasons(t, counted, p.MaxShift)
 		own = r.withBusyShift(own, t, counted, p.MaxShift)
 		if t == traffic.LocalityWeighted {
-			for i := range own {
-				own[i].Message = ifLocalityWeighted + own[i].Message
-				own[i].Display = Display{hasDestinations: own[i].Display.hasDestinations}
-			}
+			reasons, own = joinModes(reasons, own)
 		}
 
 		if moved > largest+negligible {
@@ -74,6 +71,7 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 		message := fmt.Sprintf("more requests of %s %s%s: %s -> %s",
 			theSubject, outcome, client, phrase.Percent(before), phrase.Percent(failures.After))
 		failing := newReason(reasonFailures, r.Name, at, message).causedBy(r.edit)
+		failing.share = failures.After
 		failing.Display.Text = r.unmatched
 		if check != "" {
 			failing.Message += ", unless " + check
@@ -91,6 +89,7 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 			theSubject, r.takenFrom, phrase.Percent(moved), client)
 	}
 	shift := newReason(reasonShift, r.Name, at, message).causedBy(r.edit)
+	shift.share = moved
 	tooLarge := maxShift != nil && moved > *maxShift+negligible
 	if moved > 1-negligible && r.takeover.Text != "" { // "100%" would read as all traffic, but means the requests that the route takes
 		shift.Display = r.takeover

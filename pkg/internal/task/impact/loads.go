@@ -27,23 +27,25 @@ type HostLoad struct {
 	// LocalityWeighted is set if the cluster is not in the input, and the figures assume that it uses locality weights.
 	LocalityWeighted bool `json:"locality_weighted,omitempty"`
 	hostload.Load
+
+	byDefault hostload.Load // if LocalityWeighted: the highest load without locality weights
 }
 
 // Sentence describes the load, with enough digits to compare it with a limit.
 func (l *HostLoad) Sentence(limit float64) string { return l.sentenceAbout(l.Cluster, limit) }
 
 func (l *HostLoad) sentenceAbout(cluster string, limit float64) string {
-	text := "in " + subsetOf(cluster, l.Subset) + ", " + l.Describe(limit)
-	if l.Client != diag.Envoy.String() {
-		text += " with gRPC"
+	where := "in " + subsetOf(cluster, l.Subset) + ", "
+	switch {
+	case l.Client != diag.Envoy.String():
+		return where + l.Describe(limit) + " with gRPC"
+	case !l.LocalityWeighted:
+		return where + l.Describe(limit)
+	case l.byDefault.Exceeds(limit):
+		return where + l.byDefault.Describe(limit) + withLocalityWeights + l.Describe(limit)
 	}
-	if l.LocalityWeighted {
-		return ifLocalityWeighted + text
-	}
-	return text
+	return ifLocalityWeighted + where + l.Describe(limit)
 }
-
-const ifLocalityWeighted = "if the cluster is locality-weighted, "
 
 func subsetOf(cluster, subset string) string {
 	if subset == "" {
@@ -97,17 +99,19 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	complete = len(groups) > 0
 	var highest *HostLoad
 	for _, g := range groups {
+		var byDefault, busyByDefault hostload.Load // that mode comes first
 		for _, t := range g.traffic.Modes() {
-			raise := func(highest *HostLoad, load hostload.Load) *HostLoad {
-				if highest != nil && load.Factor <= highest.Factor {
+			raise := func(highest *HostLoad, load, byDefault hostload.Load) *HostLoad {
+				if highest != nil && load.Factor <= highest.Factor+negligible {
 					return highest
 				}
-				return &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load}
+				return &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load, byDefault}
 			}
 
 			if busy := underLoad(t); busy != nil {
 				if load, ok := c.highestLoad(busy.Before, busy.After); ok {
-					r.busyLoad = raise(r.busyLoad, load)
+					r.busyLoad = raise(r.busyLoad, load, busyByDefault)
+					busyByDefault = load
 				}
 			}
 
@@ -119,7 +123,8 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
 				complete = false // requests start or stop falling back to the hosts of other subsets
 			}
-			highest = raise(highest, load)
+			highest = raise(highest, load, byDefault)
+			byDefault = load
 		}
 	}
 
