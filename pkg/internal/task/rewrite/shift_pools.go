@@ -32,7 +32,8 @@ func refOf(e simulate.Endpoint) selector.Ref { return selector.Ref{Group: e.Grou
 func (p *shiftProblem) poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
 	inPanic := slices.ContainsFunc(r.Priorities, func(level simulate.Priority) bool { return level.Priority == e.Priority && level.Panic })
 	id := poolID{priority: e.Priority, degraded: e.Class == simulate.ClassDegraded && !inPanic}
-	if p.keepsSplit {
+	isRoutedByZone := p.byZone && e.Priority == 0
+	if p.keepsSplit || isRoutedByZone {
 		id.locality = e.Locality
 	}
 	return id

@@ -23,6 +23,7 @@ type shiftProblem struct {
 	before     *simulate.Result
 	byLocality bool // the simulator uses locality weights
 	keepsSplit bool // traffic may move only within each locality
+	byZone     bool // the same holds in priority 0, because of zone-aware routing
 	// endpointWeights, if set, is the original with the endpoint weights to use. Only locality weights are then chosen.
 	endpointWeights *endpointv3.ClusterLoadAssignment
 }
@@ -133,7 +134,8 @@ func (p *shiftProblem) improves(t, current *trial) bool {
 // localities get, which is close enough to keep the split.
 func (p *shiftProblem) aim(all pools) float64 {
 	margin := p.tolerance() / 10
-	if most := all.shareWith(maxFactor); p.keepsSplit && math.Abs(p.target-most) < margin {
+	isSplitFixed := p.keepsSplit || p.byZone
+	if most := all.shareWith(maxFactor); isSplitFixed && math.Abs(p.target-most) < margin {
 		return p.target - margin
 	}
 	return p.target
@@ -243,10 +245,10 @@ func (p *shiftProblem) checkRange(all pools) error {
 // explain says why the closest trial is not good enough.
 func (p *shiftProblem) explain(closest *trial) error {
 	r, share := p.before, phrase.Percent(closest.share)
-	switch mode := r.ZoneAware.Mode; {
+	switch {
 	case p.miss(closest) <= p.tolerance():
 		return p.unreachable("with %s and %s, weights that give this share also change the proportions among the endpoints", r.Client, r.Policy)
-	case mode == "direct" || mode == "residual":
+	case p.isZoneAware():
 		return p.unreachable("zone-aware routing decides how much each zone gets; the closest share is %s", share)
 	case closest.assignment == p.original:
 		return p.unreachable("with %s and %s, no valid weights change this share; it stays at %s", r.Client, r.Policy, share)

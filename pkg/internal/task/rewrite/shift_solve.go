@@ -9,6 +9,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -57,9 +58,40 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 		problems[i] = p
 	}
 
+	shifted, outcomes, err := solveByPreference(problems, s)
+	if !isUnreachable(err) || !slices.ContainsFunc(problems, (*shiftProblem).isZoneAware) {
+		return shifted, outcomes, err
+	}
+
+	shifted, outcomes, zoneErr := solveByPreference(grouping.Map(problems, (*shiftProblem).withinZones), s)
+	if isUnreachable(zoneErr) {
+		return nil, nil, err
+	}
+	return shifted, outcomes, zoneErr
+}
+
+func isUnreachable(err error) bool {
+	_, ok := errors.AsType[*UnreachableError](err)
+	return ok
+}
+
+func (p *shiftProblem) isZoneAware() bool {
+	return p.before.ZoneAware.Mode == "direct" || p.before.ZoneAware.Mode == "residual"
+}
+
+// withinZones returns a version of the problem in which zone-aware routing, if it applies, fixes the share of each zone.
+func (p *shiftProblem) withinZones() *shiftProblem {
+	zoned := *p
+	zoned.byZone = p.isZoneAware()
+	zoned.endpointWeights = nil
+	return &zoned
+}
+
+// solveByPreference changes locality weights only if the share cannot be met without that.
+func solveByPreference(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	for _, stricter := range keepingSplit(problems) {
 		shifted, outcomes, err := solveAndCheck(stricter, s)
-		if _, isUnreachable := errors.AsType[*UnreachableError](err); !isUnreachable {
+		if !isUnreachable(err) {
 			return shifted, outcomes, err
 		}
 	}
@@ -139,7 +171,7 @@ func solveAll(problems []*shiftProblem) (*trial, error) {
 
 	weighted.endpointWeights = found.assignment
 	both, err := weighted.solve()
-	if _, ok := errors.AsType[*UnreachableError](err); ok {
+	if isUnreachable(err) {
 		return found, nil // solveAndCheck says what these weights do under the other simulator
 	}
 	return both, err
