@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -155,11 +156,16 @@ func (s *Scope) share(r *simulate.Result, selection selector.Selector) (float64,
 // fieldsOf is a result as the JSON output has it. Fields that are left out there are null, so that an expression can ask
 // for them.
 func fieldsOf(r *simulate.Result) (map[string]any, error) {
+	if r.Labels == nil { // only a reported result has them already
+		r = new(*r)
+		r.Labels = labelshare.Of(r)
+	}
+
 	text, err := json.Marshal(r)
 	if err != nil {
 		return nil, err
 	}
-	var fields map[string]any
+	fields := map[string]any{"labels": []any{}} // JSON omits an empty list
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return nil, err
 	}
