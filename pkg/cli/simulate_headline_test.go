@@ -164,7 +164,7 @@ func expectedClaim(r *simulate.Result) (words string, share float64) {
 	case !r.Accepted():
 		return "Envoy rejects", 0
 	case r.Outcome != nil && dead > 0:
-		return "would fail", r.Outcome.Failed
+		return "would fail", r.Outcome.Failed - r.Dropped
 	case dead > lost:
 		return "go to unhealthy endpoints", dead
 	case lost > 0:
