@@ -29,6 +29,7 @@ var checks = []Entry{
 	{Rules: []string{transportNamespaceRule}, Check: transportMatchNamespaces},
 	{Rules: []string{"cluster-shadowed"}, Check: shadowedCluster},
 	{Rules: failoverRules, Check: failoverChecks},
+	{Rules: []string{ruleHostRewrite}, Check: hostRewrite},
 	{Rules: hashRules, Check: hashChecks},
 	{Rules: policyUsageRules, Check: policyUsageChecks},
 	{Rules: policyWeightRules, Check: policyWeightChecks},

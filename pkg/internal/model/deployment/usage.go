@@ -20,12 +20,15 @@ type Usage struct {
 	Hashed bool
 	// FailsOver is set for a member of an aggregate cluster that other members follow.
 	FailsOver bool
+	// RewritesHost is set if a route has auto_host_rewrite.
+	RewritesHost bool
 }
 
 func (u Usage) union(v Usage) Usage {
 	return Usage{
 		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority, Hashed: u.Hashed || v.Hashed,
 		RetriesOtherPriorities: u.RetriesOtherPriorities || v.RetriesOtherPriorities, FailsOver: u.FailsOver || v.FailsOver,
+		RewritesHost: u.RewritesHost || v.RewritesHost,
 	}
 }
 
@@ -69,6 +72,7 @@ func (s Sender) usage() Usage {
 
 		HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
 		RetriesOtherPriorities: RetriesOtherPriorities(s.Host, action),
+		RewritesHost:           action.GetAutoHostRewrite().GetValue() && s.Weighted.GetHostRewriteLiteral() == "",
 	}
 }
 
