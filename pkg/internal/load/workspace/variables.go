@@ -52,6 +52,9 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 // unsetVariables returns the variables of some marks that Config.Variables lacks.
 func (w *Workspace) unsetVariables(marks []placeholder.Mark) (names []string) {
 	for _, m := range marks {
+		if m.IsNamedIn(w.config.Variables) {
+			continue
+		}
 		for _, name := range m.Variables() {
 			if _, isSet := w.config.Variables[name]; !isSet {
 				names = append(names, name)

@@ -28,7 +28,17 @@ func Values(marks []Mark, variables map[string]string) []Replacement {
 	return out
 }
 
+// IsNamedIn reports whether the whole expression of a mark is the name of a variable, as web-port is in ${web-port}.
+func (m Mark) IsNamedIn(variables map[string]string) bool {
+	_, isSet := variables[m.expression]
+	return isSet && !m.IsControl()
+}
+
 func (m Mark) value(variables map[string]string) (string, bool) {
+	if m.IsNamedIn(variables) {
+		return variables[m.expression], true
+	}
+
 	value, set := variables[m.Name]
 	switch {
 	case m.Name == "":

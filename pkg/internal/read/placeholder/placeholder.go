@@ -30,6 +30,7 @@ type Mark struct {
 	// Structural is set if the mark can stand for more than a scalar or a part of one: a loop, a key or a whole block.
 	Structural bool
 
+	expression        string // between the delimiters, without a leading dot
 	operator, operand string // ":-" and "80" in ${PORT:-80}
 	startsValue       bool
 	unquotedJSON      bool
@@ -256,6 +257,7 @@ func (s *scanner) comment(at int, marks []Mark) []Mark {
 // mark describes a range of the line. Ranges must be given from left to right.
 func (s *scanner) mark(start, end int, engine, expression string, quoted bool) Mark {
 	m := Mark{Start: s.offset + start, End: s.offset + end, Text: string(s.line[start:end]), Engine: engine}
+	m.expression = strings.TrimPrefix(expression, ".")
 	s.at, s.column = start, s.column+utf8.RuneCount(s.line[s.at:start])
 	m.Span.Start = diag.Position{Line: s.number, Column: s.column}
 	m.Span.End = diag.Position{Line: s.number, Column: s.column + utf8.RuneCountInString(m.Text)}
