@@ -81,10 +81,11 @@ func (d directory) checkCopies() {
 		}
 	}
 
+	prefix, suffix := sharedAffixes(grouping.Map(assignments, func(a *eds.Resource) string { return stemOf(a.File) }))
 	originals := map[string][]*eds.Resource{}
 	namedFiles := map[string]bool{}
 	for _, a := range assignments {
-		if stemOf(a.File) == a.Name {
+		if isNamedAfter(stemOf(a.File), a.Name, prefix, suffix) {
 			originals[a.Name] = append(originals[a.Name], a)
 			namedFiles[a.File] = true
 		}
@@ -96,7 +97,11 @@ func (d directory) checkCopies() {
 	for _, a := range assignments {
 		namesakes := originals[a.Name]
 		isEqual := func(other *eds.Resource) bool { return proto.Equal(a.Assignment, other.Assignment) }
-		if len(namesakes) == 0 || strings.Contains(stemOf(a.File), a.Name) || slices.ContainsFunc(namesakes, isEqual) {
+		stem := stemOf(a.File)
+		ownPart := strings.TrimSuffix(strings.TrimPrefix(stem, prefix), suffix)
+		isOnlyInAffix := strings.Contains(prefix+"/"+suffix, a.Name) && !strings.Contains(ownPart, a.Name)
+		isVersion := strings.Contains(stem, a.Name) && !isOnlyInAffix
+		if len(namesakes) == 0 || isVersion || slices.ContainsFunc(namesakes, isEqual) {
 			continue
 		}
 		a.Problems = append(slices.Clip(a.Problems), diag.Problem{
@@ -105,6 +110,37 @@ func (d directory) checkCopies() {
 			Hint:    fmt.Sprintf("correct cluster_name; if this is another version of that assignment, put %q in the file's name", a.Name),
 		})
 	}
+}
+
+// sharedAffixes returns the whole words, with their separators, with which all of some names begin and end.
+func sharedAffixes(names []string) (prefix, suffix string) {
+	if len(names) == 0 {
+		return "", ""
+	}
+
+	prefix, suffix = names[0], names[0]
+	for _, name := range names {
+		for !strings.HasPrefix(name, prefix) {
+			prefix = prefix[:len(prefix)-1]
+		}
+		for !strings.HasSuffix(name, suffix) {
+			suffix = suffix[1:]
+		}
+	}
+
+	isInWord := func(c rune) bool { return !strings.ContainsRune(".-_", c) }
+	return strings.TrimRightFunc(prefix, isInWord), strings.TrimLeftFunc(suffix, isInWord)
+}
+
+// isNamedAfter reports whether a file's stem is a name, apart from the affixes. A part of these may belong to the name, as
+// in orders-api-eds.yaml beside users-api-eds.yaml.
+func isNamedAfter(stem, name, prefix, suffix string) bool {
+	for start := range len(prefix) + 1 {
+		if rest, found := strings.CutPrefix(stem[start:], name); found && len(rest) <= len(suffix) {
+			return true
+		}
+	}
+	return false
 }
 
 // separateAssignments returns the assignments that are neither a part of a cluster nor in a file that a cluster references.
