@@ -66,6 +66,9 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 		}
 	}
 
+	if !inv.isCompared { // a comparison has them only for its new side
+		inv.Notes = append(inv.Notes, w.VariantNotes(p.files)...)
+	}
 	inv.Unnamed = findUnnamed(p.files)
 	return inv, errors.Join(errs...)
 }

@@ -107,7 +107,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 
 	out := w.merge(files, reports)
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
-	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes)
+	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files))
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)
 }

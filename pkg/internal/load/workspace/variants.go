@@ -29,19 +29,37 @@ type hop struct {
 	isLast           bool
 }
 
-// variantSearch is a search of a directory for the files with a word in their names.
+// variantArea is a directory and some levels below it, where the names of the subdirectories count too.
+type variantArea struct {
+	dir   string
+	depth int
+}
+
+// variantSearch is a search of an area for the files with a word in their names.
 type variantSearch struct {
-	dir, word string
-	descends  bool // by one level, where the name of the subdirectory counts too
+	variantArea
+	word string
 }
 
 // Variants returns, for the assignments that were not reached by exact paths, those of the same name in a file that has a word
-// of the bootstrap's name which the found file lacks. It looks beside both files, and one directory below the bootstrap.
+// of the bootstrap's name which the found file lacks. It looks beside both files, and two directories below the bootstrap.
 func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
+	isBootstrap := map[string]bool{} // they are no variants, and need not be parsed again
+	for _, l := range loaded {
+		if l.Bootstrap != nil {
+			isBootstrap[l.Bootstrap.File] = true
+		}
+	}
+
+	listed := map[variantArea]map[string][]string{}
 	known := map[variantSearch]map[string][]*eds.Resource{} // a bootstrap can load thousands of files from one directory
-	search := func(s variantSearch) map[string][]*eds.Resource {
+	search := func(area variantArea, word string) map[string][]*eds.Resource {
+		if listed[area] == nil {
+			listed[area] = w.filesByWord(area, isBootstrap)
+		}
+		s := variantSearch{area, word}
 		if known[s] == nil {
-			known[s] = w.resourcesByName(w.filesWithWord(s))
+			known[s] = w.resourcesByName(listed[area][word])
 		}
 		return known[s]
 	}
@@ -56,8 +74,8 @@ func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
 			lacked := w.lackedWords(words, l.By.Name, h.found)
 			var namesakes []*eds.Resource
 			for _, word := range lacked {
-				nearFound := search(variantSearch{dir: path.Dir(h.found), word: word})
-				nearBootstrap := search(variantSearch{dir: path.Dir(l.By.Name), word: word, descends: true})
+				nearFound := search(variantArea{dir: path.Dir(h.found)}, word)
+				nearBootstrap := search(variantArea{dir: path.Dir(l.By.Name), depth: 2}, word)
 				namesakes = slices.Concat(namesakes, nearFound[l.Name], nearBootstrap[l.Name])
 			}
 			if best, ok := w.bestFit(l, h, lacked, namesakes); ok {
@@ -90,26 +108,28 @@ func (w *Workspace) isExact(from string, h hop) bool {
 	return isMapped || found == filepath.Clean(h.reference) || found == w.scope.Abs(path.Join(path.Dir(from), h.reference))
 }
 
-// filesWithWord returns the paths that a search finds. A directory that cannot be listed offers none.
-func (w *Workspace) filesWithWord(s variantSearch) (found []string) {
-	consider := func(name string) {
-		if slices.Contains(nameWords(name), s.word) {
-			found = append(found, path.Join(s.dir, name))
+// filesByWord indexes the paths in an area, apart from the ignored ones. A directory that cannot be listed offers none.
+func (w *Workspace) filesByWord(area variantArea, ignored map[string]bool) map[string][]string {
+	found := map[string][]string{}
+	var list func(below string, depth int)
+	list = func(below string, depth int) {
+		entries, _ := w.config.Input.Tree.ReadDir(path.Join(area.dir, below))
+		for _, entry := range entries {
+			relative := path.Join(below, entry.Name())
+			name := path.Join(area.dir, relative)
+			if ignored[name] || entry.Name() == ".git" {
+				continue
+			}
+
+			for _, word := range nameWords(relative) {
+				found[word] = append(found[word], name)
+			}
+			if depth > 0 && !entry.Type().IsRegular() {
+				list(relative, depth-1)
+			}
 		}
 	}
-
-	entries, _ := w.config.Input.Tree.ReadDir(s.dir)
-	for _, entry := range entries {
-		consider(entry.Name())
-		if !s.descends || entry.Type().IsRegular() {
-			continue
-		}
-
-		below, _ := w.config.Input.Tree.ReadDir(path.Join(s.dir, entry.Name()))
-		for _, inner := range below {
-			consider(path.Join(entry.Name(), inner.Name()))
-		}
-	}
+	list("", area.depth)
 	return found
 }
 
@@ -117,7 +137,7 @@ func (w *Workspace) filesWithWord(s variantSearch) (found []string) {
 func (w *Workspace) resourcesByName(files []string) map[string][]*eds.Resource {
 	found := map[string][]*eds.Resource{}
 	for _, name := range files {
-		data, err := w.readRegular(name)
+		data, err := readRegular(w.config.Input.Tree, name, w.variantLimit(name))
 		if err != nil {
 			continue
 		}
@@ -129,6 +149,14 @@ func (w *Workspace) resourcesByName(files []string) map[string][]*eds.Resource {
 		}
 	}
 	return found
+}
+
+// variantLimit keeps the search from reading large logs and programs that happen to share a word with a bootstrap.
+func (w *Workspace) variantLimit(name string) int64 {
+	if hasConfigExtension(name) {
+		return w.config.Input.MaxBytes
+	}
+	return min(w.config.Input.MaxBytes, maxNeighbourBytes)
 }
 
 // bestFit returns the variant whose file has the most of some words, and at least one. A file that the bootstrap loads anyway,
@@ -198,7 +226,10 @@ func (v Variant) Describe() string {
 
 // VariantNotes names the variants of the assignments that some files load.
 func (w *Workspace) VariantNotes(files []*File) (notes diag.Notes) {
-	for _, v := range w.Variants(LoadedBy(files)) {
+	referrers := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
+		return len(f.Followed) == 0 || len(nameWords(path.Base(f.Name))) == 0
+	})
+	for _, v := range w.Variants(LoadedBy(referrers)) {
 		notes.Add(diag.Note{Code: "file-variant", File: v.Of.By.Name, Text: v.Describe() + ", which was used; use --path-map FROM=TO to choose"})
 	}
 	return notes
