@@ -14,7 +14,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // edsPath is the EDS file of the resource's cluster, and where in the cluster it is written; empty when it has none. A dump
@@ -48,7 +47,7 @@ func (r *Resource) adopt(res *Resource) {
 // followFiles loads the files that config sources reference: first each bootstrap's CDS file, then each cluster's EDS file,
 // whose resources replace the cluster's entry. It runs last, when the entries have all the problems of their own file.
 func (r *reader) followFiles() {
-	f := follower{reader: r, keys: map[document.Node]bool{}, loaders: map[Shape]*Loader{}}
+	f := follower{reader: r, keys: map[document.Node]bool{}, loaders: map[Shape]*Loader{}, manifests: map[string]*manifest{}}
 	entries := r.file.Resources
 	for _, c := range r.file.Configs {
 		if c.Entry.Shape == ShapeBootstrap {
@@ -70,8 +69,9 @@ func (r *reader) followFiles() {
 
 type follower struct {
 	*reader
-	keys    map[document.Node]bool // the embedded texts that were read as referenced files
-	loaders map[Shape]*Loader      // reused because a loader caches the schema
+	keys      map[document.Node]bool // the embedded texts that were read as referenced files
+	loaders   map[Shape]*Loader      // reused because a loader caches the schema
+	manifests map[string]*manifest   // by name
 }
 
 // followCDS returns the entries of the clusters in the CDS file of an entry's bootstrap.
@@ -173,10 +173,12 @@ func (r *Resource) reportMissing(rule, kind, name string, at diag.Path, err erro
 
 // open reads a file that an entry references. The error completes a sentence about that file.
 func (f *follower) open(entry *Resource, written string, kind fileKind) (*File, error) {
-	if folder := f.folderWith(entry, path.Base(written)); folder.IsValid() && !f.isMapped(written) {
+	if folder, ok := f.folderWith(entry, path.Base(written)); ok && !f.isMapped(written) {
 		return f.openKey(folder, path.Base(written), kind), nil
 	}
+
 	name, src, err := f.opts.ReadFile(f.name, written)
+	keys := offeredKeys(err, entry, written)
 	if errors.Is(err, fs.ErrNotExist) && entry.File != f.name {
 		name, src, err = f.opts.ReadFile(entry.File, written)
 	}
@@ -184,6 +186,8 @@ func (f *follower) open(entry *Resource, written string, kind fileKind) (*File, 
 	case err == nil:
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, fmt.Errorf("cannot be read: %w", err)
+	case len(keys) > 0:
+		return f.openOffered(keys, kind)
 	case name != written:
 		return nil, fmt.Errorf("was not found at %q (from --path-map)", name)
 	default:
@@ -203,51 +207,6 @@ func (f *follower) open(entry *Resource, written string, kind fileKind) (*File, 
 func (f *follower) isMapped(written string) bool {
 	name, _, _ := f.opts.ReadFile("<stdin>", written)
 	return path.Clean(name) != path.Clean(written)
-}
-
-// folderWith returns the ConfigMap data that supplies a file to an embedded entry: its own, or else the only one in the
-// namespace that has the key and no other proxy's bootstrap.
-func (f *follower) folderWith(entry *Resource, key string) document.Node {
-	if !entry.folder.IsValid() || envoyParser(suffixOf(key)) == TextProto {
-		return document.Node{}
-	}
-	hasKey := func(folder document.Node) bool {
-		n := envoyjson.Child(folder, key).Target()
-		return n.IsValid() && n != entry.host && n.Kind() == document.Scalar
-	}
-	if hasKey(entry.folder) {
-		return entry.folder
-	}
-	namespace := func(doc *document.Document) string {
-		return envoyjson.TextOf(envoyjson.Child(doc.Root, "metadata"), "namespace")
-	}
-	var found []document.Node
-	for _, doc := range f.file.Docs {
-		data := envoyjson.Child(doc.Root, "data").Target()
-		if hasKey(data) && namespace(doc) == namespace(entry.folder.Document()) && !containsBootstrap(data, 0) {
-			found = append(found, data)
-		}
-	}
-	if len(found) != 1 {
-		return document.Node{}
-	}
-	return found[0]
-}
-
-// openKey reads the text under a key: the keys of a ConfigMap are files in one directory.
-func (f *follower) openKey(folder document.Node, key string, kind fileKind) *File {
-	n := envoyjson.Child(folder, key).Target()
-	sub := f.inside(key, n)
-	sub.Loader = f.loaderFor(kind)
-	sub.kind = kind
-	sub.file.Name = f.name
-	sub.readEmbedded()
-	for _, res := range sub.file.Resources {
-		res.Embedded, res.folder = true, folder
-		res.Followed = f.keys[n] // the first reading is the file's own, which can be edited
-	}
-	f.keys[n] = true
-	return sub.file
 }
 
 // loaderFor returns the loader of referenced files, to which the user's format and shape do not apply.

@@ -93,6 +93,7 @@ func ignoreExtension(f *eds.File) {
 // Verbatim returns a file as it is on disk, for commands that write it back. A template's source is skipped unless the user
 // named it.
 func (w *Workspace) Verbatim(f *File) *File {
+	f = f.WithAllKeys()
 	switch {
 	case f.Log != nil:
 		return w.failed(f.Name, f.Named, errLog)

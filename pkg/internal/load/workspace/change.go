@@ -3,6 +3,7 @@ package workspace
 import (
 	"context"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 
@@ -37,6 +38,8 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	config.Compared = true
 	config.Sample = func(string) bool { return true }
 	s := newWorkspace(config.withDefaults()).newSearch(changed...)
+	config.Input.Tree = c.Old
+	s.previous = newWorkspace(config.withDefaults())
 	s.readsTemplates = true // both sides get the same sample values
 	s.ignores = c.isInput
 	outside := s.listCandidates(ctx, nil)
@@ -103,8 +106,8 @@ func (w *Workspace) withLoaders(ctx context.Context, files []*File) []*File {
 	inputs := withFollowed(files)
 	paths := grouping.Set(inputs, AbsPath)
 	isCompared := func(name string) bool {
-		path := AbsPath(name)
-		return paths[path] || c.changed[path]
+		absolute := AbsPath(name)
+		return paths[absolute] || c.changed[absolute]
 	}
 
 	var loaders []*File
@@ -254,6 +257,19 @@ func (t mixedTree) versionOf(name string) input.Tree {
 }
 
 func (t mixedTree) Stat(name string) (fs.FileInfo, error) { return t.versionOf(name).Stat(name) }
+
+// ReadDir also lists the old files that were removed, because a manifest is found by its keys and not by its name.
+func (t mixedTree) ReadDir(dir string) ([]fs.DirEntry, error) {
+	entries, err := t.Tree.ReadDir(dir)
+	isListed := grouping.Set(entries, fs.DirEntry.Name)
+	old, _ := t.old.ReadDir(dir) // the directory may be new
+	for _, entry := range old {
+		if !isListed[entry.Name()] && t.isOld(path.Join(dir, entry.Name())) {
+			entries = append(slices.Clip(entries), entry)
+		}
+	}
+	return entries, err
+}
 
 func (t mixedTree) RealPath(name string) (string, error) { return t.versionOf(name).RealPath(name) }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -30,7 +31,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	}
 
 	// The profile's format and shape describe the assignments, not this file.
-	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
+	profile := Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}}
 	w.clusters, w.misshapen = clusterOwners{}, Misshapen{}
 	var all []*eds.File
 	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return deployment.Link(all...).Deployments })
@@ -46,7 +47,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 
 		data = w.prepare(file.Name, data)
 		w.clusterFiles = append(w.clusterFiles, eds.FollowedFile{Name: file.Name, Source: data})
-		loaded := loader.Load(file.Name, data, true)
+		loaded := w.loaderFor(profile, k8s.IsManifest(data)).Load(file.Name, data, true)
 		if _, ok := placeholder.RenderedName(file.Name); ok {
 			ignoreExtension(loaded)
 		}

@@ -127,13 +127,16 @@ func (w *Workspace) isRedirected(l Loaded) bool {
 // Writable returns the file of a loaded assignment, or the reason why it may be written only if the user names it.
 func (w *Workspace) Writable(ctx context.Context, l Loaded) (*input.File, error) {
 	from := l.By.Name
+	isKey := l.By.LoadsKeysOf(l.File)
 	_, isStandIn := w.standIns.Load(l.File)
 	switch {
 	case from == input.Stdin:
 		return nil, errors.New("an edit of standard input writes no files")
 	case isStandIn:
 		return nil, errors.New("it is a template that stands in for the missing file " + l.reference())
-	case !w.isCertain(from, l.reference(), l.File):
+	case isKey && w.hasUnloadedNamesake(l):
+		return nil, errors.New("it has a second assignment named " + l.Name + ", which " + from + " does not load")
+	case !isKey && !w.isCertain(from, l.reference(), l.File):
 		return nil, errors.New("it is only a guess for the path " + l.reference() + " in " + from)
 	case !w.isInTreeOf(from, l.File):
 		return nil, errors.New("it is outside the directory and the git work tree of " + from)

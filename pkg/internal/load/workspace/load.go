@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -30,6 +31,8 @@ type File struct {
 	// Referenced is set by Load if another input references this file, or is a page of the same proxy. That input
 	// has the same resources with more context.
 	Referenced bool
+	// Manifests are those of the followed files from which it loads keys. They have only their names and documents.
+	Manifests []*eds.File
 	// Deployments is set by Load, to the same value for all files.
 	Deployments *deployment.Set
 	// Pages is set by Load for the file that stands for the saved admin pages of a proxy.
@@ -62,6 +65,9 @@ type File struct {
 	unparsed bool
 	// isBlank is set if the file has only white space.
 	isBlank bool
+	// isManifest is set if the text has Kubernetes objects. whole is what it had before it gave up any keys, or nil.
+	isManifest bool
+	whole      *eds.File
 
 	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
 	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it
@@ -101,7 +107,13 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 		f.File, f.stats = &eds.File{Name: name, Skipped: true, SkipReason: "statistics without a config dump or /clusters"}, append([]byte{}, data...)
 		return f
 	}
-	f.File = w.loader(f.Profile).Load(name, data, named)
+
+	f.isManifest = k8s.IsManifest(data)
+	f.File = w.loaderFor(f.Profile, f.isManifest).Load(name, data, named)
+	if f.isManifest {
+		f.Manifests = followedManifests(f.File)
+	}
+
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
@@ -197,6 +209,7 @@ func markRoots(files []*File) {
 	for f := range referencedFiles(files) {
 		f.Referenced = true
 	}
+	handOverKeys(files)
 	combinePages(files)
 }
 
@@ -247,7 +260,7 @@ func referencedFiles(files []*File) map[*File]*reference {
 		if found[f] != nil {
 			continue
 		}
-		for _, name := range f.Followed {
+		for _, name := range f.plainFollowed() {
 			if target := byPath[AbsPath(name)]; target != nil && target != f && found[target] == nil {
 				found[target] = &reference{f, name}
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // Misshapen has the files from which Envoy gets nothing because a config source names them and they hold no response. Each has
@@ -78,8 +79,11 @@ func (m Misshapen) mark(f *eds.File) {
 	for _, c := range f.Configs {
 		entries = append(entries, c.Entry)
 	}
+	keys := k8s.SharedKeys(f.Docs...)
+	misshapenKey := k8s.KeyAt(keys, p.Span.Start)
 	for _, r := range entries {
-		if !r.Followed {
+		isAffected := misshapenKey < 0 || k8s.KeyAt(keys, positionOf(r)) == misshapenKey
+		if isAffected && !r.Followed {
 			r.Around = append(slices.Clip(r.Around), p)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
@@ -65,6 +66,8 @@ type search struct {
 	names []string
 	// unrelated has the names that show no sign of Envoy. A work tree has thousands, so only what git lists is searched for them.
 	unrelated map[string]bool
+	// previous, if set, reads the files as they were before a Change, which may have removed a key.
+	previous *Workspace
 	// readsTemplates is set if files such as envoy.yaml.tmpl are candidates.
 	readsTemplates bool
 	// ignores reports whether a file is no candidate.
@@ -99,12 +102,13 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 type candidate struct {
 	eds.FollowedFile                   // the source is nil unless the file has to be parsed
 	isEDSFile, mayReference, isPartner bool
+	mentionsKey                        bool // of a manifest that is searched for
 }
 
 // related returns the partners and the texts that mention one of some names, then those that mention these, and so on.
 func (s *search) related(ctx context.Context, names, paths []string) (found []candidate) {
 	for len(names) > 0 && len(paths) > 0 && ctx.Err() == nil {
-		read := s.examineAll(paths, fileWords(names...))
+		read := s.examineAll(paths, names)
 		names, paths = nil, nil
 		for _, c := range read {
 			if c.Source == nil && c.mayReference {
@@ -128,17 +132,29 @@ func (s *search) referencing(paths []string) (found []string) {
 	return found
 }
 
-func (s *search) examineAll(paths, words []string) []candidate {
+func (s *search) examineAll(paths, subjects []string) []candidate {
+	words := fileWords(subjects...)
+	byDirectory := sync.OnceValue(func() map[string][]string { return s.byDirectory(subjects) })
 	read := make([]candidate, len(paths))
-	parallel.For(len(paths), 0, func(i int) { read[i] = s.examine(paths[i], words) })
+	parallel.For(len(paths), 0, func(i int) { read[i] = s.examine(paths[i], words, byDirectory) })
 	for _, c := range read {
 		s.focus.edsFiles[c.Name] = c.isEDSFile
 	}
 	return read
 }
 
+// byDirectory groups files by the absolute paths of their directories.
+func (s *search) byDirectory(names []string) map[string][]string {
+	groups := map[string][]string{}
+	for _, name := range names {
+		dir := s.scope.Abs(path.Dir(name))
+		groups[dir] = append(groups[dir], name)
+	}
+	return groups
+}
+
 // examine reads a candidate. There can be thousands, so the cheapest tests come first.
-func (s *search) examine(name string, words []string) (c candidate) {
+func (s *search) examine(name string, words []string, subjects func() map[string][]string) (c candidate) {
 	data, err := readRegular(s.config.Input.Tree, name, min(s.config.Input.MaxBytes, maxNeighbourBytes))
 	c.Name, c.isEDSFile = name, holdsOnlyAssignments(data)
 	if err == nil && !c.isEDSFile {
@@ -147,7 +163,10 @@ func (s *search) examine(name string, words []string) (c candidate) {
 	}
 
 	mayLoadSubject := c.mayReference && mentionsAny(data, words)
-	if c.isPartner || mayLoadSubject {
+	if c.mayReference && k8s.IsManifest(data) {
+		c.mentionsKey = s.mentionsKeyOf(subjects()[s.scope.Abs(path.Dir(name))], data)
+	}
+	if c.isPartner || mayLoadSubject || c.mentionsKey {
 		c.Source = data
 	}
 	return c
@@ -155,12 +174,7 @@ func (s *search) examine(name string, words []string) (c candidate) {
 
 // isLeftOut reports whether a file would not be read with its directory, or is a link to an input.
 func (s *search) isLeftOut(name string) bool {
-	if output, isTemplate := placeholder.RenderedName(name); isTemplate {
-		if _, err := s.config.Input.Tree.Stat(output); err == nil {
-			return true
-		}
-	}
-	return s.Uses(name) || s.isExcluded(name) || s.focus.spell(name) != name
+	return s.hasOutput(name) || s.Uses(name) || s.isExcluded(name) || s.focus.spell(name) != name
 }
 
 // parseRelated returns the partners and the files that load a wanted one, unless they are loaded themselves. It starts with the
@@ -187,10 +201,11 @@ func (s *search) parseRelated(related []candidate) (files []*File) {
 
 		isLoader := s.focus.lacksFile || slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[AbsPath(name)] })
 		isPartner := c.isPartner && f.isWrittenConfig()
-		isUser := isLoader || isPartner
+		mayHaveLostKey := c.mentionsKey && s.previous != nil
+		isUser := isLoader || isPartner || mayHaveLostKey
 		if isUser && s.confine(c.Name, c.Name, c.Source) == nil {
 			files = append(files, f)
-			maps.Copy(followed, grouping.Set(f.Followed, AbsPath))
+			maps.Copy(followed, grouping.Set(f.plainFollowed(), AbsPath))
 		}
 	}
 	slices.Reverse(files)

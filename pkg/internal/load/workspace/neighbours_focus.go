@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 var errOtherAssignment = errors.New("it holds the assignment of another cluster")
@@ -153,7 +154,7 @@ func (f *focus) omits(name string, data []byte) bool {
 }
 
 func holdsOnlyAssignments(data []byte) bool {
-	return containsAny(data, ".ClusterLoadAssignment") && !containsAny(data, "eds_config", "edsConfig")
+	return containsAny(data, ".ClusterLoadAssignment") && !containsAny(data, "eds_config", "edsConfig") && !k8s.IsManifest(data)
 }
 
 // parseNeighbour parses a file, and parses it again if it has clusters whose EDS files turn out to be needed: those that the focus

@@ -132,6 +132,7 @@ func (s *selection) moveFrom(neighbour *File) {
 // addText records a text from which a file has resources.
 func (f *File) addText(text eds.FollowedFile) {
 	switch {
+	case text.Name == f.Name && f.whole != nil: // a manifest has parsed its own text
 	case text.Name == f.Name:
 		f.Data, f.Docs = text.Source, text.Docs
 	case !slices.Contains(f.Followed, text.Name):

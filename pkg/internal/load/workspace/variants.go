@@ -89,7 +89,7 @@ func (w *Workspace) Variants(loaded []Loaded) (variants []Variant) {
 
 // inexactHops returns the references to an assignment's file, and to its cluster's CDS file, that needed a search.
 func (w *Workspace) inexactHops(l Loaded) []hop {
-	if _, isChosen := w.mapPath(l.reference()); isChosen {
+	if _, isChosen := w.mapPath(l.reference()); isChosen || l.Embedded {
 		return nil
 	}
 
@@ -98,7 +98,7 @@ func (w *Workspace) inexactHops(l Loaded) []hop {
 		cds := l.Bootstrap.Message.GetDynamicResources().GetCdsConfig()
 		hops = append(hops, hop{reference: envoyapi.SourceFile(cds), found: l.NamedBy.File})
 	}
-	return slices.DeleteFunc(hops, func(h hop) bool { return w.isExact(l.By.Name, h) })
+	return slices.DeleteFunc(hops, func(h hop) bool { return l.By.LoadsKeysOf(h.found) || w.isExact(l.By.Name, h) })
 }
 
 // isExact reports whether a file was found by Config.PathMap, or by its whole path without a search in other directories.

@@ -90,6 +90,10 @@ type Workspace struct {
 	variables     *sync.Map // the ReferencedVariables of each file, by name
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
+	keyIndex    keyIndex
+	ambiguous   *sync.Map // has each keyUse for which there are several keys
+	ignoresKeys bool      // the workspace only finds out whether a manifest is a template
+
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
 	commands  map[string][]command           // by directory
@@ -105,6 +109,7 @@ type loaderKey struct {
 	envoyVersion    int
 	assignmentsOnly bool
 	customTypes     string
+	forManifest     bool
 }
 
 // Open returns a workspace. It fails only if Config.ClusterFile cannot be used.
@@ -138,6 +143,7 @@ func newWorkspace(c Config) *Workspace {
 	return &Workspace{
 		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
+		ambiguous: &sync.Map{},
 	}
 }
 
@@ -146,6 +152,7 @@ func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
 	derived.sampled, derived.variables = w.sampled, w.variables
+	derived.ambiguous, derived.ignoresKeys = w.ambiguous, w.ignoresKeys
 	return derived
 }
 
@@ -198,12 +205,19 @@ func (w *Workspace) FindAll(ctx context.Context, arg string) ([]*input.File, err
 	return input.Find(ctx, []string{arg}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
 }
 
-func (w *Workspace) loader(p Profile) *eds.Loader {
+func (w *Workspace) loader(p Profile) *eds.Loader { return w.loaderFor(p, false) }
+
+// loaderFor returns a loader. That for a manifest also follows paths to the keys of other manifests.
+func (w *Workspace) loaderFor(p Profile, isManifest bool) *eds.Loader {
 	key := loaderKey{p.Format, p.Shape, p.APIVersion, p.Validation.Source, p.Validation.Origin, p.Validation.EnvoyVersion, p.Validation.AssignmentsOnly,
-		strings.Join(p.Validation.CustomTypes, " ")}
+		strings.Join(p.Validation.CustomTypes, " "), isManifest}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.loaders[key] == nil {
+		read := w.readSubstituted
+		if isManifest && !w.ignoresKeys {
+			read = w.readForManifest
+		}
 		w.loaders[key] = eds.NewLoader(eds.Options{
 			Format: key.format, Shape: key.shape, APIVersion: key.apiVersion,
 			Source: key.source, Origin: key.origin, EnvoyVersion: key.envoyVersion, AssignmentsOnly: key.assignmentsOnly,
@@ -211,7 +225,7 @@ func (w *Workspace) loader(p Profile) *eds.Loader {
 			DigestUnknownTypes: w.config.Compared,
 			Limits:             document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ShareMetadata:      true, // whatever changes an endpoint works on a copy
-			ReadFile:           w.readSubstituted,
+			ReadFile:           read,
 		})
 	}
 	return w.loaders[key]

@@ -160,6 +160,14 @@ func (l location) namesOtherDeployment(from location, resource string) bool {
 	})
 }
 
+// NamesOtherDeployment reports whether a file is labelled for a deployment that another file does not belong to. The names are
+// those of what is wanted from it, and so are no labels.
+func NamesOtherDeployment(file, from string, names ...string) bool {
+	cwd, _ := os.Getwd()
+	at, origin := locate(cwd, file), locate(cwd, from)
+	return !slices.ContainsFunc(names, func(name string) bool { return !at.namesOtherDeployment(origin, name) })
+}
+
 // index finds the nearest values with a name, in a time that does not depend on the number of files.
 type index[T any] map[indexKey][]located[T]
 

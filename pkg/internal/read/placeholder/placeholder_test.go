@@ -165,3 +165,15 @@ func FuzzFill(f *testing.F) {
 		}
 	})
 }
+
+func TestVariableWithWholeName(t *testing.T) {
+	variables := map[string]string{"web-port": "8080", "web": "shop"}
+	for text, want := range map[string]string{
+		"a: ${web-port}": "a: 8080", "a: {{ web-port }}": "a: 8080", "a: ${web-host}": "a: shop", "a: ${api-80}": "a: 80",
+	} {
+		values := placeholder.Values(placeholder.FindInTemplate([]byte(text)), variables)
+		if got := string(placeholder.Replace([]byte(text), values).Text); got != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}

@@ -42,7 +42,7 @@ func (c *comparison) hideSecretSummaries() {
 	for _, f := range slices.Concat(c.was.Files, c.now.Files) {
 		for _, key := range keysOf(f) {
 			if key.Kind == "Secret" {
-				secrets[f.Name] = append(secrets[f.Name], key)
+				secrets[key.file] = append(secrets[key.file], key)
 			}
 		}
 	}

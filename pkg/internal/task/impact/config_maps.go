@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
@@ -21,17 +22,28 @@ type mount struct {
 
 func (m mount) String() string { return fmt.Sprintf("%s of %s", m.key, m.ID) }
 
-func mountsOf(f *workspace.File) []mount {
-	return slices.DeleteFunc(keysOf(f), func(m mount) bool {
+func mountsOf(f *eds.File) []mount {
+	if len(f.Embedded) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(keysIn(f), func(m mount) bool {
 		return !slices.ContainsFunc(f.Embedded, func(inner *document.Document) bool { return m.covers(inner.Root.Span().Start.Line) })
 	})
 }
 
-// keysOf returns all keys of the ConfigMaps and Secrets of a file that embeds Envoy configuration.
-func keysOf(f *workspace.File) (keys []mount) {
+// withManifests returns a file and the manifests from which it loads keys.
+func withManifests(f *workspace.File) []*eds.File { return append([]*eds.File{f.File}, f.Manifests...) }
+
+// keysOf returns the keys of a file that embeds Envoy configuration, and of the manifests that it loads.
+func keysOf(f *workspace.File) []mount {
 	if len(f.Embedded) == 0 {
 		return nil
 	}
+	return slices.Concat(grouping.Map(withManifests(f), keysIn)...)
+}
+
+// keysIn returns all keys of the ConfigMaps and Secrets of a file.
+func keysIn(f *eds.File) (keys []mount) {
 	for _, o := range k8s.Objects(f.Docs...) {
 		for _, entry := range slices.Concat(k8s.Fields(k8s.Child(o.Node, "data")), k8s.Fields(k8s.Child(o.Node, "stringData"))) {
 			keys = append(keys, mount{o.ID, entry.Key.Text(), f.Name, entry.Key.Span().Start.Line, entry.Value.Span().End.Line})
@@ -56,8 +68,11 @@ func (s *side) pathOf(r *eds.Resource) string {
 func (s *side) allMounts() (all []mount) {
 	for _, f := range s.roots() {
 		all = append(all, s.mounts[f.Name]...)
+		for _, m := range f.Manifests {
+			all = append(all, s.mounts[m.Name]...)
+		}
 	}
-	return all
+	return grouping.Distinct(all)
 }
 
 // compareMounts reports configuration that moves to another ConfigMap, Secret or key, unless the pods follow it, and pods

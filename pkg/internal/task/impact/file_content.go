@@ -51,6 +51,9 @@ func filesWithResources(f *workspace.File) (names []string) {
 			names = append(names, r.Cluster.File)
 		}
 	}
+	for _, m := range f.Manifests { // each key that is loaded has its own verdict
+		names = append(names, m.Name)
+	}
 	for _, config := range f.Configs {
 		if config.Message != nil {
 			names = append(names, config.Entry.File)

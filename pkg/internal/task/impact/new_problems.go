@@ -2,6 +2,7 @@ package impact
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -20,6 +21,9 @@ func (c *comparison) checkNewVersion(p filePair) {
 	}
 	for _, f := range newlyTolerated(c.was, c.now, p) {
 		switch isMissingFile := f.Rule != ruleUnknownField; {
+		case isMissingFile && p.Old != nil && c.now.Workspace.IsAmbiguous(p.New, strings.Trim(f.text, `\"`)):
+			u := uncompared{Field: kindMount, Text: f.Message, File: f.File, Line: f.Span.Start.Line}
+			c.add(u.advisory(p.New.Name, f.Message, "the proxy gets the right one", ""))
 		case isMissingFile && p.Old != nil:
 			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 			r.Changes = append(r.Changes, change)

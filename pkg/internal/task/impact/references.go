@@ -29,11 +29,15 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 	}
 
 	for _, name := range names {
-		if hasReadKey(p.Old, name) && keyText(p.New, name) != "" {
+		isStillFollowed := hasReadKey(p.Old, name) && hasKey(p.New, name)
+		if isStillFollowed || c.now.Workspace.IsAmbiguous(p.New, name) {
 			continue
 		}
 		oldName, before, oldErr := c.was.readReferenced(p.Old, name)
-		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] {
+		oldKeys, newKeys := c.was.Workspace.KeysBeside(p.Old, name), c.now.Workspace.KeysBeside(p.New, name)
+		wasKey := oldName == p.Old.Name || len(oldKeys) > 0
+		wasFollowed := !wasKey && slices.Contains(p.Old.Followed, oldName)
+		if oldErr != nil || wasFollowed || reported[oldName+name] {
 			continue
 		}
 
@@ -41,7 +45,7 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		if err == nil && textDigest(oldName, before) == textDigest(newName, after) {
 			continue
 		}
-		comparedOnItsOwn := oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName)
+		comparedOnItsOwn := !wasKey && c.was.hasRead(oldName) && c.now.hasRead(newName)
 		if err == nil && comparedOnItsOwn {
 			continue
 		}
@@ -51,17 +55,18 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		r := newResult(newName, oldName, newName)
 		if errors.Is(err, fs.ErrNotExist) {
 			change.Text, change.Effect, change.File, change.InOld = "removed, but "+p.New.Name+" refers to it", diff.Computed, oldName, true
-			if oldName == p.Old.Name {
+			if wasKey {
 				change.Text = "missing the key " + path.Base(name) + ", to which the configuration refers"
 			}
 			r.Name, r.NewFile = oldName, ""
 			r.fail(reasonMissing, change, "%s is %s", oldName, change.Text)
-		} else if newName == p.New.Name {
+		} else if newName == p.New.Name || len(newKeys) > 0 {
 			change.Text = "the key " + path.Base(name) + " changed, and the configuration refers to it"
 		} else {
 			change.Line = firstDifferentLine(before, after)
 		}
-		if err == nil && path.Ext(name) == ".lua" { // other files may be keys
+		inSecret := slices.ContainsFunc(slices.Concat(oldKeys, newKeys), func(k k8s.StoredKey) bool { return k.Object.Kind == "Secret" })
+		if err == nil && path.Ext(name) == ".lua" && !inSecret { // other files may be keys
 			change.Summary = summarizeScript(change.Text, string(before), string(after))
 		}
 		r.Changes = []diff.Change{change}
@@ -81,12 +86,24 @@ func loadedEDSPaths(f *workspace.File) map[string]bool {
 	return paths
 }
 
-// readReferenced also finds a file among the keys of the ConfigMaps in the file that refers to it.
+// readReferenced also finds a file among the keys of the ConfigMaps in the file that refers to it, or beside that.
 func (s *side) readReferenced(from *workspace.File, name string) (found string, data []byte, err error) {
-	if text := keyText(from, name); text != "" {
+	if text := keyText(from.File, name); text != "" {
 		return from.Name, []byte(text), nil
 	}
-	return s.Workspace.ReadReferenced(from.Name, name)
+
+	keys := s.Workspace.KeysBeside(from, name)
+	if len(keys) == 0 {
+		found, data, err = s.Workspace.ReadReferenced(from.Name, name)
+		if len(from.Embedded) > 0 && k8s.IsManifest(data) { // it is only named after the key
+			return name, nil, fs.ErrNotExist
+		}
+		return found, data, err
+	}
+	for _, key := range keys { // any of them may be the one that is mounted
+		data = append(data, key.Value...)
+	}
+	return keys[0].File, data, nil
 }
 
 // hasRead reports whether a side has decoded listeners, routes, clusters or assignments from a file.
@@ -98,13 +115,18 @@ func (s *side) hasRead(name string) bool {
 }
 
 // keyText returns the value of the key that is mounted under a name, among the ConfigMaps and Secrets of a file.
-func keyText(f *workspace.File, name string) string {
+func keyText(f *eds.File, name string) string {
 	for _, o := range k8s.Objects(f.Docs...) {
 		if text := k8s.Text(o.Node, "data", path.Base(name)); text != "" {
 			return text
 		}
 	}
 	return ""
+}
+
+// hasKey reports whether a file, or a manifest that it loads, has a text under a name.
+func hasKey(f *workspace.File, name string) bool {
+	return slices.ContainsFunc(withManifests(f), func(m *eds.File) bool { return keyText(m, name) != "" })
 }
 
 // hasReadKey reports whether the loader found resources in the key that is mounted under a name.
@@ -116,10 +138,10 @@ func hasReadKey(f *workspace.File, name string) bool {
 
 	return slices.ContainsFunc(keysOf(f), func(m mount) bool {
 		inKey := func(r *eds.Resource) bool {
-			if r.File == f.Name && m.covers(r.Start().Line) {
+			if r.File == m.file && m.covers(r.Start().Line) {
 				return true
 			}
-			return r.Cluster != nil && r.Cluster.File == f.Name && m.covers(r.Cluster.Node.Span().Start.Line)
+			return r.Cluster != nil && r.Cluster.File == m.file && m.covers(r.Cluster.Node.Span().Start.Line)
 		}
 		return m.key == path.Base(name) && slices.ContainsFunc(entries, inKey)
 	})

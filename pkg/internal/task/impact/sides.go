@@ -60,7 +60,10 @@ func newSide(in Side, routing *simulate.Options) *side {
 	s.seenClusters = map[clusterID]bool{}
 	s.entries = map[*workspace.File][]entry{}
 	for _, f := range s.roots() {
-		s.files[f.Name], s.mounts[f.Name] = f, mountsOf(f)
+		s.files[f.Name], s.mounts[f.Name] = f, mountsOf(f.File)
+		for _, m := range f.Manifests {
+			s.mounts[m.Name] = mountsOf(m)
+		}
 		s.entries[f] = entriesOf(f)
 		for _, c := range f.Configs {
 			for _, e := range configEntries(c) {

@@ -37,7 +37,8 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 			if f == nil {
 				continue
 			}
-			whole, mesh, err := []*side{c.was, c.now}[i].unevaluated(f)
+			s := []*side{c.was, c.now}[i]
+			whole, mesh, err := s.unevaluated(f)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", f.Name, err)
 			}
@@ -49,7 +50,8 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 			}
 			objects[i] = append(objects[i], mesh...)
 			if isConfiguration(f) {
-				resources[i] = append(resources[i], unreadResources(f)...)
+				isInOtherRoot := func(t *textPart) bool { return f.LoadsKeysOf(t.File) && s.files[t.File] != nil }
+				resources[i] = append(resources[i], slices.DeleteFunc(unreadResources(f), isInOtherRoot)...)
 			}
 		}
 	}

@@ -22,6 +22,9 @@ type Choice struct {
 	All bool
 	// NeedsOne is set for a verb that refuses --all, so that no message offers it.
 	NeedsOne bool
+
+	// reached has the names of the assignments that the paths load from each other manifest, whose further keys are not meant.
+	reached map[string][]string
 }
 
 // isUnqualified reports whether neither --name nor --all says where the edit goes.
@@ -43,6 +46,9 @@ func (c Choice) candidates(f *workspace.File) (own []*eds.Resource) {
 
 	for _, r := range f.Resources {
 		if r.Absent || r.Followed || borrowsName(c.Name, r, f.Resources) {
+			continue
+		}
+		if names, isLimited := c.reached[f.Name]; isLimited && !slices.Contains(names, r.Name) {
 			continue
 		}
 		if isShared[r.Name] || allowsName(c.Name, r) {
@@ -77,7 +83,7 @@ func (c Choice) candidatesIn(s *Scope, chosen []*input.File) (all []*eds.Resourc
 		if f.Referenced { // it may have been parsed only as a part of the file that references it
 			f = s.Workspace.Editable(f)
 		}
-		all = append(all, c.candidates(f)...)
+		all = append(all, c.candidates(f.WithAllKeys())...)
 	}
 	return s.withClusters(all)
 }

@@ -92,8 +92,20 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 	if err != nil {
 		return Chosen{}, warnings, err
 	}
+	settled.reached = namesByManifest(loaded)
 	reached, err := s.writable(ctx, loaded, matched)
 	return Chosen{append(filesHolding(own, matched), reached...), settled}, warnings, err
+}
+
+// namesByManifest returns the names of the assignments that are loaded from keys.
+func namesByManifest(loaded []workspace.Loaded) map[string][]string {
+	names := map[string][]string{}
+	for _, l := range loaded {
+		if l.By.LoadsKeysOf(l.File) {
+			names[l.File] = append(names[l.File], l.Name)
+		}
+	}
+	return names
 }
 
 // loadedCandidates sorts the assignments that --name allows and that are loaded from files other than own. leftAlone are those

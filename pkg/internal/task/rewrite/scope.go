@@ -150,6 +150,7 @@ func (s *Scope) noAssignmentError(name string) error {
 // edit is meant for.
 func Unparsed(files []*workspace.File) (causes []error) {
 	for _, f := range files {
+		f = f.WithAllKeys()
 		i := slices.IndexFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Absent && r.File == f.Name })
 		if !f.Skipped && i >= 0 {
 			causes = append(causes, workspace.AbsentError(f.Resources[i]))
