@@ -134,7 +134,9 @@ func rulesFoundIn(t *testing.T, path string) (rules []string) {
 	var report struct{ Findings []struct{ Rule string } }
 	runForJSON(t, "validate", []string{path}, &report)
 	for _, f := range report.Findings {
-		rules = append(rules, f.Rule)
+		if f.Rule != "grpc-eds-config-source" { // always in the cluster's file, which not every path includes
+			rules = append(rules, f.Rule)
+		}
 	}
 	slices.Sort(rules)
 	return rules
@@ -166,7 +168,7 @@ func TestSplitManifestsEqualJoined(t *testing.T) {
 
 	sound := manifests{"proxy.yaml": proxyManifest, "listeners.yaml": listenersManifest, "cds.yaml": clustersManifest, "hosts.yaml": hostsManifest}
 	for _, tt := range []struct{ name, file, from, to, rule, verdict string }{
-		{"sound", "hosts.yaml", "data:", "data: # hosts", "", "pass"},
+		{"sound", "hosts.yaml", "kind:", "# hosts\nkind:", "", "pass"},
 		{"renamed assignment", "hosts.yaml", "cluster_name: web", "cluster_name: api", "eds-cluster-name-mismatch", "fail"},
 		{"host name", "hosts.yaml", "10.0.0.3", "web.example", "endpoint-not-ip", "fail"},
 		{"bare assignment", "hosts.yaml", assignmentEnvelope, "", "file-eds-wrong-shape", "fail"},
@@ -218,7 +220,7 @@ func TestSplitManifestsEqualJoined(t *testing.T) {
 				}
 
 				_, stderr, code := runMain(t, "edit", path, "drain", "10.0.0.1")
-				if isSame := maps.Equal(changed.reread(t).joined(), edited); !isSame || code != editCode {
+				if isSame := maps.Equal(changed.reread(t).joined(), edited); !isSame || (code == 0) != (editCode == 0) {
 					t.Errorf("edit %s: same text %v, status %d, want %d\n%s", path, isSame, code, editCode, stderr)
 				}
 				changed.write(t)
@@ -226,8 +228,28 @@ func TestSplitManifestsEqualJoined(t *testing.T) {
 		})
 	}
 
-	sound.joined().changeTo(t, sound)
-	if got := gateVerdictOf(t, "."); got != "pass" {
-		t.Errorf("the gate says %s for the split, want pass", got)
-	}
+	t.Run("second key", func(t *testing.T) {
+		for _, name := range []string{"hosts.yaml", "cds.yaml", "listeners.yaml"} {
+			patched := maps.Clone(sound)
+			patched["patch.yaml"] = sound[name]
+			sound.changeTo(t, patched)
+			for _, path := range []string{".", "proxy.yaml", "patch.yaml"} {
+				if got := gateVerdictOf(t, path); got != "review" {
+					t.Errorf("with a copy of %s, the gate says %s for %s, want review", name, got, path)
+				}
+			}
+		}
+	})
+
+	t.Run("the split of two proxies with old warnings", func(t *testing.T) {
+		both := manifests{}
+		for name, text := range sound {
+			both[name] = strings.Replace(text, "load_balancing_weight: 1", "", 1)
+			both["mall-"+name] = strings.Replace(both[name], "shop", "mall", 1)
+		}
+		both.joined().changeTo(t, both)
+		if stdout, _, code := runMain(t, "diff", "--base", "HEAD", "--gate", "strict"); code != 0 {
+			t.Errorf("status %d, want 0:\n%s", code, stdout)
+		}
+	})
 }

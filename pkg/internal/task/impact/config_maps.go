@@ -75,6 +75,32 @@ func (s *side) allMounts() (all []mount) {
 	return grouping.Distinct(all)
 }
 
+// withOrigin gives a new file the old one that had its ConfigMap, so that splitting a manifest makes no problem a new one.
+func (c *comparison) withOrigin(p filePair) filePair {
+	if p.Old != nil || p.New == nil || len(c.now.mounts[p.New.Name]) == 0 {
+		return p
+	}
+
+	mounts := c.now.mounts[p.New.Name]
+	for _, f := range c.was.roots() {
+		lost := without(c.was.mounts[f.Name], c.now.mounts[c.files.newNames[f.Name]])
+		if len(without(mounts, lost)) == 0 {
+			return filePair{Old: f, New: p.New}
+		}
+	}
+	return p
+}
+
+// isNowAmbiguous reports whether a line of an old file is in a key that several ConfigMaps now have. Its content is then no
+// longer read, which does not show that it was removed.
+func (c *comparison) isNowAmbiguous(file string, line int) bool {
+	return slices.ContainsFunc(c.files.changed, func(p filePair) bool {
+		return p.Old != nil && p.New != nil && slices.ContainsFunc(keysOf(p.Old), func(m mount) bool {
+			return m.file == file && m.covers(line) && c.now.Workspace.IsAmbiguous(p.New, m.key)
+		})
+	})
+}
+
 // compareMounts reports configuration that moves to another ConfigMap, Secret or key, unless the pods follow it, and pods
 // that mount other configuration than before.
 func (c *comparison) compareMounts() error {

@@ -58,7 +58,7 @@ func (c *comparison) compareFiles() error {
 	c.report.changed = c.files.changed
 	for _, p := range c.files.changed {
 		if canValidate(p) {
-			c.checkNewVersion(p)
+			c.checkNewVersion(c.withOrigin(p))
 		}
 		if p.Old != nil && p.New != nil {
 			c.checkTemplateSyntax(p)

@@ -165,7 +165,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.updates = c.pairAssignments()
 	for _, p := range c.files.changed {
 		if canValidate(p) {
-			c.errors[p.New] = sync.OnceValue(func() labelledFile { return c.labelFile(p) })
+			c.errors[p.New] = sync.OnceValue(func() labelledFile { return c.labelFile(c.withOrigin(p)) })
 		}
 	}
 

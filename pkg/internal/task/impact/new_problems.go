@@ -23,7 +23,7 @@ func (c *comparison) checkNewVersion(p filePair) {
 		switch isMissingFile := f.Rule != ruleUnknownField; {
 		case isMissingFile && p.Old != nil && c.now.Workspace.IsAmbiguous(p.New, strings.Trim(f.text, `\"`)):
 			u := uncompared{Field: kindMount, Text: f.Message, File: f.File, Line: f.Span.Start.Line}
-			c.add(u.advisory(p.New.Name, f.Message, "the proxy gets the right one", ""))
+			c.add(u.advisory(f.File, f.Message, "the proxy gets the right one", ""))
 		case isMissingFile && p.Old != nil:
 			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 			r.Changes = append(r.Changes, change)

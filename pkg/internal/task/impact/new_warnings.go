@@ -53,7 +53,7 @@ func (c *comparison) reviewWarnings() {
 	}
 	for _, p := range c.files.roots {
 		if canValidate(p) && !untouched[p.New.Name] && hasBaseline(p, c.whole()) {
-			c.report.addWarnings(c.now.Side, c.newWarnings(p))
+			c.report.addWarnings(c.now.Side, c.newWarnings(c.withOrigin(p)))
 		}
 	}
 }

@@ -57,7 +57,9 @@ func (report *Report) addWarnings(in Side, warnings []warning) {
 
 // wordsOf returns the message and the hint of a warning without the secrets that they may quote.
 func (s Side) wordsOf(w *warning) (message, hint string) {
-	isInSecret := func(key mount) bool { return key.Kind == "Secret" && key.file == w.File && key.covers(w.Span.Start.Line) }
+	isInSecret := func(key mount) bool {
+		return key.Kind == "Secret" && key.file == w.File && key.covers(w.Span.Start.Line)
+	}
 	hasSecret := func(f *workspace.File) bool {
 		hasFile := f.Name == w.File || f.LoadsKeysOf(w.File)
 		return hasFile && slices.ContainsFunc(keysOf(f), isInSecret)
