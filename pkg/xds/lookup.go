@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -264,6 +265,7 @@ func (r *runner) rejectsLookup(in incoming) bool {
 func (r *runner) dropLookup(ctx context.Context, l *link) error {
 	r.endLink(l)
 	r.session.lookup, r.session.cds = nil, nil
+	connfail.ContactOf(ctx).RefusesClusters.Store(true)
 	return r.release(ctx)
 }
 

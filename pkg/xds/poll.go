@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -260,12 +261,17 @@ func (p *poller) exchange(ctx context.Context, path string, state *pollState, na
 		return asStop(err)
 	}
 	timeout := p.o.RequestTimeout
-	if state == &p.cds && p.lookup.pending() {
+	isLookup := state == &p.cds && p.lookup.pending()
+	if isLookup {
 		timeout = p.o.ClusterWait
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := p.ask(ctx, path, req)
+	if isLookup {
+		deadline, _ := ctx.Deadline() // a gRPC server may enforce it before ctx does
+		connfail.ContactOf(ctx).RefusesClusters.Store(err != nil && time.Now().Before(deadline))
+	}
 	if resp == nil && err == nil && state.isBehind {
 		resp = state.taken // "not modified" says that the server has gone back to it
 	}

@@ -4,29 +4,19 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/author/convert"
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
-	"github.com/edsctl/edsctl/pkg/internal/view/layout"
-	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 type fetchOptions struct {
@@ -95,24 +85,40 @@ func runFetch(cmd *cobra.Command, env *console.Process, o *fetchOptions, args []
 	case o.withClusters:
 		return exit.Usagef("--with-clusters needs --output yaml or json")
 	}
-	say := connect.NewRemarks(env, cmd, o.verbose)
-	via := connect.Connector{Flags: &o.Flags, WaitsForServer: o.retry}
-	finding, cancel := limitIfBare(cmd.Context(), given.url, o.timeout)
-	defer cancel()
-	from, err := o.locate(finding, env, say, via, given, o.record)
-	if err != nil {
-		return cmp.Or(cmd.Context().Err(), err)
+
+	r := &fetchRun{
+		fetchOptions: o, env: env, say: connect.NewRemarks(env, cmd, o.verbose),
+		via: connect.Connector{Flags: &o.Flags, WaitsForServer: o.retry},
 	}
-	ctx, cancel := context.WithTimeout(finding, o.timeout)
+	return r.fetch(cmd.Context(), given)
+}
+
+// fetchRun is one run of fetch.
+type fetchRun struct {
+	*fetchOptions
+	env *console.Process
+	say *connect.Remarks
+	via connect.Connector
+}
+
+func (r *fetchRun) fetch(parent context.Context, given givenSource) error {
+	finding, cancel := limitIfBare(parent, given.url, r.timeout)
 	defer cancel()
-	if from.client == nil {
-		return o.fetchFromServer(ctx, env, say, via, from.server, given.names)
+	from, err := r.locate(finding, r.env, r.say, r.via, given, r.record)
+	if err != nil {
+		return cmp.Or(parent.Err(), err)
 	}
 
-	err = o.fetchFromClient(ctx, env, say, from.client)
-	if rest, ok := via.RESTFallback(from.url, from.client); ok {
-		say.Address = rest.Address
-		return o.fetchFromServer(ctx, env, say, via, from.server.At(rest), given.names)
+	ctx, cancel := context.WithTimeout(finding, r.timeout)
+	defer cancel()
+	if from.client == nil {
+		return r.fromServer(ctx, from.server, given.names)
+	}
+
+	err = r.fromClient(ctx, from.client)
+	if rest, ok := r.via.RESTFallback(from.url, from.client); ok {
+		r.say.Address = rest.Address
+		return r.fromServer(ctx, from.server.At(rest), given.names)
 	}
 	return err
 }
@@ -125,179 +131,7 @@ func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (c
 	return context.WithCancel(ctx)
 }
 
-func (o *fetchOptions) fetchFromServer(
-	ctx context.Context, env *console.Process, say *connect.Remarks, via connect.Connector, server connect.Server, names []string,
-) error {
-	sub, err := via.Subscription(ctx, env, say, server, names, o.withListeners)
-	if err != nil {
-		return err
-	}
-	sub.Reconnect = o.retry
-	check := o.checker(env, &sub.Options)
-	needsClusters := !check.Off || o.printsDump() || o.record != ""
-	if !needsClusters && !o.FlagSet.Changed("cluster-wait") {
-		sub.ClusterWait = 0
-	}
-	recorder, err := recordServer(ctx, o.record, sub)
-	if err != nil {
-		return err
-	}
-	var recordErr error
-	waited := o.showWait(env, say)
-	if say.Progress != nil {
-		sub.OnSilence = say.Progress.HintAtSilence
-		sub.OnWait = say.Progress.Note
-	}
-	fetched, fetchErr := sub.Fetch(ctx, func(ev *xds.Event) error {
-		if recordErr = recorder.Record(ev); recordErr != nil {
-			return xds.Stop(nil)
-		}
-		say.Event(ev)
-		return check.Event(ev)
-	})
-	waited()
-	if err := errors.Join(recordErr, recorder.Close(), say.Cmd.Context().Err()); err != nil {
-		return err
-	}
-	if set := fetched.Served; set != nil {
-		for _, name := range slices.Sorted(maps.Keys(set.Shadowed)) {
-			say.Note(set.Shadowed[name].Message)
-		}
-	}
-	hasNoEDS := len(fetched.Tracker.Names()) == 0
-	if o.output == "table" || hasNoEDS && !o.printsDump() {
-		fetched.AddInline()
-	}
-	check.CheckInline(fetched.Inline)
-	check.CheckRemainingClusters(sub, fetched)
-	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
-	hasTable := o.output == "table" && (len(fetched.Assignments) > 0 || err == nil)
-	if hasTable || o.output != "table" {
-		if err := o.print(env, say, fetched.Snapshot); err != nil {
-			return err
-		}
-	}
-	switch isNamed := len(sub.Names) > 0; {
-	case check.Off, o.printsDump(): // a dump has its own note
-	case isNamed && sub.ClusterWait > 0:
-		say.NoCluster(fetched.WithoutCluster()...)
-	case hasTable:
-		noteUnseenClusters(say, fetched.Snapshot, isNamed)
-	}
-	say.NotesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
-	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
-		s.Cause = fetched.LikelyCause(s)
-		say.Silence(s, sub.Names)
-	}
-	var missing error
-	if followsTargets := len(sub.Targets) > 0; (o.printsDump() || followsTargets) && fetched.Served != nil {
-		for _, m := range fetched.Served.Missing {
-			if m.Type == served.Assignments && err != nil { // it is explained above
-				continue
-			}
-			say.Note(m.Problem().Message)
-			if o.failOn != output.FailNever && !check.Off {
-				missing = exit.FindingsError()
-			}
-		}
-	}
-	failed := o.report(say, check, diag.Info, hasTable)
-	return errors.Join(err, cmp.Or(failed, missing))
-}
-
-// noteUnseenClusters names the assignments whose locality weights were judged without their cluster.
-func noteUnseenClusters(say *connect.Remarks, s *source.Snapshot, canRequest bool) {
-	isWeighted := func(l *endpointv3.LocalityLbEndpoints) bool { return l.GetLoadBalancingWeight() != nil }
-	var names []string
-	for _, held := range s.Assignments {
-		if r := held.Assignment; r != nil && r.Cluster == nil && slices.ContainsFunc(r.Assignment.GetEndpoints(), isWeighted) {
-			names = append(names, held.Name)
-		}
-	}
-	if len(names) == 0 {
-		return
-	}
-
-	text := "no cluster was checked for " + phrase.QuotedList(names, phrase.Few) + ", and it decides whether locality weights count"
-	if canRequest {
-		text += "; --cluster-wait 1s requests it"
-	}
-	say.Note(text)
-}
-
 func (o *fetchOptions) printsDump() bool { return o.withClusters || o.withListeners }
-
-// showWait shows progress until its result is called. With -v, the log of messages is the progress.
-func (o *fetchOptions) showWait(env *console.Process, say *connect.Remarks) (done func()) {
-	if o.verbose > 0 {
-		return func() {}
-	}
-	say.Progress = console.NewProgress(env, "waiting for the server")
-	return say.Progress.Countdown(o.timeout)
-}
-
-func (o *fetchOptions) print(env *console.Process, say *connect.Remarks, s *source.Snapshot) error {
-	switch {
-	case o.withListeners:
-		return printFullDump(env, say, o.output, s)
-	case o.withClusters:
-		return printConfigDump(env, say, o.output, s)
-	}
-	return printAssignments(env, o.output, s)
-}
-
-func printAssignments(env *console.Process, format string, s *source.Snapshot) error {
-	list := make([]eventview.Assignment, 0, len(s.Assignments))
-	for _, held := range s.Assignments {
-		a := eventview.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
-		if held.Admin != nil {
-			a.Cluster, a.Hosts = held.Admin.Cluster, held.Admin.Hosts
-		}
-		if a.Resource != nil {
-			list = append(list, a)
-		}
-	}
-	return eventview.Assignments(env.DocumentOutput(), format, list, layout.Options{Width: env.Width(env.Stdout)})
-}
-
-func printConfigDump(env *console.Process, say *connect.Remarks, format string, s *source.Snapshot) error {
-	if s.IsEmpty() {
-		return nil
-	}
-	say.NoCluster(s.WithoutCluster()...)
-	dump, err := s.ConfigDump()
-	if err != nil {
-		return err
-	}
-	return printMessage(env, format, dump)
-}
-
-func printFullDump(env *console.Process, say *connect.Remarks, format string, s *source.Snapshot) error {
-	if s.IsEmpty() {
-		return nil
-	}
-	say.NoCluster(s.WithoutCluster()...)
-	if s.Served == nil && s.Dump == nil {
-		say.Note("listeners and routes are left out, because assignments were named")
-	}
-	dump, unknownTypes, err := s.FullDump()
-	if err != nil {
-		return err
-	}
-	if len(unknownTypes) > 0 {
-		say.Note("the settings of these unknown types are left out: " + phrase.List(unknownTypes, phrase.Many))
-	}
-	return printMessage(env, format, dump)
-}
-
-func printMessage(env *console.Process, format string, m proto.Message) error {
-	data, err := convert.EncodeMessages(eds.Format(format), m)
-	if err != nil {
-		return err
-	}
-	_, err = env.DocumentOutput().Write(data)
-	return err
-}
 
 // distinctNames leaves out copies, which no client asks for. A name that is empty is a variable that was not set.
 func distinctNames(names []string) ([]string, error) {

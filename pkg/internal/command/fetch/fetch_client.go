@@ -85,45 +85,44 @@ func cannotRecordError(label string, url *source.Ref) error {
 	return exit.UsageError(err)
 }
 
-// fetchFromClient prints the assignments of a running client.
-func (o *fetchOptions) fetchFromClient(ctx context.Context, env *console.Process, say *connect.Remarks, c *source.Client) error {
-	if c.Kind == diag.GRPC && !o.printsDump() && (o.output == "table" || !o.FlagSet.Changed("output")) {
-		return o.printClientStatus(ctx, env, say, c)
+// fromClient prints the assignments of a running client.
+func (r *fetchRun) fromClient(ctx context.Context, c *source.Client) error {
+	if c.Kind == diag.GRPC && !r.printsDump() && (r.output == "table" || !r.FlagSet.Changed("output")) {
+		return r.printClientStatus(ctx, c)
 	}
 	snapshot, err := c.Read(ctx)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
+
 	missing := c.MissingError("fetch", snapshot.Missing(c.Names))
-	hasTable := o.output == "table" && (len(snapshot.Assignments) > 0 || missing == nil)
-	if hasTable || o.output != "table" {
-		if err := o.print(env, say, snapshot); err != nil {
-			return err
-		}
+	if err := r.print(snapshot, missing); err != nil {
+		return err
 	}
-	say.ClientState(snapshot)
+
+	r.say.ClientState(snapshot)
 	least := diag.Info
-	if c.Kind == diag.Envoy && o.verbose == 0 {
+	if c.Kind == diag.Envoy && r.verbose == 0 {
 		least = diag.Warning // Envoy rebuilds what it dumps, so advice about the form is useless
 	}
-	check := o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
+	check := r.checker(r.env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	_ = check.Event(snapshot.Response()) // there is nobody to send a NACK to
-	return errors.Join(missing, o.report(say, check, least, hasTable), o.rejectionError(snapshot))
+	return errors.Join(missing, r.report(r.say, check, least, r.printsTable(snapshot, missing)), r.rejectionError(snapshot))
 }
 
 // printClientStatus prints a table of all resource types of a gRPC process.
-func (o *fetchOptions) printClientStatus(ctx context.Context, env *console.Process, say *connect.Remarks, c *source.Client) error {
+func (r *fetchRun) printClientStatus(ctx context.Context, c *source.Client) error {
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if err := eventview.ClientConfigs(env.Stdout, configs, c.Names, layout.Options{Color: console.UseColor(say.Cmd, env, env.Stdout)}); err != nil {
+	if err := eventview.ClientConfigs(r.env.Stdout, configs, c.Names, layout.Options{Color: console.UseColor(r.say.Cmd, r.env, r.env.Stdout)}); err != nil {
 		return err
 	}
 
 	snapshot := source.FromCSDS(configs, c.Names)
-	console.PrintLine(env.Stderr, "%s", clientVerdict(snapshot))
-	return errors.Join(c.MissingError("fetch", source.Undelivered(configs, c.Names)), o.rejectionError(snapshot))
+	console.PrintLine(r.env.Stderr, "%s", clientVerdict(snapshot))
+	return errors.Join(c.MissingError("fetch", source.Undelivered(configs, c.Names)), r.rejectionError(snapshot))
 }
 
 // clientVerdict words a gRPC process's own verdict. That of the validator could differ, because not every client is grpc-go.

@@ -9,6 +9,8 @@ import (
 type Contact struct {
 	HasSent    atomic.Bool // a connection has taken a request
 	HasHeaders atomic.Bool // a gRPC server has begun or ended a response
+
+	RefusesClusters atomic.Bool // the request for the clusters of named assignments has ended with an error
 }
 
 type contactKey struct{}

@@ -326,6 +326,11 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 		return clusters.run(ctx)
 	})
 
+	if state != cdsServed || f.clusters.answered {
+		f.ClusterRequest = state.outcome()
+	} else if l.Asks(l.Clusters) {
+		f.ClusterRequest = ClustersTimedOut
+	}
 	if state == cdsSilent {
 		f.mu.Lock()
 		f.latency = 0 // it was the wait for clusters, which must not be repeated for listeners

@@ -25,6 +25,8 @@ var errOnlyInlineLeft = errors.New("the remaining names are those of clusters wi
 // named asks for the assignments that the user has named. A name that gets none may be that of a cluster with inline hosts.
 func (f *fetch) named(ctx context.Context) error {
 	err := f.endpoints(ctx, f.server.Names)
+	f.ClusterRequest = f.server.ClusterLookup(f.Tracker.CDSResponses > 0)
+
 	absent := f.absentNames()
 	switch {
 	case len(absent) == 0:

@@ -94,6 +94,7 @@ func (q *search) tryEach(ctx context.Context) attempt {
 // try asks with one protocol. If mayBeREST is set, it gives up a stream that a proxy holds in front of a REST server.
 func (q *search) try(ctx context.Context, p Protocol, mayBeREST bool) (_ attempt, isHeld bool) {
 	q.server.use(p, q.oneStream)
+	q.server.contact.RefusesClusters.Store(false) // it may have them in this protocol
 	ctx, cancel := context.WithCancel(ctx)
 	var probing sync.WaitGroup
 	if mayBeREST && !isPolled(p.Transport) {

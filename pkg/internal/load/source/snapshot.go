@@ -35,6 +35,8 @@ type Snapshot struct {
 	Loading eds.Options
 	// Unread says why a control plane did not supply some types.
 	Unread map[served.Type]string
+	// ClusterRequest says why assignments of a control plane may lack their clusters.
+	ClusterRequest ClusterRequest
 
 	hasNoClusters bool // a server has answered the request for all clusters with none
 	// allClusters is the CDS response that came with named assignments, for which Served is not set.
