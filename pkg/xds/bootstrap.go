@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -233,6 +235,24 @@ func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]a
 	}
 	b.SNI = upstream.GetSni()
 	b.readTLS(upstream.GetCommonTlsContext(), secrets)
+
+	if sni := sentSNI(upstream, host); upstream.GetAutoSniSanValidation() && sni != "" {
+		b.SNI = sni
+		b.TLS = certname.WithNames(b.TLS, sni)
+	}
+}
+
+// sentSNI returns the server name that Envoy sends to a host, or "".
+func sentSNI(upstream *tlsv3.UpstreamTlsContext, host subs.Host) string {
+	if !upstream.GetAutoHostSni() {
+		return upstream.GetSni()
+	}
+
+	dnsName := certname.Host(host.Target)
+	if net.ParseIP(dnsName) != nil || strings.HasPrefix(host.Target, "unix:") {
+		dnsName = ""
+	}
+	return cmp.Or(host.Name, dnsName, upstream.GetSni())
 }
 
 // readTLS resolves references to static secrets. SDS files are read later, for every connection.

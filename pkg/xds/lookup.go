@@ -244,7 +244,8 @@ func (r *runner) leaveADS() {
 }
 
 // rejectsLookup reports whether a stream may have ended because it asked for clusters. Unavailable usually means that the
-// connection failed, which is no reason to give up the lookup, unless EDS works beside it.
+// connection failed, which is no reason to give up the lookup, unless EDS works beside it. Over ADS, a fetch finds out by
+// asking without clusters.
 func (r *runner) rejectsLookup(in incoming) bool {
 	if !slices.Contains(in.link.types, r.session.cdsURL) {
 		return false
@@ -256,7 +257,7 @@ func (r *runner) rejectsLookup(in incoming) bool {
 		return true
 	}
 	if r.session.ads {
-		return false
+		return r.o.isFetch && in.link.isOpen.Load()
 	}
 	return r.waited || len(r.deferred) > 0 || !r.o.Reconnect
 }
@@ -264,9 +265,18 @@ func (r *runner) rejectsLookup(in incoming) bool {
 // dropLookup continues without clusters. An ADS stream is opened again at once, for assignments only.
 func (r *runner) dropLookup(ctx context.Context, l *link) error {
 	r.endLink(l)
+	r.dropped = r.session.lookup
 	r.session.lookup, r.session.cds = nil, nil
 	connfail.ContactOf(ctx).RefusesClusters.Store(true)
 	return r.release(ctx)
+}
+
+// restoreLookup asks for clusters again on the next ADS stream, if leaving them out has not made the server answer.
+func (r *runner) restoreLookup() {
+	if s := r.session; r.dropped != nil && s.ads && !r.heard {
+		s.lookup, r.dropped = r.dropped, nil
+		s.cds = s.subscription(s.cdsURL, true)
+	}
 }
 
 // release handles the deferred responses.

@@ -32,9 +32,10 @@ type runner struct {
 	looksUpOverADS bool // only the clusters of named assignments do
 	sharesConn     bool // conn belongs to the caller
 
-	deferred  []incoming // assignments that wait for their clusters
-	releaseAt time.Time  // when they stop waiting
-	waited    bool       // later assignments do not wait again
+	deferred  []incoming     // assignments that wait for their clusters
+	releaseAt time.Time      // when they stop waiting
+	waited    bool           // later assignments do not wait again
+	dropped   *clusterLookup // the lookup that was given up, if any
 }
 
 func newRunner(o Options, names []string, ads bool, fn func(*Event) error) *runner {
@@ -391,6 +392,7 @@ func (r *runner) disconnect() {
 // closed is the end of a stream: the last word without Reconnect, else the begin of a wait.
 func (r *runner) closed(in incoming, now time.Time) error {
 	r.endLink(in.link)
+	r.restoreLookup()
 	if len(r.links) == 0 && status.Code(in.err) == codes.Unavailable {
 		r.disconnect() // gRPC would reconnect in its own time; the next attempt is made in Envoy's
 	}

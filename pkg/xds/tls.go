@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path"
 	"strings"
 	"time"
 
@@ -82,7 +81,7 @@ func (d *Dial) targetHost() string {
 	if d.Connect != nil || strings.HasPrefix(d.Target, "unix:") {
 		return "localhost"
 	}
-	return cmp.Or(certname.Host(path.Base(d.Target)), "localhost")
+	return cmp.Or(certname.TargetHost(d.Target), "localhost")
 }
 
 // verifyServer verifies a server's certificate chain, which must be valid for at least one of the names.
@@ -205,6 +204,6 @@ func sdsPath(ref *tlsv3.SdsSecretConfig) string {
 // validationOf returns a copy of the inline validation context, never nil, and the secret that adds to it, if any.
 func validationOf(c *tlsv3.CommonTlsContext) (*tlsv3.CertificateValidationContext, *tlsv3.SdsSecretConfig) {
 	combined := c.GetCombinedValidationContext()
-	inline := cmp.Or(c.GetValidationContext(), combined.GetDefaultValidationContext(), &tlsv3.CertificateValidationContext{})
+	inline := certname.InlineValidation(c)
 	return proto.CloneOf(inline), cmp.Or(c.GetValidationContextSdsSecretConfig(), combined.GetValidationContextSdsSecretConfig())
 }

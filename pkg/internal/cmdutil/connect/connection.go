@@ -273,7 +273,7 @@ func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console
 		d.TokenFile = ""
 	}
 	if f.serverName != "" && b.TLS != nil {
-		d.TLS = withServerNames(b.TLS, certname.Host(f.serverName))
+		d.TLS = certname.WithNames(b.TLS, certname.Host(f.serverName))
 	}
 	for value, field := range map[*string]*string{&f.caCert: &d.CACert, &f.cert: &d.Cert, &f.key: &d.Key, &f.serverName: &d.ServerName, &f.authority: &d.Authority, &f.tokenFile: &d.TokenFile} {
 		if *value != "" {

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
+	"path"
 	"slices"
 	"strings"
 
@@ -25,6 +26,7 @@ const (
 	ip    = tlsv3.SubjectAltNameMatcher_IP_ADDRESS
 	uri   = tlsv3.SubjectAltNameMatcher_URI
 	email = tlsv3.SubjectAltNameMatcher_EMAIL
+	other = tlsv3.SubjectAltNameMatcher_OTHER_NAME
 )
 
 type kind = tlsv3.SubjectAltNameMatcher_SanType
@@ -64,6 +66,16 @@ func Host(address string) string {
 	return strings.Trim(address, "[]")
 }
 
+// TargetHost returns the host of a gRPC target, whose scheme need not be followed by slashes.
+func TargetHost(target string) string {
+	scheme, rest, _ := strings.Cut(target, ":")
+	isPort := strings.Trim(rest, "0123456789") == ""
+	if (scheme == "dns" || scheme == "passthrough") && !isPort {
+		target = rest
+	}
+	return Host(path.Base(target))
+}
+
 // Check returns an error unless the certificate matches one of the pins.
 func Check(cert *x509.Certificate, pins []*Pin) error {
 	names := namesOf(cert)
@@ -74,6 +86,9 @@ func Check(cert *x509.Certificate, pins []*Pin) error {
 		if isHostName && cert.VerifyHostname(exact) == nil { // which knows wildcards
 			return nil
 		}
+		if pin.GetSanType() == other {
+			names[other] = otherNames(cert, pin.GetOid())
+		}
 		for _, name := range names[pin.GetSanType()] {
 			if isMatch, _ := envoyapi.MatchString(pin.GetMatcher(), name); isMatch {
 				return nil
@@ -83,7 +98,7 @@ func Check(cert *x509.Certificate, pins []*Pin) error {
 	}
 
 	hosts := slices.Concat(names[dns], names[ip])
-	all := slices.Concat(hosts, names[uri], names[email])
+	all := slices.Concat(hosts, names[uri], names[email], names[other])
 	mismatch := fmt.Sprintf("is valid for %s, not %s", phrase.List(all, phrase.Many), strings.Join(slices.Compact(wanted), " or "))
 	switch {
 	case len(all) == 0:

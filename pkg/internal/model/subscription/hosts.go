@@ -21,6 +21,7 @@ import (
 type Host struct {
 	Target string
 	Socket *corev3.TransportSocket // without its wrappers; nil for plaintext
+	Name   string                  // the endpoint's hostname field
 }
 
 // Hosts returns the hosts of a cluster by priority, and then as they are written.
@@ -29,7 +30,8 @@ func Hosts(c *clusterv3.Cluster) (hosts []Host) {
 	for _, group := range slices.SortedStableFunc(slices.Values(c.GetLoadAssignment().GetEndpoints()), byPriority) {
 		for _, host := range group.GetLbEndpoints() {
 			if target := Target(host.GetEndpoint().GetAddress()); target != "" {
-				hosts = append(hosts, Host{Target: target, Socket: Socket(c, host.GetMetadata(), group.GetMetadata())})
+				socket := Socket(c, host.GetMetadata(), group.GetMetadata())
+				hosts = append(hosts, Host{Target: target, Socket: socket, Name: host.GetEndpoint().GetHostname()})
 			}
 		}
 	}
