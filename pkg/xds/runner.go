@@ -94,32 +94,58 @@ func (r *runner) run(ctx context.Context) (err error) {
 		}
 		r.disconnect()
 	}()
-	for {
+	for ctx.Err() == nil {
 		if err := r.reopen(ctx); err != nil {
 			return endOf(err)
 		}
 		timer := time.NewTimer(r.wait())
 		select {
 		case <-ctx.Done():
-			timer.Stop()
-			if err := r.release(context.WithoutCancel(ctx)); err != nil {
-				return endOf(err)
-			}
-			return r.over(ctx)
 		case <-timer.C:
 			err = r.tick(ctx)
 		case in := <-r.inbox:
-			timer.Stop()
-			if r.session.lookup.pending() && ctx.Err() == nil {
-				err = r.awaitClusters(ctx, in)
-			} else {
-				err = r.handle(ctx, in)
-			}
+			err = r.take(ctx, in)
 		}
+		timer.Stop()
 		if err != nil {
 			return r.end(err)
 		}
 	}
+
+	if err := r.takeUnread(ctx); err != nil {
+		return endOf(err)
+	}
+	if err := r.release(ctx); err != nil {
+		return endOf(err)
+	}
+	return r.over(ctx)
+}
+
+func (r *runner) take(ctx context.Context, in incoming) error {
+	switch {
+	case in.err != nil && ctx.Err() != nil: // the stream ends with its context
+		return nil
+	case r.session.lookup.pending():
+		return r.awaitClusters(ctx, in)
+	}
+	return r.handle(ctx, in)
+}
+
+// takeUnread handles the responses that arrived before the deadline, while the runner was busy with an earlier one.
+func (r *runner) takeUnread(ctx context.Context) error {
+	if !errors.Is(errors.Join(ctx.Err(), context.Cause(ctx)), context.DeadlineExceeded) {
+		return nil
+	}
+
+	for _, l := range r.uniqueLinks() {
+		<-l.done
+		for _, resp := range l.unread {
+			if err := r.take(ctx, incoming{link: l, resp: resp}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // over is the end by the context. At a deadline it is said how far the connection had come, when it was never there.
@@ -271,7 +297,7 @@ func (r *runner) sendAll(ctx context.Context) error {
 
 func (r *runner) send(ctx context.Context, out outgoing) error {
 	l := r.links[out.typeURL]
-	if l == nil {
+	if l == nil || ctx.Err() != nil {
 		return nil
 	}
 	select {
@@ -279,7 +305,7 @@ func (r *runner) send(ctx context.Context, out outgoing) error {
 	case <-l.done:
 		return nil
 	case <-ctx.Done():
-		return ctx.Err()
+		return nil
 	}
 	return r.fn(sentEvent(out, l.id, r.o.Now()))
 }

@@ -26,6 +26,7 @@ type link struct {
 	outbox chan proto.Message
 	cancel context.CancelFunc
 	done   chan struct{} // closed when both goroutines have ended
+	unread []*response   // had arrived when the stream was cancelled; complete once done is closed
 
 	isOpen  atomic.Bool // the connection has taken the stream
 	wasOpen bool        // at the last check
@@ -93,7 +94,12 @@ func openLink(ctx context.Context, conn *grpc.ClientConn, d *Dial, l *link, delt
 		}()
 		for {
 			resp, err := receiveOne(stream, delta)
-			if !deliver(incoming{link: l, resp: resp, err: err}) || err != nil {
+			isDelivered := deliver(incoming{link: l, resp: resp, err: err})
+			if err != nil {
+				break
+			}
+			if !isDelivered {
+				l.unread = appendBuffered([]*response{resp}, stream, delta)
 				break
 			}
 		}
@@ -119,6 +125,21 @@ func send(ctx context.Context, stream grpc.ClientStream, outbox <-chan proto.Mes
 			}
 		}
 	}
+}
+
+// maxUnread keeps a flood of responses from delaying the end of a run.
+const maxUnread = 1024
+
+// appendBuffered adds the responses that gRPC still holds for a cancelled stream.
+func appendBuffered(responses []*response, stream grpc.ClientStream, delta bool) []*response {
+	for len(responses) < maxUnread {
+		resp, err := receiveOne(stream, delta)
+		if err != nil {
+			break
+		}
+		responses = append(responses, resp)
+	}
+	return responses
 }
 
 func receiveOne(stream grpc.ClientStream, delta bool) (*response, error) {

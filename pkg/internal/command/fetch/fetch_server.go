@@ -42,6 +42,7 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 	sub.Reconnect = r.retry
 
 	check := r.checker(r.env, &sub.Options)
+	check.FetchedNames = sub.Names
 	needsClusters := !check.Off || r.printsDump() || r.record != ""
 	if !needsClusters && !r.FlagSet.Changed("cluster-wait") {
 		sub.ClusterWait = 0

@@ -14,13 +14,16 @@ import (
 
 // JudgeClusters returns the clusters of a CDS response as validate reads them from the named source, and Envoy's errors in them.
 func JudgeClusters(ev *xds.Event, source string, o validate.Options) ([]*eds.Resource, []validate.Fault) {
-	var clusters []served.Resource
+	return judgeClusters(clustersIn(ev), source, eds.Options{EnvoyVersion: o.EnvoyVersion}, o)
+}
+
+func clustersIn(ev *xds.Event) (clusters []served.Resource) {
 	for _, item := range ev.Resources {
 		if item.Any != nil {
 			clusters = append(clusters, decode(served.Clusters, item, ev))
 		}
 	}
-	return judgeClusters(clusters, source, eds.Options{EnvoyVersion: o.EnvoyVersion}, o)
+	return clusters
 }
 
 func judgeClusters(clusters []served.Resource, source string, loading eds.Options, o validate.Options) ([]*eds.Resource, []validate.Fault) {
@@ -37,6 +40,10 @@ func judgeClusters(clusters []served.Resource, source string, loading eds.Option
 
 // rejectedClusters returns the clusters that came with named assignments, if Envoy rejects their response as a whole.
 func (s *Snapshot) rejectedClusters(source string) []*eds.Resource {
+	if passScreen(s.allClusters) {
+		return nil
+	}
+
 	entries, faults := judgeClusters(s.allClusters, source, s.Loading, validate.Options{EnvoyVersion: s.Loading.EnvoyVersion})
 	if len(faults) == 0 || !faults[0].Early {
 		return nil

@@ -23,6 +23,8 @@ type Checker struct {
 	Only    []string // the names to report on; empty for all
 
 	StaticClusters []string // clusters that CDS cannot redefine
+	// FetchedNames are those of a named fetch. Unless NACKs is set, the clusters of other assignments are only screened.
+	FetchedNames []string
 
 	reports   map[string]validate.Report
 	order     []string

@@ -26,7 +26,11 @@ func (c *checkedClusters) isRejected() bool { return len(c.faults) > 0 && c.faul
 func (c *Checker) checkClusters(ev *xds.Event) error {
 	s := &c.clusters
 	var entries []*eds.Resource
-	if !c.Off && c.Client == diag.Envoy {
+	switch {
+	case c.Off, c.Client != diag.Envoy:
+	case len(c.FetchedNames) > 0 && !c.NACKs:
+		entries, s.faults = source.JudgeClustersOf(c.FetchedNames, ev, c.Source, c.Options)
+	default:
 		entries, s.faults = source.JudgeClusters(ev, c.Source, c.Options)
 	}
 
