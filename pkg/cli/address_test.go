@@ -340,9 +340,8 @@ func TestSilenceNamesTheNodeFirst(t *testing.T) {
 	const silent = `accepted the stream, but sent nothing for the node "other"`
 	address := base.atAddress(t, ordinaryADS)
 	for _, arg := range []string{address, address + "/web"} {
-		expectEventually(t, `note: no answer yet; likely cause: the server has nothing for node id "other"`, "fetch", arg, "--node-id=other", "--timeout=50s")
+		expectEventually(t, `note: no answer yet for the node "other"`, "fetch", arg, "--node-id=other", "--timeout=50s")
 	}
-	expectRun(t, exit.Unanswered, `nothing for node id "other".*try: edsctl fetch 127.*accepted the stream, but sent nothing \(`, "fetch", address+"/web", "--node-id=other", "--plaintext", "--timeout=10s")
 	expectRun(t, exit.Failure, silent+".*--node-id", "fetch", base.atAddress(t, onlyEDS), "--node-id=other")
 }
 

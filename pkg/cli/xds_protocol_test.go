@@ -255,7 +255,7 @@ func TestTableEndsWithAVerdict(t *testing.T) {
 		"":                            verdict,
 		"--name=web " + patientWait:   verdict,
 		"--validate=off":              "",
-		"--name=web --cluster-wait=0": `note: no cluster was checked for "web", and it decides whether locality weights count; --cluster-wait 1s requests it` + "\n" + verdict,
+		"--name=web --cluster-wait=0": `note: no cluster was received for "web", so it is unknown whether locality weights count` + "\n" + verdict,
 	} {
 		_, stderr, code := runMain(t, append([]string{"fetch", address, "-o", "table"}, strings.Fields(flags)...)...)
 		if code != 0 || !strings.HasSuffix(stderr, want) || strings.Contains(strings.TrimSuffix(stderr, want), "hecked") {

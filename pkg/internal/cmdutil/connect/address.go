@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
@@ -147,9 +148,10 @@ func (f *Flags) AccessFlags() []string {
 
 // proxyCommand returns the command that asks the same server with a proxy's bootstrap. It names the server, because a
 // bootstrap often has the address that a container sees, and a bare address beside --bootstrap may be taken for a name.
-func (f *Flags) proxyCommand(conn *connection) string {
+func (f *Flags) proxyCommand(conn *connection, names []string) string {
+	names = names[:min(len(names), phrase.Many)] // enough to see whether the server answers
 	protocol := flagset.TypedFlags(f.FlagSet, "as", "transport", "service", "transport-version", "resource-version")
-	words := slices.Concat([]string{"edsctl", "fetch"}, conn.serverWords(), f.AccessFlags(), protocol)
+	words := slices.Concat([]string{"edsctl", "fetch"}, conn.serverWords(), names, f.AccessFlags(), protocol)
 	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}

@@ -87,7 +87,7 @@ func (c Connector) Subscription(
 	s.TLSAdvice = conn.security.advice()
 	s.LacksAdminPages = server.lacksAdminPages
 	s.HasDefaultNode = conn.hasDefaultNode
-	s.ProxyCommand = c.proxyCommand(conn)
+	s.ProxyCommand = c.proxyCommand(conn, names)
 	s.IsFirstAttempt = server.found != nil
 	s.GivesUpOnNames = server.found != nil && !c.WaitsForServer && !c.FlagSet.Changed("timeout")
 	s.SkipClusters = c.clusterWait == 0

@@ -130,18 +130,6 @@ func (r *Remarks) Findings(v *validateview.Validation, failOn string) {
 	}
 }
 
-// NoCluster warns that traffic is computed without the cluster's settings.
-func (r *Remarks) NoCluster(names ...string) {
-	if len(names) == 0 {
-		return
-	}
-	text := fmt.Sprintf("no cluster was received for %s, so its load balancing settings are unknown", phrase.QuotedList(names, phrase.Many))
-	if r.Cmd.Flags().Lookup("cluster-wait") != nil {
-		text += " (raise --cluster-wait, or define it in --bootstrap)"
-	}
-	r.Note(text)
-}
-
 // ClientState reports what the assignments of a running client do not show.
 func (r *Remarks) ClientState(s *source.Snapshot) {
 	var updating, warming, neverReceived, removed []string

@@ -279,7 +279,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 	in.snapshot = in.Fetched.Snapshot
 	say.NotesAbout("", sub.Skipped(in.Fetched, true))
 	if set.options.ClusterFile == "" {
-		say.NoCluster(in.snapshot.WithoutCluster()...)
+		say.NotesAbout("", in.snapshot.ClusterNotes())
 	}
 	return nil
 }

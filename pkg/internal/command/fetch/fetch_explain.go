@@ -6,11 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
@@ -42,14 +40,31 @@ func (r *fetchRun) noteShadowed(a *answer) {
 
 // noteGaps says what the output and the verdict do not cover.
 func (r *fetchRun) noteGaps(a *answer) {
-	switch isNamed := len(a.server.Names) > 0; {
-	case a.check.Off, r.printsDump(): // a dump has its own note
-	case isNamed && a.ClusterRequest != source.ClustersNotRequested:
-		r.say.NoCluster(a.WithoutCluster()...)
-	case r.printsTable(a.Snapshot, a.failure):
-		noteUnseenClusters(r.say, a.Snapshot, isNamed)
+	var covered []served.Type
+	if a.ClusterRequest == source.ClustersRefused && !a.IsOwedClusters() && !r.printsDump() {
+		covered = append(covered, served.Clusters) // by the first note
 	}
-	r.say.NotesAbout("", append(a.server.Skipped(a.Fetched, r.printsDump()), a.Notes("")...))
+
+	r.say.NotesAbout("", slices.Concat(
+		a.ClusterRequest.Notes(r.lackingCluster(a)...),
+		a.server.Skipped(a.Fetched, r.printsDump()),
+		a.Notes("", covered...),
+		a.server.IgnoredRequest(a.Fetched),
+	))
+}
+
+// lackingCluster returns the assignments whose unknown cluster is worth a note.
+func (r *fetchRun) lackingCluster(a *answer) []*eds.Resource {
+	wasLookedUp := len(a.server.Names) > 0 && a.ClusterRequest != source.ClustersNotRequested
+	switch {
+	case a.check.Off, r.printsDump(): // a dump has its own note
+		return nil
+	case wasLookedUp, a.ClusterRequest == source.ClustersRefused:
+		return a.WithoutCluster()
+	case r.output == "table":
+		return slices.DeleteFunc(a.WithoutCluster(), func(one *eds.Resource) bool { return !source.WeighsLocalities(one) })
+	}
+	return nil
 }
 
 // reportMissing names the resources that a dump or a gRPC target needs and the server lacks. They count like findings.
@@ -69,24 +84,4 @@ func (r *fetchRun) reportMissing(a *answer) (err error) {
 		}
 	}
 	return err
-}
-
-// noteUnseenClusters names the assignments whose locality weights were judged without their cluster.
-func noteUnseenClusters(say *connect.Remarks, s *source.Snapshot, canRequest bool) {
-	isWeighted := func(l *endpointv3.LocalityLbEndpoints) bool { return l.GetLoadBalancingWeight() != nil }
-	var names []string
-	for _, held := range s.Assignments {
-		if r := held.Assignment; r != nil && r.Cluster == nil && slices.ContainsFunc(r.Assignment.GetEndpoints(), isWeighted) {
-			names = append(names, held.Name)
-		}
-	}
-	if len(names) == 0 {
-		return
-	}
-
-	text := "no cluster was checked for " + phrase.QuotedList(names, phrase.Few) + ", and it decides whether locality weights count"
-	if canRequest {
-		text += "; --cluster-wait 1s requests it"
-	}
-	say.Note(text)
 }

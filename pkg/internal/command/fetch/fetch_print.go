@@ -49,7 +49,7 @@ func printConfigDump(env *console.Process, say *connect.Remarks, format string, 
 	if s.IsEmpty() {
 		return nil
 	}
-	say.NoCluster(s.WithoutCluster()...)
+	noteClustersLeftOut(say, s)
 	dump, err := s.ConfigDump()
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (r *fetchRun) printFullDump(s *source.Snapshot) error {
 	if s.IsEmpty() {
 		return nil
 	}
-	r.say.NoCluster(s.WithoutCluster()...)
+	noteClustersLeftOut(r.say, s)
 	if s.Served == nil && s.Dump == nil {
 		r.say.Note("listeners and routes are left out, because assignments were named")
 	}
@@ -73,6 +73,13 @@ func (r *fetchRun) printFullDump(s *source.Snapshot) error {
 		r.say.Note("the settings of these unknown types are left out: " + phrase.List(unknownTypes, phrase.Many))
 	}
 	return printMessage(r.env, r.output, dump)
+}
+
+// noteClustersLeftOut prints even the routine notes, because the user has asked for the clusters.
+func noteClustersLeftOut(say *connect.Remarks, s *source.Snapshot) {
+	for _, note := range s.ClusterNotes() {
+		say.Note(note.Text)
+	}
 }
 
 func printMessage(env *console.Process, format string, m proto.Message) error {

@@ -105,10 +105,10 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	case from.client != nil:
 		err = o.watchClient(ctx, env, out.say, w, from.client)
 		if rest, ok := via.RESTFallback(from.url, from.client); ok {
-			err = o.watchServer(ctx, env, out.say, w, via, from.server.At(rest))
+			err = o.watchServer(ctx, env, out, via, from.server.At(rest))
 		}
 	default:
-		err = o.watchServer(ctx, env, out.say, w, via, from.server)
+		err = o.watchServer(ctx, env, out, via, from.server)
 	}
 	switch {
 	case out.err != nil:
@@ -155,12 +155,14 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 }
 
 func (o *watchOptions) watchServer(
-	ctx context.Context, env *console.Process, say *connect.Remarks, w *monitor.Watcher, via connect.Connector, server connect.Server,
+	ctx context.Context, env *console.Process, out *watchOutput, via connect.Connector, server connect.Server,
 ) error {
+	say, w := out.say, out.watcher
 	sub, err := via.Subscription(ctx, env, say, server, w.Names, false)
 	if err != nil {
 		return err
 	}
+	out.server = sub
 	sub.Reconnect = true
 	if err := sub.ResolveTargets(ctx, say.Note); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -21,6 +22,7 @@ type watchOutput struct {
 	stdout  io.Writer
 	say     *connect.Remarks
 	watcher *monitor.Watcher
+	server  *source.Server // nil unless one is watched
 	format  string
 	options layout.Options
 	noted   diag.Notes // each is printed once
@@ -76,10 +78,17 @@ func (o *watchOutput) write(ev monitor.Event) {
 		l := o.watcher.Subscriptions
 		needsNote := c.NoCluster && ev.First
 		if needsNote && (l == nil || !l.WantsAllAssignments()) { // else one note covers all
-			o.say.NoCluster(ev.Name)
+			o.say.NotesAbout("", o.clusterRequest().Notes(c.Assignment))
 		}
 	}
 
 	o.subsets.checkEvent(ev)
 	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
+}
+
+func (o *watchOutput) clusterRequest() source.ClusterRequest {
+	if o.server == nil {
+		return source.ClustersNotRequested
+	}
+	return o.server.ClusterLookup(o.watcher.HasClusters())
 }

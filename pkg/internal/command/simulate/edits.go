@@ -42,7 +42,11 @@ func (o *simulateOptions) parseEdits(cmd *cobra.Command, env *console.Process, p
 	}
 
 	if slices.ContainsFunc(paths, isLive) {
-		return nil, hint.With(exit.Usagef("--edit: needs files, not a live source"), "pipe the output of 'edsctl fetch' into 'edsctl simulate - --edit ...'")
+		fetch := "edsctl fetch --with-clusters"
+		if o.UsesRoutes() {
+			fetch = "edsctl fetch --with-listeners"
+		}
+		return nil, hint.With(exit.Usagef("--edit: needs files, not a live source"), "pipe the output of '"+fetch+"' into 'edsctl simulate - --edit ...'")
 	}
 	return edits, nil
 }

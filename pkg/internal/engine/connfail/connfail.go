@@ -104,6 +104,14 @@ func (f Failure) MayBeREST() bool {
 	return f.isClosed() && !f.isSilent() && !f.has(InHandshake, "tls: ")
 }
 
+// MayBeGRPCOverTLS reports whether the failure of an HTTPS request is one that a gRPC server would cause.
+func (f Failure) MayBeGRPCOverTLS() bool {
+	if !f.REST || f.Plaintext || f.HTTP != 0 {
+		return false
+	}
+	return f.isClosed() || f.has("no application protocol")
+}
+
 // Explain returns the cause, or "" if it is unknown, and the remedy for a connection to a management server.
 func (f Failure) Explain() (code Code, cause, hint string) {
 	has := f.has

@@ -1,5 +1,19 @@
 package source
 
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+)
+
 // ClusterRequest says what became of the request for a server's clusters.
 type ClusterRequest int
 
@@ -33,4 +47,59 @@ func (state cdsState) outcome() ClusterRequest {
 		return ClustersRefused
 	}
 	return ClustersAnswered
+}
+
+// Notes says why some assignments lack their clusters. A server that has only EDS is common, so its refusal is routine unless
+// locality weights depend on a cluster.
+func (r ClusterRequest) Notes(assignments ...*eds.Resource) diag.Notes {
+	if len(assignments) == 0 {
+		return nil
+	}
+
+	names := phrase.QuotedList(grouping.Map(assignments, func(a *eds.Resource) string { return a.Name }), phrase.Many)
+	hasWeights := slices.ContainsFunc(assignments, WeighsLocalities)
+	unknown := "load balancing settings are unknown"
+	if hasWeights {
+		unknown = "it is unknown whether locality weights count"
+	}
+
+	note := diag.Note{Code: "no-cluster"}
+	switch r {
+	case ClustersAnswered:
+		note.Text = fmt.Sprintf("none of the server's clusters uses %s, so %s; if the cluster is static, pass --bootstrap", names, unknown)
+	case ClustersRefused:
+		note.Text = fmt.Sprintf("the server refuses requests for clusters, so %s for %s", unknown, names)
+		note.Routine = !hasWeights
+	case ClustersTimedOut:
+		note.Text = fmt.Sprintf("no cluster was received for %s in time, so %s; raise --cluster-wait, or define it in --bootstrap", names, unknown)
+	default:
+		note.Text = fmt.Sprintf("no cluster was received for %s, so %s", names, unknown)
+	}
+	return diag.Notes{note}
+}
+
+// WeighsLocalities reports whether an assignment has locality weights that can change its shares.
+func WeighsLocalities(r *eds.Resource) bool {
+	localities := r.Assignment.GetEndpoints()
+	isWeighted := func(l *endpointv3.LocalityLbEndpoints) bool { return l.GetLoadBalancingWeight() != nil }
+	return len(localities) > 1 && slices.ContainsFunc(localities, isWeighted)
+}
+
+// WithoutCluster returns the assignments whose cluster is unknown.
+func (s *Snapshot) WithoutCluster() (assignments []*eds.Resource) {
+	isUsed := grouping.Set(cmp.Or(s.Served, &served.Set{}).AssignmentNames(), func(name string) string { return name })
+	for _, held := range s.Assignments {
+		if r := held.Assignment; r != nil && r.Cluster == nil && !isUsed[held.Name] {
+			assignments = append(assignments, r)
+		}
+	}
+	return assignments
+}
+
+// ClusterNotes names the assignments whose cluster is unknown, unless Notes or Server.Skipped says that all clusters are.
+func (s *Snapshot) ClusterNotes() diag.Notes {
+	if s.Unread[served.Clusters] != "" || s.hasNoClusters {
+		return nil
+	}
+	return s.ClusterRequest.Notes(s.WithoutCluster()...)
 }

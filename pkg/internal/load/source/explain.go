@@ -14,7 +14,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -72,13 +71,17 @@ func (c *Client) explainClose(failed *xds.StreamError) (cause string, hints []st
 		o.Transport = xds.Unary
 	}
 	cause, hints = xds.ExplainClose(failed, o)
-	switch code, _, _ := (connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: !csds, Plaintext: d.Plaintext}).Explain(); {
+	failure := connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: !csds, Plaintext: d.Plaintext}
+	switch code, _, _ := failure.Explain(); {
 	case failed.Code == codes.Unimplemented && csds:
 		return "the server does not have the client status service", []string{"use the port on which the gRPC process serves CSDS", ifEnvoy}
 	case code == connfail.WrongProtocol && csds:
 		return cause, []string{"use the port of the client status service", ifEnvoy}
 	case code == connfail.WrongProtocol, failed.HTTP == http.StatusNotFound && !csds:
 		return cause, []string{"use the port of the admin interface", ifOther}
+	case failure.MayBeGRPCOverTLS():
+		const ifMutual = "if it requires a client certificate, give a trusted one with --cert and --key"
+		return "the server closed the connection without a reply: it may be a gRPC port", []string{ifOther, ifMutual}
 	case code == connfail.NeedsTLS:
 		return cause, []string{"begin the address with https://"}
 	case code == connfail.NeedsPlaintext:
@@ -179,37 +182,11 @@ func (s *Server) NodeHint() string {
 	return s.withProxyCommand(delivery.AskAsProxy)
 }
 
-// silenceCause is the likely cause if the server answers no request at all.
-func (s *Server) silenceCause() string {
-	silences := xds.NewTracker(s.givenNames()).Explain(s.Options, s.Preset)
-	if len(silences) == 0 { // none of the names can be requested
-		return s.silentNode()
-	}
-	return silences[0].Cause
-}
-
 func (s *Server) withProxyCommand(advice string) string {
 	if s.ProxyCommand == "" {
 		return advice
 	}
 	return advice + ": " + s.ProxyCommand
-}
-
-func (s *Server) silentNode() string {
-	return fmt.Sprintf("%s accepted the stream, but sent nothing for the node %q", s.Dial.Target, s.Node.GetId())
-}
-
-// nothingServed is the error for a server that has sent neither clusters nor, in answer to b, an assignment.
-func (s *Server) nothingServed(b *standby) error {
-	target, node := s.Dial.Target, s.Node.GetId()
-	nodeHint := s.withProxyCommand(delivery.RefusedNode)
-	switch names := b.list.Names(b.list.Assignments); {
-	case !b.isEmpty():
-		return hint.With(errors.New(s.silentNode()), s.NodeHint(), delivery.NameAssignments)
-	case len(names) > 0:
-		return hint.With(Unanswered("%s has no assignment named %s for the node %q", target, phrase.QuotedList(names, phrase.Few), node), nodeHint)
-	}
-	return hint.With(fmt.Errorf("%s lists no assignments for the node %q", target, node), delivery.NameAssignments, nodeHint)
 }
 
 // explained puts what a server says and what it means into one line.

@@ -20,7 +20,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
-	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -78,6 +77,11 @@ func (f *Fetched) HasNoListeners() bool {
 	return isAnswered && f.Served != nil && len(f.Served.Listeners) == 0
 }
 
+// IsOwedClusters reports whether the proxy's bootstrap asks this server for clusters, and none have come.
+func (f *Fetched) IsOwedClusters() bool {
+	return f.Served != nil && slices.ContainsFunc(f.Served.Missing, func(m served.Missing) bool { return m.Type == served.Clusters })
+}
+
 // LikelyCause explains a silence. For a name that may be a gRPC target, the server's list of listeners says most.
 func (f *Fetched) LikelyCause(silence xds.Silence) string {
 	for _, m := range f.NotTargets {
@@ -97,10 +101,12 @@ func (f *Fetched) LikelyCause(silence xds.Silence) string {
 }
 
 // Notes names what was not read from the source with the given name, in one note for each reason.
-func (s *Snapshot) Notes(name string) (notes diag.Notes) {
+func (s *Snapshot) Notes(name string, except ...served.Type) (notes diag.Notes) {
 	byReason := map[string][]string{}
 	for _, t := range slices.Sorted(maps.Keys(s.Unread)) {
-		byReason[s.Unread[t]] = append(byReason[s.Unread[t]], s.unreadNoun(t))
+		if !slices.Contains(except, t) {
+			byReason[s.Unread[t]] = append(byReason[s.Unread[t]], s.unreadNoun(t))
+		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: strings.Join(byReason[why], " and ") + " were not read: " + why})
@@ -253,7 +259,7 @@ func (f *fetch) dropUnrequested() {
 // reportSilence says in due time what is being waited for, unless its result is called first.
 func (f *fetch) reportSilence() (cancel func()) {
 	s := f.server
-	cause := s.silenceCause()
+	note := s.silenceNote()
 	done := make(chan struct{})
 	timer := time.AfterFunc(silenceAfter, func() {
 		defer close(done)
@@ -262,10 +268,7 @@ func (f *fetch) reportSilence() (cancel func()) {
 		case !s.WasAsked():
 			f.onWait("still waiting for a connection to " + s.Dial.Target)
 		case !s.hasAnswered.Load() && !isAwaited:
-			if s.Proxy.config == nil {
-				cause += "; " + s.withProxyCommand(delivery.AskAsProxy)
-			}
-			f.onWait("no answer yet; likely cause: " + cause)
+			f.onWait(note)
 		case s.OnSilence == nil:
 		case len(names) > 0:
 			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))

@@ -107,7 +107,7 @@ func (r Resolver) Resolve(ctx context.Context, args ...string) []*Source {
 			sources = append(sources, s)
 		case s.mayBePolled() && Query(first.Arg) != Query(s.Arg): // reports could not tell them apart
 			err := fmt.Errorf("%s: two sources cannot differ only in their query", RedactURL(s.Arg))
-			first.Err = ArgumentError{hint.With(err, "save one of them with 'edsctl fetch', and pass that file")}
+			first.Err = ArgumentError{hint.With(err, "save one of them with 'edsctl fetch --with-clusters', and pass that file")}
 		case first.Arg != s.Arg:
 			first.Notes = append(first.Notes, s.Notes...)
 		}

@@ -226,9 +226,10 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 	}
 
+	var names []string
 	missing := "clusters"
 	if silences[0].Name != "" {
-		names := slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
+		names = slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
 		missing = phrase.QuotedList(names, phrase.Many)
 	}
 	if f.endedEarly {
@@ -240,13 +241,8 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		return nil, err
 	}
 
-	isStream := s.Transport == xds.SotW || s.Transport == xds.Delta
-	isSilent := !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil
-	if isStream && isSilent {
-		first := silences[0] // all names have the same cause
-		first.Cause = s.silenceCause()
-		err := Unanswered("%s: %s accepted the stream, but sent nothing (no answer for %s within %s)", what, s.Dial.Target, missing, timeout)
-		return []xds.Silence{first}, hint.With(err, s.NodeHint())
+	if s.isSilent(t) {
+		return nil, s.silenceError(what, names, timeout)
 	}
 
 	instead := ""

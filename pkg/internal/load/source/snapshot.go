@@ -276,20 +276,6 @@ func (s *Snapshot) Missing(names []string) []string {
 	})
 }
 
-// WithoutCluster returns the names of the assignments whose cluster is unknown.
-func (s *Snapshot) WithoutCluster() []string {
-	var names []string
-	for _, held := range s.Assignments {
-		if held.Assignment != nil && held.Assignment.Cluster == nil {
-			names = append(names, held.Name)
-		}
-	}
-	if s.Unread[served.Clusters] != "" || s.hasNoClusters { // one note covers all of them
-		return nil
-	}
-	return without(names, cmp.Or(s.Served, &served.Set{}).AssignmentNames())
-}
-
 // Response returns the snapshot as if a server had sent it.
 func (s *Snapshot) Response() *xds.Event {
 	ev := &xds.Event{Kind: xds.Received, TypeURL: xds.AssignmentURL(xds.V3)}

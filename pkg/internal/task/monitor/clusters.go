@@ -32,6 +32,9 @@ func (w *Watcher) held() clusterSet {
 	return w.Checker.clusters.held
 }
 
+// HasClusters reports whether the server has answered the request for clusters.
+func (w *Watcher) HasClusters() bool { return w.current().tracker.CDSResponses > 0 }
+
 // receivedClusters reports what a CDS response has changed.
 func (w *Watcher) receivedClusters(ev *xds.Event, before clusterSet) {
 	if w.Checker.clusters.isRejected() {

@@ -94,9 +94,10 @@ type Event struct {
 
 // Change is the effect of a new version of an assignment.
 type Change struct {
-	Endpoints int // in the new version
-	Changes   []diff.Change
-	Problems  []diag.Problem // from the rules that compare two versions
+	Assignment *eds.Resource // the new version
+	Endpoints  int           // in the new version
+	Changes    []diff.Change
+	Problems   []diag.Problem // from the rules that compare two versions
 	// Moved is the fraction of requests that goes elsewhere. Dropped and Unavailable are fractions after the change.
 	Moved, Dropped, Unavailable float64
 	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
@@ -163,7 +164,7 @@ func (c *Checker) withoutEndpoints(r *eds.Resource) *version {
 
 // compare describes the step from one version to the next. before is nil for the first version.
 func compare(before, after *version, o validate.Options) *Change {
-	change := &Change{NoCluster: after.resource.Cluster == nil, HasSubsets: after.hasSubsets(), Endpoints: after.endpoints()}
+	change := &Change{Assignment: after.resource, NoCluster: after.resource.Cluster == nil, HasSubsets: after.hasSubsets(), Endpoints: after.endpoints()}
 	if after.traffic != nil {
 		change.Dropped, change.Unavailable = after.traffic.Dropped, after.traffic.Unavailable
 	}

@@ -30,10 +30,12 @@ func (v *Validation) validityByAPI(hasErrors bool) string {
 		case kind == diag.NotApplicable:
 		case kind != diag.Accept:
 			return ""
+		case r.AsDocumented && r.ForToday().Verdicts[diag.Envoy].Rule == "v2-type":
+			claim = fmt.Sprintf(" The input is valid as the API documents it, but today's Envoy no longer has the %s API.", r.APIVersion)
 		case r.AsDocumented:
 			claim = " The input is valid as the API documents it."
 		case r.Today != nil && slices.Contains([]eds.APIVersion{eds.V2, eds.V3Alpha}, r.APIVersion):
-			claim = fmt.Sprintf(" The response is valid for the %s API.", r.APIVersion)
+			claim = fmt.Sprintf(" The response is valid for the %s API, which today's Envoy no longer has.", r.APIVersion)
 		}
 	}
 	return claim
