@@ -63,7 +63,7 @@ func TestFetchAndWatchExplainRefusals(t *testing.T) {
 		"stream":        {refusingGRPC(t, codes.NotFound), "--node-id", "--authority"},
 		"unimplemented": {refusingGRPC(t, codes.Unimplemented), "--authority", "--node-id"},
 		"plaintext":     {refusingGRPC(t, codes.Unauthenticated), "--bearer-token-file", "--cert"},
-		"TLS":           {[]string{"xds://" + secure, "--transport=rest", trust, "-H", "x-id: hunter2x"}, secure + " --cacert ", "hunter2x"},
+		"TLS":           {[]string{"xds://" + secure, "--transport=rest", trust, "-H", "x-id: hunter2x"}, secure + " web --cacert ", "hunter2x"},
 	} {
 		for _, command := range []string{"fetch --name web", "watch --name web --for 3s"} {
 			t.Run(name+"/"+command, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -230,7 +231,10 @@ func TestWatchCSDS(t *testing.T) {
 	})
 	defer stop()
 	stdout, stderr, code := runMain(t, "watch", "--csds", addr, "--refresh-delay", "100ms", "a", "bad", "--max-updates", "3")
-	got := untimed(stdout)
+	if n := strings.Count(stdout, "[no-usable-endpoint]"); n != 2 {
+		t.Errorf("got %d warnings of no-usable-endpoint, want one for each name:\n%s", n, stdout)
+	}
+	got := slices.DeleteFunc(untimed(stdout), func(line string) bool { return strings.Contains(line, "  warning: ") })
 	for i := range got {
 		got[i], _, _ = strings.Cut(got[i], "; error: ")
 	}

@@ -129,6 +129,11 @@ func (t *Tracker) addClusters(ev *Event) {
 	for _, name := range ev.Removed {
 		delete(t.clusters, name)
 	}
+
+	if t.fixed == nil { // a long watch would otherwise collect every name that ever existed
+		wanted := setOf(t.Names())
+		maps.DeleteFunc(t.answers, func(name string, a *Answer) bool { return a.Removed && !wanted[name] })
+	}
 }
 
 func (t *Tracker) addAssignments(ev *Event) {

@@ -154,6 +154,8 @@ func (w *warming) unwatch(in *instance) {
 		w.newest[in.service] = w.newestFor(in.service)
 	}
 	if w.services[in.service] == 0 {
+		delete(w.services, in.service)
+		delete(w.newest, in.service)
 		w.changes = append(w.changes, change{in.service, false})
 	}
 	w.dirty = true

@@ -14,7 +14,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // watchOutput prints the events of watch and replay.
@@ -33,6 +35,13 @@ type watchOutput struct {
 }
 
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
+	if format != "ndjson" { // which has all findings in its updates
+		w.SelectWarnings = func(r *validate.Report) []*diag.Finding {
+			v := &validateview.Validation{Report: *r, Clients: w.Checker.Options.Clients}
+			return validateview.ShownWarnings(v, layout.Options{Verbose: verbose > 0})
+		}
+	}
+
 	return &watchOutput{
 		stdout: env.Stdout, say: connect.NewRemarks(env, cmd, verbose), watcher: w, format: format,
 		options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},

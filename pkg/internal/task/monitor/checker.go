@@ -147,6 +147,25 @@ func (c *Checker) store(all []checked, ev *xds.Event) {
 	}
 }
 
+func (c *Checker) forget(name string) {
+	if _, isKnown := c.reports[name]; isKnown {
+		delete(c.reports, name)
+		c.order = slices.DeleteFunc(c.order, func(other string) bool { return other == name })
+	}
+}
+
+// reportAlone validates an assignment apart from its response, and stores nothing. It returns nil if validation is off.
+func (c *Checker) reportAlone(r eds.Resource) *validate.Report {
+	if c.Off {
+		return nil
+	}
+
+	r.Response, r.NamedBy = nil, nil
+	all := []checked{{resource: &r}}
+	c.validate(all, nil)
+	return &all[0].Report
+}
+
 // latest returns the report on the latest version of an assignment, or nil.
 func (c *Checker) latest(name string) *validate.Report {
 	if r, ok := c.reports[name]; ok {

@@ -55,6 +55,7 @@ func (w *Watcher) receivedClusters(ev *xds.Event, before clusterSet) {
 	w.refreshClusters(ev)
 	w.retryStranded(ev)
 	w.followInline(ev)
+	w.forgetUnused(before)
 }
 
 // followUsers keeps the hosts of an assignment from outliving the clusters that held them.
@@ -242,6 +243,7 @@ func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) (repor
 		}
 		if before.inline[name] {
 			delete(w.states, name)
+			w.forgetFindings(name)
 		}
 
 		service := before.serviceOf(name)
@@ -270,6 +272,9 @@ func (w *Watcher) refreshClusters(ev *xds.Event) {
 		next := w.Checker.simulate(r)
 		change := compare(s.accepted, next, w.Checker.Options)
 		s.accepted = next
+		if s.rejected == nil { // otherwise the warnings are those of a later version
+			w.collectWarnings(name, ev.Version, r, w.Checker.reportAlone(*r))
+		}
 		if len(change.Changes) > 0 {
 			w.updates++
 			w.Emit(Event{Kind: Updated, Time: ev.Time, Name: name, Version: ev.Version, Change: change})

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
+	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -30,8 +31,12 @@ type Watcher struct {
 	Transport     xds.Transport          // empty if it is not known
 	SparesClient  bool                   // Poll waits longer than its interval if reading the client is slow
 
+	// SelectWarnings, if set, picks the findings that get an event of their own when their rule begins to apply.
+	SelectWarnings func(*validate.Report) []*diag.Finding
+
 	states   map[string]*state
 	clusters clusterLog
+	warnings warningLog
 	run      *run
 	proxy    proxyState
 	seen     assertion.Scope // every accepted version, so that Until can wait for an endpoint to be removed
@@ -104,6 +109,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		} else if w.receivedAssignments(ev); nack != nil || ev.Refused != nil {
 			w.rejectOverADS(ev)
 		}
+		w.reportWarnings(ev)
 		w.checkServer(ev, before)
 		return w.exhausted() || w.untilHolds(), nack
 	case xds.Opened:
@@ -239,6 +245,7 @@ func (w *Watcher) remove(ev *xds.Event) {
 
 		if w.polled || w.Checker.Client != diag.Envoy {
 			delete(w.states, name)
+			w.forgetFindings(name)
 			continue
 		}
 		s := w.state(name)
@@ -290,6 +297,7 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 		Change: compare(previous, next, w.Checker.Options), Report: w.Checker.latest(r.Name),
 	}
 	isSame := previous != nil && !s.isLost && len(out.Change.Changes) == 0
+	w.collectWarnings(r.Name, r.Version, assignment, out.Report)
 
 	var isNews bool
 	if !isApplied {

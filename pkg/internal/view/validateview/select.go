@@ -105,6 +105,12 @@ func (v *Validation) forPeople(o layout.Options) ([]*diag.Finding, omissions) {
 	return kept, omitted
 }
 
+// ShownWarnings returns the warnings that the text of a report has.
+func ShownWarnings(v *Validation, o layout.Options) []*diag.Finding {
+	shown, _ := v.forPeople(o)
+	return slices.DeleteFunc(shown, func(f *diag.Finding) bool { return f.Severity != diag.Warning })
+}
+
 // minorRules are about what works as it was meant to, with their usual severity. A higher one means that the user asked for the
 // finding.
 var minorRules = map[string]diag.Severity{"enum-case": diag.Info, "json-lenient": diag.Warning, "static-cluster-name-unused": diag.Info}
