@@ -14,6 +14,7 @@ import (
 // sample is one run of a command.
 type sample struct {
 	seconds float64
+	cpu     float64 // seconds in user and kernel mode
 	bytes   float64 // maximum resident size
 }
 
@@ -36,7 +37,8 @@ func (c command) run(ctx context.Context) (sample, error) {
 		return sample{}, fmt.Errorf("run %s: %w\n%s", c[0], err, tail(stderr.String()))
 	}
 	usage := cmd.ProcessState.SysUsage().(*syscall.Rusage)
-	return sample{seconds: elapsed, bytes: float64(usage.Maxrss) * 1024}, nil
+	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return sample{seconds: elapsed, cpu: cpu.Seconds(), bytes: float64(usage.Maxrss) * 1024}, nil
 }
 
 // resetPeakMemory keeps the harness's own peak out of the result, because a child inherits it.
@@ -66,8 +68,8 @@ func compare(ctx context.Context, n int, a, b command) (bestA, bestB sample, err
 			bestA, bestB = sa, sb
 			continue
 		}
-		bestA = sample{min(bestA.seconds, sa.seconds), min(bestA.bytes, sa.bytes)}
-		bestB = sample{min(bestB.seconds, sb.seconds), min(bestB.bytes, sb.bytes)}
+		bestA = sample{min(bestA.seconds, sa.seconds), min(bestA.cpu, sa.cpu), min(bestA.bytes, sa.bytes)}
+		bestB = sample{min(bestB.seconds, sb.seconds), min(bestB.cpu, sb.cpu), min(bestB.bytes, sb.bytes)}
 	}
 	return bestA, bestB, nil
 }
