@@ -11,7 +11,7 @@ import (
 
 // instead are words of files that speak of endpoints but hold no assignment, and where there is one instead.
 var instead = []struct{ words, hint string }{
-	{"dynamic_active_clusters dynamicActiveClusters dynamic_warming_clusters dynamicWarmingClusters", "to include EDS assignments, use /config_dump?include_eds or edsctl fetch --admin URL"},
+	{"dynamic_active_clusters dynamicActiveClusters dynamic_warming_clusters dynamicWarmingClusters", "to include EDS assignments, use /config_dump?include_eds or edsctl fetch --admin URL --with-clusters"},
 	{"EndpointSlice", "convert it to an assignment with edsctl create --endpoint-slice FILE"},
 	{"xds_servers", "this is a gRPC bootstrap; query its server with edsctl fetch NAME --bootstrap FILE"},
 }

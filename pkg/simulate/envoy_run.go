@@ -100,7 +100,7 @@ func (s *run) surroundingNotes(in *envoy.Input) {
 		s.result.ask(diag.NeedsLocalCluster, "no-local-cluster", "the node's locality has no effect without a local cluster")
 	}
 	if !s.resource.Shows().Has(eds.ShowsDraining) && hasUnhealthy(s.assignment()) {
-		s.result.note("partial-input", "a config dump shows DRAINING endpoints as UNHEALTHY; use 'edsctl fetch --admin URL' to tell them apart")
+		s.result.note("partial-input", "a config dump shows DRAINING endpoints as UNHEALTHY; read the proxy as admin://HOST:PORT to tell them apart")
 	}
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {
 		note := diag.Notef("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)

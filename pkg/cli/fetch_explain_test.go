@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+func TestSilentServerScreen(t *testing.T) {
+	t.Parallel()
+	address, stop := serveStream(t, play(nil))
+	defer stop()
+
+	const want = `note: no answer yet for the node "edsctl"; the server may need --node-id or --bootstrap
+edsctl: fetch: SERVER accepted the stream, but sent nothing for "web" within 10s
+hint: many servers ignore unknown nodes; pass the proxy's --node-id, or its bootstrap:
+      edsctl fetch xds://SERVER web --plaintext --bootstrap FILE
+hint: the server may have no assignment named "web"
+hint: a snapshot cache in ADS mode answers only requests for all its assignments; try --transport delta
+`
+	_, stderr, code := runMain(t, "fetch", address, "web", "--timeout=10s")
+	if got := strings.ReplaceAll(stderr, address, "SERVER"); code != exit.Unanswered || got != want {
+		t.Errorf("exit code %d with:\n%swant 4 with:\n%s", code, got, want)
+	}
+}
+
+func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
+	t.Parallel()
+	plain, weighted := assignmentOf("web", "192.0.2.1"), shopResources(socketListener).without("lds", "rds", "cds")
+	for _, c := range []struct {
+		resources   resourceSet
+		kind        serverKind
+		flags, want string
+	}{
+		{plain, onlyEDS, "web " + patientWait, ""},
+		{plain, onlyEDS, "", ""},
+		{plain, onlyEDS, "web -v " + patientWait, "refuses requests for clusters"},
+		{plain, onlyEDS, "web --with-clusters " + patientWait, "refuses requests for clusters"},
+		{weighted, onlyEDS, "web " + patientWait, "whether locality weights count"},
+		{weighted, onlyEDS, "", "whether locality weights count"},
+		{plain.plus("cds name: other, " + edsOverADS), ordinaryADS, "web " + patientWait, `none of the server's clusters uses "web"`},
+	} {
+		_, stderr, code := runMain(t, append([]string{"fetch", c.resources.atAddress(t, c.kind)}, strings.Fields(c.flags)...)...)
+		hasWanted := strings.Contains(stderr, c.want) && strings.Contains(stderr, "note:") == (c.want != "")
+		if code != 0 || !hasWanted || strings.Contains(stderr, "--cluster-wait") {
+			t.Errorf("%q: exit code %d, want 0 and %q:\n%s", c.flags, code, c.want, stderr)
+		}
+	}
+
+	ignoresClusters, stop := serveStream(t, play([]step{{"eds", sotw(xds.AssignmentURL(xds.V3), "1", "1", plain.decoded(t)[0].Message)}}))
+	defer stop()
+	expectRun(t, 0, "raise --cluster-wait", "fetch", ignoresClusters, "web", "--cluster-wait=10ms")
+}
+
+func TestNamedFetchSurvivesUnavailableClusters(t *testing.T) {
+	t.Parallel()
+	server := &narrowServer{version: xds.V3, method: "StreamAggregatedResources", others: codes.Unavailable}
+	address := server.start(t)
+	for _, flag := range []string{"--service=auto", "--service=ads", "--retry"} {
+		expectRun(t, 0, "192.0.2.1", "fetch", address, "web", flag)
+	}
+}
+
+func TestScreenFindsWhatSpoilsAResponse(t *testing.T) {
+	t.Parallel()
+	for other, code := range map[string]int{
+		"connect_timeout: 0s":                          1,
+		"common_lb_config: {update_merge_window: -1s}": 1,
+		"lb_policy: CLUSTER_PROVIDED":                  0,
+	} {
+		web := shopResources(socketListener).plus("cds name: other, "+other).atAddress(t, ordinaryADS) + "/web"
+		expectRun(t, code, "1 assignment", "fetch", web, "-o", "table", patientWait)
+		expectRun(t, code, "1 assignment", "validate", web, patientWait)
+	}
+}
+
+func TestHTTPSAddressOfAGRPCServer(t *testing.T) {
+	t.Parallel()
+	_, trust, certificate := serveHTTPS(t, http.NotFound)
+	address := shopResources(socketListener).atAddress(t, ordinaryADS, certificate)
+	expectRun(t, exit.Failure, "xds://HOST:PORT", "fetch", "https://"+address, trust)
+}
+
+func TestSummarySaysWhyEnvoyRejectsAnOldAPI(t *testing.T) {
+	t.Parallel()
+	server := &narrowServer{version: xds.V2, method: "StreamEndpoints"}
+	address := server.start(t)
+	expectRun(t, 0, "v2 API, which today's Envoy no longer has", "fetch", address, "web", "-o", "table")
+	expectRun(t, 0, "today's Envoy no longer has the v2 API", "fetch", address, "web", "-o", "table", "--as-documented")
+}
