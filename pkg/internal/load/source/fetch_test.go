@@ -34,7 +34,7 @@ func TestSilenceIsReportedAfterTwoSeconds(t *testing.T) {
 			time.Sleep(silence)
 			heard()
 		}
-		if len(causes) != 1 || !strings.Contains(<-causes, `node id "edge"`) {
+		if len(causes) != 1 || !strings.Contains(<-causes, `for the node "edge"`) {
 			t.Error("want one report, which names the node id")
 		}
 	})
