@@ -12,6 +12,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
+const noSourceSpecifier = "Missing config source specifier in envoy::config::core::v3::ConfigSource"
+
 // bySource checks where an EDS cluster gets its assignment from, in the order of Envoy
 // (subscription_factory_impl.cc, subscriptionFromConfigSource; config/utility.cc).
 func (b *build) bySource() {
@@ -35,12 +37,14 @@ func (b *build) bySource() {
 		b.fileSource(source.PathConfigSource, at.Field("path_config_source"))
 	case *corev3.ConfigSource_ApiConfigSource:
 		b.apiSource(source.ApiConfigSource, at.Field("api_config_source"))
+		if hasZeroDelay(config) {
+			b.envoyEffect(diag.Crash, stagePoll, "eds-source-cluster-unknown", at.Field("api_config_source.refresh_delay"), zeroDelayWords, zeroDelayCrash)
+		}
 	case *corev3.ConfigSource_Ads:
 		b.adsSource(at)
 	default:
 		if config == nil || config.GetSelf() != nil {
-			b.envoy(stageSource, "eds-cluster-without-config", at, "an EDS cluster needs an eds_config that says where its assignment comes from",
-				"Missing config source specifier in envoy::config::core::v3::ConfigSource")
+			b.envoy(stageSource, "eds-cluster-without-config", at, "an EDS cluster needs an eds_config that says where its assignment comes from", noSourceSpecifier)
 		}
 	}
 }
@@ -71,10 +75,13 @@ func nodeUser(boot *eds.Bootstrap, config *corev3.ConfigSource) string {
 	return eds.AssignmentURL(eds.V3)
 }
 
-// adsSource: a cluster in the bootstrap is taken without ADS by --mode validate, and not observed running with it.
+func comesByCDS(c *Context) bool {
+	return c.Source == eds.FromCDS || !c.InLoadAssignment() && c.Origin == eds.OriginCDS
+}
+
+// adsSource checks a cluster from CDS. One in the bootstrap gets the warning of needsADS instead.
 func (b *build) adsSource(at diag.Path) {
-	byCDS := b.c.Source == eds.FromCDS || !b.c.InLoadAssignment() && b.c.Origin == eds.OriginCDS
-	if byCDS && b.surroundingsKnown() && (b.c.Bootstrap == nil || !b.c.Bootstrap.HasADS) {
+	if comesByCDS(b.c) && b.surroundingsKnown() && (b.c.Bootstrap == nil || !b.c.Bootstrap.HasADS) {
 		b.envoy(stageSource, "eds-ads-not-configured", at.Field("ads"), "eds_config is ads, but no dynamic_resources.ads_config was found",
 			"ADS must be configured to support an ADS config source")
 	}
@@ -185,7 +192,7 @@ func (b *build) sourceClusters(s *corev3.ApiConfigSource, at diag.Path) {
 		return
 	}
 	check := func(name string, at diag.Path) {
-		if !b.isPrimary(name) {
+		if !isPrimary(b.c.Bootstrap, name) {
 			b.envoy(stageSource, "eds-source-cluster-unknown", at, fmt.Sprintf("cluster %q is not a static cluster of the bootstrap, or is itself an EDS cluster", name),
 				fmt.Sprintf(unknownSourceCluster, name))
 		}
@@ -202,11 +209,11 @@ func (b *build) sourceClusters(s *corev3.ApiConfigSource, at diag.Path) {
 
 // isPrimary tells whether a cluster of that name is in the bootstrap and can be reached before EDS works
 // (cluster_manager_impl.cc, primary_clusters_): an EDS cluster can when it reads a file.
-func (b *build) isPrimary(name string) bool {
-	if b.c.Bootstrap == nil {
+func isPrimary(boot *eds.Bootstrap, name string) bool {
+	if boot == nil {
 		return false
 	}
-	return slices.ContainsFunc(b.c.Bootstrap.Named(name), func(other *eds.Cluster) bool {
+	return slices.ContainsFunc(boot.Named(name), func(other *eds.Cluster) bool {
 		m := other.Message
 		config := m.GetEdsClusterConfig().GetEdsConfig()
 		return m.GetType().String() != "EDS" || m.GetClusterType() != nil || config.GetPathConfigSource() != nil || config.GetPath() != "" //nolint:staticcheck // still read

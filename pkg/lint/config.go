@@ -73,6 +73,7 @@ func clusterExtensions(c *Context, report func(diag.Problem)) {
 		} else {
 			own.texts(v)
 			k.references(v)
+			k.sourceStarts(v)
 			k.tlsDirection(v)
 		}
 		return !v.Packed
@@ -144,6 +145,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 		k.typedConfig(v)
 		k.texts(v)
 		k.references(v)
+		k.sourceStarts(v)
 		k.tlsDirection(v)
 
 		switch m := v.Message.(type) {

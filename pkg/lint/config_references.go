@@ -67,7 +67,7 @@ func sourceLookup(source *corev3.ApiConfigSource, at diag.Path) clusterLookup {
 	case within("ads_config", "hds_config", "load_stats_config"):
 		return clusterLookup{errorFormat: unknownGRPCCluster, staticOnly: true, ownRule: within("ads_config")}
 	case source.GetApiType() == corev3.ApiConfigSource_DELTA_GRPC:
-		return clusterLookup{}
+		return clusterLookup{staticOnly: within("cds_config")} // CDS cannot supply the cluster of its own server
 	case within("cds_config", "eds_config", "lds_config", "rds"):
 		return clusterLookup{errorFormat: unknownSourceCluster, staticOnly: true, ownRule: true}
 	case within("rtds_config", "config_discovery"):
@@ -113,7 +113,7 @@ func (k configCheck) clusterExists(ref clusterref.Reference, lookup clusterLooku
 	}
 
 	atLoad := lookup.errorFormat != ""
-	needsStatic := atLoad && (lookup.staticOnly || k.static)
+	needsStatic := lookup.staticOnly || atLoad && k.static
 	found := k.c.Deployment.Assignment(ref.Cluster)
 	dumped := found != nil && found.Shape == eds.ShapeConfigDump // a dumped bootstrap is read without its static clusters
 	var p diag.Problem

@@ -27,10 +27,7 @@ func (k configCheck) dynamicResources(d *bootstrapv3.Bootstrap_DynamicResources,
 		k.reject(problemf("config-source-invalid", r.at, "%s", r.message), r.says)
 	}
 	if services := ads.GetGrpcServices(); len(services) > 0 {
-		if name := services[0].GetEnvoyGrpc().GetClusterName(); name != "" && len(k.c.Bootstrap.Named(name)) == 0 {
-			k.reject(problemf("config-source-invalid", at.Field("ads_config.grpc_services").Index(0).Field("envoy_grpc.cluster_name"),
-				"cluster %q is not a static cluster of the bootstrap", name), fmt.Sprintf(unknownGRPCCluster, name))
-		}
+		k.adsCluster(services[0].GetEnvoyGrpc().GetClusterName(), at.Field("ads_config.grpc_services").Index(0).Field("envoy_grpc.cluster_name"))
 	}
 	if ads.GetApiType() == corev3.ApiConfigSource_GRPC {
 		k.needsNode("ads")
@@ -41,6 +38,20 @@ func (k configCheck) dynamicResources(d *bootstrapv3.Bootstrap_DynamicResources,
 	if d.GetLdsResourcesLocator() == "" {
 		k.subscription(d.GetLdsConfig(), at.Field("lds_config"), &listenerv3.Listener{})
 	}
+}
+
+// adsCluster checks the cluster of the ADS server, which Envoy needs before it creates those that ask a server for endpoints.
+func (k configCheck) adsCluster(name string, at diag.Path) {
+	if name == "" || isPrimary(k.c.Bootstrap, name) {
+		return
+	}
+
+	p := problemf("config-source-invalid", at, "cluster %q is not a static cluster of the bootstrap", name)
+	if len(k.c.Bootstrap.Named(name)) > 0 {
+		p.Message = fmt.Sprintf("ADS cannot use cluster %q, which gets its own endpoints from a server", name)
+		p.Hint = "use a STATIC or DNS cluster that has the address of the control plane"
+	}
+	k.reject(p, fmt.Sprintf(unknownGRPCCluster, name))
 }
 
 // adsConfig checks the settings of the ADS stream, which may be nil.
@@ -87,10 +98,6 @@ func (k configCheck) subscription(source *corev3.ConfigSource, at diag.Path, res
 		return
 	}
 	k.needsNode("type.googleapis.com/" + string(proto.MessageName(resource)))
-	if source.GetAds() != nil && k.c.Bootstrap != nil && !k.c.Bootstrap.HasADS {
-		// This passes --mode validate, and a server ends without an error text.
-		k.warn(problemf("config-source-invalid", at.Field("ads"), "the source is ads, but the bootstrap has no ads_config: Envoy exits unless an override adds one"))
-	}
 	b := &build{c: k.c, index: map[string]int{}} // the rules are those for the source of an EDS cluster
 	switch s := source.GetConfigSourceSpecifier().(type) {
 	case *corev3.ConfigSource_Path:
@@ -99,6 +106,8 @@ func (k configCheck) subscription(source *corev3.ConfigSource, at diag.Path, res
 		b.fileSource(s.PathConfigSource, at.Field("path_config_source"))
 	case *corev3.ConfigSource_ApiConfigSource:
 		b.apiSource(s.ApiConfigSource, at.Field("api_config_source"))
+	case *corev3.ConfigSource_Self:
+		k.reject(problemf("config-source-invalid", at.Field("self"), "Envoy does not implement the source self: use ads, api_config_source or path_config_source"), noSourceSpecifier)
 	}
 	for _, p := range b.problems {
 		p.Rule = "config-source-invalid"

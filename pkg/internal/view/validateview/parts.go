@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -85,9 +86,19 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 	return byVerdict, rest > 0
 }
 
+// needsOverride stands, in the summary only, for the verdict on an accepted bootstrap that lacks its ads_config.
+const needsOverride diag.VerdictKind = "needs-override"
+
 // unacceptedBootstraps returns the verdict on each bootstrap that a client does not accept. A rejection outranks the others.
 func (v *Validation) unacceptedBootstraps(client diag.Client) map[coverage.Owner]diag.VerdictKind {
 	bootstraps := map[coverage.Owner]diag.VerdictKind{}
+	for _, f := range v.Findings {
+		hasResource := 0 <= f.ResourceIndex && f.ResourceIndex < len(v.Resources)
+		if client == diag.Envoy && hasResource && subscription.LacksADS(f) {
+			bootstraps[v.Resources[f.ResourceIndex].Subjects[client].Owner] = needsOverride
+		}
+	}
+
 	for i := range v.Resources {
 		verdict, subject := v.Resources[i].Verdicts[client].Kind, v.Resources[i].Subjects[client]
 		if subject.Kind == coverage.Bootstrap && verdict != diag.Accept && bootstraps[subject.Owner] != diag.Rejected {
@@ -129,6 +140,10 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 			say(verdict, joinParts(countParts(counts, v.Coverage.Checked)))
 		}
 	}
+	if counts, found := byVerdict[needsOverride]; found {
+		text = append(text, layout.Span{Text: lead + "does not start with " + v.nameBootstraps(counts) + " alone"})
+		lead, end = ", and ", "."
+	}
 
 	// After a rejected response, the rest is of little use: clusters without hosts, or routes without clusters.
 	if acceptsRest && len(v.affectedBySiblings(client)) == 0 {
@@ -146,6 +161,13 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 		end = v.notChecked(client) + end
 	}
 	return append(text, layout.Span{Text: end})
+}
+
+func (v *Validation) nameBootstraps(counts coverage.Counts) string {
+	if v.Files == 1 && v.Coverage.Checked[coverage.Bootstrap] == 1 {
+		return "this file"
+	}
+	return joinParts(countParts(counts, v.Coverage.Checked))
 }
 
 func (v *Validation) unchecked(client diag.Client) []string {
