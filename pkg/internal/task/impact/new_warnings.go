@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -90,7 +91,7 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		if c.generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
 			continue
 		}
-		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f)})
+		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f), harmful: subscription.IsCutOff(f)})
 	}
 	return warnings
 }

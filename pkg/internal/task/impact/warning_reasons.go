@@ -34,7 +34,7 @@ func (report *Report) addWarnings(in Side, warnings []warning) {
 	for i := range warnings {
 		warnings[i].result = report.resultFor(&warnings[i])
 	}
-	for _, group := range grouping.By(warnings, func(w warning) [3]any { return [3]any{w.result, w.Rule, w.MissingCluster} }) {
+	for _, group := range grouping.By(warnings, func(w warning) [4]any { return [4]any{w.result, w.Rule, w.MissingCluster, w.harmful} }) {
 		w := group[0]
 		message, hint := in.wordsOf(&w)
 		if more := len(group) - 1; more > 0 {

@@ -1,0 +1,44 @@
+package impact
+
+import "testing"
+
+func TestConfigSourceIsCutOff(t *testing.T) {
+	t.Parallel()
+	sound := files{"e.yaml": `
+node: {id: a, cluster: b}
+dynamic_resources:
+  ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: ads}}]}
+  cds_config: {api_config_source: {api_type: DELTA_GRPC, grpc_services: [{envoy_grpc: {cluster_name: cds}}]}}
+  lds_config: {api_config_source: {api_type: DELTA_GRPC, grpc_services: [{envoy_grpc: {cluster_name: lds}}]}}
+cluster_manager:
+  load_stats_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: lrs}}]}
+static_resources:
+  clusters:
+  - {name: web, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}
+  - {name: ads, http2_protocol_options: {}, load_assignment: &server {cluster_name: x, endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /x}}}}]}]}}
+  - {name: cds, http2_protocol_options: {}, load_assignment: *server}
+  - {name: lds, http2_protocol_options: {}, load_assignment: *server}
+  - {name: lrs, http2_protocol_options: {}, load_assignment: *server}
+`}
+	http1 := func(name string) files { return sound.edited(name+", http2_protocol_options: {}", name) }
+	misspelt := func(f files, name string) files { return f.edited("cluster_name: "+name, "cluster_name: typo") }
+	withoutCDS := sound.edited("cds_config", "# cds_config")
+
+	for _, c := range []struct {
+		name          string
+		before, after files
+		want          string
+	}{
+		{"ADS over HTTP/1", sound, http1("ads"), "?"},
+		{"LDS over HTTP/1", sound, http1("lds"), "?"},
+		{"another service over HTTP/1", sound, http1("lrs"), "?"},
+		{"repair", http1("ads"), sound, "?"},
+		{"no ads_config", sound, sound.edited("ads_config", "# ads_config"), "?"},
+		{"unknown server of CDS", sound, misspelt(sound, "cds"), "?"},
+		{"removed server of CDS", sound, sound.edited("- {name: cds", "# {name: cds"), "?"},
+		{"unknown server of LDS", withoutCDS, misspelt(withoutCDS, "lds"), "?"},
+		{"CDS may supply the server of LDS", sound, misspelt(sound, "lds"), "?"},
+	} {
+		checkVerdict(t, c.name, compareFiles(t, c.before, c.after), c.want)
+	}
+}
