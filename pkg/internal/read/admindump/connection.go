@@ -14,6 +14,8 @@ const (
 	connectedState = "control_plane.connected_state"
 	activeStreams  = "upstream_rq_active"
 	pendingStreams = "upstream_rq_pending_active"
+	answered       = "upstream_rq_completed"
+	answeredOK     = "upstream_rq_200"
 )
 
 // server is how a subscription reaches its management server.
@@ -83,7 +85,20 @@ func (in *inspection) markReachedServers() {
 	}
 	for of, f := range lost {
 		f.ServerIsReached = of != wholeProxy && reached[in.serverOf[of].streamCluster()]
+		f.ServerAnswers = answersOf(in.ClusterStats(in.serverOf[of].streamCluster()))
 	}
+}
+
+// answersOf returns the evidence that a cluster has an established connection and answers with status 200, or nil. The counters
+// cover the proxy's lifetime, so 200 has to be the usual answer, apart from the 503 that Envoy counts for a failed connection.
+func answersOf(cluster Scope) []Evidence {
+	ok := cluster[answeredOK].Count()
+	isConnected := cluster[connectionsOpen].Count() > cluster[pendingStreams].Count()
+	isUsual := 2*ok+cluster[connectionsFailed].Count() >= cluster[answered].Count()
+	if !isConnected || ok == 0 || !isUsual {
+		return nil
+	}
+	return statEvidence(cluster, connectionsOpen, answeredOK)
 }
 
 // streamCluster returns the only cluster that leads to a gRPC server, or "".

@@ -75,6 +75,8 @@ type Fact struct {
 
 	// ServerIsReached is set for a subscription without a stream if another one has a stream to the same server.
 	ServerIsReached bool
+	// ServerAnswers has, for a subscription without a stream, the evidence that its server is connected and answers with status 200.
+	ServerAnswers []Evidence
 }
 
 // Code identifies a kind of fact.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"iter"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -17,7 +18,18 @@ func ParseStats(data []byte, more ...string) Stats {
 	for name, value := range statLines(data) {
 		p.read(name, value)
 	}
+	maps.DeleteFunc(p.Stats[ClusterScope], func(_ string, scope Scope) bool { return hasOnlyResponses(scope) })
 	return p.Stats
+}
+
+// hasOnlyResponses reports whether a scope is no cluster, but one such as "web.internal", in which a cluster counts its responses again.
+func hasOnlyResponses(scope Scope) bool {
+	for stat := range scope {
+		if stat != answered && stat != answeredOK {
+			return false
+		}
+	}
+	return true
 }
 
 // statLines yields the names and values of a page. A Prometheus name includes its labels.

@@ -72,6 +72,29 @@ func TestOneStreamIsRefused(t *testing.T) {
 	checkAnswer(t, explained, "circuit breaker", "although another stream", "!not connected", "!refuses this service")
 }
 
+func TestServerEndsTheStream(t *testing.T) {
+	const ads = "dynamic_resources: {ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}}"
+	const stats = `control_plane.connected_state: 0
+cluster.xds.upstream_cx_active: %d
+cluster.xds.upstream_rq_200: %d
+cluster.xds.upstream_rq_completed: 9
+`
+	with := func(connections, answers int) scenario {
+		return scenario{files: files{
+			"config_dump.yaml": dumpWithBootstrap(ads, clusterOf("xds", host(1))),
+			"stats.txt":        fmt.Sprintf(stats, connections, answers),
+		}}
+	}
+
+	checkAnswer(t, with(1, 9), "ends the stream", "proxy's log", "!is running")
+	checkAnswer(t, with(0, 9), "!ends the stream", "is running")
+	checkAnswer(t, with(1, 1), "!ends the stream", "is running")
+
+	explained := with(1, 9)
+	explained.files["stats.txt"] += "cluster.xds.upstream_rq_pending_overflow: 3\ncluster.xds.circuit_breakers.default.rq_open: 1\n"
+	checkAnswer(t, explained, "circuit breaker", "!ends the stream")
+}
+
 func TestDescribedCheckHostAndLocalityWeight(t *testing.T) {
 	check := strings.Replace(tcpCheck, "tcp_health_check: {}", "http_health_check: {path: /up}", 1)
 	named := func(n int) string {

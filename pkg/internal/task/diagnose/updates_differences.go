@@ -208,7 +208,6 @@ func (p *proxy) hidesServer(cluster string) bool {
 		return false
 	}
 	return !slices.ContainsFunc(p.Facts, func(f *admindump.Fact) bool {
-		isExplained := f.ServerIsReached || p.explanationOf(f) != nil
-		return Code(f.Code.Names().Cause) == disconnected && !isExplained && !p.hasPassed(f)
+		return Code(f.Code.Names().Cause) == disconnected && !p.isExplained(f) && !p.hasPassed(f)
 	})
 }

@@ -90,7 +90,18 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 	case f.Kind == admindump.OfCluster && len(p.shared.disconnected) > 1:
 		c.Message = "the proxy has no stream to its control plane for " + nameClusters(p.shared.disconnected) + ", so they get no updates"
 	}
+
 	c.explain(p.explanationOf(f))
+	if !p.isExplained(f) && len(f.ServerAnswers) > 0 {
+		c.Message += "; the server answers, but ends the stream"
+		c.Fix = "pass the proxy's log too, which has the server's reason"
+		c.Evidence = append(c.Evidence, p.evidenceOf(f.ServerAnswers)...)
+	}
+}
+
+// isExplained reports whether the reason for a disconnection is known.
+func (p *proxy) isExplained(f *admindump.Fact) bool {
+	return f.ServerIsReached || p.explanationOf(f) != nil
 }
 
 // nameDisconnected names the subject of a fact, with the other clusters whose streams a reachable server has ended.
