@@ -51,6 +51,7 @@ func TestConsul(t *testing.T) {
 		return string(out)
 	}
 	bootstrap := writeFile(t, "bootstrap.json", consul("connect", "envoy", "-bootstrap", "-proxy-id", "front-proxy"))
+	wantSoundBootstrap(t, bootstrap)
 
 	edsctl(t, "watch", "--bootstrap", bootstrap, "--until", "size(endpoints) == 2", "--timeout", "60s").want(t, 0)
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table").want(t, 0, "192.0.2.1:20000", "192.0.2.2:20000")

@@ -86,6 +86,15 @@ func (r result) want(t *testing.T, code int, texts ...string) {
 	}
 }
 
+// wantSoundBootstrap checks that --bootstrap reads a file without a warning. That comes before the connection, so no server is needed.
+func wantSoundBootstrap(t *testing.T, path string) {
+	t.Helper()
+	r := edsctl(t, "fetch", "--bootstrap", path, "--server", "unix:absent.sock")
+	if strings.Contains(r.stderr, "warning:") || strings.Contains(r.stderr, path+":") {
+		t.Errorf("edsctl blames the bootstrap:\n%s", r.stderr)
+	}
+}
+
 // cleanEnv keeps the user's proxies, credentials and settings away from the processes under test.
 func cleanEnv(t *testing.T) []string {
 	return []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}

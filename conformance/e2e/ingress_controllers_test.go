@@ -56,6 +56,9 @@ func installContour(t *testing.T, in *ingress) {
 	in.controller = in.start(t, inContainer(t, in.certificates(t, "contourcert"),
 		"contour", "serve", "--kubeconfig", in.kubeconfig, "--disable-leader-election", "--xds-address", "0.0.0.0",
 		"--contour-cafile", "/certs/ca.crt", "--contour-cert-file", "/certs/tls.crt", "--contour-key-file", "/certs/tls.key"))
+	in.bootstrap = writeFile(t, "envoy.json", "")
+	in.sh(t, fmt.Sprintf("contour bootstrap '%s' --xds-address contour --resources-dir '%s' --envoy-cafile '%s' --envoy-cert-file '%[3]s' --envoy-key-file '%[3]s'",
+		in.bootstrap, t.TempDir(), in.cert))
 	in.workload = "daemonsets/envoy"
 	in.envoy = func(pod string) []string {
 		const script = `contour bootstrap /config/envoy.json --xds-address contour --xds-port 8001 --resources-dir /config/resources \
@@ -115,15 +118,30 @@ func installEnvoyGateway(t *testing.T, in *ingress) {
 	for name, content := range sds.Data {
 		files["/sds/"+name] = content
 	}
+	args := deployment.Spec.Template.Spec.Containers[0].Args
+	in.bootstrap = writeFile(t, "envoy.yaml", inlineBootstrap(args))
 	in.flags = "--node-cluster shop/edge"
 	in.workload = "deployments/" + deployment.Metadata.Name
 	in.envoy = func(pod string) []string {
 		command := []string{os.Getenv("EDSCTL_ENVOY")}
-		for _, arg := range deployment.Spec.Template.Spec.Containers[0].Args {
+		for _, arg := range args {
 			command = append(command, strings.NewReplacer("$(ENVOY_POD_NAME)", pod, "$(ENVOY_SERVICE_ZONE)", "a").Replace(arg))
 		}
 		return inContainer(t, files, command...)
 	}
+}
+
+// inlineBootstrap returns the value of --config-yaml, which Envoy also takes after a space in the same argument.
+func inlineBootstrap(args []string) string {
+	for i, arg := range args {
+		if arg == "--config-yaml" {
+			return args[i+1]
+		}
+		if text, found := strings.CutPrefix(arg, "--config-yaml "); found {
+			return text
+		}
+	}
+	return ""
 }
 
 func httpRouteSpec(s ingressSite) string {

@@ -25,6 +25,7 @@ type ingress struct {
 	controller *process
 	proxies    []*podNetwork // of the pods proxy-1, proxy-2 and so on
 	envoy      func(pod string) []string
+	bootstrap  string // a file like that of the proxies
 	workload   string // of the proxies
 	flags      string // with which edsctl connects to the controller
 	backends   int

@@ -19,6 +19,7 @@ func TestIngress(t *testing.T) {
 		t.Run(kind.preset, func(t *testing.T) {
 			in := newIngress(t, kind)
 			in.deployShop(t)
+			t.Run("bootstrap", func(t *testing.T) { wantSoundBootstrap(t, in.bootstrap) })
 			t.Run("idle", in.testIdle)
 			t.Run("shares", in.testShares)
 			t.Run("healthy", in.testHealthy)

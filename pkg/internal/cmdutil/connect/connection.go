@@ -115,6 +115,8 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if err != nil {
 		return nil, err
 	}
+	c.warnOfBootstrap(ctx, env, file)
+
 	list := source.NewProxy(b.Node, file.EnvoyText).Subscriptions
 	target, err := c.target(ctx, say, server, b, list.Replicas())
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -33,6 +34,8 @@ type Flags struct {
 
 	FlagSet *pflag.FlagSet
 	Kube    *KubeFlags
+
+	bootstrapCheck *sync.Once // a run may connect several times
 }
 
 // nodeField is one --node-metadata.
@@ -44,6 +47,7 @@ type nodeField struct {
 func (f *Flags) Bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.FlagSet, f.Kube = fs, BindKubeFlags(fs)
+	f.bootstrapCheck = new(sync.Once)
 	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL, unix:PATH or k8s://NAMESPACE/service/NAME:PORT")
 	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node, credentials, keepalive and size limit (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string

@@ -22,6 +22,9 @@ static_resources:
 `}
 	http1 := func(name string) files { return sound.edited(name+", http2_protocol_options: {}", name) }
 	misspelt := func(f files, name string) files { return f.edited("cluster_name: "+name, "cluster_name: typo") }
+	serverOf := func(service string) string {
+		return "dynamic_resources." + service + "_config.api_config_source.grpc_services.envoy_grpc.cluster_name"
+	}
 	withoutCDS := sound.edited("cds_config", "# cds_config")
 
 	for _, c := range []struct {
@@ -29,15 +32,15 @@ static_resources:
 		before, after files
 		want          string
 	}{
-		{"ADS over HTTP/1", sound, http1("ads"), "?"},
-		{"LDS over HTTP/1", sound, http1("lds"), "?"},
-		{"another service over HTTP/1", sound, http1("lrs"), "?"},
-		{"repair", http1("ads"), sound, "?"},
-		{"no ads_config", sound, sound.edited("ads_config", "# ads_config"), "?"},
-		{"unknown server of CDS", sound, misspelt(sound, "cds"), "?"},
-		{"removed server of CDS", sound, sound.edited("- {name: cds", "# {name: cds"), "?"},
-		{"unknown server of LDS", withoutCDS, misspelt(withoutCDS, "lds"), "?"},
-		{"CDS may supply the server of LDS", sound, misspelt(sound, "lds"), "?"},
+		{"ADS over HTTP/1", sound, http1("ads"), "fail cluster-needs-http2 http2_protocol_options"},
+		{"LDS over HTTP/1", sound, http1("lds"), "fail cluster-needs-http2 http2_protocol_options"},
+		{"another service over HTTP/1", sound, http1("lrs"), "review! http2_protocol_options cluster-needs-http2"},
+		{"repair", http1("ads"), sound, "review! http2_protocol_options"},
+		{"no ads_config", sound, sound.edited("ads_config", "# ads_config"), "fail config-source-invalid dynamic_resources.ads_config"},
+		{"unknown server of CDS", sound, misspelt(sound, "cds"), "fail unknown-cluster+" + serverOf("cds")},
+		{"removed server of CDS", sound, sound.edited("- {name: cds", "# {name: cds"), "fail removed"},
+		{"unknown server of LDS", withoutCDS, misspelt(withoutCDS, "lds"), "fail unknown-cluster+" + serverOf("lds")},
+		{"CDS may supply the server of LDS", sound, misspelt(sound, "lds"), "review! " + serverOf("lds")},
 	} {
 		checkVerdict(t, c.name, compareFiles(t, c.before, c.after), c.want)
 	}
