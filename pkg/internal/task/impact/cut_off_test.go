@@ -45,3 +45,21 @@ static_resources:
 		checkVerdict(t, c.name, compareFiles(t, c.before, c.after), c.want)
 	}
 }
+
+func TestNewCrashFails(t *testing.T) {
+	t.Parallel()
+	sound := files{"e.yaml": `
+node: {id: a, cluster: b}
+dynamic_resources:
+  cds_config: {api_config_source: {api_type: REST, cluster_names: [xds], refresh_delay: 1s}}
+static_resources:
+  clusters:
+  - {name: web, type: EDS, eds_cluster_config: {eds_config: {api_config_source: {api_type: REST, cluster_names: [xds], refresh_delay: 2s}}}}
+  - {name: xds, load_assignment: {cluster_name: xds, endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /x}}}}]}]}}
+`}
+	for _, delay := range []string{"1s", "2s"} {
+		if reason := reasonOf(t, compareFiles(t, sound, sound.edited(delay, "0s")), "rejected"); reason.Level != Fail {
+			t.Errorf("0s in place of %s: got %+v, want a failure", delay, reason)
+		}
+	}
+}

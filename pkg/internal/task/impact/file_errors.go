@@ -13,13 +13,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// errorsOf returns all findings for which a client rejects something in a file, each resource's deciding one first. Their
-// messages have no secrets.
+// errorsOf returns all findings for which a client rejects something in a file or crashes, each resource's deciding one first.
+// Their messages have no secrets.
 func errorsOf(file *workspace.File, report validate.Report, client diag.Client) []diag.Finding {
 	var deciding, others []diag.Finding
 	for _, f := range report.Findings {
-		switch verdict := report.Resources[f.ResourceIndex].Verdicts[client]; {
-		case verdict.Kind != diag.Rejected || f.Clients[client].Effect != diag.Reject:
+		verdict := report.Resources[f.ResourceIndex].Verdicts[client]
+		isRefused := verdict.Kind == diag.Rejected || verdict.Kind == diag.Crashes
+		switch {
+		case !isRefused || f.Clients[client].Effect < diag.Reject:
 		case f.Rule == verdict.Rule:
 			deciding = append(deciding, f)
 		default:
