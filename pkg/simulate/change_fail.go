@@ -53,7 +53,10 @@ func (o *outages) inOrderOfFailure(view *endpointv3.ClusterLoadAssignment, refs 
 			serving = append(serving, ref)
 		}
 	}
-	return slices.Concat(spread(serving), spread(unreachable), spread(draining), spread(unhealthy))
+
+	// A locality keeps its turns when some of its endpoints are out. Otherwise a drain would pass the next failure to a standby.
+	size := groupSizes(refs)
+	return slices.Concat(spreadOver(size, serving), spreadOver(size, unreachable), spreadOver(size, draining), spreadOver(size, unhealthy))
 }
 
 // markFailed sets Endpoint.Failed.
@@ -112,14 +115,21 @@ func (c Change) amount(n int) int {
 // spread orders endpoints so that each prefix takes the same part of every group: endpoint j of the g that are selected
 // in a group stands at (j + 1/2) / g. Equal places keep document order. Two groups of 2 and 4 fail in the order b0 a0 b1 b2
 // a1 b3.
-func spread(refs []selector.Ref) []selector.Ref {
-	type placed struct {
-		selector.Ref
-		at float64
-	}
+func spread(refs []selector.Ref) []selector.Ref { return spreadOver(groupSizes(refs), refs) }
+
+func groupSizes(refs []selector.Ref) map[int]int {
 	size := map[int]int{}
 	for _, r := range refs {
 		size[r.Group]++
+	}
+	return size
+}
+
+// spreadOver is spread for a part of a selection, given the size of each group in the whole.
+func spreadOver(size map[int]int, refs []selector.Ref) []selector.Ref {
+	type placed struct {
+		selector.Ref
+		at float64
 	}
 	seen := map[int]int{}
 	order := make([]placed, len(refs))
