@@ -59,8 +59,8 @@ type Result struct {
 	Priorities []Priority `json:"priorities"`
 	Endpoints  []Endpoint `json:"endpoints"`      // in document order
 	Keys       []Key      `json:"keys,omitempty"` // with hash keys
-	// Labels has the envoy.lb labels whose keys have two to five values. The simulate command and package edscheck set it.
-	Labels []Label `json:"labels,omitempty"`
+
+	Labels []Label `json:"labels,omitempty"` // for the envoy.lb keys that have two to five values
 
 	RPS    float64 `json:"rps,omitempty"`
 	Sample *Run    `json:"sample,omitempty"` // with --requests
@@ -237,7 +237,8 @@ type Endpoint struct {
 	Name string `json:"resolved_from,omitempty"`
 }
 
-// Label is the traffic to the endpoints that have one value of an envoy.lb label.
+// Label is the traffic to the endpoints that have one value of an envoy.lb label. Package edscheck sets
+// Result.Labels; the functions of this package leave it empty.
 type Label struct {
 	Key       string  `json:"key"`
 	Value     string  `json:"value"`

@@ -50,9 +50,10 @@ Load balancing settings come from the assignment's cluster or from --cluster.
 Flags override them. Without a cluster, the shares are shown both with and
 without locality weights.
 
-The what-if flags --set-health, --set-weight, --set-locality-weight, --fail and
---unreachable are applied in that order and take a selector (see 'edsctl help
-selectors'). A partial --fail is spread evenly over the localities.
+The what-if flags --set-health, --set-weight, --set-locality-weight, --unreachable
+and --fail are applied in that order and take a selector (see 'edsctl help
+selectors'). A partial --fail is spread evenly over the localities, and takes
+endpoints that are already down or draining last.
 
 --edit simulates the files as 'edsctl edit' would leave them, and writes nothing.
 Edits are applied in the order given, before the other what-ifs.
@@ -72,7 +73,7 @@ state before those failures, unless it uses the list of them:
   --assert ` + assertFailuresExample + `
 
 Exits 1 if the client rejects an assignment, an assertion is false, an endpoint
-exceeds --capacity, or more requests fail than --max-failed allows.`,
+exceeds --capacity, or more requests fail or are dropped than --max-failed allows.`,
 		Example: `  edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
   edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
