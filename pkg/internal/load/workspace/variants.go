@@ -10,8 +10,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
+
+const codeVariant = "file-variant"
 
 // Variant is an assignment or cluster that a bootstrap may load in place of the one that was found, as when eds.staging.yaml is
 // mounted as /etc/envoy/eds.yaml for envoy.staging.yaml.
@@ -137,8 +140,8 @@ func (w *Workspace) filesByWord(area variantArea, ignored map[string]bool) map[s
 func (w *Workspace) resourcesByName(files []string) map[string][]*eds.Resource {
 	found := map[string][]*eds.Resource{}
 	for _, name := range files {
-		data, err := readRegular(w.config.Input.Tree, name, w.variantLimit(name))
-		if err != nil {
+		data := w.readVariant(name)
+		if data == nil {
 			continue
 		}
 
@@ -151,12 +154,19 @@ func (w *Workspace) resourcesByName(files []string) map[string][]*eds.Resource {
 	return found
 }
 
-// variantLimit keeps the search from reading large logs and programs that happen to share a word with a bootstrap.
-func (w *Workspace) variantLimit(name string) int64 {
+// readVariant returns the text of a file, or nil if it is not worth parsing. A whole directory of logs or source code can
+// share a word with a bootstrap, as front/ does with front-envoy.yaml.
+func (w *Workspace) readVariant(name string) []byte {
 	if hasConfigExtension(name) {
-		return w.config.Input.MaxBytes
+		data, _ := w.readRegular(name) // a file that cannot be read is no variant
+		return data
 	}
-	return min(w.config.Input.MaxBytes, maxNeighbourBytes)
+
+	data, err := readRegular(w.config.Input.Tree, name, min(w.config.Input.MaxBytes, maxNeighbourBytes))
+	if err != nil || !containsAny(data, "type.googleapis.com/envoy.") { // a referenced file has to name its types
+		return nil
+	}
+	return data
 }
 
 // bestFit returns the variant whose file has the most of some words, and at least one. A file that the bootstrap loads anyway,
@@ -224,13 +234,22 @@ func (v Variant) Describe() string {
 	return fmt.Sprintf("the path %s may mean %s instead of %s", v.doubted.reference, v.file, v.doubted.found)
 }
 
-// VariantNotes names the variants of the assignments that some files load.
+// VariantNotes names the variants of the assignments that some files load, or only those of Config.Subject if it is among them.
 func (w *Workspace) VariantNotes(files []*File) (notes diag.Notes) {
 	referrers := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
 		return len(f.Followed) == 0 || len(nameWords(path.Base(f.Name))) == 0
 	})
-	for _, v := range w.Variants(LoadedBy(referrers)) {
-		notes.Add(diag.Note{Code: "file-variant", File: v.Of.By.Name, Text: v.Describe() + ", which was used; use --path-map FROM=TO to choose"})
+	loaded := LoadedBy(referrers)
+	isSubject := func(l Loaded) bool { return (&Assignment{Resource: l.Resource}).HasName(w.config.Subject) }
+	if w.config.Subject != "" && slices.ContainsFunc(loaded, isSubject) {
+		loaded = slices.DeleteFunc(loaded, func(l Loaded) bool { return !isSubject(l) })
+	}
+
+	for _, v := range w.Variants(loaded) {
+		notes.Add(diag.Note{Code: codeVariant, File: v.Of.By.Name, Text: v.Describe() + ", which was used; use --path-map FROM=TO to choose"})
+	}
+	if more := len(notes) - phrase.Many; more > 1 {
+		return append(notes[:phrase.Many], diag.Notef(codeVariant, "%d more paths may mean another file", more))
 	}
 	return notes
 }

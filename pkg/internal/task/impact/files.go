@@ -154,7 +154,7 @@ func abbreviateReferences(notes diag.Notes) diag.Notes {
 	if more < 2 {
 		return notes
 	}
-	return append(notes[:phrase.Many], diag.Notef(codeNotCompared, "%d more referenced files are missing or uncertain", more))
+	return append(notes[:phrase.Many], diag.Notef(codeNotCompared, "%d more referenced files are missing", more))
 }
 
 // isUnreadFile reports whether the loader took nothing from a file.

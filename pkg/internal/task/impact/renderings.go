@@ -23,7 +23,7 @@ func CompareAll(before, after Side, o Options) (*Report, error) {
 	}
 	report.addWarnings(after, report.withoutShownErrors(warnings))
 
-	variants := abbreviateReferences(after.Workspace.VariantNotes(after.Files))
+	variants := after.Workspace.VariantNotes(after.Files)
 	report.Notes = slices.Concat(report.Notes, variants, o.Checkout.omittedNotes())
 
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
