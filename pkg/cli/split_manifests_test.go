@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -238,6 +239,28 @@ func TestSplitManifestsEqualJoined(t *testing.T) {
 					t.Errorf("with a copy of %s, the gate says %s for %s, want review", name, got, path)
 				}
 			}
+		}
+	})
+
+	t.Run("second key removed", func(t *testing.T) {
+		for _, name := range []string{"hosts.yaml", "cds.yaml"} {
+			patched := maps.Clone(sound)
+			patched["patch.yaml"] = sound[name]
+			patched.changeTo(t, sound)
+			if got := gateVerdictOf(t, "."); got != "review" {
+				t.Errorf("without the copy of %s, the gate says %s, want review", name, got)
+			}
+		}
+	})
+
+	t.Run("the split of a Secret and of a key that nothing loads", func(t *testing.T) {
+		head, content, _ := strings.Cut(hostsManifest, "|\n")
+		split := maps.Clone(sound)
+		split["hosts.yaml"] = strings.Replace(head, "ConfigMap", "Secret", 1) + base64.StdEncoding.EncodeToString([]byte(content)) + "\n"
+		split["spare.yaml"] = strings.NewReplacer("hosts", "spare", "eds.yaml", "api.yaml", "web", "api").Replace(hostsManifest)
+		split.joined().changeTo(t, split)
+		if got := gateVerdictOf(t, "."); got != "pass" {
+			t.Errorf("the gate says %s, want pass", got)
 		}
 	})
 

@@ -177,6 +177,9 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 
 	successor := proxies.New
 	switch name := clusterOf(removed).GetName(); {
+	case c.wasRival(removed):
+		message := theSubject + " is removed from one ConfigMap, and now comes from another with the same key"
+		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("the remaining version is the right one"))
 	case successor != nil && successor.uses(name):
 		message := theSubject + " is removed, but it is still in use"
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).causedBy(successor.removalOf(name)))

@@ -101,6 +101,22 @@ func (c *comparison) isNowAmbiguous(file string, line int) bool {
 	})
 }
 
+// wasRival reports whether an old resource is in a key that several ConfigMaps had, and that is now followed to the remaining one.
+func (c *comparison) wasRival(r *eds.Resource) bool {
+	var keys []string
+	for _, m := range c.was.mounts[r.File] {
+		if m.covers(r.Start().Line) {
+			keys = append(keys, m.key)
+		}
+	}
+
+	return slices.ContainsFunc(c.files.roots, func(p filePair) bool {
+		isSettled := func(key string) bool { return c.was.Workspace.IsAmbiguous(p.Old, key) && hasReadKey(p.New, key) }
+		isSuccessor := func(now *eds.Resource) bool { return now.Name == r.Name && now.Kind() == r.Kind() }
+		return p.Old != nil && p.New != nil && slices.ContainsFunc(keys, isSettled) && slices.ContainsFunc(p.New.Resources, isSuccessor)
+	})
+}
+
 // compareMounts reports configuration that moves to another ConfigMap, Secret or key, unless the pods follow it, and pods
 // that mount other configuration than before.
 func (c *comparison) compareMounts() error {

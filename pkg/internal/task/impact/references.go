@@ -55,8 +55,10 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		r := newResult(newName, oldName, newName)
 		if errors.Is(err, fs.ErrNotExist) {
 			change.Text, change.Effect, change.File, change.InOld = "removed, but "+p.New.Name+" refers to it", diff.Computed, oldName, true
-			if wasKey {
+			if oldName == p.Old.Name {
 				change.Text = "missing the key " + path.Base(name) + ", to which the configuration refers"
+			} else if wasKey { // the manifest may also be gone, or in another namespace
+				change.Text = "no longer supplying the key " + path.Base(name) + " to " + p.New.Name
 			}
 			r.Name, r.NewFile = oldName, ""
 			r.fail(reasonMissing, change, "%s is %s", oldName, change.Text)
