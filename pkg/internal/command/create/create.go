@@ -233,7 +233,7 @@ func (o *createOptions) report(env *console.Process, c *gathered, assignment *en
 	if failed && !o.allowInvalid {
 		advice := []string{"use --allow-invalid to write it anyway"}
 		if eds.APIVersion(o.version) == eds.V3 && refusesHostName(assignment, findings) { // older versions are checked without their cluster
-			advice = slices.Insert(advice, 0, "for host names, use --to-shape cluster, which writes a STRICT_DNS cluster")
+			advice = slices.Insert(advice, 0, "for host names, use --to-shape cluster, which writes a STRICT_DNS cluster for Envoy")
 		}
 		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), advice...))
 	}
@@ -247,6 +247,7 @@ func refusesHostName(assignment *endpointv3.ClusterLoadAssignment, findings []di
 			return false
 		}
 		host := rewrite.EndpointAt(assignment, f.Path).GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
-		return strings.ContainsFunc(host, unicode.IsLetter) && !strings.Contains(host, ":")
+		labels := strings.Split(strings.TrimSuffix(host, "."), ".")
+		return strings.IndexFunc(labels[len(labels)-1], unicode.IsLetter) == 0 && !strings.Contains(host, ":")
 	})
 }
