@@ -92,6 +92,7 @@ func (w *Watcher) timeOut(ev *xds.Event, name string) {
 		w.emitEach(ev, Stalled, []string{name}, "no assignment followed the change of its cluster in time; "+
 			"with ADS Envoy reuses the previous one, otherwise it has no endpoints")
 		w.reportRegained(ev, name)
+		w.refreshWarnings(name, s.version)
 	case s.accepted == nil && !s.isLost && !s.isUnused && !w.held().inline[name]:
 		w.emitEach(ev, Stalled, []string{name}, "no assignment arrived in time; the client has no endpoints for it"+w.likelyCause(name))
 	}

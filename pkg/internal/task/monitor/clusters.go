@@ -272,9 +272,7 @@ func (w *Watcher) refreshClusters(ev *xds.Event) {
 		next := w.Checker.simulate(r)
 		change := compare(s.accepted, next, w.Checker.Options)
 		s.accepted = next
-		if s.rejected == nil { // otherwise the warnings are those of a later version
-			w.collectWarnings(name, ev.Version, r, w.Checker.reportAlone(*r))
-		}
+		w.refreshWarnings(name, ev.Version)
 		if len(change.Changes) > 0 {
 			w.updates++
 			w.Emit(Event{Kind: Updated, Time: ev.Time, Name: name, Version: ev.Version, Change: change})

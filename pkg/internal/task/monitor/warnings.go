@@ -40,6 +40,17 @@ func (w *Watcher) collectWarnings(name, version string, r *eds.Resource, report 
 	w.warnings.update(name, version, findings)
 }
 
+// refreshWarnings checks the accepted version of an assignment again, because its cluster has changed.
+func (w *Watcher) refreshWarnings(name, version string) {
+	s := w.state(name)
+	if w.SelectWarnings == nil || s.rejected != nil { // the warnings of a rejected version stay
+		return
+	}
+
+	r := w.Checker.pair(s.accepted.resource)
+	w.collectWarnings(name, version, r, w.Checker.reportAlone(*r))
+}
+
 func (l *warningLog) update(name, version string, findings []*diag.Finding) {
 	rules := map[string]bool{}
 	for _, f := range findings {

@@ -138,6 +138,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		for _, name := range ev.Names {
 			w.timeOut(ev, name)
 		}
+		w.reportWarnings(ev)
 		return w.untilHolds(), nil
 	}
 	return false, nil
