@@ -80,7 +80,12 @@ func (r *Remarks) Silence(s xds.Silence, names []string) {
 	if s.Name != "" {
 		name = fmt.Sprintf("%q", s.Name)
 	}
-	fmt.Fprintf(r.Out, "%s: requested %s; received %s\n", layout.OneLine(name), layout.OneLine(s.Asked), escape.Text(s.Came))
+	exchange := "received " + escape.Text(s.Came)
+	if r.Verbose > 0 || len(names) == 0 { // without names, it says which cluster asks for the assignment
+		exchange = "requested " + layout.OneLine(s.Asked) + "; " + exchange
+	}
+
+	fmt.Fprintf(r.Out, "%s: %s\n", layout.OneLine(name), exchange)
 	fmt.Fprintf(r.Out, "  likely cause: %s\n", escape.Text(s.Cause))
 	for _, a := range s.Try {
 		if isCurrent(r.Cmd, a) {

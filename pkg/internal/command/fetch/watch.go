@@ -42,8 +42,8 @@ func NewWatchCommand(env *console.Process) *cobra.Command {
 		Use:   "watch [SOURCE] [NAME...]",
 		Short: "Show changes to assignments as they happen",
 		Long: `Subscribe to the named assignments, or to those of all clusters, and print a
-line for every update: what changed and how much traffic it moves. watch
-reconnects if the connection is lost.
+line for every update: what changed and how much traffic it moves. New warnings
+follow the update. watch reconnects if the connection is lost.
 
 ` + sourceHelp + `
 

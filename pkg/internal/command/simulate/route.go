@@ -80,7 +80,8 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	case l.Listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
 		return nil, nil, hint.With(errors.New("the input has no routes for user traffic"), "to follow the others, give --listener one of "+phrase.List(listeners, phrase.Many))
 	}
-	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
+	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"),
+		"pass a bootstrap with listeners, its LDS and RDS files, a config dump, or the output of 'edsctl fetch --with-listeners'")
 }
 
 func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
