@@ -8,6 +8,7 @@ import (
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 const (
@@ -124,6 +125,12 @@ func (in *inspection) connection(of Subject, to *server, scope Scope) {
 	in.addServer(to)
 	if to != nil {
 		in.serverOf[of] = to
+	}
+
+	if name := in.serverOf[of].streamCluster(); name != "" && lacksHTTP2(in.ClusterStats(name)) {
+		evidence := statEvidence(in.ClusterStats(name), connectionsHTTP1, connectionsTried)
+		in.Add(Disconnected, of, evidence...).Why = delivery.NeedsHTTP2(name)
+		return
 	}
 
 	gauge := statEvidence(scope, connectedState)

@@ -17,7 +17,7 @@ var statNames = []string{
 	"upstream_rq_pending_overflow", "upstream_rq_active_overflow",
 	"server.state", "listener_manager.workers_started", "listener_manager.total_listeners_warming", "cluster_manager.warming_clusters",
 	AdminOverrides, MaintenanceRefused, ListenersStopped, ListenersActive, restartEpoch, closedByServer, goAways, requestTimeouts, uptime,
-	connectionsTried, handshakes, handshakeErrors, untrustedIssuers, wrongNames, answered, answeredOK,
+	connectionsTried, connectionsHTTP1, handshakes, handshakeErrors, untrustedIssuers, wrongNames, answered, answeredOK,
 }
 
 // StatsPage requests the statistics that ParseStats keeps. It does not pass usedonly, which would hide those that are 0.

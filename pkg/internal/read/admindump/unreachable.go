@@ -14,6 +14,7 @@ const (
 	connectionsOpen   = "upstream_cx_active"
 	connectionsTried  = "upstream_cx_total"
 	connectionsFailed = "upstream_cx_connect_fail"
+	connectionsHTTP1  = "upstream_cx_http1_total"
 	handshakes        = "ssl.handshake"
 	handshakeErrors   = "ssl.connection_error"
 	untrustedIssuers  = "ssl.fail_verify_error"
@@ -45,6 +46,15 @@ func (in *inspection) explainUnreachable(cluster string, scope Scope) {
 	}
 	evidence := statEvidence(scope, handshakeErrors, untrustedIssuers, wrongNames, connectionsFailed, closedByServer, connectionsTried)
 	in.explainDisconnections(cluster, why, slices.DeleteFunc(evidence, func(e Evidence) bool { return e.Value == "0" }))
+}
+
+// lacksHTTP2 reports whether a cluster reaches its gRPC server only over HTTP/1.1, and no call has ever worked. A server may hold such
+// a request open, which Envoy counts as a connected stream.
+func lacksHTTP2(cluster Scope) bool {
+	tried := cluster[connectionsTried].Count()
+	hasConnected := tried > cluster[connectionsFailed].Count()
+	isAllHTTP1 := cluster[connectionsHTTP1].Count() == tried
+	return hasConnected && isAllHTTP1 && cluster[answeredOK].Count() == 0
 }
 
 func (in *inspection) nameHosts(cluster string) string {

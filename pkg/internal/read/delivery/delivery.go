@@ -44,6 +44,8 @@ const (
 	CodeServerDown Code = "server_down"
 	// A subscription has no stream, and the server has closed most connections without a GOAWAY.
 	CodeConnectionsClosed Code = "connections_closed"
+	// Every connection to a gRPC server has used HTTP/1.1, and the server has never answered with status 200.
+	CodeNeedsHTTP2 Code = "needs_http2"
 	// A subscription has no stream, and TLS errors account for most failed connections to the server, or no handshake has succeeded.
 	CodeHandshakeFailed Code = "handshake_failed"
 	// A subscription has no stream, and the circuit breaker of the server's cluster has overflowed.
@@ -227,6 +229,15 @@ func ConnectionsClosed(cluster string) *Explanation {
 		CodeConnectionsClosed,
 		"its connections are closed without a GOAWAY, so the server keeps crashing, is down behind a load balancer, or expects TLS",
 		fmt.Sprintf("check that the control plane stays up, and that cluster %q has the TLS and HTTP/2 settings that it expects", cluster),
+	}
+}
+
+// NeedsHTTP2 is for a cluster that calls a gRPC server over HTTP/1.1.
+func NeedsHTTP2(cluster string) *Explanation {
+	return &Explanation{
+		CodeNeedsHTTP2,
+		fmt.Sprintf("cluster %q uses HTTP/1.1, but a gRPC server needs HTTP/2", cluster),
+		fmt.Sprintf("set explicit_http_config: {http2_protocol_options: {}} in the HttpProtocolOptions of cluster %q, and restart the proxy", cluster),
 	}
 }
 

@@ -95,6 +95,28 @@ cluster.xds.upstream_rq_completed: 9
 	checkAnswer(t, explained, "circuit breaker", "!ends the stream")
 }
 
+func TestControlPlaneOverHTTP1(t *testing.T) {
+	const (
+		ads   = "dynamic_resources: {ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}}"
+		rest  = "dynamic_resources: {cds_config: {api_config_source: {api_type: REST, cluster_names: [xds], refresh_delay: 1s}}}"
+		held  = "control_plane.connected_state: 1\ncluster.xds.upstream_rq_active: 1\n"
+		ended = "control_plane.connected_state: 0\n"
+	)
+	with := func(bootstrap string, http1 int, stats string) scenario {
+		return scenario{files: files{
+			"config_dump.yaml": dumpWithBootstrap(bootstrap, clusterOf("xds", host(1))),
+			"stats.txt":        fmt.Sprintf("cluster.xds.upstream_cx_total: 2\ncluster.xds.upstream_cx_http1_total: %d\n%s", http1, stats),
+		}}
+	}
+
+	checkAnswer(t, with(ads, 2, held), "not connected", "needs HTTP/2")
+	checkAnswer(t, with(ads, 2, ended), "needs HTTP/2", "!is running")
+	checkAnswer(t, with(ads, 2, ended+"cluster.xds.upstream_cx_connect_fail: 2\n"), "server is down")
+	checkAnswer(t, with(ads, 2, held+"cluster.xds.upstream_rq_200: 1\n"), "!not connected")
+	checkAnswer(t, with(ads, 0, held), "!not connected")
+	checkAnswer(t, with(rest, 2, held), "!not connected")
+}
+
 func TestDescribedCheckHostAndLocalityWeight(t *testing.T) {
 	check := strings.Replace(tcpCheck, "tcp_health_check: {}", "http_health_check: {path: /up}", 1)
 	named := func(n int) string {
