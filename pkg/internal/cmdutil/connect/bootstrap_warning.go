@@ -77,7 +77,12 @@ func holdsMark(value diag.Span, marks []placeholder.Mark) bool {
 }
 
 // showsV2 reports whether a finding is about a part of the v2 API. Extensions without a typed_config outlived it.
-func showsV2(f diag.Finding) bool { return f.RemovedAPI && f.Rule != "typed-config-missing" }
+func showsV2(f diag.Finding) bool {
+	if f.Rule == "config-source-invalid" {
+		return slices.ContainsFunc(f.Path, func(s diag.Step) bool { return s.Name == "transport_api_version" })
+	}
+	return f.RemovedAPI && f.Rule != "typed-config-missing"
+}
 
 // firstBlocker returns the first finding that stops Envoy from starting, or else the first that cuts a config source off, or nil.
 func firstBlocker(findings []diag.Finding, bootstrap string) *diag.Finding {
