@@ -65,11 +65,8 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	failures := hostload.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
 		outcome, before := "fail", failures.Before
-		switch {
-		case hostload.OnlyDrains(t.After):
+		if hostload.OnlyDrains(t.After) {
 			outcome, before = "go to draining endpoints", hostload.DrainingShare(t.Before)
-		case t.After.Dropped > 0 && t.After.Route == nil: // the figure of a route includes aborts, which are failures
-			outcome = "fail or are dropped"
 		}
 		message := fmt.Sprintf("more requests of %s %s%s: %s -> %s",
 			theSubject, outcome, client, phrase.Percent(before), phrase.Percent(failures.After))
