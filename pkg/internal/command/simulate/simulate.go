@@ -72,8 +72,8 @@ priority or endpoint in turn and ranks the outcomes. An assertion covers only th
 state before those failures, unless it uses the list of them:
   --assert ` + assertFailuresExample + `
 
-Exits 1 if the client rejects an assignment, an assertion is false, an endpoint
-exceeds --capacity, or more requests fail or are dropped than --max-failed allows.`,
+Exits 1 if the client rejects an assignment, an assertion is false, or --capacity
+or --max-failed is exceeded.`,
 		Example: `  edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
   edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
