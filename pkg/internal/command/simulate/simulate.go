@@ -122,7 +122,7 @@ or --max-failed is exceeded.`,
 	flagset.NoEnv(flags, "plot")
 	flagset.EnumVar(cmd, &o.failures, "failures", "", scenario.Domains(), "fail each of these in turn and rank the outcomes")
 	flags.Float64Var(&o.capacity, "capacity", 0, "exit 1 if an endpoint gets more than `RPS` requests per second (needs --rps)")
-	flags.Var(&o.maxFailed, "max-failed", "exit 1 if more than `PERCENT` of requests fail, now or after any of --failures")
+	flags.Var(&o.maxFailed, "max-failed", "exit 1 if more than `PERCENT` of requests fail or are dropped, now or after any of --failures")
 	flagset.ListVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
 	flagset.HasCommas(flags, "assert")
 	o.Live.BindOnce(cmd)
