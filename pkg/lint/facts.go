@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // The cluster types that qualifiers name. Every other cluster_type has its own name.
@@ -114,4 +115,4 @@ func (c *Context) Facts(client diag.Client) *Facts {
 	return &Facts{Words: words, EnvoyVersion: c.EnvoyVersion, Getenv: c.Getenv}
 }
 
-func (c *Context) onlyGRPC() bool { return len(c.Clients) == 1 && c.Clients[0] == diag.GRPC }
+func (c *Context) onlyGRPC() bool { return coverage.OnlyGRPC(c.Clients) }

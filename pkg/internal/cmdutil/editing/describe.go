@@ -6,13 +6,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
 // Describe says what changes, how the traffic moves and what that result assumes.
 func (r *Request) Describe(e *Planned) *rewrite.Report {
 	t := e.Target
-	report := &rewrite.Report{File: t.Name, Notes: slices.Clone(t.contextNotes)}
+	report := &rewrite.Report{File: t.Name, Notes: slices.Concat(workspace.ClientNotes(t.File.File), t.contextNotes)}
 	for _, c := range e.Changes {
 		report.Changes = append(report.Changes, rewrite.Changes{Name: c.Name, Notes: c.TypedNotes()})
 	}

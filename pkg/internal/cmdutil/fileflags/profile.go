@@ -30,7 +30,7 @@ type Profile struct {
 	Client, source, origin                string
 	envoyVersion, expectName, unknownKeys string
 	scope                                 string
-	asDocumented                          bool
+	asDocumented, hasClientFlag           bool
 	customTypes                           []string
 	Rules                                 map[string]diag.Severity
 	MaxFindings                           *uint // nil for commands without the flag
@@ -71,7 +71,7 @@ func (p *Profile) flags() []profileFlag {
 		{"input-shape", "", "input shape (detected by default)", []string{"assignment", "list", "response", "delta-response", "any", "resource",
 			"cluster", "cds", "bootstrap", "config-dump", "embedded"}, &p.InputShape},
 		{"api-version", "v3", "API version to assume", []string{"v2", "v3alpha", "v3"}, &p.apiVersion},
-		{"client", diag.Envoy.String(), "client to check for", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.Client},
+		{"client", "", "client to check for (inferred by default)", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.Client},
 		{"source", "", "how the assignment reaches Envoy (inferred by default)", []string{"bootstrap", "cds", "file", "sotw", "delta", "rest"}, &p.source},
 		{"cluster-origin", "", "where the EDS cluster is defined (inferred by default)", []string{"bootstrap", "cds"}, &p.origin},
 		{"envoy-version", EnvoyVersions()[0], "Envoy version", EnvoyVersions(), &p.envoyVersion},
@@ -94,6 +94,7 @@ func (p *Profile) Bind(cmd *cobra.Command, names ...string) {
 		}
 		flagset.EnumVar(cmd, f.value, f.name, f.byDefault, f.allowed, f.help)
 		if declared := cmd.Flags().Lookup(f.name); f.name == "client" {
+			p.hasClientFlag = true
 			flagset.WrapValue(declared, clientValue{declared.Value})
 		}
 	}
@@ -170,34 +171,36 @@ func canOverride(flags *pflag.FlagSet, name string) bool {
 	return declared != nil && !flagset.IsExplicit(declared)
 }
 
-// DocumentedFiles returns the value of --as-documented for each file, for the commands that take no other override.
-func (p *Profile) DocumentedFiles(cmd *cobra.Command, env *console.Process) (func(file string) bool, error) {
+// ClientOverrides returns the profile of each file, for the commands that take only client and as-documented from overrides.
+func (p *Profile) ClientOverrides(cmd *cobra.Command, env *console.Process) (func(file string) workspace.Profile, error) {
 	project, err := env.ProjectConfig()
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
 
-	base := Profile{asDocumented: p.asDocumented, Rules: map[string]diag.Severity{}}
+	base := *p
+	base.Rules = map[string]diag.Severity{}
 	if _, err := base.With(project.All(), cmd.Flags(), nil); err != nil {
 		return nil, err
 	}
-	return func(file string) bool {
-		own, _ := base.With(project.For(file), cmd.Flags(), nil) // checked above
-		return own.asDocumented
+	getenv := env.ClientGetenv()
+	return func(file string) workspace.Profile {
+		overridden, _ := base.With(project.For(file), cmd.Flags(), nil) // checked above
+		own := *p
+		own.Client, own.asDocumented = overridden.Client, overridden.asDocumented
+		return own.Resolve(getenv)
 	}, nil
 }
 
-// Clients are those that --client selects.
-func (p *Profile) Clients() []diag.Client {
-	if p.Client == clientAll {
+// clients are those that --client selects, or else Envoy.
+func (p *Profile) clients() []diag.Client {
+	switch p.Client {
+	case clientAll:
 		return diag.Clients[:]
+	case diag.GRPC.String():
+		return []diag.Client{diag.GRPC}
 	}
-	for _, c := range diag.Clients {
-		if c.String() == p.Client {
-			return []diag.Client{c}
-		}
-	}
-	return nil
+	return []diag.Client{diag.Envoy}
 }
 
 // minorVersion is the minor version of Envoy.
@@ -212,8 +215,9 @@ func (p *Profile) minorVersion() int {
 func (p *Profile) Resolve(getenv func(string) string) workspace.Profile {
 	return workspace.Profile{
 		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.InputShape), APIVersion: eds.APIVersion(p.apiVersion),
+		HasDefaultClient: p.hasClientFlag && p.Client == "",
 		Validation: validate.Options{
-			Clients: p.Clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
+			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
 			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.Rules, Getenv: getenv,
 			MaxFindings:     int(*cmp.Or(p.MaxFindings, new(DefaultMaxFindings))),
 			CustomTypes:     p.customTypes,

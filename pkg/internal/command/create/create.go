@@ -29,6 +29,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 type createOptions struct {
@@ -83,6 +84,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	}
 	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(eds.V3))
 	o.Profile.Bind(cmd, "client", "envoy-version", fileflags.DocumentedFlag)
+	flagset.DescribeEnum(cmd, "client", "client to write for (Envoy by default)")
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
 	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
@@ -163,7 +165,11 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err := author.CheckText(c.Name); err != nil {
 		return exit.UsageError(fmt.Errorf("create: name %w", err))
 	}
-	assignment, err := author.Create(&c.Creation)
+	validation, err := o.validation(cmd, env)
+	if err != nil {
+		return err
+	}
+	assignment, err := rewrite.Create(c.Creation, validation.Clients)
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("create: %w", err))
 	}
@@ -189,14 +195,6 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		return exit.FindingsError()
 	}
 	item := rewrite.NewItem(assignment, made)
-	isDocumented, err := o.DocumentedFiles(cmd, env)
-	if err != nil {
-		return err
-	}
-	validation := o.Resolve(env.ClientGetenv()).Validation
-	if o.Path() != "" {
-		validation.AsDocumented = isDocumented(o.File)
-	}
 	findings, err := rewrite.ReviewNew(item, t, validation)
 	if err != nil {
 		return fmt.Errorf("create: %w", err)
@@ -214,6 +212,18 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		editing.WarnOfLink(env, o.File)
 	}
 	return err
+}
+
+// validation returns the options by which the output is judged.
+func (o *createOptions) validation(cmd *cobra.Command, env *console.Process) (validate.Options, error) {
+	profileFor, err := o.ClientOverrides(cmd, env)
+	if err != nil {
+		return validate.Options{}, err
+	}
+	if o.Path() == "" {
+		return o.Resolve(env.ClientGetenv()).Validation, nil
+	}
+	return profileFor(o.File).Validation, nil
 }
 
 // report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.

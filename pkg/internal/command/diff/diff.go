@@ -105,7 +105,7 @@ than doubles the load of a host.`,
 	o.Files.Bind(cmd)
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type", fileflags.DocumentedFlag)
-	flagset.DescribeEnum(cmd, "client", "client to simulate")
+	flagset.DescribeEnum(cmd, "client", "client to simulate (inferred by default)")
 	o.CallerFlags.Bind(cmd)
 	flagset.NoProject(cmd.Flags(), "node-locality")
 	o.BindWorkload(cmd)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -25,6 +26,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -85,8 +87,15 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
 	config := reload.Config{Workspace: o.OpenFiles(cmd, env).FlagConfig(), Paths: args, Force: o.force, Publish: server.SetPartial}
-	if config.AsDocumented, err = o.DocumentedFiles(cmd, env); err != nil {
+	profileFor, err := o.ClientOverrides(cmd, env)
+	if err != nil {
 		return err
+	}
+	config.AsDocumented = func(file string) bool { return profileFor(file).Validation.AsDocumented }
+	config.Workspace.ProfileFor = func(file string) workspace.Profile {
+		p := profileFor(file)
+		p.Validation.AsDocumented = false // the loader would resolve what has to be served as it is written
+		return p
 	}
 	if !o.noWatch {
 		config.Written = func(file string) bool { return files.Written(file) } // only a reload asks
@@ -123,6 +132,7 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 	}
 	first.Address, first.TLS = addressOf(lis), cfg != nil
 	show.state(first)
+	printNotes(env, loaded.Notes)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var watchErr error
@@ -132,15 +142,23 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 		}
 		defer cancel() // a server that no longer follows its files would mislead
 		watchErr = files.Run(ctx, func() {
-			if next := serveState(source.Reload(ctx)); next.Changed() {
+			reloaded := source.Reload(ctx)
+			if next := serveState(reloaded); next.Changed() {
 				show.state(next)
 			}
+			printNotes(env, reloaded.Notes)
 		})
 	})
 	err = server.Serve(ctx, lis)
 	cancel()
 	waitForWatcher()
 	return errors.Join(err, watchErr, show.failed())
+}
+
+func printNotes(env *console.Process, notes diag.Notes) {
+	for _, line := range notes.Format(nil) {
+		console.PrintLine(env.Stderr, "note: %s", line)
+	}
 }
 
 func serveState(s reload.State) eventview.ServeState {

@@ -96,7 +96,7 @@ or --max-failed is exceeded.`,
 	o.Files.Bind(cmd)
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
-	flagset.DescribeEnum(cmd, "client", "client to simulate")
+	flagset.DescribeEnum(cmd, "client", "client to simulate (inferred by default)")
 	flags.StringVar(&o.ClusterFile, "cluster", "", "file with the clusters that use the assignments")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
 	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))

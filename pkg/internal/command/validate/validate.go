@@ -204,7 +204,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	}
 	result := &validateview.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: r.inputs.Profile().Clients(), Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
+		Clients: checked.Clients, Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
 		AssumedDirectory: env.AssumedDirectory && len(r.Commands) == 0, HasBareFile: checked.HasBareFile,
 	}
 	result.Coverage.Unchecked = append(r.inputs.UnreadTypes(), result.Coverage.Unchecked...)

@@ -128,6 +128,9 @@ func IsRejection(n diag.Note) bool { return n.Needs == needsCorrection }
 
 func envoyRejects(f *diag.Finding) bool { return f.Clients[diag.Envoy].Effect >= diag.Reject }
 
+// FailsCalls reports whether a finding about a listener, a route or a cluster makes the calls of a gRPC client fail.
+func FailsCalls(f *diag.Finding) bool { return f.Clients[diag.GRPC].Effect >= diag.Drop }
+
 // Effect says what an obstacle does.
 func Effect(f *diag.Finding) string {
 	switch {
@@ -135,6 +138,8 @@ func Effect(f *diag.Finding) string {
 		return "Envoy rejects this configuration"
 	case f.Clients[diag.GRPC].Effect >= diag.Reject:
 		return "gRPC rejects this configuration"
+	case FailsCalls(f):
+		return "gRPC cannot use this configuration"
 	}
 	return "Envoy ignores part of this file"
 }

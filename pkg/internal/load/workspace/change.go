@@ -31,7 +31,7 @@ type Change struct {
 func (c *Change) FindLoaders(ctx context.Context, config Config, changed []string) {
 	changed = slices.DeleteFunc(slices.Clone(changed), config.isRendered)
 	c.changed = grouping.Set(changed, AbsPath)
-	if len(changed) == 0 || config.ClusterFile != "" || !config.Profile.isForEnvoy() {
+	if len(changed) == 0 || config.ClusterFile != "" {
 		return
 	}
 

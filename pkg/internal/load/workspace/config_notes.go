@@ -20,12 +20,18 @@ func ConfigNotes(f *File) diag.Notes {
 	if len(f.Configs) == 0 {
 		return nil
 	}
-	report := validate.RunFile(&eds.File{Configs: f.Configs}, f.Profile.Validation)
+	options := f.Profile.Validation
+	forGRPC := slices.Contains(options.Clients, diag.GRPC)
+	if forGRPC { // a target is checked with its routes
+		options.Deployments = f.Deployments
+	}
+	report := validate.RunFile(&eds.File{Configs: f.Configs}, options)
 
 	var notes diag.Notes
 	positions := map[string]int{} // of each file's note
 	for _, finding := range report.Findings {
-		if finding.Severity != diag.Error || admindump.IsStateRule(finding.Rule) {
+		isError := finding.Severity == diag.Error || forGRPC && obstacle.FailsCalls(&finding)
+		if !isError || admindump.IsStateRule(finding.Rule) {
 			continue
 		}
 

@@ -36,7 +36,7 @@ func (w *Workspace) Check(f *File) validate.Report {
 
 // Findings returns those of Check with the levels that the project gives to their rules. It does not apply ignore comments.
 func (w *Workspace) Findings(f *File) (findings []diag.Finding) {
-	fileLevels := w.optionsFor(f.File, f.Deployments).FileLevels
+	fileLevels := w.optionsFor(f).FileLevels
 	for _, finding := range w.Check(f).Findings {
 		levels, isLinked := fileLevels[finding.File]
 		if !isLinked {

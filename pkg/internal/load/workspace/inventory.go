@@ -67,7 +67,7 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	}
 
 	if !inv.isCompared { // a comparison has them only for its new side
-		inv.Notes = append(inv.Notes, w.VariantNotes(p.files)...)
+		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, w.VariantNotes(p.files))
 	}
 	inv.Unnamed = findUnnamed(p.files)
 	return inv, errors.Join(errs...)

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -270,7 +271,7 @@ func (p *Proxy) sidecarListener(r route.Request) (string, error) {
 // Flows returns a flow for every route and TCP proxy of a listener, or of all. Monitoring routes and a sidecar's catch-all
 // routes need a named listener.
 func (p *Proxy) Flows(listener string) []*route.Flow {
-	if p.sidecar() == nil && slices.Equal(p.Validation.Clients, []diag.Client{diag.GRPC}) {
+	if p.sidecar() == nil && coverage.OnlyGRPC(p.Validation.Clients) {
 		return p.Routes().GRPCFlows(listener)
 	}
 

@@ -48,6 +48,8 @@ type File struct {
 	report   func() validate.Report // see Report
 	template *template              // nil for most files
 	notes    diag.Notes             // about text that was ignored
+	// signs is set if the file's directory has decided its client.
+	signs *clientSigns
 	// responses is set by groupResponses, to the same value for all linked files.
 	responses *validate.Responses
 	// standIns name the referenced files that may not be the expected ones, such as templates that were read for missing files.
@@ -192,6 +194,7 @@ func (w *Workspace) parseOpened(ctx context.Context, f *File) {
 // Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs.
 func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	files := w.readAll(ctx, inputs)
+	w.chooseClients(files, nil)
 	Link(files)
 	return files
 }

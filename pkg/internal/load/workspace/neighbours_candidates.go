@@ -79,11 +79,21 @@ func (s *search) upwards(dir string) []string {
 	return append([]string{dir}, s.upwards(path.Join(dir, ".."))...)
 }
 
+// homeOf returns the directory that a role directory counts as, and any other one itself.
+func (s *search) homeOf(dir string) string {
+	levels := len(roleParents(dir))
+	if levels == 0 {
+		return dir
+	}
+	dirs := s.upwards(dir)
+	return dirs[min(levels, len(dirs)-1)]
+}
+
 // addAround adds the files of a directory and those above it. Names such as xds/ and endpoints/ only sort the files of one
 // deployment, so it also goes into these.
 func (l *candidateList) addAround(dir string) {
 	dirs := l.upwards(dir)
-	home := dirs[min(len(roleParents(dir)), len(dirs)-1)]
+	home := l.homeOf(dir)
 	for _, entry := range l.list(home) {
 		if entry.IsDir() && deployment.IsRoleDirectory(entry.Name()) {
 			dirs = append(dirs, path.Join(home, entry.Name()))

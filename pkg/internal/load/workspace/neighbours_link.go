@@ -5,9 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -29,12 +27,15 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 		return hasLoaders || f.isCompared != nil || !w.isLoadable(f)
 	})
 	if len(subjects) == 0 {
+		w.chooseClients(files, nil)
 		Link(files)
 		return
 	}
 
 	found := w.searchFor(subjects, users, files, use).run(ctx, namesOf(files)...)
-	if neighbours := withoutReferenced(found.Files, files); len(neighbours) > 0 {
+	neighbours := withoutReferenced(found.Files, files)
+	w.chooseClients(files, neighbours)
+	if len(neighbours) > 0 {
 		w.linkAndSelect(ctx, files, subjects, neighbours)
 	} else {
 		Link(files)
@@ -104,20 +105,15 @@ func askedByName(files []*File) map[*File]*reference {
 
 // isLoadable reports whether Envoy could get an input through a bootstrap that is not among them. A damaged file can have any content.
 func (w *Workspace) isLoadable(f *File) bool {
-	isFetched := w.config.External[f.Name] != nil || w.config.Documents[f.Name] != nil
 	switch {
-	case f.Name == input.Stdin, isFetched, f.sidecar != nil, f.Err != nil:
+	case !w.isInTree(f), f.Err != nil:
 		return false
-	case w.config.ClusterFile != "", !f.Profile.isForEnvoy(), f.Unevaluated(), len(f.Bootstraps()) > 0:
+	case w.config.ClusterFile != "", f.Unevaluated(), len(f.Bootstraps()) > 0:
 		return false
 	case w.config.Compared: // the other side may be a copy without a bootstrap, so only clusters can apply to both
 		return f.isEDSFile()
 	}
 	return hasConfigExtension(f.Name) || f.isPartial()
-}
-
-func (p Profile) isForEnvoy() bool {
-	return len(p.Validation.Clients) == 0 || slices.Contains(p.Validation.Clients, diag.Envoy)
 }
 
 // isPartial reports whether a file has resources that need a bootstrap from another file.

@@ -36,6 +36,7 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 	w.linkWithNeighbours(ctx, direct.files, use)
 	w.checkNames(direct.files)
 	for _, p := range parts[1:] {
+		w.chooseClients(p.files, nil)
 		Link(p.files)
 	}
 	return parts, err

@@ -53,7 +53,9 @@ func (s *selection) setAside(entry *eds.Resource, options validate.Options) (not
 	judged := new(validate.Judge(entry, options))
 	verdicts := obstacle.OwnVerdicts(judged)
 	rejects := func(client diag.Client) bool { return verdicts[client].Kind == diag.Rejected }
-	s.broken[cluster] = cluster.Unreadable || rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects)
+	forEnvoy := !coverage.OnlyGRPC(options.Clients)
+	isRejected := forEnvoy && rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects)
+	s.broken[cluster] = cluster.Unreadable || isRejected
 	cluster.FromFlag = true
 	entry.Problems = slices.DeleteFunc(slices.Clone(entry.Problems), func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" })
 
@@ -61,6 +63,9 @@ func (s *selection) setAside(entry *eds.Resource, options validate.Options) (not
 		return []string{"the cluster in " + cluster.File + " is not used for verdicts or shares, because it has errors; validate that file to see them"}
 	}
 	notes = []string{ContextNote(cluster.File)}
+	if !forEnvoy {
+		return notes
+	}
 	if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
 		notes = append(notes, obstacle.Note(cause).Format(nil))
 	}

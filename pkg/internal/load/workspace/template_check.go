@@ -20,7 +20,7 @@ func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 		return validate.Report{Findings: templateNotice(f, "was not checked", t.recipe(f.Name, "validate"))}
 	}
 	if !t.unevaluated && !t.hasOutput {
-		report := w.check(f.File, f.Deployments)
+		report := w.check(f)
 		if w.config.Variables == nil {
 			report.Findings = append(report.Findings, templateNotice(f, "was checked as it is, with any default values", "")...)
 		}
@@ -48,7 +48,7 @@ func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 
 // checkUnfilled validates a template as it is written, and adds the further warnings and errors that were found with samples.
 func (w *Workspace) checkUnfilled(f *File, hint string, withSamples []diag.Finding) validate.Report {
-	report := w.check(f.File, f.Deployments)
+	report := w.check(f)
 	w.escalate(&report, f.template.marks)
 	for i := range report.Findings {
 		if report.Findings[i].Rule == ruleTemplate && report.Findings[i].File == f.Name {
@@ -148,7 +148,7 @@ func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, nam
 	sampled.narrow(names)
 	set := deployment.Link(sampled.File)
 	sampled.Resources = set.Resources(sampled.File)
-	options := w.optionsFor(sampled.File, set)
+	options := w.optionsFor(&File{File: sampled.File, Profile: f.Profile, Deployments: set})
 	options.MaxFindings = 0
 	options.CustomTypes = f.Profile.Validation.CustomTypes
 	return &sampleRun{samples: samples, filled: filled, file: sampled.File, report: validate.RunFile(sampled.File, options)}

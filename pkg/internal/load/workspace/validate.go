@@ -19,10 +19,11 @@ import (
 // Validation is the combined report on a set of files.
 type Validation struct {
 	validate.Report
-	Files   int        // inputs that were checked
-	Skipped []*File    // inputs without Envoy configuration
-	Read    []string   // every file that contributed, including referenced files
-	Notes   diag.Notes // about text that was ignored
+	Files   int           // inputs that were checked
+	Skipped []*File       // inputs without Envoy configuration
+	Read    []string      // every file that contributed, including referenced files
+	Notes   diag.Notes    // about text that was ignored
+	Clients []diag.Client // of any checked file
 	Lines   *Lines
 	Mesh    Mesh
 	// Misshapen are the inputs whose findings a fix can only see with Workspace.WithMisshapen.
@@ -73,7 +74,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	if len(names) == 0 {
 		emptied = w.emptiedFiles(files)
 	}
-	groupResponses(files, func(f *File) validate.Options { return w.optionsFor(f.File, f.Deployments) })
+	groupResponses(files, func(f *File) validate.Options { return w.optionsFor(f) })
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
@@ -94,7 +95,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		case f.template != nil && !f.isLoadedByNeighbour():
 			reports[i] = w.checkTemplate(f, names)
 		default:
-			options := w.optionsFor(f.File, f.Deployments)
+			options := w.optionsFor(f)
 			options.Responses = f.responses
 			reports[i] = validate.RunFile(f.File, options)
 			w.escalate(&reports[i], nil) // for the files that it references
@@ -106,6 +107,9 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	}
 
 	out := w.merge(files, reports)
+	if len(out.Clients) == 0 {
+		out.Clients = w.config.Profile.Validation.Clients
+	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files))
 	out.renderings = w.config.Renderings
@@ -125,24 +129,24 @@ func (f *File) narrow(names []string) {
 }
 
 // Report validates the assignments and clusters of one parsed file on its own, and its listeners and routes if asked.
-func (w *Workspace) Report(f *eds.File, withRoutes bool) validate.Report {
+func (w *Workspace) Report(f *eds.File, profile Profile, withRoutes bool) validate.Report {
 	linked, set := *f, deployment.Link(f)
 	if linked.Resources = set.Resources(f); !withRoutes {
 		linked.Configs = nil
 	}
-	report := w.check(&linked, set)
+	report := w.check(&File{File: &linked, Profile: profile, Deployments: set})
 	w.suppress(&report, f)
 	return report
 }
 
 // check validates a linked file.
-func (w *Workspace) check(f *eds.File, set *deployment.Set) validate.Report {
-	return validate.RunFile(f, w.optionsFor(f, set))
+func (w *Workspace) check(f *File) validate.Report {
+	return validate.RunFile(f.File, w.optionsFor(f))
 }
 
 // optionsFor returns the settings of a linked file. The files that it is linked to reach the same client and so share its
 // profile, but they have their own rule levels.
-func (w *Workspace) optionsFor(f *eds.File, set *deployment.Set) validate.Options {
+func (w *Workspace) optionsFor(f *File) validate.Options {
 	linked := slices.Clone(f.Followed)
 	for _, r := range f.Resources {
 		if r.NamedBy != nil {
@@ -150,7 +154,8 @@ func (w *Workspace) optionsFor(f *eds.File, set *deployment.Set) validate.Option
 		}
 	}
 	options := w.config.ProfileFor(f.Name).Validation
-	options.Deployments = set
+	options.Clients = f.Profile.Validation.Clients
+	options.Deployments = f.Deployments
 	options.FileLevels = map[string]map[string]diag.Severity{}
 	for _, name := range slices.Compact(linked) {
 		options.FileLevels[name] = w.config.ProfileFor(name).Validation.RuleLevels
@@ -184,6 +189,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 	out.addSources(w.clusterFiles...)
 	reportedBy := map[findingKey]*File{}
 	var checked []*eds.File
+	var inferred []validate.Resource
 	for i, file := range files {
 		if file.Err != nil {
 			continue
@@ -222,7 +228,10 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Findings = append(out.Findings, f)
 		}
 
-		out.Resources = append(out.Resources, reports[i].Resources...)
+		out.addResources(reports[i].Resources, file.Profile.Validation.Clients)
+		if file.isInferredGRPC() {
+			inferred = append(inferred, reports[i].Resources...)
+		}
 		for _, o := range reports[i].Omitted {
 			if !slices.ContainsFunc(out.Omitted, func(have validate.Omitted) bool { return reflect.DeepEqual(have, o) }) {
 				out.Omitted = append(out.Omitted, o)
@@ -231,10 +240,28 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		out.Ignored += reports[i].Ignored
 	}
 
+	out.Notes = append(clientNotes(files, inferred), out.Notes...)
 	validate.Sort(out.Findings)
 	w.suppress(&out.Report, checked...)
 	w.restoreSources(out)
 	return out
+}
+
+// addResources adds the resources of a file that is for some clients.
+func (v *Validation) addResources(resources []validate.Resource, clients []diag.Client) {
+	if len(resources) > 0 {
+		v.Clients = JoinClients(v.Clients, clients)
+	}
+	for _, r := range resources {
+		for _, client := range diag.Clients {
+			isUnselected := len(clients) > 0 && !slices.Contains(clients, client)
+			r.Subjects[client].Unselected = isUnselected
+			if r.Today != nil {
+				r.Today.Subjects[client].Unselected = isUnselected
+			}
+		}
+		v.Resources = append(v.Resources, r)
+	}
 }
 
 // addFile counts a file, and records its notes and its text.

@@ -71,6 +71,8 @@ type Profile struct {
 	Shape      eds.Shape
 	APIVersion eds.APIVersion
 	Validation validate.Options
+	// HasDefaultClient is set if nothing has chosen the clients in Validation, so that the file's directory decides.
+	HasDefaultClient bool
 }
 
 // Workspace reads files under one Config. It is safe for concurrent use.
@@ -88,6 +90,7 @@ type Workspace struct {
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 	sampled       *sync.Map // a *Sampled for each template that has samples, by name
 	variables     *sync.Map // the ReferencedVariables of each file, by name
+	clientSigns   *sync.Map // the *clientSigns of each directory
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
 	keyIndex    keyIndex
@@ -143,7 +146,8 @@ func newWorkspace(c Config) *Workspace {
 	return &Workspace{
 		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
-		ambiguous: &sync.Map{},
+		clientSigns: &sync.Map{},
+		ambiguous:   &sync.Map{},
 	}
 }
 
@@ -151,6 +155,7 @@ func newWorkspace(c Config) *Workspace {
 func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
+	derived.clientSigns = w.clientSigns
 	derived.sampled, derived.variables = w.sampled, w.variables
 	derived.ambiguous, derived.ignoresKeys = w.ambiguous, w.ignoresKeys
 	return derived

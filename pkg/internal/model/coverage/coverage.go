@@ -69,6 +69,8 @@ type Subject struct {
 	Parts int // how many of the checked parts share the verdict, unless Kind is Bootstrap
 	// Superseded is set for the load_assignment of an EDS cluster, which has another resource too.
 	Superseded bool
+	// Unselected is set if the resource's file is not for this client, although other files of the run may be.
+	Unselected bool
 
 	// Cause is the finding that decided the verdict, whatever the level of its rule. It is nil if none did.
 	Cause *diag.Finding

@@ -20,3 +20,6 @@ func ConcernsOtherClient(f *diag.Finding, selected []diag.Client) bool {
 	}
 	return !slices.ContainsFunc(selected, concerns) && slices.ContainsFunc(diag.Clients[:], concerns)
 }
+
+// OnlyGRPC reports whether gRPC is the only selected client.
+func OnlyGRPC(selected []diag.Client) bool { return len(selected) == 1 && selected[0] == diag.GRPC }

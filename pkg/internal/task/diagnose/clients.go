@@ -7,49 +7,75 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
-// RunForClients is Run for each client that the profiles of the files name, in place of q.Client.
+// RunForClients diagnoses the inputs for each client that they are for, in place of q.Client.
 func RunForClients(ctx context.Context, config workspace.Config, args []string, q Question) (*Report, error) {
+	in := openInputs(ctx, config, args)
+	if in.inv == nil {
+		return nil, in.err
+	}
+
+	selected := in.clients(config)
 	run := func(client diag.Client) (*Report, error) {
 		q.Client = client
-		return runWithServers(ctx, onlyFor(client, config), args, q)
+		own := onlyFor(client, config)
+		if slices.Equal(selected, []diag.Client{client}) {
+			return runWithServers(ctx, own, in, q)
+		}
+		return runWithServers(ctx, own, openInputs(ctx, own, args), q)
 	}
-	clients := clientsOf(ctx, config, args, q)
-	if slices.Equal(clients, []diag.Client{diag.GRPC}) {
+	report, err := runEach(narrowClients(selected, config, q), in.inv, run)
+	if report != nil && !report.hasClientStatus {
+		for i, note := range workspace.ClientNotes(in.inv.Files...) {
+			report.insertNote(i, note)
+		}
+	}
+	return report, err
+}
+
+// runEach joins the reports for some clients.
+func runEach(clients []diag.Client, inv *workspace.Inventory, run func(diag.Client) (*Report, error)) (*Report, error) {
+	if coverage.OnlyGRPC(clients) {
 		return run(diag.GRPC)
 	}
+
 	envoy, err := run(diag.Envoy)
 	if envoy != nil && envoy.hasClientStatus {
 		return run(diag.GRPC)
 	}
-	if envoy != nil && envoy.hasAPIListeners && len(clients) == 1 {
-		gap := Gap{"what gRPC clients make of the API listeners, because the input was judged for Envoy", "edsctl why --client grpc ..."}
-		envoy.Unchecked = slices.Insert(envoy.Unchecked, 0, gap)
-	}
 	if envoy == nil || len(clients) == 1 || envoy.Checked.Proxies > 0 { // gRPC is not given what an Envoy holds
 		return envoy, err
 	}
+
 	grpc, grpcErr := run(diag.GRPC)
 	err = cmp.Or(err, grpcErr) // both have read the same input
 	if grpc == nil {
 		return envoy, err
 	}
-	envoy.keepFilesFor(diag.Envoy, config)
-	grpc.keepFilesFor(diag.GRPC, config)
+	byFile := workspace.ClientsByFile(inv.Files)
+	envoy.keepFilesFor(diag.Envoy, byFile)
+	grpc.keepFilesFor(diag.GRPC, byFile)
 	return joinReports(envoy, grpc), err
 }
 
-// clientsOf returns the clients that the inputs are for. A running gRPC process or a sidecar settles a choice of both.
-func clientsOf(ctx context.Context, config workspace.Config, args []string, q Question) []diag.Client {
-	var clients []diag.Client
-	inputs, _ := config.Find(ctx, args) // Run reports the error
-	for _, in := range inputs {
-		clients = union(clients, clientsFor(config, in.Name))
+// clients returns those of the inputs that have configuration, or else those of any input.
+func (in *inputs) clients(config workspace.Config) []diag.Client {
+	configured := slices.DeleteFunc(slices.Clone(in.inv.Files), func(f *workspace.File) bool {
+		return f.Log != nil || len(f.Resources)+len(f.Configs) == 0
+	})
+	switch {
+	case len(configured) > 0:
+		return workspace.ClientsOf(configured...)
+	case len(in.inv.Files) > 0:
+		return workspace.ClientsOf(in.inv.Files...)
 	}
-	if len(clients) == 0 {
-		clients = config.Profile.Validation.Clients
-	}
+	return config.Profile.Validation.Clients
+}
+
+// narrowClients lets a running gRPC process or a sidecar settle a choice of both clients.
+func narrowClients(clients []diag.Client, config workspace.Config, q Question) []diag.Client {
 	if len(clients) == 1 {
 		return clients
 	}
@@ -64,20 +90,15 @@ func clientsOf(ctx context.Context, config workspace.Config, args []string, q Qu
 	return clients
 }
 
-func clientsFor(config workspace.Config, file string) []diag.Client {
-	if config.ProfileFor == nil {
-		return config.Profile.Validation.Clients
-	}
-	return config.ProfileFor(file).Validation.Clients
-}
-
 // onlyFor makes a workspace validate for one client, because the severity of a finding is that for the worst affected one.
 func onlyFor(client diag.Client, config workspace.Config) workspace.Config {
 	config.Profile.Validation.Clients = []diag.Client{client}
+	config.Profile.HasDefaultClient = false
 	if profileFor := config.ProfileFor; profileFor != nil {
 		config.ProfileFor = func(name string) workspace.Profile {
 			p := profileFor(name)
 			p.Validation.Clients = []diag.Client{client}
+			p.HasDefaultClient = false
 			return p
 		}
 	}
@@ -85,10 +106,10 @@ func onlyFor(client diag.Client, config workspace.Config) workspace.Config {
 }
 
 // keepFilesFor removes the causes whose evidence is all in files that are not for a client.
-func (r *Report) keepFilesFor(client diag.Client, config workspace.Config) {
+func (r *Report) keepFilesFor(client diag.Client, byFile map[string][]diag.Client) {
 	r.Causes = slices.DeleteFunc(r.Causes, func(c *Cause) bool {
 		inFiles := slices.DeleteFunc(slices.Clone(c.Evidence), func(e Evidence) bool { return e.File == "" })
-		isForClient := func(e Evidence) bool { return slices.Contains(clientsFor(config, e.File), client) }
+		isForClient := func(e Evidence) bool { return byFile[e.File] == nil || slices.Contains(byFile[e.File], client) }
 		return len(inFiles) > 0 && !slices.ContainsFunc(inFiles, isForClient)
 	})
 }

@@ -47,9 +47,26 @@ type causeKey struct {
 	subject string
 }
 
-// Run diagnoses the inputs that the arguments name. If some cannot be read, it returns both a report and an error.
-func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question) (*Report, error) {
-	inv, checked, inputErr := ws.Examine(ctx, args)
+// inputs is one reading of the arguments.
+type inputs struct {
+	args    []string
+	ws      *workspace.Workspace
+	inv     *workspace.Inventory // nil if err leaves nothing to diagnose
+	checked *workspace.Validation
+	err     error
+}
+
+func openInputs(ctx context.Context, config workspace.Config, args []string) *inputs {
+	in := &inputs{args: args}
+	if in.ws, in.err = workspace.Open(ctx, config); in.err == nil {
+		in.inv, in.checked, in.err = in.ws.Examine(ctx, args)
+	}
+	return in
+}
+
+// diagnose diagnoses the inputs that the arguments name. If some cannot be read, it returns both a report and an error.
+func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
+	inv, inputErr := in.inv, in.err
 	if inv == nil {
 		return nil, inputErr
 	}
@@ -61,7 +78,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	inputErr = d.adoptStats(inputErr)
 	d.compareSources(ctx)
 	inputErr = errors.Join(inputErr, d.readProxies())
-	inputErr = errors.Join(inputErr, d.indexFindings(checked))
+	inputErr = errors.Join(inputErr, d.indexFindings(in.checked))
 	if err := d.followTraffic(); err != nil {
 		return nil, errors.Join(inputErr, err)
 	}
@@ -73,10 +90,10 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	examinedNothing := d.Checked == (Checked{}) && len(d.Causes) == 0
 	gapsSayWhy := len(d.Unchecked) > 0 && len(inv.Templates) == 0
 	if examinedNothing && !gapsSayWhy {
-		return nil, cmp.Or(inputErr, d.nothingFound(ws.UnreadLogs(ctx, args)))
+		return nil, cmp.Or(inputErr, d.nothingFound(in.ws.UnreadLogs(ctx, in.args)))
 	}
 
-	d.gapForLogs(ws.UnreadLogs(ctx, args))
+	d.gapForLogs(in.ws.UnreadLogs(ctx, in.args))
 	for _, f := range inv.Files {
 		if f.Log == nil {
 			d.addNotes(f.Limitations()...)

@@ -3,10 +3,8 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -53,8 +51,6 @@ func describeResolverError(c *Cause, e *envoylog.Event) {
 
 // examineTargets adds what only a running gRPC client shows about its listeners. It is called after their routes were followed.
 func (w *walk) examineTargets(p *workspace.Proxy) {
-	isAPIListener := func(l eds.Listener) bool { return l.Message.GetApiListener() != nil }
-	w.hasAPIListeners = w.hasAPIListeners || slices.ContainsFunc(p.Listeners(), isAPIListener)
 	if running := w.proxies[p.File]; running == nil || running.client != diag.GRPC {
 		return
 	}

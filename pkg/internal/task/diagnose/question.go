@@ -44,7 +44,7 @@ type Question struct {
 func (q *Question) narrowed() bool { return q.Request != nil || q.Name != "" || q.Endpoints != nil }
 
 // RoutedClusters returns the clusters to which the question's request leads. It returns none for a question about hosts, and
-// ignores errors, which Run reports.
+// ignores errors, which RunForClients reports.
 func RoutedClusters(ctx context.Context, config workspace.Config, args []string, q *Question) (clusters []string) {
 	if q.Request == nil || q.Endpoints != nil {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
-// Report is the outcome of Run, in the JSON form of the why command.
+// Report is the outcome of RunForClients, in the JSON form of the why command.
 type Report struct {
 	Causes    []*Cause `json:"causes"` // most severe first
 	Checked   Checked  `json:"checked"`
@@ -20,8 +20,7 @@ type Report struct {
 	Cluster *Description `json:"-"` // may be nil
 
 	notes           diag.Notes // behind Notes
-	hasAPIListeners bool
-	hasClientStatus bool // an input is the saved status of a gRPC process
+	hasClientStatus bool       // an input is the saved status of a gRPC process
 }
 
 // TypedNotes returns the note behind each entry of Notes.

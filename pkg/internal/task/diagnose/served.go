@@ -28,10 +28,10 @@ func (d *diagnosis) passOnServed(c *comparison) {
 
 // runWithServers diagnoses the inputs, and then what each server sent as if it were the only input. A proxy therefore cannot
 // hide a cause that its server shows.
-func runWithServers(ctx context.Context, config workspace.Config, args []string, q Question) (*Report, error) {
+func runWithServers(ctx context.Context, config workspace.Config, in *inputs, q Question) (*Report, error) {
 	var all []servedTo
 	q.Sources.onServed = func(s servedTo) { all = append(all, s) }
-	report, err := openAndRun(ctx, config, args, q)
+	report, err := in.diagnose(ctx, q)
 	if report == nil {
 		return nil, err
 	}
@@ -42,19 +42,11 @@ func runWithServers(ctx context.Context, config workspace.Config, args []string,
 		load := func() (*eds.File, error) { return s.proxy.Served.File(s.source), nil }
 		config.External = map[string]func() (*eds.File, error){s.source: load}
 		// An error means that the server has nothing that the question is about.
-		if own, _ := openAndRun(ctx, config, []string{s.source}, q); own != nil {
+		if own, _ := openInputs(ctx, config, []string{s.source}).diagnose(ctx, q); own != nil {
 			report.addServed(s, own.Causes)
 		}
 	}
 	return report, err
-}
-
-func openAndRun(ctx context.Context, config workspace.Config, args []string, q Question) (*Report, error) {
-	ws, err := workspace.Open(ctx, config)
-	if err != nil {
-		return nil, err
-	}
-	return Run(ctx, ws, args, q)
 }
 
 // addServed adds the causes in a server's resources that the report does not have yet.

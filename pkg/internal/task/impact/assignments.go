@@ -190,12 +190,12 @@ func (c *comparison) listChanges(u *update) (*Result, error) {
 	compared, _ := u.changes()
 	r := &Result{Result: compared}
 	r.AddNotes(slices.Concat(u.notes, unclearHealth(u.Pair, r.Result))...)
-	if slices.Contains(c.clients(), diag.Envoy) {
+	if includesEnvoy(u.clients()) {
 		if err := r.Surroundings(u.routed, u.after); err != nil {
 			return r, err
 		}
 	}
-	shifted, err := aggregateChanges(u.Pair, c.clients(), u.before, u.after)
+	shifted, err := aggregateChanges(u.Pair, u.clients(), u.before, u.after)
 	r.Changes = c.completeChanges(r.Changes, u.rest(), u.sent)
 	for _, change := range shifted {
 		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(u.New)))
@@ -226,7 +226,7 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 		findings := validate.Update(u.sent.Old, u.sent.New, u.was.Validation, u.now.Validation)
 		r.Findings = u.now.RelevantUpdateFindings(findings)
 	}
-	if c.comparesAll() && slices.Contains(c.clients(), diag.Envoy) {
+	if c.comparesAll() && includesEnvoy(u.clients()) {
 		u.subsets = subsetUseOf(u.Old, u.proxies.Old, u.before)
 		r.applySubsets(u.subsets)
 		if u.New.HasSubsets() && u.proxies.New.filterMayChooseSubset(clusterOf(u.New).GetName()) {

@@ -29,7 +29,7 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 	hasBoth := before != nil && after != nil
 	hasNeither := before == nil && after == nil
 	switch {
-	case hasNeither || !slices.Contains(c.clients(), diag.Envoy):
+	case hasNeither || !includesEnvoy(clientsOfProxies(p)):
 	case hasBoth && (c.hasServedSide() || c.was.isFullDump() != c.now.isFullDump()):
 		c.note(codeNotCompared, "not compared, because one side has it only as context: the bootstrap")
 	case hasBoth:
@@ -76,7 +76,7 @@ func (c *comparison) bootstrapChanges(p proxyPair, before, after *bootstrapv3.Bo
 // bootstrapRemoved reports whether a whole proxy is gone, which is one reason for the gate and not one for each part.
 func (c *comparison) bootstrapRemoved(p proxyPair) bool {
 	isGone := p.New == nil && c.was.bootstrapOf(p.Old) != nil
-	comparesBootstraps := c.comparesAll() && slices.Contains(c.clients(), diag.Envoy)
+	comparesBootstraps := c.comparesAll() && includesEnvoy(clientsOfProxies(p))
 	return isGone && c.whole() && comparesBootstraps
 }
 

@@ -61,7 +61,7 @@ func (c *comparison) labelFile(p filePair) (file labelledFile) {
 	report := c.now.Workspace.Check(p.New)
 	isTemplate := p.New.Unevaluated() && p.Old.Unevaluated()
 	hasObstacle := slices.ContainsFunc(report.Resources, func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil })
-	for _, client := range c.clients() {
+	for _, client := range clientsOfFiles(p) {
 		worst := noLabel
 		if after := errorsOf(p.New, report, client); len(after) > 0 {
 			var before []diag.Finding

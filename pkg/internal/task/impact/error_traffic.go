@@ -21,7 +21,7 @@ import (
 // version. If both have one, the resource is simulated without it, and the report names it.
 func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 	switch {
-	case now == nil || !slices.Contains(c.clients(), diag.Envoy):
+	case now == nil:
 	case was == nil:
 		return true
 	case obstacle.SameRuleAndField(was, now) && c.errors.labelOf(diag.Envoy, now) <= oldError:
@@ -36,10 +36,10 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 // is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error,
 // which takes a second simulation.
 func (c *comparison) simulateUpdate(r *Result, u *update) error {
-	if f := u.newObstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
+	if f := u.newObstacle(); f != nil && includesEnvoy(u.clients()) && c.isNewObstacle(u.was.Obstacle(), f) {
 		u.after.Judge = u.now.Validator().Whole
 	}
-	if err := setTraffic(r, u, c.clients()); err != nil {
+	if err := setTraffic(r, u, u.clients()); err != nil {
 		return err
 	}
 	still := stillRejected(r.Traffic, c.errors)
@@ -53,7 +53,7 @@ func (c *comparison) simulateUpdate(r *Result, u *update) error {
 	r.addReason(r.rejectionReasons(still, r.firstComputedChange())[0])
 	shown := r.Traffic
 	u.before.AssumeAccepted, u.after.AssumeAccepted = true, true
-	if err := setTraffic(r, u, c.clients()); err != nil {
+	if err := setTraffic(r, u, u.clients()); err != nil {
 		return err
 	}
 	err := c.judgeUpdate(r, u)

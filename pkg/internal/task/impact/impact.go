@@ -90,7 +90,6 @@ type Report struct {
 	Other []*Result
 	Notes diag.Notes // name what the sides lack
 
-	clients   []diag.Client
 	changed   []filePair
 	setAside  []SharedError
 	lastLines map[fileLine]int // where the changed values end, by their first line
@@ -155,7 +154,6 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
-	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
 
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
@@ -182,6 +180,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 		}
 	}
 
+	c.report.Notes = append(c.clientNotes(), c.report.Notes...)
 	c.dropUnnamed()
 	c.hideSecretSummaries()
 	return &c.report, nil
@@ -198,8 +197,6 @@ func mergeNotes(before, after diag.Notes) diag.Notes {
 	own := slices.DeleteFunc(slices.Clone(before), func(note diag.Note) bool { return repeated[withoutPlace(note)] })
 	return append(own, after...)
 }
-
-func (c *comparison) clients() []diag.Client { return c.Profile.Validation.Clients }
 
 // comparesAll reports whether no option limits the comparison.
 func (o Options) comparesAll() bool { return o.Name == "" && !o.AssignmentsOnly }

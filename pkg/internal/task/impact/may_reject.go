@@ -21,7 +21,7 @@ func (report *Report) mayRejectNotes(names, cause string) diag.Notes {
 		return nil
 	}
 	client, advice := "Envoy", "run 'envoy --mode validate'"
-	if slices.Contains(report.clients, diag.GRPC) && !slices.Contains(report.clients, diag.Envoy) {
+	if coverage.OnlyGRPC(clientsOfFiles(report.changed...)) {
 		client, advice = "gRPC", "try them on one client first"
 	}
 	return diag.Notes{{Code: codeUnchecked, Text: client + " may still reject the new settings of " + names + cause + "; " + advice}}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
@@ -13,7 +12,7 @@ import (
 func (c *comparison) reviewHosts(r *Result, u *update) {
 	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
 	for _, doubt := range hostload.ReviewHosts(u.sent, r.Changes, u.after) {
-		if doubt.Kind == hostload.LostSessions && !slices.Contains(c.clients(), diag.Envoy) {
+		if doubt.Kind == hostload.LostSessions && !includesEnvoy(u.clients()) {
 			continue
 		}
 		reason := r.reasonForDoubt(doubt)

@@ -72,7 +72,7 @@ func hasBaseline(p filePair, isWhole bool) bool {
 
 func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 	var was, now []diag.Finding
-	for _, f := range warningsIn(c.now.Workspace.Findings(p.New), c.clients()) {
+	for _, f := range warningsIn(c.now.Workspace.Findings(p.New), clientsOfFiles(p)) {
 		// Neither an old finding nor an ignore comment excuses requests that newly fail.
 		if about := resourceOf(p.New, &f); f.Rule == reasonBreaker && c.overflowsMore(about) {
 			warnings = append(warnings, warning{Finding: f, about: about, harmful: true})

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -13,7 +12,7 @@ import (
 // reviewOpenConnections reports a CDS cluster that goes away together with a route to it inside an LDS listener. Envoy removes
 // the cluster at once, but open connections keep the listener's old routes until they have drained. RDS updates them in place.
 func (c *comparison) reviewOpenConnections(r *Result, at diff.Change, removed *eds.Resource, p proxyPair) {
-	judgesEnvoy := c.comparesAll() && !c.generated && slices.Contains(c.clients(), diag.Envoy)
+	judgesEnvoy := c.comparesAll() && !c.generated && includesEnvoy(clientsOfProxies(p))
 	if !judgesEnvoy || p.Old == nil || p.New == nil {
 		return
 	}

@@ -65,7 +65,7 @@ func (c *chainComparison) hasFactors(r *Result) bool {
 
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
 func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic, err error) {
-	for _, client := range c.clients() {
+	for _, client := range clientsOfProxies(c.proxies) {
 		if client == diag.GRPC && now.IsHTTPOnly() {
 			continue
 		}

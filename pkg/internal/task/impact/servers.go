@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -112,7 +112,7 @@ func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, o
 	hasTarget := func(p *proxy) bool {
 		return slices.ContainsFunc(p.Listeners(), func(l eds.Listener) bool { return l.Message.GetApiListener() != nil })
 	}
-	askedAsGRPC := other.Live.Scheme == source.XDS && slices.Equal(c.clients(), []diag.Client{diag.GRPC})
+	askedAsGRPC := other.Live.Scheme == source.XDS && coverage.OnlyGRPC(workspace.ClientsOf(other.Files...))
 	if own.isServed() || !askedAsGRPC {
 		return assignments
 	}

@@ -43,6 +43,7 @@ type side struct {
 type proxy struct {
 	*deployment.Deployment
 	routing  *workspace.Proxy // nil if it has no listeners or routes
+	clients  []diag.Client
 	options  *simulate.Options
 	runtime  map[string]*structpb.Value
 	clusters []*eds.Resource
@@ -86,7 +87,9 @@ func (s *side) addProxies(routing *simulate.Options) {
 
 	for _, d := range s.Deployments {
 		p := &proxy{Deployment: d, routing: routed[d], lacksFactors: map[string]bool{}, running: map[string]*eds.Resource{}}
+		p.clients = workspace.ClientsOf(s.files[d.File])
 		if p.routing != nil {
+			p.clients = p.routing.Validation.Clients
 			p.options = p.routing.SimulationOptions(routing)
 			p.options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(s.outside, cluster) }
 			p.runtime = route.Runtime(p.Bootstrap, p.options)

@@ -154,7 +154,7 @@ func (r *Result) dropShares() {
 // checkTemplateSyntax fails the gate for a template that parsed with samples, and no longer does.
 func (c *comparison) checkTemplateSyntax(p filePair) {
 	isText := p.Old.Unevaluated() && p.New.Unevaluated()
-	if !isText || sameText(p.Old, p.New) || !slices.Contains(c.clients(), diag.Envoy) {
+	if !isText || sameText(p.Old, p.New) || !includesEnvoy(clientsOfFiles(p)) {
 		return
 	}
 	if f, found := c.now.Workspace.NewSyntaxError(p.New, c.was.Workspace, p.Old); found {

@@ -23,7 +23,7 @@ func (c *comparison) simulateDespiteCluster(r *Result, u *update, cause *diag.Fi
 	c.report.Notes.Add(diag.Notef("cluster-context", "the cluster in %s has errors, which are set aside; validate that file to see them", cause.File))
 	u.before.AssumeAccepted = true
 	u.after.AssumeAccepted = true
-	if err := setTraffic(r, u, c.clients()); err != nil {
+	if err := setTraffic(r, u, u.clients()); err != nil {
 		return err
 	}
 	return c.judgeUpdate(r, u)

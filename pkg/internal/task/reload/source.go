@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -49,6 +50,8 @@ type State struct {
 	// Problem is a new problem with the paths themselves, and ProblemOver one that has been resolved.
 	Problem, ProblemOver string
 
+	Notes diag.Notes // new ones about the inputs
+
 	problem pathProblem // new or not
 }
 
@@ -70,10 +73,12 @@ type Source struct {
 	problem pathProblem         // as last reported
 	tried   *lookups            // possible locations of referenced files
 	empty   bool
-	gaps    serve.Gaps           // as last published
-	known   map[string]bool      // files that have been usable
-	owners  map[string]string    // see round.findOwners
-	holds   map[string]time.Time // see round.holdUnfinished
+	gaps    serve.Gaps               // as last published
+	known   map[string]bool          // files that have been usable
+	owners  map[string]string        // see round.findOwners
+	holds   map[string]time.Time     // see round.holdUnfinished
+	clients map[string][]diag.Client // by file
+	noted   diag.Notes
 
 	startedAt time.Time
 	recheck   time.Time // when the next hold ends, or zero
@@ -159,6 +164,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 		return State{}, ctx.Err()
 	}
 
+	s.clients = workspace.ClientsByFile(loaded)
 	round := newRound(s)
 	round.addFiles(loaded)
 	if missing != nil {
@@ -211,6 +217,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 		}
 	}
 
+	state.Notes = s.newNotes(loaded)
 	s.started, s.good, s.kept, s.empty = true, next, round.kept, !round.holds
 	s.gaps, s.known, s.holds = gaps, known, holds
 	s.recheck = round.nextRecheck(holds)

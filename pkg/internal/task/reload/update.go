@@ -34,6 +34,6 @@ func (s *Source) unapplied(was, now servedAssignment) []Unapplied {
 
 // ignoresWeights reports whether an assignment is served to Envoy with a default cluster that ignores its locality weights.
 func (s *Source) ignoresWeights(a servedAssignment) bool {
-	forEnvoy := slices.Contains(s.config.Workspace.Profile.Validation.Clients, diag.Envoy)
+	forEnvoy := slices.Contains(s.validation(a.resource).Clients, diag.Envoy)
 	return forEnvoy && a.Cluster == nil && simulate.LocalityModeMatters(a.resource)
 }

@@ -104,6 +104,9 @@ func ignoredHosts(r *eds.Resource) string {
 func (s *Source) validation(r *eds.Resource) validate.Options {
 	options := s.config.Workspace.Profile.Validation
 	options.Source, options.Origin = r.Source, r.Origin
+	if clients, isLoaded := s.clients[r.File]; isLoaded {
+		options.Clients = clients
+	}
 	if s.config.AsDocumented != nil {
 		options.AsDocumented = s.config.AsDocumented(r.File)
 	}

@@ -1,20 +1,43 @@
 package rewrite
 
 import (
+	"cmp"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
+
+// Create makes an assignment for some clients. gRPC uses only the groups that have a locality and a weight.
+func Create(c author.Creation, clients []diag.Client) (*endpointv3.ClusterLoadAssignment, error) {
+	if !coverage.OnlyGRPC(clients) {
+		return author.Create(&c)
+	}
+
+	hasWeight := func(e *author.EndpointSpec) bool { return e.LocalityWeight != nil }
+	hasWeights := len(c.LocalityWeights) > 0 || slices.ContainsFunc(c.Endpoints, hasWeight)
+	if !hasWeights && len(c.Endpoints) > 0 {
+		c.LocalityWeights = []author.LocalityWeight{{}} // "auto"
+	}
+
+	assignment, err := author.Create(&c)
+	for _, group := range assignment.GetEndpoints() {
+		group.Locality = cmp.Or(group.Locality, &corev3.Locality{})
+	}
+	return assignment, err
+}
 
 // NewItem prepares a new assignment for writing. If it has locality weights, the cluster that some shapes put around it
 // uses them. written is the assignment in the API version of the target.

@@ -40,6 +40,7 @@ func Read(ctx context.Context, ws *workspace.Workspace, in *input.File) (*File, 
 	if f.Err != nil {
 		return nil, f.Err
 	}
+	ws.ChooseClient(f)
 	return &File{File: f, ws: ws, in: in}, nil
 }
 

@@ -48,7 +48,7 @@ func (f *File) PlanningSettings(settings Settings) Settings {
 // validate returns the report by which a version is reviewed.
 func (f *File) validate(version *eds.File) validate.Report {
 	if !f.toleratesOldAPI {
-		return f.ws.Report(version, f.withRoutes)
+		return f.ws.Report(version, f.Profile, f.withRoutes)
 	}
 
 	wasCurrent := map[string]bool{}
@@ -62,7 +62,7 @@ func (f *File) validate(version *eds.File) validate.Report {
 		}
 		return oldapi.Lenient(oldapi.Resolve(r))
 	})
-	return f.ws.Report(&tolerated, f.withRoutes)
+	return f.ws.Report(&tolerated, f.Profile, f.withRoutes)
 }
 
 // OldAPIWarning returns one warning if a version has errors that Review tolerates only because of TolerateOldAPI.
@@ -71,7 +71,7 @@ func (f *File) OldAPIWarning(version *eds.File) []Remark {
 		return nil
 	}
 
-	strict, tolerant := f.ws.Report(version, f.withRoutes), f.validate(version)
+	strict, tolerant := f.ws.Report(version, f.Profile, f.withRoutes), f.validate(version)
 	tolerated := f.countErrors(&strict).increasedSince(f.countErrors(&tolerant))
 	errs := filter(&strict, func(x diag.Finding) bool { return tolerated[key{x.Resource, x.Rule}] > 0 })
 	if len(errs) == 0 {

@@ -44,7 +44,7 @@ func (v *Validation) validityByAPI(hasErrors bool) string {
 // verdictByAPI returns the first refusal by a selected client, supposing that it implements the API by which r was judged.
 func (v *Validation) verdictByAPI(r *validate.Resource) diag.Verdict {
 	verdict := r.Verdicts[diag.Envoy]
-	for _, client := range v.Clients {
+	for _, client := range v.clientsOf(r) {
 		if own := r.Verdicts[client]; own.Kind == diag.Accept {
 			verdict = own
 		} else if own.Kind != diag.NotApplicable {

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -27,6 +28,7 @@ type jsonResource struct {
 	APIVersion string       `json:"api_version,omitempty"`
 	Source     string       `json:"source,omitempty"` // how it reaches the client, as in --source
 	Cluster    *jsonCluster `json:"cluster,omitempty"`
+	Clients    []string     `json:"clients,omitempty"` // those whose verdicts count
 	Verdicts   jsonVerdicts `json:"verdicts"`
 }
 
@@ -135,6 +137,7 @@ func (v *Validation) resourceJSON(r *validate.Resource) jsonResource {
 	out := jsonResource{
 		File: r.File, Line: r.Start.Line, Column: r.Start.Column, Name: r.Name, Kind: r.Kind,
 		APIVersion: string(r.APIVersion), Source: string(r.Source),
+		Clients:  grouping.Map(v.clientsOf(r), diag.Client.String),
 		Verdicts: jsonVerdicts{Envoy: verdictJSON(today[diag.Envoy]), GRPC: verdictJSON(today[diag.GRPC])},
 	}
 	if r.AsDocumented {

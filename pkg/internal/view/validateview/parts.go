@@ -73,14 +73,15 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 		verdict, subject := r.Verdicts[client].Kind, r.Subjects[client]
 		neverLoaded := client == diag.Envoy && bootstraps[subject.Owner] != ""
 		isCounted := subject.Kind == coverage.Bootstrap || neverLoaded
-		if verdict == diag.Accept || isCounted || v.repeatsCluster(r, client) {
+		if verdict == diag.Accept || subject.Unselected || isCounted || v.repeatsCluster(r, client) {
 			continue
 		}
 		add(verdict, subject.Kind)
 		rest -= subject.Parts
 	}
 
-	if client == diag.GRPC && v.Coverage.HasSocketListeners {
+	hasOthersParts := v.countFor(client) < len(v.Resources)
+	if hasOthersParts || client == diag.GRPC && v.Coverage.HasSocketListeners {
 		rest = v.countVerdicts(client, diag.Accept)
 	}
 	return byVerdict, rest > 0
@@ -101,6 +102,9 @@ func (v *Validation) unacceptedBootstraps(client diag.Client) map[coverage.Owner
 
 	for i := range v.Resources {
 		verdict, subject := v.Resources[i].Verdicts[client].Kind, v.Resources[i].Subjects[client]
+		if subject.Unselected {
+			continue
+		}
 		if subject.Kind == coverage.Bootstrap && verdict != diag.Accept && bootstraps[subject.Owner] != diag.Rejected {
 			bootstraps[subject.Owner] = verdict
 		}
@@ -192,7 +196,12 @@ func (v *Validation) acceptedParts(client diag.Client, acceptsAll bool) string {
 	checked := v.Coverage.Checked
 	isOneBootstrap := v.allInBootstraps() && checked[coverage.Bootstrap] == 1
 	onlyClusters := client == diag.GRPC && v.Coverage.HasSocketListeners && checked[coverage.Listener]+checked[coverage.Routes] > 0
+	hasOthersParts := v.countFor(client) < len(v.Resources)
 	switch {
+	case hasOthersParts && acceptsAll:
+		return "its files"
+	case hasOthersParts:
+		return "the rest of its files"
 	case onlyClusters && acceptsAll:
 		return "the clusters and assignments"
 	case onlyClusters:

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -19,7 +18,7 @@ func failingSeverity(o layout.Options) diag.Severity {
 
 // fails reports whether a finding fails the run.
 func (v *Validation) fails(f *diag.Finding, o layout.Options) bool {
-	return f.Severity >= failingSeverity(o) && !coverage.ConcernsOtherClient(f, v.Clients)
+	return f.Severity >= failingSeverity(o) && !v.concernsOtherClient(f)
 }
 
 // CountForClients is Count without the findings that concern only a client that was not selected. Those beyond --max-findings are
@@ -29,7 +28,7 @@ func (v *Validation) CountForClients(severity diag.Severity) (n int) {
 	for i := range v.Findings {
 		switch f := &v.Findings[i]; {
 		case f.Severity != severity:
-		case coverage.ConcernsOtherClient(f, v.Clients):
+		case v.concernsOtherClient(f):
 			other[f.Rule] = true
 		default:
 			own[f.Rule] = true
@@ -50,7 +49,7 @@ func (v *Validation) CountForClients(severity diag.Severity) (n int) {
 // a client that was not selected.
 func (v *Validation) forClients(o layout.Options) (shown []*diag.Finding, otherClients int) {
 	for i := range v.Findings {
-		if f := &v.Findings[i]; o.ShowAll || !coverage.ConcernsOtherClient(f, v.Clients) {
+		if f := &v.Findings[i]; o.ShowAll || !v.concernsOtherClient(f) {
 			shown = append(shown, f)
 		}
 	}

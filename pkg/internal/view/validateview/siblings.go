@@ -14,7 +14,7 @@ import (
 // affectedBySiblings returns the valid resources that a client does not accept because of another one in their response.
 func (v *Validation) affectedBySiblings(client diag.Client) (affected []*validate.Resource) {
 	for i := range v.Resources {
-		if subject := &v.Resources[i].Subjects[client]; subject.Sibling.Decides() && subject.Obstacle == nil {
+		if subject := &v.Resources[i].Subjects[client]; subject.Sibling.Decides() && subject.Obstacle == nil && !subject.Unselected {
 			affected = append(affected, &v.Resources[i])
 		}
 	}

@@ -39,11 +39,13 @@ func (v *Validation) howToShow(omitted omissions) (text layout.Spans) {
 		text = append(text, layout.Span{Text: " -v shows " + escape.Count(omitted.minor, "minor finding") + "."})
 	}
 	if omitted.otherClients > 0 && omitted.namesOthers {
-		other := diag.GRPC
-		if v.Clients[0] == diag.GRPC {
-			other = diag.Envoy
+		other := "gRPC"
+		if len(v.Clients) > 1 {
+			other = "the other client"
+		} else if v.Clients[0] == diag.GRPC {
+			other = "Envoy"
 		}
-		hidden := escape.Count(omitted.otherClients, "finding") + " about " + report.ClientTitle(other.String())
+		hidden := escape.Count(omitted.otherClients, "finding") + " about " + other
 		text = append(text, layout.Span{Text: " --client all shows " + hidden + "."})
 	}
 	return text
@@ -116,7 +118,7 @@ func (v *Validation) found(counts [diag.Error + 1]int, isIncomplete bool) string
 // allAccepted reports whether there are resources, and every selected client accepts them all.
 func (v *Validation) allAccepted() bool {
 	for _, client := range v.Clients {
-		if v.countVerdicts(client, diag.Accept) < len(v.Resources) {
+		if v.countVerdicts(client, diag.Accept) < v.countFor(client) {
 			return false
 		}
 	}
@@ -125,7 +127,7 @@ func (v *Validation) allAccepted() bool {
 
 func (v *Validation) countVerdicts(client diag.Client, kind diag.VerdictKind) (n int) {
 	for i := range v.Resources {
-		if v.Resources[i].Verdicts[client].Kind == kind {
+		if r := &v.Resources[i]; r.Verdicts[client].Kind == kind && !r.Subjects[client].Unselected {
 			n++
 		}
 	}
@@ -134,7 +136,7 @@ func (v *Validation) countVerdicts(client diag.Client, kind diag.VerdictKind) (n
 
 // tally says in a sentence or two what a client does with the resources.
 func (v *Validation) tally(client diag.Client, hasErrors bool) (text layout.Spans) {
-	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < len(v.Resources) {
+	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < v.countFor(client) {
 		return v.tallyParts(client, hasErrors)
 	}
 

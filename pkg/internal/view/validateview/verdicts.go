@@ -52,7 +52,7 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 
 	for i := range v.Resources {
 		r := &v.Resources[i]
-		for _, client := range v.Clients {
+		for _, client := range v.clientsOf(r) {
 			verdict, cause := r.Verdicts[client], r.Subjects[client].Cause
 			switch {
 			case r.Subjects[client].Sibling.Decides() && r.Subjects[client].Obstacle == nil: // see siblings

@@ -1,0 +1,77 @@
+package workspace
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// The codes of the notes about a client that the user did not choose.
+const (
+	codeClientInferred = "client-inferred"
+	codeGRPCUnchecked  = "grpc-unchecked"
+)
+
+// ClientNotes say why some files are judged for gRPC, and which API listeners are not.
+func ClientNotes(files ...*File) diag.Notes { return clientNotes(files, nil) }
+
+// CheckedClientNotes is ClientNotes for the directories of some of an inventory's files. It adds what Envoy would reject there.
+func (inv *Inventory) CheckedClientNotes(files []*File) diag.Notes {
+	directories := grouping.Set(files, func(f *File) *clientSigns { return f.signs })
+	var judged []validate.Resource
+	for _, f := range inv.Files {
+		if directories[f.signs] && f.isInferredGRPC() && !f.Referenced {
+			judged = append(judged, f.Report().Resources...)
+		}
+	}
+	return clientNotes(files, judged)
+}
+
+func (f *File) isInferredGRPC() bool { return f.signs != nil && f.signs.chooseGRPC() }
+
+// clientNotes takes the verdicts on the files that have become gRPC's.
+func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
+	var used, unused, forEnvoy []string
+	for _, f := range files {
+		switch {
+		case f.isInferredGRPC():
+			used = append(used, f.signs.apiListener)
+		case f.signs != nil && f.signs.apiListener != "":
+			unused = append(unused, f.signs.apiListener)
+			forEnvoy = append(forEnvoy, f.signs.envoy)
+		}
+	}
+	list := func(names []string) string { return phrase.List(grouping.Distinct(names), phrase.Few) }
+
+	if len(used) > 0 {
+		advice := "use --client to choose another"
+		if rejected := rejectedByEnvoy(judged); len(rejected) > 0 {
+			advice = "Envoy would reject " + list(rejected) + ", so use --client all if it gets these files too"
+		}
+		notes.Add(diag.Notef(codeClientInferred, "the client is gRPC, because of the API listener in %s; %s", list(used), advice))
+	}
+	if len(unused) > 0 {
+		notes.Add(diag.Notef(codeGRPCUnchecked, "the client is Envoy, because of %s; use --client grpc or --client all to check the API listener in %s",
+			list(forEnvoy), list(unused)))
+	}
+	return notes
+}
+
+// rejectedByEnvoy names the clusters and assignments that Envoy rejects for errors of their own.
+func rejectedByEnvoy(judged []validate.Resource) (names []string) {
+	for i := range judged {
+		r := &judged[i]
+		own := obstacle.OwnVerdicts(r)[diag.Envoy]
+		isRejected := own.Kind == diag.Rejected || own.Kind == diag.Crashes
+		name := cmp.Or(cmp.Or(r.Cluster, &validate.Cluster{}).Name, r.Name)
+		if isRejected && !own.Sibling.Decides() && r.Kind == "" && name != "" {
+			names = append(names, fmt.Sprintf("%q", name))
+		}
+	}
+	return names
+}
