@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -58,21 +59,38 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	}
 	added := grouping.Map(hosts, func(h *hostlist.Host) *syncedHost { return &syncedHost{listed: h} })
 	peers := newPeerIndex(p, added)
+	needsWeights := slices.ContainsFunc(users, func(a *workspace.Assignment) bool { return coverage.OnlyGRPC(a.Validation.Clients) })
 	var specs []*author.EndpointSpec
 	for _, h := range added {
-		place := h.listed.Place
+		place, weight := h.listed.Place, h.listed.LocalityWeight
 		h.to = slices.IndexFunc(p.groups, place.Matches) // author.Add refuses a place that several groups match
 		if h.to < 0 {
 			place = withSharedRegion(place, p.groups)
 			h.to = len(p.groups)
 			p.groups = append(p.groups, completed(place, nil))
+			if needsWeights && weight == nil {
+				weight = p.weightOfNewGroup(p.groups[h.to], hosts)
+			}
 		}
 
 		endpoint := p.complete(h, peers.modelFor(h))
-		specs = append(specs, &author.EndpointSpec{Endpoint: endpoint, Place: author.Place(place), LocalityWeight: h.listed.LocalityWeight})
+		specs = append(specs, &author.EndpointSpec{Endpoint: endpoint, Place: author.Place(place), LocalityWeight: weight})
 	}
 	a.Remarks = p.appendAdvice(a.Remarks)
 	return &addPlan{given: hosts, specs: specs}, nil
+}
+
+// weightOfNewGroup returns the weight that one of some hosts gives a group, or else the one that the other groups share, or nil.
+func (p *syncPlan) weightOfNewGroup(group *endpointv3.LocalityLbEndpoints, hosts []*hostlist.Host) *uint32 {
+	for _, h := range hosts {
+		if h.LocalityWeight != nil && h.Place.Matches(group) {
+			return h.LocalityWeight
+		}
+	}
+	if weights := p.localityWeights(group.GetPriority()); len(weights) == 1 {
+		return &weights[0]
+	}
+	return nil
 }
 
 // withSharedRegion gives a place without a region the one that all groups of its priority have, if they agree.

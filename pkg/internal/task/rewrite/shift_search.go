@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -242,10 +243,27 @@ func (p *shiftProblem) checkRange(all pools) error {
 	return nil
 }
 
+// dividesLocality reports whether a locality has both selected and other endpoints that get traffic.
+func (p *shiftProblem) dividesLocality() bool {
+	isSelected := map[int]bool{} // by group
+	for _, e := range p.before.Endpoints {
+		if e.Share == 0 {
+			continue
+		}
+		if previous, seen := isSelected[e.Group]; seen && previous != p.selected[refOf(e)] {
+			return true
+		}
+		isSelected[e.Group] = p.selected[refOf(e)]
+	}
+	return false
+}
+
 // explain says why the closest trial is not good enough.
 func (p *shiftProblem) explain(closest *trial) error {
 	r, share := p.before, phrase.Percent(closest.share)
 	switch {
+	case r.Client == diag.GRPC.String() && !r.HasPick() && p.dividesLocality():
+		return p.unreachable("gRPC ignores host weights with %s, so only whole localities can be shifted", r.Policy)
 	case p.miss(closest) <= p.tolerance():
 		return p.unreachable("with %s and %s, weights that give this share also change the proportions among the endpoints", r.Client, r.Policy)
 	case p.isZoneAware():
