@@ -36,5 +36,6 @@ var checks = []Entry{
 	{Rules: []string{"zone-aware-inactive"}, Check: zoneAware},
 	{Rules: grpcAssignmentRules, Check: withGRPCDNS(grpcAssignmentChecks)},
 	{Rules: []string{"grpc-typed-metadata-invalid"}, Check: grpcMetadata},
+	{Rules: []string{ruleGRPCSettingIgnored}, Check: grpcIgnoredInCluster},
 	{Rules: []string{"grpc-not-portable"}, Check: grpcPortability},
 }

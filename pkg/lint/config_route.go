@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
@@ -43,6 +44,11 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		r.mirrors(rc.GetRequestMirrorPolicies(), v.Path)
 	}
 
+	readers := []diag.Client{diag.Envoy}
+	if k.isGRPCResource(rc, v.Path) {
+		readers = append(readers, diag.GRPC)
+	}
+
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
@@ -56,7 +62,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		if inheritsMirrors(host) {
 			r.mirrors(host.GetRequestMirrorPolicies(), at)
 		}
-		k.shadowedRoutes(host, at)
+		k.shadowedRoutes(host, at, readers...)
 
 		for j, domain := range host.GetDomains() {
 			domain = strings.ToLower(domain)
@@ -75,12 +81,21 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 
 const ruleRouteShadowed = "route-shadowed"
 
-func (k configCheck) shadowedRoutes(host *routev3.VirtualHost, at diag.Path) {
+// shadowedRoutes reports the hidden routes of a virtual host that some clients read.
+func (k configCheck) shadowedRoutes(host *routev3.VirtualHost, at diag.Path, readers ...diag.Client) {
 	if coverage.LacksValueIn(k.c.Resource, "match") { // a condition may be missing from a match
 		return
 	}
 	for _, s := range route.Shadowed(host.GetRoutes()) {
-		k.warn(problemf(ruleRouteShadowed, at.Field("routes").Index(s.Index).Field("match"), "%s", s))
+		effectOn := func(client diag.Client) diag.Override {
+			if slices.Contains(readers, client) && s.HoldsFor(client) {
+				return stage.Never.With(diag.Ignore)
+			}
+			return stage.Never.With(diag.None)
+		}
+		p := problemf(ruleRouteShadowed, at.Field("routes").Index(s.Index).Field("match"), "%s", s)
+		p.Envoy, p.GRPC = effectOn(diag.Envoy), effectOn(diag.GRPC)
+		k.report(p)
 	}
 }
 

@@ -21,6 +21,9 @@ func (k configCheck) grpcManager(m *hcmv3.HttpConnectionManager, at diag.Path) {
 	switch source := m.GetRds().GetConfigSource(); {
 	case m.GetRouteConfig() != nil:
 		k.grpcRoutes(m.GetRouteConfig(), at.Field("route_config"))
+		for i, host := range m.GetRouteConfig().GetVirtualHosts() {
+			k.shadowedRoutes(host, at.Field("route_config.virtual_hosts").Index(i), diag.GRPC)
+		}
 	case m.GetRds() == nil:
 		k.report(problemf(ruleGRPCRouting, at, "the API listener needs rds or route_config for gRPC"))
 	case m.GetRds().GetRouteConfigName() == "":
@@ -30,9 +33,14 @@ func (k configCheck) grpcManager(m *hcmv3.HttpConnectionManager, at diag.Path) {
 	}
 }
 
+// isGRPCResource reports whether gRPC gets a route configuration by RDS.
+func (k configCheck) isGRPCResource(config *routev3.RouteConfiguration, at diag.Path) bool {
+	return len(at) == 0 && route.IsForGRPC(config, k.c.Deployment, k.c.Clients)
+}
+
 // grpcRDS checks a route configuration that is a resource of its own.
 func (k configCheck) grpcRDS(config *routev3.RouteConfiguration, at diag.Path) {
-	if len(at) > 0 || !route.IsForGRPC(config, k.c.Deployment, k.c.Clients) {
+	if !k.isGRPCResource(config, at) {
 		return
 	}
 	if config.GetName() == "" {
@@ -46,4 +54,5 @@ func (k configCheck) grpcRoutes(config *routev3.RouteConfiguration, at diag.Path
 		p.Rule = ruleGRPCRouting
 		k.report(p)
 	}
+	grpcIgnoredSettings(k.c, config, at, k.report)
 }

@@ -105,7 +105,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 		if !build.keep(&p) {
 			return
 		}
-		forGRPC := strings.HasPrefix(p.Rule, "grpc-") || p.MissingCluster != ""
+		forGRPC := strings.HasPrefix(p.Rule, "grpc-") || p.Rule == "route-shadowed" || p.MissingCluster != ""
 		if !forGRPC {
 			p.GRPC = diag.Override{Effect: new(diag.None)}
 		}

@@ -16,9 +16,13 @@ import (
 // abortRate returns the fraction of the requests to a cluster that a fault filter aborts, or 0 if that is not known.
 func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate float64, known bool) {
 	abort := fault.GetAbort()
-	if abort == nil || s.client != diag.Envoy {
-		return 0, abort == nil
+	if abort == nil {
+		return 0, true
 	}
+	if s.client == diag.GRPC {
+		return grpcAbortRate(fault)
+	}
+
 	matches, decided := s.matchHeaders(fault.GetHeaders())
 	if !matches || cmp.Or(fault.GetUpstreamCluster(), cluster) != cluster {
 		return 0, true
@@ -49,6 +53,15 @@ func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate flo
 		s.abortsUncertain = true
 	}
 	return readFraction(&corev3.RuntimeFractionalPercent{DefaultValue: abort.GetPercentage(), RuntimeKey: key}, s.runtime).value(), true
+}
+
+// grpcAbortRate is abortRate for gRPC, which has no runtime, and ignores headers, upstream_cluster and downstream_nodes.
+func grpcAbortRate(fault *faultv3.HTTPFault) (rate float64, known bool) {
+	abort := fault.GetAbort()
+	if abort.GetHeaderAbort() != nil || fault.GetMaxActiveFaults() != nil {
+		return 0, false
+	}
+	return readFraction(&corev3.RuntimeFractionalPercent{DefaultValue: abort.GetPercentage()}, nil).value(), true
 }
 
 // escapesAbort reports whether a request is from a node that a fault does not list, or lacks the header that triggers it.

@@ -84,9 +84,13 @@ func (s *splitter) passFilters(share float64, to destination) float64 {
 func (s *splitter) filterConfig(f *hcmv3.HttpFilter, to destination) (config proto.Message, enabled bool) {
 	packed, enabled := f.GetTypedConfig(), !f.GetDisabled()
 	if to.route != nil {
-		for _, level := range []map[string]*anypb.Any{
+		levels := []map[string]*anypb.Any{
 			s.chain.Config.GetTypedPerFilterConfig(), s.host.GetTypedPerFilterConfig(), to.route.GetTypedPerFilterConfig(), to.weighted.GetTypedPerFilterConfig(),
-		} {
+		}
+		if s.client == diag.GRPC { // it does not read those of the route configuration
+			levels = levels[1:]
+		}
+		for _, level := range levels {
 			var wrapper routev3.FilterConfig
 			switch override := level[f.GetName()]; {
 			case override == nil:

@@ -148,7 +148,8 @@ func TestFiltersOfOtherFlows(t *testing.T) {
 		client diag.Client
 		want   string
 	}{
-		{fault(""), diag.Envoy, "a=60 dropped=40 "}, {fault(""), diag.GRPC, "a=100 filters"},
+		{fault(""), diag.Envoy, "a=60 dropped=40 "}, {fault(""), diag.GRPC, "a=60 dropped=40 "},
+		{fault("headers: [{name: x}]"), diag.GRPC, "a=60 dropped=40 "}, {fault("max_active_faults: 1"), diag.GRPC, "a=100 filters"},
 		{fault("headers: [{name: x}]"), diag.Envoy, "a=100 filters"}, {fault("downstream_nodes: [one]"), diag.Envoy, "a=100 filters"},
 		{cors, diag.Envoy, "a=100 filters unmodelled"},
 	} {

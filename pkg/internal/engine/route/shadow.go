@@ -6,6 +6,7 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -20,6 +21,11 @@ func (s Shadow) String() string {
 		return fmt.Sprintf("%s (%s)", routeName(s.routes[i], i), describeMatch(s.routes[i].GetMatch()))
 	}
 	return fmt.Sprintf("route %s is never chosen, because the earlier route %s matches all of its requests", label(s.Index), label(s.By))
+}
+
+// HoldsFor reports whether a client uses the earlier route.
+func (s Shadow) HoldsFor(client diag.Client) bool {
+	return client == diag.Envoy || grpcIgnores(s.routes[s.By]) == ""
 }
 
 // Took reports whether the earlier route is one of those that took a request.

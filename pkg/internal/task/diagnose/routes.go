@@ -111,6 +111,9 @@ func (w *walk) addShadowedRoutes(p *workspace.Proxy, taken *simulate.Route) {
 
 		for _, host := range chain.Config.GetVirtualHosts() {
 			for _, s := range route.Shadowed(host.GetRoutes()) {
+				if !s.HoldsFor(w.Client) {
+					continue
+				}
 				if taken != nil && (host.GetName() != taken.VirtualHost || !s.Took(taken)) {
 					continue
 				}

@@ -1,0 +1,9 @@
+resources:
+- "@type": type.googleapis.com/envoy.config.route.v3.RouteConfiguration
+  name: greeter
+  virtual_hosts:
+  - name: greeter
+    domains: ["*"]
+    routes:
+    - match: {prefix: /}
+      route: {cluster: greeter, max_stream_duration: {max_stream_duration: 5s}}
