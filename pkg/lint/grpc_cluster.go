@@ -6,11 +6,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // byGRPC checks the type of the cluster as grpc-go does when it has taken the policy (unmarshal_cds.go).
 func (b *build) byGRPC() {
-	if b.c.Bootstrap != nil && !b.c.Cluster.FromFlag && !b.fromCDSFile() {
+	if b.isOnlyInBootstrap() {
 		return // gRPC reads no bootstrap
 	}
 	g := &b.policies[diag.GRPC]
@@ -31,6 +32,14 @@ func (b *build) byGRPC() {
 	default:
 		b.grpcType(fmt.Sprintf("gRPC does not support clusters of type %q", factory), fmt.Sprintf("unsupported cluster type (%s, <dump>) in response: <dump>", b.m.GetType()))
 	}
+}
+
+// isOnlyInBootstrap reports whether the cluster is a static one. One that the user has supplied may stand for what gRPC is sent,
+// unless it reads a file.
+func (b *build) isOnlyInBootstrap() bool {
+	readsFile := envoyapi.SourceFile(b.m.GetEdsClusterConfig().GetEdsConfig()) != ""
+	isSupplied := b.c.Cluster.FromFlag && b.c.Resource.NamedBy == nil && !readsFile
+	return b.c.Bootstrap != nil && !isSupplied && !b.fromCDSFile()
 }
 
 func (b *build) grpcAggregate() {
