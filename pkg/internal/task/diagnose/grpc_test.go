@@ -36,7 +36,7 @@ func TestTargetIsTheDefaultHost(t *testing.T) {
 	for i := range scenarios {
 		scenarios[i].clients = []diag.Client{diag.GRPC}
 	}
-	forEnvoy := scenario{name: "judged for Envoy", files: lds(portless), gaps: []string{"--client grpc", "the endpoints of web"}}
+	forEnvoy := scenario{name: "judged for Envoy", files: lds(portless), gaps: reached}
 	runScenarios(t, append(scenarios, forEnvoy))
 }
 
