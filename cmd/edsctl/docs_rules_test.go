@@ -55,7 +55,7 @@ const rulesIntro = `# Rules
 What ` + "`edsctl validate`" + ` reports, by id. ` + "`edsctl rules ID`" + ` explains one on the terminal.
 
 The table gives the severity for Envoy. A finding has a lower severity if the mistake does less
-harm in that input. A rule's page leaves out a client that is not affected, or for which edsctl does not make the check.
+harm in that input. A rule's page leaves out a client that is not affected, and says so if a client is not checked.
 
 A client stops at the first error, so the order of its checks decides which error it reports. ` + "`edsctl rules -o json`" + ` gives
 each rule's stages in that order. A rule that does not affect the verdict has none.
