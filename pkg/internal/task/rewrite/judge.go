@@ -1,6 +1,8 @@
 package rewrite
 
 import (
+	"slices"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -34,7 +36,7 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 			}
 			r.Notes = append(r.Notes, j.sessionNotes()...)
 			r.Effects = append(r.Effects, j.effects...)
-			warnings = append(summarize(j.concerns), j.hostWarnings()...)
+			warnings = slices.Concat(summarize(j.concerns), j.hostWarnings(), j.reloadWarnings())
 		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
 			warnings = diag.Notes{diag.Notef("name-in-use", "cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
 		}
