@@ -111,7 +111,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		out.Clients = w.config.Profile.Validation.Clients
 	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
-	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files))
+	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files))
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)
 }
