@@ -6,10 +6,10 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -20,9 +20,9 @@ import (
 // keyIndex remembers what a workspace has read in search of keys. It stays empty until a manifest has a path that is no file.
 type keyIndex struct {
 	texts       memo[[]byte]          // by file; see manifestText
-	keys        memo[[]k8s.StoredKey] // by file
+	summaries   memo[manifestSummary] // by file
 	isTemplate  memo[bool]            // by file
-	directories memo[[]string]        // the manifests in each
+	directories memo[*directoryIndex]
 }
 
 // memo computes the value for each name once. It is safe for concurrent use.
@@ -49,17 +49,34 @@ func (w *Workspace) readForManifest(from, name string) (string, []byte, error) {
 	mapped, _ := w.mapPath(name)
 	return cmp.Or(mapped, name), nil, &k8s.NoFileError{Keys: func(namespace, resource string) []k8s.StoredKey {
 		keys := w.keysFor(from, name, namespace, resource)
-		if len(keys) > 1 {
-			w.ambiguous.Store(keyUse{from, path.Base(name)}, true)
+		if len(keys) != 1 {
+			w.unlinked.Store(keyUse{from, path.Base(name)}, len(keys))
 		}
 		return keys
 	}}
 }
 
+// IsUnlinked reports whether a path in a manifest was not followed, because it is no file and can mean no key or several.
+func (w *Workspace) IsUnlinked(f *File, name string) bool {
+	_, isUnlinked := w.unlinked.Load(keyUse{f.Name, path.Base(name)})
+	return isUnlinked
+}
+
 // IsAmbiguous reports whether a path in a file was not followed, because several ConfigMaps have its key.
 func (w *Workspace) IsAmbiguous(f *File, name string) bool {
-	_, isAmbiguous := w.ambiguous.Load(keyUse{f.Name, path.Base(name)})
-	return isAmbiguous
+	keys, isUnlinked := w.unlinked.Load(keyUse{f.Name, path.Base(name)})
+	return isUnlinked && keys.(int) > 1
+}
+
+// KeysIn returns all keys of a file, including those that no path can mean.
+func (w *Workspace) KeysIn(name string) []k8s.StoredKey {
+	if !isYAMLOrJSON(name) || w.manifestText(name) == nil {
+		return nil
+	}
+
+	text := w.prepare(name, w.manifestText(name))
+	docs, _ := k8s.Parse(text, document.Limits{}) // the loader reports syntax errors
+	return grouping.Map(k8s.Keys(docs...), func(k k8s.Key) k8s.StoredKey { return k.StoredIn(name, text) })
 }
 
 // KeysBeside returns the keys of other manifests that a path in a file can mean. It is for the paths that the loader does not
@@ -76,51 +93,24 @@ func (w *Workspace) KeysBeside(f *File, name string) []k8s.StoredKey {
 
 // keysFor returns the keys that a path in a manifest can mean. Config.PathMap can choose the manifest.
 func (w *Workspace) keysFor(from, name, namespace, resource string) (keys []k8s.StoredKey) {
-	key := path.Base(name)
-	matchesIn := func(file string) (matches []k8s.StoredKey) {
-		if !containsAny(w.manifestText(file), key) {
-			return nil
-		}
-		for _, k := range w.keysIn(file) {
-			if k.Name == key && k.Object.Namespace == namespace {
-				matches = append(matches, k)
-			}
-		}
-		return matches
-	}
-
+	key := keyName{namespace, path.Base(name)}
 	if mapped, isMapped := w.mapPath(name); isMapped {
-		return matchesIn(w.focus.spell(mapped))
+		offered := slices.Clone(w.offeredKeys(w.focus.spell(mapped)))
+		return slices.DeleteFunc(offered, func(k k8s.StoredKey) bool { return nameOfKey(k) != key })
 	}
 	if w.manifestText(from) == nil { // such as standard input, beside which there is nothing
 		return nil
 	}
 
-	for _, file := range w.manifestsIn(path.Dir(from)) {
-		matches := matchesIn(w.focus.spell(file))
-		if len(matches) > 0 && !deployment.NamesOtherDeployment(file, from, resource, stemOf(key)) {
-			keys = append(keys, matches...)
+	for _, k := range w.indexOf(path.Dir(from)).candidates(key, w.summaryOf(from)) {
+		if !deployment.NamesOtherDeployment(k.File, from, resource, stemOf(key.name)) && !w.needsRenderer(k.File) {
+			keys = append(keys, *k)
 		}
 	}
 	if len(keys) > 0 && w.needsRenderer(from) {
 		return nil
 	}
 	return keys
-}
-
-// manifestsIn returns the manifests that would be read with a directory, and have objects with data.
-func (w *Workspace) manifestsIn(dir string) []string {
-	return w.keyIndex.directories.get(dir, func() (names []string) {
-		entries, _ := w.config.Input.Tree.ReadDir(dir) // a directory that cannot be listed offers none
-		for _, entry := range entries {
-			name := path.Join(dir, entry.Name())
-			isLeftOut := strings.HasPrefix(entry.Name(), ".") || !isYAMLOrJSON(name) || w.Uses(name) || w.hasOutput(name)
-			if !isLeftOut && containsAny(w.manifestText(name), "ConfigMap", "Secret") {
-				names = append(names, name)
-			}
-		}
-		return names
-	})
 }
 
 // hasOutput reports whether a file is a template that lies beside its output.
@@ -144,23 +134,13 @@ func (w *Workspace) manifestText(name string) []byte {
 	})
 }
 
-// keysIn returns the keys that a file offers to others.
-func (w *Workspace) keysIn(name string) []k8s.StoredKey {
-	return w.keyIndex.keys.get(name, func() (keys []k8s.StoredKey) {
-		if !containsAny(w.manifestText(name), "ConfigMap", "Secret") {
-			return nil
-		}
-
-		text := w.prepare(name, w.manifestText(name))
-		docs, _ := k8s.Parse(text, document.Limits{}) // the loader reports syntax errors
-		for _, k := range k8s.SharedKeys(docs...) {
-			keys = append(keys, k8s.StoredKey{Object: k.Object.ID, Name: k.Name, Value: k.Value.Text(), File: name, Manifest: text})
-		}
-		if len(keys) > 0 && w.needsRenderer(name) {
-			return nil
-		}
-		return keys
-	})
+// offeredKeys returns the keys that a file offers to others.
+func (w *Workspace) offeredKeys(name string) []k8s.StoredKey {
+	keys := w.summaryOf(name).keys
+	if len(keys) > 0 && w.needsRenderer(name) {
+		return nil
+	}
+	return keys
 }
 
 // needsRenderer reports whether a manifest is a template that Config.Variables do not fill in.
@@ -178,11 +158,22 @@ func (w *Workspace) needsRenderer(name string) bool {
 	})
 }
 
-// mentionsKeyOf reports whether a text has the name of a key that one of some files offers, or offered before a Change.
-func (s *search) mentionsKeyOf(files []string, text []byte) bool {
-	isMentioned := func(k k8s.StoredKey) bool { return containsAny(text, k.Name) }
+// mentionsKeyOf reports whether a manifest has the name of a key that one of some files offers to it, or offered before a Change.
+func (s *search) mentionsKeyOf(files []string, from string, text []byte) bool {
+	isMentionedIn := func(w *Workspace, file string) bool {
+		return slices.ContainsFunc(w.offeredKeys(file), func(k k8s.StoredKey) bool { return containsAny(text, k.Name) && w.mayMean(from, k) })
+	}
 	return slices.ContainsFunc(files, func(file string) bool {
-		hadKey := s.previous != nil && slices.ContainsFunc(s.previous.keysIn(file), isMentioned)
-		return hadKey || slices.ContainsFunc(s.keysIn(file), isMentioned)
+		hadKey := s.previous != nil && isMentionedIn(s.previous, file)
+		return hadKey || isMentionedIn(s.Workspace, file)
 	})
+}
+
+// mayMean reports whether the workloads allow a path in a manifest to mean a key. It spares a search the other proxies of a directory.
+func (w *Workspace) mayMean(from string, key k8s.StoredKey) bool {
+	if len(w.config.PathMap) > 0 {
+		return true
+	}
+	candidates := w.indexOf(path.Dir(from)).candidates(nameOfKey(key), w.summaryOf(from))
+	return slices.ContainsFunc(candidates, func(k *k8s.StoredKey) bool { return k.Object == key.Object })
 }

@@ -164,7 +164,7 @@ func (s *search) examine(name string, words []string, subjects func() map[string
 
 	mayLoadSubject := c.mayReference && mentionsAny(data, words)
 	if c.mayReference && k8s.IsManifest(data) {
-		c.mentionsKey = s.mentionsKeyOf(subjects()[s.scope.Abs(path.Dir(name))], data)
+		c.mentionsKey = s.mentionsKeyOf(subjects()[s.scope.Abs(path.Dir(name))], name, data)
 	}
 	if c.isPartner || mayLoadSubject || c.mentionsKey {
 		c.Source = data

@@ -94,7 +94,7 @@ type Workspace struct {
 	isSampling    bool      // the workspace only finds the samples of a referenced file
 
 	keyIndex    keyIndex
-	ambiguous   *sync.Map // has each keyUse for which there are several keys
+	unlinked    *sync.Map // the number of keys for each keyUse that has none or several
 	ignoresKeys bool      // the workspace only finds out whether a manifest is a template
 
 	mu        sync.Mutex
@@ -147,7 +147,7 @@ func newWorkspace(c Config) *Workspace {
 		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
 		clientSigns: &sync.Map{},
-		ambiguous:   &sync.Map{},
+		unlinked:    &sync.Map{},
 	}
 }
 
@@ -157,7 +157,7 @@ func (w *Workspace) derive() *Workspace {
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
 	derived.clientSigns = w.clientSigns
 	derived.sampled, derived.variables = w.sampled, w.variables
-	derived.ambiguous, derived.ignoresKeys = w.ambiguous, w.ignoresKeys
+	derived.unlinked, derived.ignoresKeys = w.unlinked, w.ignoresKeys
 	return derived
 }
 

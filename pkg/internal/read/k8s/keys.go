@@ -35,6 +35,18 @@ type Key struct {
 	Value  document.Node
 }
 
+// Keys returns the keys of all ConfigMaps and Secrets.
+func Keys(docs ...*document.Document) (keys []Key) {
+	for _, o := range Objects(docs...) {
+		for _, f := range slices.Concat(Fields(Child(o.Node, "data")), Fields(Child(o.Node, "stringData"))) {
+			if o.Is("", "ConfigMap", "Secret") && f.Value.Kind() == document.Scalar {
+				keys = append(keys, Key{o, f.Key.Text(), f.Value})
+			}
+		}
+	}
+	return keys
+}
+
 var bootstrapSection = regexp.MustCompile(`(?m)^[^#\n]*(static|dynamic)(_r|R)esources`)
 
 // SharedKeys returns the keys that a path in another object can mean. An object with a bootstrap keeps its keys to that proxy.
@@ -87,6 +99,11 @@ type StoredKey struct {
 	Name, Value string
 	File        string
 	Manifest    []byte // the text of the file
+}
+
+// StoredIn returns the key as one of a file with some text.
+func (k Key) StoredIn(file string, text []byte) StoredKey {
+	return StoredKey{Object: k.Object.ID, Name: k.Name, Value: k.Value.Text(), File: file, Manifest: text}
 }
 
 func (k StoredKey) String() string { return k.Object.String() + " in " + k.File }

@@ -20,6 +20,11 @@ func (id ID) Is(group string, kinds ...string) bool {
 	return id.Group == group && slices.Contains(kinds, id.Kind)
 }
 
+// MayShareNamespace reports whether two objects can be in one namespace. One that names none gets it when it is applied.
+func (id ID) MayShareNamespace(other ID) bool {
+	return id.Namespace == other.Namespace || id.Namespace == "" || other.Namespace == ""
+}
+
 // Ref returns NAMESPACE/NAME, or NAME without a namespace.
 func (id ID) Ref() string { return strings.TrimPrefix(id.Namespace+"/"+id.Name, "/") }
 
