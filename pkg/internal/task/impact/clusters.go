@@ -168,10 +168,10 @@ func (c *comparison) proxiesOf(old *eds.Resource) proxyPair {
 // shows that nothing does.
 func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 	proxies := c.proxiesOf(removed)
-	if c.bootstrapRemoved(proxies) || c.isNowAmbiguous(removed.File, removed.Start().Line) {
+	if c.bootstrapRemoved(proxies) || c.unlinked.ledTo(removed.File, removed.Start().Line) {
 		return
 	}
-	if cluster := removed.Cluster; cluster != nil && c.isNowAmbiguous(cluster.File, cluster.Node.Span().Start.Line) {
+	if cluster := removed.Cluster; cluster != nil && c.unlinked.ledTo(cluster.File, cluster.Node.Span().Start.Line) {
 		return
 	}
 

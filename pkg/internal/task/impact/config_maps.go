@@ -22,6 +22,9 @@ type mount struct {
 
 func (m mount) String() string { return fmt.Sprintf("%s of %s", m.key, m.ID) }
 
+// mountOf leaves the lines unset.
+func mountOf(k k8s.StoredKey) mount { return mount{ID: k.Object, key: k.Name, file: k.File} }
+
 func mountsOf(f *eds.File) []mount {
 	if len(f.Embedded) == 0 {
 		return nil
@@ -91,14 +94,42 @@ func (c *comparison) withOrigin(p filePair) filePair {
 	return p
 }
 
-// isNowAmbiguous reports whether a line of an old file is in a key that several ConfigMaps now have. Its content is then no
-// longer read, which does not show that it was removed.
-func (c *comparison) isNowAmbiguous(file string, line int) bool {
-	return slices.ContainsFunc(c.files.changed, func(p filePair) bool {
-		return p.Old != nil && p.New != nil && slices.ContainsFunc(keysOf(p.Old), func(m mount) bool {
-			return m.file == file && m.covers(line) && c.now.Workspace.IsAmbiguous(p.New, m.key)
-		})
-	})
+// readKeys returns the keys in which the loader found resources, by their names.
+func readKeys(f *workspace.File) map[string][]mount {
+	keys := keysOf(f)
+	if len(keys) == 0 {
+		return nil
+	}
+
+	starts := resourceLines(f)
+	read := map[string][]mount{}
+	for _, m := range keys {
+		lines := starts[m.file]
+		if i, _ := slices.BinarySearch(lines, m.first); i < len(lines) && m.covers(lines[i]) {
+			read[m.key] = append(read[m.key], m)
+		}
+	}
+	return read
+}
+
+// resourceLines returns the sorted lines on which the resources of an input begin, by file.
+func resourceLines(f *workspace.File) map[string][]int {
+	entries := slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool { return r.Absent && r.Cluster == nil })
+	for _, config := range f.Configs {
+		entries = append(entries, config.Entry)
+	}
+
+	starts := map[string][]int{}
+	for _, r := range entries {
+		starts[r.File] = append(starts[r.File], r.Start().Line)
+		if cluster := r.Cluster; cluster != nil {
+			starts[cluster.File] = append(starts[cluster.File], cluster.Node.Span().Start.Line)
+		}
+	}
+	for _, lines := range starts {
+		slices.Sort(lines)
+	}
+	return starts
 }
 
 // wasRival reports whether an old resource is in a key that several ConfigMaps had, and that is now followed to the remaining one.
@@ -111,7 +142,9 @@ func (c *comparison) wasRival(r *eds.Resource) bool {
 	}
 
 	return slices.ContainsFunc(c.files.roots, func(p filePair) bool {
-		isSettled := func(key string) bool { return c.was.Workspace.IsAmbiguous(p.Old, key) && hasReadKey(p.New, key) }
+		isSettled := func(key string) bool {
+			return c.was.Workspace.IsAmbiguous(p.Old, key) && !c.now.Workspace.IsUnlinked(p.New, key) && len(readKeys(p.New)[key]) > 0
+		}
 		isSuccessor := func(now *eds.Resource) bool { return now.Name == r.Name && now.Kind() == r.Kind() }
 		return p.Old != nil && p.New != nil && slices.ContainsFunc(keys, isSettled) && slices.ContainsFunc(p.New.Resources, isSuccessor)
 	})
@@ -172,7 +205,7 @@ func (c *comparison) compareMounts() error {
 }
 
 func without(all, others []mount) []mount {
-	return slices.DeleteFunc(slices.Clone(all), func(m mount) bool {
-		return slices.ContainsFunc(others, func(other mount) bool { return other.ID == m.ID && other.key == m.key })
-	})
+	withoutPlace := func(m mount) mount { return mount{ID: m.ID, key: m.key} }
+	isOther := grouping.Set(others, withoutPlace)
+	return slices.DeleteFunc(slices.Clone(all), func(m mount) bool { return isOther[withoutPlace(m)] })
 }

@@ -66,6 +66,7 @@ func (c *comparison) compareFiles() error {
 		}
 	}
 
+	c.reviewLostResponses()
 	c.reviewWarnings()
 	c.reviewPlaceholders()
 	for _, p := range c.files.changed {

@@ -136,6 +136,7 @@ type comparison struct {
 	proxies         []proxyPair
 	updates         []*update
 	errors          errorTable
+	unlinked        *unlinkedPaths
 	compared        ledger
 	clustersChanged bool
 	rejections      map[reportedError]bool // see addRejection
@@ -161,6 +162,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.proxies = matchSides(c.was.proxies, c.now.proxies, c.was.proxyKey, c.now.proxyKey)
 	c.lendStaticClusters()
 	c.updates = c.pairAssignments()
+	c.unlinked = c.findUnlinked()
 	for _, p := range c.files.changed {
 		if canValidate(p) {
 			c.errors[p.New] = sync.OnceValue(func() labelledFile { return c.labelFile(c.withOrigin(p)) })

@@ -206,7 +206,7 @@ func (c *comparison) removeListener(l *listener, isReason bool) {
 		change.Kind, change.Old = diff.RouteRemoved, what
 	}
 	r := newResult(l.name, l.at.file, "", c.located(change, l.at, place{}))
-	if isReason && !c.isNowAmbiguous(l.at.file, r.Changes[0].Line) {
+	if isReason && !c.unlinked.ledTo(l.at.file, r.Changes[0].Line) {
 		reason := newReason(reasonRemoved, r.Name, r.Changes[0], what+" "+theSubject+" is removed")
 		if l.message == nil {
 			reason = reason.forReview("no listener outside the input uses it")

@@ -1,11 +1,12 @@
 package impact
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -20,10 +21,10 @@ func (c *comparison) checkNewVersion(p filePair) {
 		r.Changes = c.largeExpressions(p)
 	}
 	for _, f := range newlyTolerated(c.was, c.now, p) {
+		use := pathUse{p.New, f.text}
 		switch isMissingFile := f.Rule != ruleUnknownField; {
-		case isMissingFile && p.Old != nil && c.now.Workspace.IsAmbiguous(p.New, strings.Trim(f.text, `\"`)):
-			u := uncompared{Field: kindMount, Text: f.Message, File: f.File, Line: f.Span.Start.Line}
-			c.add(u.advisory(f.File, f.Message, "the proxy gets the right one", ""))
+		case isMissingFile && c.unlinked.paths[use]:
+			c.reviewUnlinked(use, *f.Finding)
 		case isMissingFile && p.Old != nil:
 			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 			r.Changes = append(r.Changes, change)
@@ -54,8 +55,8 @@ func withRules(findings []diag.Finding, rules ...string) []diag.Finding {
 	return slices.DeleteFunc(findings, func(f diag.Finding) bool { return !slices.Contains(rules, f.Rule) })
 }
 
-// problemsOf returns what the loader found in a file and in those that it references, without validating them.
-func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
+// decodedFrom returns the entries that hold the problems of a file and of those that it references.
+func (s *side) decodedFrom(f *workspace.File) []*eds.Resource {
 	resources := slices.Clone(f.Resources)
 	for _, name := range namesOf(f) {
 		resources = append(resources, s.pairedByName[name]...)
@@ -63,12 +64,17 @@ func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
 	for _, config := range f.Configs {
 		resources = append(resources, config.Entry)
 	}
+	return resources
+}
+
+// problemsOf returns what the loader found in a file and in those that it references, without validating them.
+func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
 	add := func(file string, problems []diag.Problem) {
 		for _, p := range problems {
 			findings = append(findings, diag.Finding{Rule: p.Rule, File: file, Span: p.Span, Path: p.Path, Message: p.Message})
 		}
 	}
-	for _, r := range resources {
+	for _, r := range s.decodedFrom(f) {
 		add(r.File, slices.Concat(r.Problems, r.Around))
 		if r.Cluster != nil {
 			add(r.Cluster.File, r.Cluster.Problems)
@@ -77,17 +83,40 @@ func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
 	return findings
 }
 
+// toleratedIn returns the unknown fields and missing paths of a file. The text of a path is its value, however that is written.
+func (s *side) toleratedIn(f *workspace.File) []quote {
+	type position struct {
+		file    string
+		span    diag.Span
+		message string // tells apart the paths in an encoded key, which share its span
+	}
+	missing := []string{"eds-path-not-found", "config-path-not-found"}
+	values := map[position]string{}
+	for _, r := range s.decodedFrom(f) {
+		for _, p := range r.Problems {
+			if slices.Contains(missing, p.Rule) {
+				values[position{r.File, p.Span, p.Message}] = r.Lookup(p.Path).Target().Text()
+			}
+		}
+	}
+
+	quotes := quotesOf(withRules(s.problemsOf(f), append(missing, ruleUnknownField)...), s.Text)
+	for i, q := range quotes {
+		quotes[i].text = cmp.Or(values[position{q.File, q.Span, q.Message}], q.text) // protobuf has no nodes
+	}
+	return quotes
+}
+
 // newlyTolerated returns each further use of an unknown field or a missing path, wherever it stands. The files that the old
 // version lacked too are probably supplied at run time.
 func newlyTolerated(was, now *side, p filePair) (added []quote) {
-	rules := []string{ruleUnknownField, "eds-path-not-found", "config-path-not-found"}
 	known := map[[2]string]int{}
 	if p.Old != nil {
-		for _, q := range quotesOf(withRules(was.problemsOf(p.Old), rules...), was.Text) {
+		for _, q := range was.toleratedIn(p.Old) {
 			known[[2]string{q.Rule, q.text}]++
 		}
 	}
-	for _, q := range quotesOf(withRules(now.problemsOf(p.New), rules...), now.Text) {
+	for _, q := range now.toleratedIn(p.New) {
 		key := [2]string{q.Rule, q.text}
 		known[key]--
 		if known[key] < 0 {

@@ -46,7 +46,10 @@ const (
 	// REVIEW: a git submodule changed, and its files are not compared.
 	reasonSubmodule = "submodule"
 	// REVIEW: configuration moves to another directory, key, ConfigMap or Secret, or pods mount other configuration.
+	// Advisory REVIEW if a path is no longer followed, although its key still exists.
 	kindMount = "mount"
+	// Advisory REVIEW with `--base`: an assignment is no longer in a discovery response, and no bootstrap is known to load it.
+	reasonLostResponse = "lost-response"
 	// REVIEW: a new regular expression may exceed Envoy's limit.
 	reasonRegex = "regex-too-large"
 	// Advisory REVIEW: a change to a chart, its values or a kustomization shows only in a rendering, and there is none.

@@ -7,13 +7,16 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -21,18 +24,7 @@ import (
 // compareReferences compares the files that a configuration names and the loader does not follow, such as scripts,
 // certificates and SDS resources. It adds the names of those that differ to reported.
 func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
-	isLoaded := loadedEDSPaths(p.Old)
-	names := slices.DeleteFunc(c.now.references(p.New), func(name string) bool { return isLoaded[name] })
-	if len(names) > 0 && !sameText(p.Old, p.New) {
-		before := c.was.references(p.Old)
-		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
-	}
-
-	for _, name := range names {
-		isStillFollowed := hasReadKey(p.Old, name) && hasKey(p.New, name)
-		if isStillFollowed || c.now.Workspace.IsAmbiguous(p.New, name) {
-			continue
-		}
+	for _, name := range c.unfollowedPaths(p) {
 		oldName, before, oldErr := c.was.readReferenced(p.Old, name)
 		oldKeys, newKeys := c.was.Workspace.KeysBeside(p.Old, name), c.now.Workspace.KeysBeside(p.New, name)
 		wasKey := oldName == p.Old.Name || len(oldKeys) > 0
@@ -51,6 +43,11 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		}
 
 		reported[oldName+name], reported[oldName], reported[newName] = true, true, true
+		if errors.Is(err, fs.ErrNotExist) && c.unlinked.census.keepsAll(grouping.Map(oldKeys, mountOf)) {
+			c.reviewUnlinked(pathUse{p.New, name}, diag.Finding{File: p.New.Name})
+			continue
+		}
+
 		change := uncompared{Field: reasonReferenced, Text: "changed; " + p.New.Name + " refers to it", File: newName}.change()
 		r := newResult(newName, oldName, newName)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -76,6 +73,27 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 	}
 }
 
+// unfollowedPaths returns the paths that both versions of a file have, and whose content no other step compares.
+func (c *comparison) unfollowedPaths(p filePair) []string {
+	isLoaded := loadedEDSPaths(p.Old)
+	names := slices.DeleteFunc(c.now.references(p.New), func(name string) bool { return isLoaded[name] })
+	if len(names) == 0 {
+		return nil
+	}
+	if !sameText(p.Old, p.New) {
+		before := c.was.references(p.Old)
+		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
+	}
+
+	wasRead, hasKey := readKeys(p.Old), keysWithText(p.New)
+	return slices.DeleteFunc(names, func(name string) bool {
+		key := path.Base(name)
+		isStillFollowed := len(wasRead[key]) > 0 && hasKey[key]
+		isInOtherInputs := c.now.Workspace.IsAmbiguous(p.New, name) && len(keyTexts(p.Old.File, name)) == 0
+		return isStillFollowed || isInOtherInputs || c.unlinked.paths[pathUse{p.New, name}]
+	})
+}
+
 // loadedEDSPaths returns the paths, as the clusters write them, of the EDS files that the loader has read. A site has hundreds,
 // which need not be read again.
 func loadedEDSPaths(f *workspace.File) map[string]bool {
@@ -90,8 +108,12 @@ func loadedEDSPaths(f *workspace.File) map[string]bool {
 
 // readReferenced also finds a file among the keys of the ConfigMaps in the file that refers to it, or beside that.
 func (s *side) readReferenced(from *workspace.File, name string) (found string, data []byte, err error) {
-	if text := keyText(from.File, name); text != "" {
-		return from.Name, []byte(text), nil
+	switch texts := keyTexts(from.File, name); {
+	case len(texts) > 1 && s.Workspace.IsUnlinked(from, name): // any of them may be the one that is mounted
+		slices.Sort(texts)
+		return from.Name, []byte(strings.Join(texts, "\n---\n")), nil
+	case len(texts) > 0:
+		return from.Name, []byte(texts[0]), nil
 	}
 
 	keys := s.Workspace.KeysBeside(from, name)
@@ -116,37 +138,29 @@ func (s *side) hasRead(name string) bool {
 	})
 }
 
-// keyText returns the value of the key that is mounted under a name, among the ConfigMaps and Secrets of a file.
-func keyText(f *eds.File, name string) string {
+// keyTexts returns the values of the keys that can be mounted under a name, among the ConfigMaps and Secrets of a file.
+func keyTexts(f *eds.File, name string) (texts []string) {
 	for _, o := range k8s.Objects(f.Docs...) {
 		if text := k8s.Text(o.Node, "data", path.Base(name)); text != "" {
-			return text
+			texts = append(texts, text)
 		}
 	}
-	return ""
+	return texts
 }
 
-// hasKey reports whether a file, or a manifest that it loads, has a text under a name.
-func hasKey(f *workspace.File, name string) bool {
-	return slices.ContainsFunc(withManifests(f), func(m *eds.File) bool { return keyText(m, name) != "" })
-}
-
-// hasReadKey reports whether the loader found resources in the key that is mounted under a name.
-func hasReadKey(f *workspace.File, name string) bool {
-	entries := slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool { return r.Absent && r.Cluster == nil })
-	for _, config := range f.Configs {
-		entries = append(entries, config.Entry)
-	}
-
-	return slices.ContainsFunc(keysOf(f), func(m mount) bool {
-		inKey := func(r *eds.Resource) bool {
-			if r.File == m.file && m.covers(r.Start().Line) {
-				return true
+// keysWithText returns the names under which a file, or a manifest that it loads, has a text.
+func keysWithText(f *workspace.File) map[string]bool {
+	names := map[string]bool{}
+	for _, m := range withManifests(f) {
+		for _, o := range k8s.Objects(m.Docs...) {
+			for _, entry := range k8s.Fields(k8s.Child(o.Node, "data")) {
+				if entry.Value.Text() != "" {
+					names[entry.Key.Text()] = true
+				}
 			}
-			return r.Cluster != nil && r.Cluster.File == m.file && m.covers(r.Cluster.Node.Span().Start.Line)
 		}
-		return m.key == path.Base(name) && slices.ContainsFunc(entries, inKey)
-	})
+	}
+	return names
 }
 
 // references returns the paths of the files that a configuration makes Envoy read.

@@ -1,0 +1,37 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// reviewLostResponses reports each file whose assignments are no longer in a discovery response. Without a revision, the sides
+// may just be two forms of the same content.
+func (c *comparison) reviewLostResponses() {
+	if c.Checkout == nil {
+		return
+	}
+
+	reported := map[string]bool{}
+	for _, u := range c.updates {
+		if !losesResponse(u.Pair) || reported[u.New.File] || c.report.failsAsRejected(u.New.File) {
+			continue
+		}
+
+		file := u.New.File
+		reported[file] = true
+		const text = "no longer has its assignment in a discovery response, so Envoy would load no hosts from it"
+		change := uncompared{Field: reasonLostResponse, Text: text, File: file, Line: u.New.Start().Line}
+		c.add(change.advisory(file, file+" "+text, "no Envoy loads it as an EDS file", ""))
+	}
+}
+
+func losesResponse(p diff.Pair) bool {
+	if p.Old == nil || p.New == nil || p.New.Kind() != eds.KindAssignment {
+		return false
+	}
+	bare := []eds.Shape{eds.ShapeAssignment, eds.ShapeList, eds.ShapeAny, eds.ShapeResource}
+	return p.Old.Shape == eds.ShapeResponse && slices.Contains(bare, p.New.Shape)
+}
