@@ -105,13 +105,17 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	manifests, err := manifestsRows(ctx, o, programs)
+	if err != nil {
+		return 0, err
+	}
 	site, err := siteRows(ctx, o, programs)
 	if err != nil {
 		return 0, err
 	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "WHAT\tEDSCTL\tBASELINE\tRATIO\tBAR\t")
-	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, repository, site) {
+	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, repository, manifests, site) {
 		if !o.wants(r.name) {
 			continue
 		}
