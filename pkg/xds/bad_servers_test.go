@@ -45,9 +45,11 @@ func (s scripted) StreamEndpoints(st endpointservice.EndpointDiscoveryService_St
 
 func serveScript(t *testing.T, stream func(endpointservice.EndpointDiscoveryService_StreamEndpointsServer) error, opts ...grpc.ServerOption) string {
 	t.Helper()
-	return serveGRPC(t, func(g *grpc.Server) {
-		endpointservice.RegisterEndpointDiscoveryServiceServer(g, scripted{stream: stream})
-	}, opts...)
+	return serveGRPC(t, scripted{stream: stream}.register, opts...)
+}
+
+func (s scripted) register(g *grpc.Server) {
+	endpointservice.RegisterEndpointDiscoveryServiceServer(g, s)
 }
 
 func anyOf(t *testing.T, m proto.Message) *anypb.Any {

@@ -8,8 +8,6 @@ import (
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	endpointservice "github.com/envoyproxy/go-control-plane/envoy/service/endpoint/v3"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/types/known/anypb"
 )
 
@@ -27,13 +25,8 @@ func TestResponsesBehindABusyCallbackAreRead(t *testing.T) {
 			<-stream.Context().Done()
 			return nil
 		}
-		socket, server := bufconn.Listen(1<<20), grpc.NewServer()
-		endpointservice.RegisterEndpointDiscoveryServiceServer(server, scripted{stream: sendEach})
-		go func() { _ = server.Serve(socket) }() // Stop ends it
-		defer server.Stop()
 
-		o := testOptions("127.0.0.1:1")
-		o.Dial.Connect = socket.DialContext
+		o := serveInMemory(t, scripted{stream: sendEach}.register)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		tracker, err := Fetch(ctx, o, names, func(ev *Event) error {

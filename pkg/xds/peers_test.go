@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -22,6 +23,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/types/known/durationpb"
 )
 
@@ -60,20 +62,42 @@ func serveGRPC(t *testing.T, register func(*grpc.Server), opts ...grpc.ServerOpt
 	return lis.Addr().String()
 }
 
+// serveInMemory runs a gRPC server without a socket, as synctest requires, and returns the options that reach it.
+func serveInMemory(t *testing.T, register func(*grpc.Server)) Options {
+	socket, srv := bufconn.Listen(1<<20), grpc.NewServer()
+	register(srv)
+	go func() { _ = srv.Serve(socket) }() // Stop ends it
+	t.Cleanup(srv.Stop)
+
+	o := testOptions("127.0.0.1:1")
+	o.Dial.Connect = socket.DialContext
+	return o
+}
+
+// runWithFakeClock runs a parallel subtest whose deadlines pass only once nothing else can happen.
+func runWithFakeClock(t *testing.T, name string, test func(*testing.T)) {
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		synctest.Test(t, test)
+	})
+}
+
 func newControlPlane(ctx context.Context, c cache.Cache) server.Server {
 	return server.NewServer(ctx, c, nil)
 }
 
 // serveCache runs go-control-plane's server on a cache.
-func serveCache(t *testing.T, c cache.Cache) string {
+func serveCache(t *testing.T, c cache.Cache) string { return serveGRPC(t, cacheServices(t, c)) }
+
+func cacheServices(t *testing.T, c cache.Cache) func(*grpc.Server) {
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
 	srv := newControlPlane(ctx, c)
-	return serveGRPC(t, func(g *grpc.Server) {
+	return func(g *grpc.Server) {
 		discoveryv3.RegisterAggregatedDiscoveryServiceServer(g, srv)
 		endpointservice.RegisterEndpointDiscoveryServiceServer(g, srv)
 		clusterservice.RegisterClusterDiscoveryServiceServer(g, srv)
-	})
+	}
 }
 
 // snapshotCache holds clusters a and b (its service is svc-b) and their assignments, for node n1.
@@ -106,14 +130,16 @@ func linearCache(*testing.T) cache.Cache {
 func TestFetchFromLinearCache(t *testing.T) {
 	t.Parallel()
 	for _, transport := range []Transport{SotW, Delta} {
-		o := testOptions(serveCache(t, linearCache(t)))
-		o.Transport = transport
-		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-		tr, err := Fetch(ctx, o, []string{"nope", "svc-b"}, func(*Event) error { return nil })
-		cancel()
-		if diff := cmp.Diff(map[string]string{"nope": "unanswered", "svc-b": "127.0.0.2"}, summary(tr)); diff != "" || !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("%s: %v (-want +got):\n%s", transport, err, diff)
-		}
+		runWithFakeClock(t, string(transport), func(t *testing.T) {
+			o := serveInMemory(t, cacheServices(t, linearCache(t)))
+			o.Transport = transport
+			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+			tr, err := Fetch(ctx, o, []string{"nope", "svc-b"}, func(*Event) error { return nil })
+			cancel()
+			if diff := cmp.Diff(map[string]string{"nope": "unanswered", "svc-b": "127.0.0.2"}, summary(tr)); diff != "" || !errors.Is(err, context.DeadlineExceeded) {
+				t.Errorf("%v (-want +got):\n%s", err, diff)
+			}
+		})
 	}
 }
 
@@ -232,16 +258,7 @@ func TestFetchFromGoControlPlane(t *testing.T) {
 		},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
-			c := snapshotCache(t, tt.ads)
-			addr := ""
-			if tt.transport == REST {
-				addr = serveGateway(t, c)
-			} else {
-				addr = serveCache(t, c)
-			}
-			o := testOptions(addr)
+		fetch := func(t *testing.T, o Options) {
 			o.Transport, o.Service = tt.transport, tt.service
 			timeout := tt.timeout
 			if timeout == 0 {
@@ -256,6 +273,14 @@ func TestFetchFromGoControlPlane(t *testing.T) {
 			if diff := cmp.Diff(tt.want, summary(tr)); diff != "" {
 				t.Errorf("fetched (-want +got):\n%s", diff)
 			}
+		}
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			if tt.transport == REST {
+				fetch(t, testOptions(serveGateway(t, snapshotCache(t, tt.ads))))
+				return
+			}
+			synctest.Test(t, func(t *testing.T) { fetch(t, serveInMemory(t, cacheServices(t, snapshotCache(t, tt.ads)))) })
 		})
 	}
 }

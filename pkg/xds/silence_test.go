@@ -84,9 +84,8 @@ func TestSilence(t *testing.T) {
 		},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
-			o := testOptions(serveCache(t, tt.cache(t)))
+		runWithFakeClock(t, tt.name, func(t *testing.T) {
+			o := serveInMemory(t, cacheServices(t, tt.cache(t)))
 			o.Service = tt.service
 			if tt.node != "" {
 				o.Node = &corev3.Node{Id: tt.node}
@@ -144,9 +143,9 @@ func TestWrongType(t *testing.T) {
 		{"", `1 response of type ""`, "the response has no type_url", "[]"},
 	}
 	for _, tt := range tests {
-		t.Run(tt.typeURL, func(t *testing.T) {
-			t.Parallel()
-			o := testOptions(serveScript(t, answer(&discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: "1", TypeUrl: tt.typeURL})))
+		runWithFakeClock(t, tt.typeURL, func(t *testing.T) {
+			script := scripted{stream: answer(&discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: "1", TypeUrl: tt.typeURL})}
+			o := serveInMemory(t, script.register)
 			o.Service = ServiceEDS
 			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 			defer cancel()
