@@ -1,17 +1,13 @@
 package cli
 
 import (
-	"bytes"
-	"context"
 	"io"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
@@ -37,13 +33,18 @@ func canaryRuns() map[string][]string {
 		"convert":  {"FILE --to-shape response"},
 		"create":   {"web --endpoint-slice FILE"},
 		"fetch":    {"web" + client},
-		"watch":    {"web --for 50ms" + client},
+		"watch":    {"web" + client},
 		"status":   {"FILE --against OLD"},
 		"serve":    {"FILE --listen 127.0.0.1:0"},
 		"replay":   {"FILE"},
 
 		"completion": nil, "rules": nil, "schema": nil, "version": nil,
 	}
+}
+
+// canaryMarks has, for each command that runs until it is stopped, a word that it prints once it has used its file.
+func canaryMarks() map[string]string {
+	return map[string]string{"watch": "disconnected", "serve": "serving"}
 }
 
 // formatFlags returns the arguments that select each output format of a command.
@@ -83,14 +84,15 @@ func TestCanaries(t *testing.T) {
 				for seed, file := range files {
 					for _, format := range testsample.OfNames(formats, 2, uint64(seed)) {
 						output, code := runOnCanary(t, file, strings.ReplaceAll(cmd.Name()+" "+line+" "+format, "SERVER", server))
-						ran = ran || code != exit.Usage
+						hasMark := strings.Contains(output, canaryMarks()[cmd.Name()])
+						ran = ran || (code != exit.Usage && hasMark)
 						if i := strings.Index(output, "CANARY"); i >= 0 {
 							t.Errorf("%s %s shows a secret: %s", file, format, output[max(0, i-200):min(len(output), i+50)])
 						}
 					}
 				}
 				if !ran {
-					t.Error("every run was a usage error")
+					t.Error("every run was a usage error, or ended before it had used its file")
 				}
 			})
 		}
@@ -121,28 +123,15 @@ func runOnCanary(t *testing.T, file, line string) (output string, code int) {
 			args[i] = path
 		}
 	}
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	var out lockedBuffer
-	if args[0] == "serve" { // it runs until it is stopped, and reports on its files at the start
-		defer time.AfterFunc(200*time.Millisecond, cancel).Stop()
+
+	if mark, isEndless := canaryMarks()[args[0]]; isEndless {
+		if output, code = runUntil(t, mark, 0, args...); output == "" {
+			t.Errorf("%q printed nothing", args)
+		}
+		return output, code
 	}
-	code = Main(ctx, Env{
-		Stdin: bytes.NewReader(nil), Stdout: &out, Stderr: &out,
-		Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", io.EOF },
-	}, args)
+
+	stdout, stderr, code := runMain(t, args...)
 	written, _ := os.ReadFile(paths["OUT"])
-	return out.text.String() + string(written), code
-}
-
-// lockedBuffer is a buffer to which several goroutines may write.
-type lockedBuffer struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (b *lockedBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
+	return stdout + stderr + string(written), code
 }

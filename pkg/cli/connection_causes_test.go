@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/net/http2"
@@ -133,13 +134,17 @@ func TestIdleGRPCServerGetsNoRESTRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	var sawHTTP2 atomic.Bool
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
 			serving.Go(func() {
 				defer func() { _ = conn.Close() }()
 				_ = http2.NewFramer(conn, nil).WriteSettings()
-				if got, _ := io.ReadAll(conn); strings.HasPrefix(string(got), "POST") {
+				switch got, _ := io.ReadAll(conn); {
+				case strings.HasPrefix(string(got), http2.ClientPreface):
+					sawHTTP2.Store(true)
+				case strings.HasPrefix(string(got), "POST"):
 					t.Errorf("the server got %q", got)
 				}
 			})
@@ -149,6 +154,9 @@ func TestIdleGRPCServerGetsNoRESTRequest(t *testing.T) {
 	runMain(t, "fetch", "xds://"+listener.Addr().String(), "--plaintext", "--timeout=3s")
 	_ = listener.Close()
 	serving.Wait()
+	if !sawHTTP2.Load() {
+		t.Error("the server saw no connection")
+	}
 }
 
 func TestAddressWithoutAPort(t *testing.T) {

@@ -5,8 +5,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -65,15 +67,23 @@ func TestFetchAndWatchExplainRefusals(t *testing.T) {
 		"plaintext":     {refusingGRPC(t, codes.Unauthenticated), "--bearer-token-file", "--cert"},
 		"TLS":           {[]string{"xds://" + secure, "--transport=rest", trust, "-H", "x-id: hunter2x"}, secure + " web --cacert ", "hunter2x"},
 	} {
-		for _, command := range []string{"fetch --name web", "watch --name web --for 3s"} {
-			t.Run(name+"/"+command, func(t *testing.T) {
-				t.Parallel()
-				stdout, stderr, _ := runMain(t, append(strings.Fields(command), tt.server...)...)
-				if out := stdout + stderr; strings.Count(out, tt.want) != 1 || strings.Contains(out, tt.unwanted) {
-					t.Errorf("want %q once, and no %q:\n%s", tt.want, tt.unwanted, out)
-				}
-			})
+		check := func(t *testing.T, output string) {
+			t.Helper()
+			if out := withoutSlowAnswerNotes(output); strings.Count(out, tt.want) != 1 || strings.Contains(out, tt.unwanted) {
+				t.Errorf("want %q once, and no %q:\n%s", tt.want, tt.unwanted, out)
+			}
 		}
+		t.Run(name+"/fetch", func(t *testing.T) {
+			t.Parallel()
+			stdout, stderr, _ := runMain(t, append([]string{"fetch", "--name=web"}, tt.server...)...)
+			check(t, stdout+stderr)
+		})
+		t.Run(name+"/watch", func(t *testing.T) {
+			t.Parallel()
+			const forRetries = 2 * time.Second // which must not repeat the hint
+			output, _ := runUntil(t, regexp.QuoteMeta(tt.want), forRetries, append([]string{"watch", "--name=web"}, tt.server...)...)
+			check(t, output)
+		})
 	}
 }
 

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
@@ -119,10 +119,10 @@ func TestServerWithOnlyEDS(t *testing.T) {
 	recording := filepath.Join(t.TempDir(), "eds.rec")
 	for _, args := range [][]string{
 		{"fetch", refuses, "--record", recording}, {"fetch", refuses, "--transport=delta"}, {"fetch", silent},
-		{"watch", refuses, "--until=size(endpoints) == 2", "--timeout=30s"},
+		{"watch", refuses, "--until=size(endpoints) == 2"},
 	} {
-		stdout, stderr, code := runMain(t, append(args, "--plaintext")...)
-		if code != 0 || !strings.Contains(stdout, "web") || strings.Count(stderr, "note:") != 1 {
+		stdout, stderr, code := runMain(t, append(args, "--plaintext", "--timeout=30s")...)
+		if code != 0 || !strings.Contains(stdout, "web") || strings.Count(withoutSlowAnswerNotes(stderr), "note:") != 1 {
 			t.Errorf("%q: exit code %d, want the assignment and one note:\n%s%s", args, code, stdout, stderr)
 		}
 	}
@@ -176,33 +176,49 @@ func TestStreamsAreLimited(t *testing.T) {
 	for i := range 250 {
 		clusters = append(clusters, fmt.Sprintf("cds name: c%d, %s", i, edsFrom("xds")))
 	}
-	var mu sync.Mutex
-	var open, most int
-	count := func(change int) {
-		mu.Lock()
-		defer mu.Unlock()
-		open += change
-		most = max(most, open)
+
+	// serve holds its answers until the client gives up a stream, so that a fetch opens as many as it ever would.
+	serve := func() (server string, release context.CancelFunc) {
+		held, release := context.WithCancel(t.Context())
+		var streams openStreams
+		return serveRequests(t, func(ctx context.Context, request *discoveryv3.DiscoveryRequest, send func(resourceSet)) {
+			if request.GetTypeUrl() == string(served.Clusters) {
+				send(resourceSet(strings.Join(clusters, "\n")))
+				return
+			}
+			if open := streams.add(ctx); open > 100 {
+				t.Errorf("%d streams are open at once", open)
+				release()
+			}
+
+			context.AfterFunc(ctx, release)
+			<-held.Done()
+			for _, name := range request.GetResourceNames() {
+				send(assignmentOf(name, "192.0.2.1"))
+			}
+		}), release
 	}
-	server := serveRequests(t, func(ctx context.Context, request *discoveryv3.DiscoveryRequest, send func(resourceSet)) {
-		if request.GetTypeUrl() == string(served.Clusters) {
-			send(resourceSet(strings.Join(clusters, "\n")))
-			return
-		}
-		count(1)
-		time.Sleep(100 * time.Millisecond)
-		count(-1)
-		for _, name := range request.GetResourceNames() {
-			send(assignmentOf(name, "192.0.2.1"))
-		}
-	})
-	expectRun(t, 0, "250 assignments", "fetch", server, "--plaintext", "--timeout=60s")
-	expectRun(t, 0, "one more for all other", "watch", server, "--plaintext", "--max-updates=250", "--timeout=60s")
-	mu.Lock()
-	defer mu.Unlock()
-	if most > 100 {
-		t.Errorf("%d streams were open at once", most)
-	}
+
+	server, _ := serve()
+	expectRun(t, 0, "250 assignments", "fetch", server, "--plaintext", patientWait, "--timeout=60s")
+
+	server, release := serve()
+	release() // a watch keeps its streams open anyway
+	expectRun(t, 0, "one more for all other", "watch", server, "--plaintext", patientWait, "--max-updates=250", "--timeout=60s")
+}
+
+// openStreams has the contexts of a server's streams.
+type openStreams struct {
+	mu       sync.Mutex
+	contexts []context.Context
+}
+
+// add records a stream, and returns how many have not ended.
+func (s *openStreams) add(stream context.Context) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.contexts = slices.DeleteFunc(append(s.contexts, stream), func(ctx context.Context) bool { return ctx.Err() != nil })
+	return len(s.contexts)
 }
 
 func TestSilentStreamsMakeRoom(t *testing.T) {
