@@ -1,6 +1,8 @@
 package simulateview
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -27,7 +30,7 @@ func (t shareTable) labelBlocks(m layout.Medium) layout.Blocks {
 	}
 
 	var rows []shareRow
-	for _, key := range keys[:min(len(keys), maxLabelKeys)] {
+	for _, key := range t.mostChanged(keys) {
 		rows = append(rows, t.labelRows(key)...)
 	}
 
@@ -41,6 +44,38 @@ func (t shareTable) labelBlocks(m layout.Medium) layout.Blocks {
 	t.addShareColumns(add)
 	t.addRateColumns(add)
 	return layout.Blocks{layout.Gap{}, g}
+}
+
+// mostChanged keeps the few keys whose shares change most. It takes and returns them by name, which also breaks ties.
+func (t shareTable) mostChanged(keys []labelshare.Key) []labelshare.Key {
+	if len(keys) <= maxLabelKeys {
+		return keys
+	}
+
+	changes := map[string]float64{}
+	for _, key := range keys {
+		changes[key.Name] = math.Round(t.largestChange(t.labelRows(key)) / report.RoundingError)
+	}
+
+	ranked := slices.SortedStableFunc(slices.Values(keys), func(a, b labelshare.Key) int { return cmp.Compare(changes[b.Name], changes[a.Name]) })
+	return slices.SortedFunc(slices.Values(ranked[:maxLabelKeys]), func(a, b labelshare.Key) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// largestChange compares the share of each row with that in the preceding column "before". It is 0 without what-ifs.
+func (t shareTable) largestChange(rows []shareRow) (largest float64) {
+	before := -1
+	for i, c := range t {
+		if c.isBefore {
+			before = i
+		}
+		if before < 0 {
+			continue
+		}
+		for _, row := range rows {
+			largest = max(largest, math.Abs(row.figures[i].share-row.figures[before].share))
+		}
+	}
+	return largest
 }
 
 // confidentialKeys returns the keys of which the results hide a value, because it comes from a Kubernetes Secret.
