@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -34,4 +35,33 @@ func (l Load) Allowance() float64 { return math.Ceil(roundedTo(l.Factor*10, 6)) 
 func roundedTo(value float64, digits int) float64 {
 	scale := math.Pow10(digits)
 	return math.Round(value*scale) / scale
+}
+
+// Fate says what happens to the requests that Total counts, such as "fail or are dropped".
+func (l Loss) Fate() string { return l.nameParts("fail") }
+
+// Fate says what happens to the requests that Before and After count.
+func (f Failures) Fate() string {
+	if f.onlyUnsent {
+		return f.counted.nameParts("find no endpoint")
+	}
+	return f.counted.Fate()
+}
+
+func (l Loss) nameParts(failed string) string {
+	var parts []string
+	if l.Failed > negligible {
+		parts = append(parts, failed)
+	}
+	if l.Dropped > negligible {
+		parts = append(parts, "are dropped")
+	}
+	if l.Draining > negligible {
+		parts = append(parts, "go to draining endpoints")
+	}
+
+	if last := len(parts) - 1; last > 1 {
+		return strings.Join(parts[:last], ", ") + " or " + parts[last]
+	}
+	return cmp.Or(strings.Join(parts, " or "), failed)
 }

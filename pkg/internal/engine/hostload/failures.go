@@ -5,60 +5,64 @@ import "github.com/edsctl/edsctl/pkg/simulate"
 // negligible is the largest share that is taken for a rounding error.
 const negligible = 1e-9
 
-// Failures are the shares of all requests that fail before and after a change.
-type Failures struct{ Before, After float64 }
+// Loss has the shares of all requests that no host in service gets.
+type Loss struct {
+	Failed   float64 // they find no host, or go to an unhealthy one
+	Dropped  float64
+	Draining float64 // they go to draining hosts, which may still answer
+}
 
-// Rise reports whether more requests fail afterwards.
+// LossOf returns what a result loses.
+func LossOf(r *simulate.Result) Loss {
+	loss := unsent(r)
+	for i := range r.Endpoints {
+		loss.AddHost(&r.Endpoints[i])
+	}
+	return loss
+}
+
+func unsent(r *simulate.Result) Loss { return Loss{Failed: r.Unavailable, Dropped: r.Dropped} }
+
+// AddHost adds the share of a host if it is down.
+func (l *Loss) AddHost(e *simulate.Endpoint) {
+	switch {
+	case e.Health == "DRAINING":
+		l.Draining += e.Share
+	case IsDown(e.Health):
+		l.Failed += e.Share
+	}
+}
+
+// Total adds up the parts. A message with this figure has to name them, as Fate does.
+func (l Loss) Total() float64 { return l.Failed + l.Dropped + l.Draining }
+
+// Failures are the shares of all requests that are lost before and after a change.
+type Failures struct {
+	Before, After float64
+
+	counted    Loss // has each part that either of them includes
+	onlyUnsent bool // they leave out the requests to hosts that are down
+}
+
+// Rise reports whether more requests are lost afterwards.
 func (f Failures) Rise() bool { return f.After > f.Before+negligible }
 
-// CompareFailures returns the failing shares. If these do not rise, it returns the shares that reach no host at all,
+// CompareFailures returns the total losses. If these do not rise, it returns the shares that reach no host at all,
 // because a host that is marked as down may in fact have served its requests.
 func CompareFailures(before, after *simulate.Result) Failures {
-	if f := (Failures{FailingShare(before), FailingShare(after)}); f.Rise() {
+	if f := compareLosses(LossOf(before), LossOf(after)); f.Rise() {
 		return f
 	}
-	return Failures{unsentShare(before), unsentShare(after)}
+
+	f := compareLosses(unsent(before), unsent(after))
+	f.onlyUnsent = true
+	return f
 }
 
-// FailingShare is the share of the requests that is dropped, finds no host, or goes to a host that is marked as down.
-func FailingShare(r *simulate.Result) float64 {
-	share := unsentShare(r)
-	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; IsDown(e.Health) {
-			share += e.Share
-		}
-	}
-	return share
+func compareLosses(before, after Loss) Failures {
+	counted := Loss{before.Failed + after.Failed, before.Dropped + after.Dropped, before.Draining + after.Draining}
+	return Failures{Before: before.Total(), After: after.Total(), counted: counted}
 }
-
-// OnlyDrains reports whether all the requests that count as failing go to clusters whose hosts are all draining. Envoy panics,
-// and those hosts may still answer.
-func OnlyDrains(r *simulate.Result) bool {
-	hasOtherHosts := map[string]bool{}
-	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; e.Health != "DRAINING" {
-			hasOtherHosts[e.Cluster] = true
-		}
-	}
-	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; IsDown(e.Health) && e.Share > 0 && hasOtherHosts[e.Cluster] {
-			return false
-		}
-	}
-	return unsentShare(r) <= negligible
-}
-
-// DrainingShare is the share of the requests that goes to draining hosts.
-func DrainingShare(r *simulate.Result) (share float64) {
-	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; e.Health == "DRAINING" {
-			share += e.Share
-		}
-	}
-	return share
-}
-
-func unsentShare(r *simulate.Result) float64 { return r.Dropped + r.Unavailable }
 
 // IsDown reports whether a health_status marks a host as down or as being shut down.
 func IsDown(health string) bool {

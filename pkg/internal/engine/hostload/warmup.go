@@ -112,7 +112,7 @@ func (w *WarmUp) assumeAnswers(unchecked map[string]bool) {
 // Harm describes how the state is worse than both versions, or returns "". Loads are compared only if hostsKnown is set.
 func (w *WarmUp) Harm(hostsKnown bool) string {
 	if f := CompareFailures(w.before, w.Traffic); f.Rise() && CompareFailures(w.after, w.Traffic).Rise() {
-		return phrase.Percent(f.After) + " of the requests fail " + w.When
+		return phrase.Percent(f.After) + " of the requests " + f.Fate() + " " + w.When
 	}
 	if w.ReplacesAll {
 		return "every host that served leaves before the new ones are checked, so " +

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -228,25 +229,25 @@ func (w *walk) explainLosses(p *part) (named bool) {
 				Evidence{File: p.resource.Cluster.File, Line: p.resource.Cluster.Node.Span().Start.Line, Name: "upstream_connection_options.tcp_keepalive"}))
 		}
 	}
-	toUnhealthy := 0.0
+
+	var loss hostload.Loss
 	for _, h := range p.hosts {
-		if h.Class == simulate.ClassUnhealthy || h.Class == simulate.ClassExcluded {
-			toUnhealthy += h.Share
-		}
+		loss.AddHost(h.Endpoint)
 	}
-	if toUnhealthy > 0 {
-		w.explainPanic(p, toUnhealthy/p.Share)
+	if loss.Total() > 0 {
+		w.explainPanic(p, loss)
 	}
-	return named || toUnhealthy > 0
+	return named || loss.Total() > 0
 }
 
 // assumesPanicThreshold reports whether the hosts come from an admin page that does not show the cluster's settings.
 func (p *part) assumesPanicThreshold() bool { return p.proxy != "" && p.resource.Cluster == nil }
 
-func (w *walk) explainPanic(p *part, toUnhealthy float64) {
-	share := phrase.Percent(toUnhealthy)
-	c := p.cause(panicMode, p.failureOf(toUnhealthy), atCluster,
-		fmt.Sprintf("cluster %q has too few healthy hosts and is in panic, so %s of its requests go to unhealthy ones", p.Name, share),
+func (w *walk) explainPanic(p *part, loss hostload.Loss) {
+	share := loss.Total() / p.Share
+	fate := phrase.Percent(share) + " of its requests go to " + p.downHosts(loss)
+	c := p.cause(panicMode, p.failureOf(share), atCluster,
+		fmt.Sprintf("cluster %q has too few healthy hosts and is in panic, so %s", p.Name, fate),
 		"restore the hosts", p.priorityEvidence()...)
 	c.relief = w.panicRelief(p)
 	c.Fix += c.relief
@@ -255,12 +256,23 @@ func (w *walk) explainPanic(p *part, toUnhealthy float64) {
 	case !slices.ContainsFunc(p.hosts, host.isUsable):
 		c.Message = fmt.Sprintf("cluster %q has no healthy host, so its requests are refused or, if it is in panic, go to unhealthy ones", p.Name)
 	default:
-		c.Message = fmt.Sprintf("cluster %q has so few healthy hosts that, if it has the default panic threshold, %s of its requests go to unhealthy ones", p.Name, share)
+		c.Message = fmt.Sprintf("cluster %q has so few healthy hosts that, if it has the default panic threshold, %s", p.Name, fate)
 		if c.Effect == Failing {
 			c.Effect = Possible
 		}
 	}
 	w.add(w.withHealth(p, c))
+}
+
+// downHosts names the hosts behind a loss. A running proxy's unchecked hosts are simulated as draining, but are unhealthy.
+func (p *part) downHosts(loss hostload.Loss) string {
+	switch {
+	case loss.Draining == 0:
+		return "unhealthy ones"
+	case loss.Failed == 0 && p.proxy == "":
+		return "draining ones"
+	}
+	return "unhealthy or draining ones"
 }
 
 // panicRelief returns the advice to turn off panic, as the end of a fix. It helps only if there are healthy hosts that work.

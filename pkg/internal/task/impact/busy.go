@@ -2,7 +2,6 @@ package impact
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -23,24 +22,26 @@ func underLoad(t *diff.Traffic) *diff.Traffic {
 	return busy
 }
 
-// withBusyShift adds a reason to those of some traffic if it exceeds the limit only under load. idle is its shift otherwise.
-func (r *Result) withBusyShift(reasons []Reason, t *diff.Traffic, idle float64, limit *float64) []Reason {
-	if limit == nil || idle > *limit+negligible || slices.ContainsFunc(reasons, func(other Reason) bool { return other.Kind == reasonShift }) {
-		return reasons
+// busyShift returns a harm if some traffic exceeds the limit only under load. idle is its shift otherwise.
+func (r *Result) busyShift(t *diff.Traffic, idle float64, limit *float64) []trafficHarm {
+	if limit == nil || idle > *limit+negligible {
+		return nil
 	}
 	busy := underLoad(t)
 	if busy == nil {
-		return reasons
+		return nil
 	}
 	moved := r.movedShare(busy) - max(0, -t.Unavailable.Delta)
 	if moved <= *limit+negligible {
-		return reasons
+		return nil
 	}
+	return []trafficHarm{{kind: busyShiftOverLimit, traffic: t, share: moved, idle: idle}}
+}
+
+func (r *Result) busyShiftReason(h trafficHarm, limit float64) Reason {
 	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle); the limit is %s",
-		phrase.Percent(moved), theSubject, phrase.Percent(idle), phrase.ExactPercent(*limit))
-	reason := newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit)
-	reason.share = moved
-	return append(reasons, reason)
+		phrase.Percent(h.share), theSubject, phrase.Percent(h.idle), phrase.ExactPercent(limit))
+	return newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit)
 }
 
 // withBusyLoad adds a reason if a host's load factor exceeds the limit under load.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
@@ -19,8 +20,34 @@ const (
 	checkKeys     = checkCapacity + ", and that sessions and caches survive the move of their hash keys"
 )
 
+// harmKind tells apart the harms that get different reasons or levels.
+type harmKind uint8
+
+const (
+	newRejection harmKind = iota
+	oldRejection          // or an uncertain one
+	moreFailures
+	shiftToReview
+	shiftOverLimit
+	busyShiftOverLimit
+)
+
+// trafficHarm is what the gate objects to in some traffic, before it is worded.
+type trafficHarm struct {
+	kind     harmKind
+	traffic  *diff.Traffic
+	share    float64           // of the requests that are lost or move
+	idle     float64           // for busyShiftOverLimit, the share that moves without load
+	failures hostload.Failures // for moreFailures
+
+	// These are set only if the cluster is unknown.
+	needsWeights bool         // the harm occurs only with locality weights
+	weighted     *trafficHarm // the same harm with them, if it is larger then
+}
+
 // judgeTraffic returns the largest shift of the possible locality modes and the reasons of each, those of that shift first.
 func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64, reasons []Reason) {
+	var harms []trafficHarm
 	for _, t := range traffic.Modes() {
 		recovered := max(0, -t.Unavailable.Delta) // requests that found no endpoint before lose nothing
 		moved := max(0, r.movedShare(t)-recovered)
@@ -30,67 +57,93 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 			counted = min(moved, movesOf(t).betweenRegions()-recovered)
 		}
 
-		own := r.trafficReasons(t, counted, p.MaxShift)
-		own = r.withBusyShift(own, t, counted, p.MaxShift)
+		own := r.trafficHarms(t, counted, p.MaxShift)
 		if t == traffic.LocalityWeighted {
-			reasons, own = joinModes(reasons, own)
+			harms, own = joinModes(harms, own)
 		}
 
 		if moved > largest+negligible {
-			reasons = append(own, reasons...)
+			harms = append(own, harms...)
 		} else {
-			reasons = append(reasons, own...)
+			harms = append(harms, own...)
 		}
 		largest = max(largest, moved)
 	}
+
+	for _, h := range harms {
+		reasons = append(reasons, grouping.Map(r.reasonsFor(h, p.MaxShift), h.withModes)...)
+	}
 	return largest, reasons
+}
+
+func (r *Result) trafficHarms(t *diff.Traffic, moved float64, maxShift *float64) (harms []trafficHarm) {
+	switch {
+	case newlyRejected(*t):
+		return []trafficHarm{{kind: newRejection, traffic: t}}
+	case !accepted(t):
+		return []trafficHarm{{kind: oldRejection, traffic: t}}
+	}
+
+	failures := hostload.CompareFailures(t.Before, t.After)
+	if failures.Rise() {
+		harms = append(harms, trafficHarm{kind: moreFailures, traffic: t, share: failures.After, failures: failures})
+	}
+
+	switch {
+	case moved <= max(0, failures.After-failures.Before)+negligible: // requests that only fail are reported once
+	case maxShift != nil && moved > *maxShift+negligible:
+		return append(harms, trafficHarm{kind: shiftOverLimit, traffic: t, share: moved})
+	case maxShift == nil || r.reviewedShift != nil:
+		return append(harms, trafficHarm{kind: shiftToReview, traffic: t, share: moved})
+	}
+	return append(harms, r.busyShift(t, moved, maxShift)...)
 }
 
 func (r *Result) firstComputedChange() diff.Change {
 	return r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Effect == diff.Computed }))]
 }
 
-func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float64) (reasons []Reason) {
-	at := r.firstComputedChange()
-	if !accepted(t) {
-		return r.rejectionReasons(t, at)
+func (r *Result) reasonsFor(h trafficHarm, maxShift *float64) []Reason {
+	switch h.kind {
+	case newRejection, oldRejection:
+		return r.rejectionReasons(h.traffic, r.firstComputedChange())
+	case moreFailures:
+		return []Reason{r.failureReason(h)}
+	case busyShiftOverLimit:
+		return []Reason{r.busyShiftReason(h, *maxShift)}
 	}
+	return []Reason{r.shiftReason(h, maxShift)}
+}
 
-	client := r.whenSettled()
-	check := r.failureChecks[clientOf(t)]
+// clientClause says for which client, or from when on, a statement about some traffic holds.
+func (r *Result) clientClause(t *diff.Traffic) string {
 	if t.Client != diag.Envoy.String() {
-		client = " with gRPC"
+		return " with gRPC"
 	}
+	return r.whenSettled()
+}
 
-	failures := hostload.CompareFailures(t.Before, t.After)
-	if failures.Rise() {
-		outcome, before := "fail", failures.Before
-		if hostload.OnlyDrains(t.After) {
-			outcome, before = "go to draining endpoints", hostload.DrainingShare(t.Before)
-		}
-		message := fmt.Sprintf("more requests of %s %s%s: %s -> %s",
-			theSubject, outcome, client, phrase.Percent(before), phrase.Percent(failures.After))
-		failing := newReason(reasonFailures, r.Name, at, message).causedBy(r.edit)
-		failing.share = failures.After
-		failing.Display.Text = r.unmatched
-		if check != "" {
-			failing.Message += ", unless " + check
-			failing = failing.forReview(check)
-		}
-		reasons = append(reasons, failing)
-	}
-	if moved <= max(0, failures.After-failures.Before)+negligible { // requests that only fail are reported once
-		return reasons
-	}
+func (r *Result) failureReason(h trafficHarm) Reason {
+	message := fmt.Sprintf("more requests of %s %s%s: %s -> %s",
+		theSubject, h.failures.Fate(), r.clientClause(h.traffic), phrase.Percent(h.failures.Before), phrase.Percent(h.failures.After))
+	failing := newReason(reasonFailures, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
+	failing.Display.Text = r.unmatched
 
+	if check := r.failureChecks[clientOf(h.traffic)]; check != "" {
+		failing.Message += ", unless " + check
+		return failing.forReview(check)
+	}
+	return failing
+}
+
+func (r *Result) shiftReason(h trafficHarm, maxShift *float64) Reason {
+	moved, client := h.share, r.clientClause(h.traffic)
 	message := fmt.Sprintf("%s of the traffic of %s moves%s", phrase.Percent(moved), theSubject, client)
 	if r.takenFrom != "" {
 		message = fmt.Sprintf("%s takes requests from route %s, and %s of that traffic moves%s",
 			theSubject, r.takenFrom, phrase.Percent(moved), client)
 	}
-	shift := newReason(reasonShift, r.Name, at, message).causedBy(r.edit)
-	shift.share = moved
-	tooLarge := maxShift != nil && moved > *maxShift+negligible
+	shift := newReason(reasonShift, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
 	if moved > 1-negligible && r.takeover.Text != "" { // "100%" would read as all traffic, but means the requests that the route takes
 		shift.Display = r.takeover
 		shift.Display.Text += client
@@ -99,25 +152,24 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	switch {
 	case r.reviewedShift != nil:
 		shift.Message = fmt.Sprintf("%s (a shift of %s%s)", r.reviewedShift.cause, phrase.Percent(moved), client)
-		shift.advisory = !tooLarge
-		return append(reasons, shift.forReview(r.reviewedShift.check))
+		shift.advisory = h.kind != shiftOverLimit
+		return shift.forReview(r.reviewedShift.check)
 	case maxShift == nil:
 		if r.destinations != "" {
 			shift.Message += ": " + r.destinations
 			shift.Display.hasDestinations = true
 		}
-		if t.KeysMoved != nil && !r.unhashed {
-			return append(reasons, shift.forReview(checkKeys))
+		if h.traffic.KeysMoved != nil && !r.unhashed {
+			return shift.forReview(checkKeys)
 		}
-		return append(reasons, shift.forReview(checkCapacity))
-	case tooLarge:
-		shift.Message += "; the limit is " + phrase.ExactPercent(*maxShift)
-		if shift.Display.Text != "" {
-			shift.Display.Text += "; all of them move, and the limit is " + phrase.ExactPercent(*maxShift)
-		}
-		return append(reasons, shift)
+		return shift.forReview(checkCapacity)
 	}
-	return reasons
+
+	shift.Message += "; the limit is " + phrase.ExactPercent(*maxShift)
+	if shift.Display.Text != "" {
+		shift.Display.Text += "; all of them move, and the limit is " + phrase.ExactPercent(*maxShift)
+	}
+	return shift
 }
 
 // rejectionReasons judges the traffic of a client that does not accept the new version.

@@ -13,20 +13,34 @@ const (
 	withLocalityWeights = "; with locality weights, "
 )
 
-// joinModes takes the reasons of an unknown cluster without and with locality weights. A reason that both have is stated once,
+// joinModes takes the harms to an unknown cluster without and with locality weights. A harm that both have is kept once,
 // without a condition.
-func joinModes(byDefault, weighted []Reason) (plain, conditional []Reason) {
+func joinModes(byDefault, weighted []trafficHarm) (plain, conditional []trafficHarm) {
 	plain = slices.Clone(byDefault)
 	for _, w := range weighted {
-		i := slices.IndexFunc(plain, func(r Reason) bool { return r.Kind == w.Kind && r.Level == w.Level && r.advisory == w.advisory })
+		i := slices.IndexFunc(plain, func(h trafficHarm) bool { return h.kind == w.kind })
 		switch {
 		case i < 0:
-			w.Message = ifLocalityWeighted + w.Message
-			w.Display = Display{hasDestinations: w.Display.hasDestinations}
+			w.needsWeights = true
 			conditional = append(conditional, w)
 		case w.share > plain[i].share+negligible:
-			plain[i].Message += withLocalityWeights + "the share is " + phrase.Percent(w.share)
+			plain[i].weighted = &w
 		}
 	}
 	return plain, conditional
+}
+
+// withModes words the condition of a harm's reason, or its second figure.
+func (h trafficHarm) withModes(reason Reason) Reason {
+	switch w := h.weighted; {
+	case h.needsWeights:
+		reason.Message = ifLocalityWeighted + reason.Message
+		reason.Display = Display{hasDestinations: reason.Display.hasDestinations}
+	case w == nil:
+	case h.kind == moreFailures:
+		reason.Message += withLocalityWeights + phrase.Percent(w.share) + " " + w.failures.Fate()
+	default:
+		reason.Message += withLocalityWeights + "the share is " + phrase.Percent(w.share)
+	}
+	return reason
 }

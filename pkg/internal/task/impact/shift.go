@@ -31,7 +31,7 @@ func differs(t diff.Traffic) bool {
 		return true
 	}
 
-	failureChange := math.Abs(hostload.FailingShare(t.After) - hostload.FailingShare(t.Before))
+	failureChange := math.Abs(hostload.LossOf(t.After).Total() - hostload.LossOf(t.Before).Total())
 	return movesOf(&t).total() > negligible || failureChange > negligible
 }
 

@@ -72,7 +72,7 @@ func (v viewpoint) lastingConcern(harm *RefusedError, u *hostload.Update, after 
 	if harm.Allowance > 0 {
 		return concern{overload, text, harm.Allowance, v}
 	}
-	return concern{moreFailures, text, hostload.FailingShare(after), v}
+	return concern{moreFailures, text, hostload.LossOf(after).Total(), v}
 }
 
 // warmUpConcerns judges a state in which the new hosts do not yet take their share.
@@ -84,7 +84,7 @@ func (v rehearsedView) warmUpConcerns(state hostload.WarmUp, limit float64) (fou
 	var harm *RefusedError
 	wait := parallel.Go(func() { harm = harmOf(v.before, state.Traffic, limit) })
 	if text := state.Harm(true); text != "" {
-		add(warmUpHarm, text, hostload.FailingShare(state.Traffic))
+		add(warmUpHarm, text, hostload.LossOf(state.Traffic).Total())
 	}
 	wait()
 

@@ -115,12 +115,8 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 // requests, so that taking them out overloads no other host.
 func harmOf(was, now *simulate.Result, limit float64) *RefusedError {
 	if failures := hostload.CompareFailures(was, now); failures.Rise() {
-		fate := "fail"
-		if differ(failures.After, now.Dropped+now.Unavailable) {
-			fate = "fail or go to hosts marked as down"
-		}
 		return &RefusedError{Reason: fmt.Sprintf("the share of requests that %s rises (%s -> %s)",
-			fate, phrase.Percent(failures.Before), phrase.Percent(failures.After))}
+			failures.Fate(), phrase.Percent(failures.Before), phrase.Percent(failures.After))}
 	}
 	if sharesStayWithin(was, now, limit) {
 		return nil

@@ -27,23 +27,27 @@ func editSummary(r *rewrite.Report) (page layout.Blocks) {
 
 // effectInBrief says how much of an assignment's traffic moves and fails, for the client and subset that are affected most.
 func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
-	var moved, failing float64
+	var moved float64
+	var worst hostload.Loss
 	for _, e := range layout.PointersTo(effects) {
 		if e.Assignment != name || e.NewVerdict != string(diag.Accept) {
 			continue
 		}
 		for _, t := range e.Modes() {
 			moved = max(moved, diffview.MovedTraffic(t))
-			if t.Before != nil && t.After != nil && hostload.CompareFailures(t.Before, t.After).Rise() {
-				failing = max(failing, hostload.FailingShare(t.After))
+			if t.Before == nil || t.After == nil || !hostload.CompareFailures(t.Before, t.After).Rise() {
+				continue
+			}
+			if loss := hostload.LossOf(t.After); loss.Total() > worst.Total() {
+				worst = loss
 			}
 		}
 	}
 	if moved > 0 {
 		parts = append(parts, phrase.Share(moved)+" of requests move")
 	}
-	if failing > 0 {
-		parts = append(parts, phrase.Share(failing)+" of requests fail or go to unhealthy endpoints")
+	if worst.Total() > 0 {
+		parts = append(parts, phrase.Share(worst.Total())+" of requests "+worst.Fate())
 	}
 	return parts
 }
