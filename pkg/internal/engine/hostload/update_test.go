@@ -80,7 +80,7 @@ func TestWarmUps(t *testing.T) {
 		{"one more", withChecks, "1 2", "1 2 3", "^$", "^$"},
 		{"panic", withChecks, "1", "1 2 3 4", "^$", "sends them 75% .* not ready$"},
 		{"panic with a drain", withChecks, "1 2", "1 2=DRAINING 3 4", "^$", "sends them 50% .* still get 25%"},
-		{"panic with an earlier drain", withChecks, "1 2=DRAINING", "1 2=DRAINING 3 4", "^25% of the requests fail until", "not ready$"},
+		{"panic with an earlier drain", withChecks, "1 2=DRAINING", "1 2=DRAINING 3 4", "^25% of the requests go to draining endpoints until", "not ready$"},
 		{"kept hosts serve", withChecks + withoutPanic, "1 2 3", "1 4 5", "^$", "^$"},
 		{"overload", withoutKeep + withoutPanic, "1 2 3", "1 4 5", "3.0 times its load .* health check$", "^$"},
 		{"twice the load", withoutKeep + withoutPanic, "1 2", "1 3", "^$", "^$"},
