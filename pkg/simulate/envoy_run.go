@@ -78,6 +78,7 @@ func (s *run) envoy() error {
 	s.explainAges(&in)
 	if hashes(&in) {
 		s.result.pick, s.result.ring = model.Pick, model.SoleRing()
+		s.result.hashNames = envoyHashNames(&in, e)
 		s.tieNotes(model)
 	}
 	s.addKeys()
@@ -103,9 +104,7 @@ func (s *run) surroundingNotes(in *envoy.Input) {
 		s.result.note("partial-input", "a config dump shows DRAINING endpoints as UNHEALTHY; read the proxy as admin://HOST:PORT to tell them apart")
 	}
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {
-		note := diag.Notef("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
-		note.Routine = true
-		s.result.AddNotes(note)
+		s.result.note("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
 	}
 	if b := s.resource.Surroundings(); b != nil && len(in.Drops) > 0 {
 		if over := b.AggregateOf(s.cluster().GetName()); over != nil {

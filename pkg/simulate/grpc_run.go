@@ -25,6 +25,7 @@ func (s *run) grpc() {
 	s.result.ZoneAware.Reason = "gRPC has no zone-aware routing"
 	if g.Ring != nil {
 		s.result.Method = string(envoy.HashSpace)
+		s.result.hashNames = grpcHashNames(a)
 		first := firstIndices(a)
 		s.result.pick = func(hash uint64) int {
 			if ref, ok := g.Ring.Pick(hash); ok {

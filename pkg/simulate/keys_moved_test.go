@@ -37,7 +37,7 @@ func TestKeysMoved(t *testing.T) {
 		if got := after.ring != nil; got != exact {
 			t.Errorf("%d failed: exact is %v, want %v", failed, got, exact)
 		}
-		if got, want := before.KeysMoved(after), before.sampleKeysMoved(after); math.Abs(got-want) > 0.0005 {
+		if got, want := before.KeysMoved(after), sampleKeysMoved(before.movesTo(after)); math.Abs(got-want) > 0.0005 {
 			t.Errorf("%d failed: %v of the keys move, but %v of a sample", failed, got, want)
 		}
 	}

@@ -11,6 +11,7 @@ const (
 	codeOutcome        = "outcome" // an assumption of the outcome, which is stated once for all clusters
 	codeRPCsFail       = "rpcs-fail"
 	codeSelectsNothing = "selects-nothing"
+	codeSubsetPanic    = "subset-panic"
 )
 
 // AddNotes adds the notes that the result does not have yet. Their text in Notes includes Options.Advice.

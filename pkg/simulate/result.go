@@ -87,6 +87,8 @@ type Result struct {
 	// pick is the index of the endpoint that a request hash goes to, -1 for none; nil for policies without hash.
 	pick func(hash uint64) int
 	ring *lb.Ring // set if this ring alone determines pick
+	// hashNames has, if pick is set, the text that is hashed for each endpoint in place of its address, or "".
+	hashNames []string
 }
 
 // Missed is a change that selects no endpoint of the assignment, and why. A list has one for each member that selects none.
@@ -154,10 +156,15 @@ type ZoneAware struct {
 
 // Subset is which endpoints a request is balanced over when the cluster has subsets.
 type Subset struct {
-	Kind   string         `json:"kind"`
+	Kind   string         `json:"kind"` // "mixed" if a route divides the requests among several subsets
 	Match  map[string]any `json:"match,omitempty"`
 	Hosts  int            `json:"hosts"`
 	Reason string         `json:"reason"`
+
+	// Route names the route that selects the subsets, in the result of a cluster that follows one.
+	Route string `json:"-"`
+	// Parts are the subsets of the kind "mixed".
+	Parts []Subset `json:"-"`
 }
 
 // Percents are integers in percent, one for each health class that gets traffic.

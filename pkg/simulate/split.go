@@ -23,6 +23,9 @@ type Split struct {
 	Route      *Route
 	// Verdict is set if the client does not use the route at all.
 	Verdict *diag.Verdict
+	// SubsetsOf, if set, is the one cluster among whose subsets the targets divide all requests. The result is then that of
+	// the cluster, as from FromResource. Only Name, and the Share and MetadataMatch of each target, are used.
+	SubsetsOf *eds.Resource
 
 	Targets                           []Target
 	Drops                             []Drop // by filters
@@ -95,7 +98,11 @@ func (s staticClusters) Complete() bool {
 // FromSplit simulates the clusters behind a route and combines them into one result. It finds them in Options.Clusters.
 // What-ifs treat the endpoints of all clusters as one list. The errors are those of FromResource.
 func FromSplit(split *Split, client diag.Client, o *Options) (*Result, error) {
-	return newComposite(split, client, cmp.Or(o, &Options{}), &eds.Resource{}).simulate(split.Targets)
+	o = cmp.Or(o, &Options{})
+	if split.SubsetsOf != nil && len(split.Targets) > 0 {
+		return fromSubsets(split, client, o)
+	}
+	return newComposite(split, client, o, &eds.Resource{}).simulate(split.Targets)
 }
 
 // composite is a simulation of several clusters.

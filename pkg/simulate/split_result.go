@@ -91,6 +91,7 @@ func (c *composite) addCluster(u *upstream) error {
 			total.Dropped += a.Share * a.result.Dropped
 			total.Unavailable += a.Share * a.result.Unavailable
 			c.addDetails(u, a)
+			c.addExplanations(u, a)
 			if !a.result.hasShares() {
 				c.incomplete = true
 				return nil
@@ -124,16 +125,10 @@ func (a *arrival) subsetName() string {
 	return strings.Join(pairs, ",")
 }
 
-// addDetails adds the drops, keys, notes and steps of an arrival.
-func (c *composite) addDetails(u *upstream, a *arrival) {
-	r, part := c.result, a.result
-	c.addDrops(u.name, part.Drops, a.Share)
-	if part.Sample != nil {
-		r.Sample.Dropped += part.Sample.Dropped
-		r.Sample.Unavailable += part.Sample.Unavailable
-	}
-
-	for _, note := range part.TypedNotes() {
+// addExplanations adds the notes and steps of an arrival.
+func (c *composite) addExplanations(u *upstream, a *arrival) {
+	r := c.result
+	for _, note := range a.result.TypedNotes() {
 		switch {
 		case a.Share == 0 && (note.Code == codeRPCsFail || note.Code == codeOutcome):
 		case note.Code == codeOutcome:
@@ -141,6 +136,30 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		default:
 			r.AddNotes(note.About(clusterSubject(u.name)))
 		}
+	}
+
+	if a.Share == 0 {
+		return
+	}
+	r.noteFallback(a.result.Subset, clusterSubject(u.name))
+	c.step("cluster", "%s receives %s of all requests (%s); the next steps divide that share", u.name, decimal(a.Share), a.describe())
+	r.Steps = append(r.Steps, a.result.Steps...)
+}
+
+// noteFallback says if requests do not get the subset that they ask for. subset may be nil.
+func (r *Result) noteFallback(subset *Subset, subject string) {
+	if subset != nil && subset.Kind != "subset" {
+		r.AddNotes(diag.Note{Code: "subset-fallback", Subject: subject, Text: subset.Reason + " (" + subset.Kind + ")"})
+	}
+}
+
+// addDetails adds the drops, samples, detections and keys of an arrival.
+func (c *composite) addDetails(u *upstream, a *arrival) {
+	r, part := c.result, a.result
+	c.addDrops(u.name, part.Drops, a.Share)
+	if part.Sample != nil {
+		r.Sample.Dropped += part.Sample.Dropped
+		r.Sample.Unavailable += part.Sample.Unavailable
 	}
 
 	getsAttempts := a.Share > 0 || a.retriedByAggregate
@@ -161,15 +180,10 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 	if part.Method != "analytic" {
 		r.Method = part.Method
 	}
-	if subset := part.Subset; subset != nil && subset.Kind != "subset" {
-		r.AddNotes(diag.Note{Code: "subset-fallback", Subject: clusterSubject(u.name), Text: subset.Reason + " (" + subset.Kind + ")"})
-	}
 	for _, key := range part.Keys {
 		key.Cluster = u.name
 		r.Keys = append(r.Keys, key)
 	}
-	c.step("cluster", "%s receives %s of all requests (%s); the next steps divide that share", u.name, decimal(a.Share), a.describe())
-	r.Steps = append(r.Steps, part.Steps...)
 }
 
 func (c *composite) addDrops(cluster string, drops []Drop, share float64) {
