@@ -49,8 +49,9 @@ type Input string
 
 // The inputs that notes ask for.
 const (
-	NeedsAddresses    Input = "addresses" // of host names
-	NeedsAges         Input = "ages"      // of endpoints in slow start
+	NeedsAddresses    Input = "addresses"  // of host names
+	NeedsAges         Input = "ages"       // of endpoints in slow start
+	NeedsAllRoutes    Input = "all routes" // each with a result of its own
 	NeedsCallerFiles  Input = "caller files"
 	NeedsCallers      Input = "callers"
 	NeedsCluster      Input = "cluster"

@@ -24,6 +24,8 @@ type Context struct {
 	Getenv        func(string) string // gRPC's environment variables
 	// AssignmentsOnly leaves out the typed configurations of a cluster that do not affect load balancing, such as TLS.
 	AssignmentsOnly bool
+	// VerdictsOnly lets a check skip costly work that cannot change a verdict.
+	VerdictsOnly bool
 	// Deployment has the other clusters and the routes of the same proxy. It may be nil.
 	Deployment *deployment.Deployment
 	Clients    []diag.Client // those that the user selected; empty means Envoy

@@ -97,8 +97,16 @@ func (w *walk) trafficChecks() {
 		PanicThreshold: w.c.PanicThreshold(), LevelByLevel: w.c.EnvoyVersion < 40,
 	}
 	loads := lbenvoy.PriorityLoads(t.counts, cfg)
-	w.panics(loads, cfg)
-	w.unusable(loads, cfg)
+
+	selections := w.subsetsAtRisk()
+	if !selections.AlwaysSelect() {
+		w.panics(loads, cfg)
+	}
+	if !w.noneUsableByEnvoy(cfg) {
+		w.subsetHealth(selections)
+	}
+
+	w.unusable(cfg)
 	w.draining(loads, cfg)
 	w.onlyHealthy()
 	if t.differs != nil && !w.weightedInLocality() {
@@ -176,13 +184,17 @@ func firstOf(a *endpointv3.ClusterLoadAssignment, priority uint32, is func(corev
 	return max(first, 0)
 }
 
-// unusable reports an assignment with endpoints of which a client would pick none.
-func (w *walk) unusable(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
+func (w *walk) noneUsableByEnvoy(cfg lbenvoy.LoadConfig) bool {
 	usable := uint64(0)
 	for _, c := range w.traffic.counts {
 		usable += c.Healthy + c.Degraded
 	}
-	envoy := usable == 0 && cfg.PanicThreshold == 0 || w.hashWithoutWeights()
+	return usable == 0 && cfg.PanicThreshold == 0 || w.hashWithoutWeights()
+}
+
+// unusable reports an assignment with endpoints of which a client would pick none.
+func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
+	envoy := w.noneUsableByEnvoy(cfg)
 	if !envoy && (w.traffic.grpc > 0 || !w.c.Resource.Shows().Has(eds.ShowsPolicy)) {
 		return
 	}

@@ -116,7 +116,7 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 	c := &lint.Context{
 		Resource: r, Cluster: r.Cluster, Bootstrap: r.Bootstrap, Source: r.Source, Origin: r.Origin,
 		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv, Clients: o.Clients,
-		AssignmentsOnly: o.AssignmentsOnly, Deployment: o.Deployments.Of(r),
+		AssignmentsOnly: o.AssignmentsOnly, VerdictsOnly: o.verdictsOnly, Deployment: o.Deployments.Of(r),
 	}
 	c.SourceGiven = r.SourceGiven
 	if o.Source != "" && (r.NamedBy == nil || !o.Source.InLoadAssignment()) { // an EDS file is no load_assignment

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -15,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
@@ -61,7 +63,7 @@ const localityModeHint = "say whether the cluster uses locality weights with --l
 
 func (r *Request) shiftError(err error, selection, share string) error {
 	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
-		hints := unreachable.Notes
+		hints := slices.Concat(subsetHints(unreachable.Subset), unreachable.Notes)
 		if unreachable.DependsOnMode {
 			hints = []string{localityModeHint}
 		}
@@ -71,6 +73,17 @@ func (r *Request) shiftError(err error, selection, share string) error {
 		return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...))
 	}
 	return err
+}
+
+// subsetHints names the route that decides which subsets get requests, if one does. s may be nil.
+func subsetHints(s *simulate.Subset) []string {
+	switch {
+	case s == nil || s.Route == "":
+		return nil
+	case len(s.Parts) == 0:
+		return []string{"route " + s.Route + " selects one subset; give it weights for several, or shift within another subset with --metadata-match KEY=VALUE"}
+	}
+	return []string{"route " + s.Route + " selects the subsets; change its weights, or shift within one subset with --metadata-match KEY=VALUE"}
 }
 
 // weightedCluster returns the NAME of "shift cluster=NAME", which selects a cluster of a route instead of endpoints.

@@ -14,6 +14,7 @@ func AdviceFor(cmd *cobra.Command) diag.Advice {
 	advice := diag.Advice{
 		diag.NeedsAddresses:    "--resolve HOST=IP,IP",
 		diag.NeedsAges:         "--age SELECTOR=DURATION",
+		diag.NeedsAllRoutes:    "--routes",
 		diag.NeedsCallerFiles:  "--caller-file LOCALITY=PATH",
 		diag.NeedsCallers:      "--caller LOCALITY=WEIGHT",
 		diag.NeedsCluster:      "--cluster FILE",
@@ -45,6 +46,9 @@ func AdviceFor(cmd *cobra.Command) diag.Advice {
 	}
 	if advice[diag.NeedsZones] == "" && advice[diag.NeedsCallers] != "" { // the callers of a fleet have their localities
 		advice[diag.NeedsZones] = advice[diag.NeedsLocalCluster]
+	}
+	if advice[diag.NeedsAllRoutes] != "" && cmd.Flags().Changed("name") { // they exclude each other
+		advice[diag.NeedsAllRoutes] += " instead of --name"
 	}
 	return advice
 }

@@ -1,11 +1,7 @@
 package hostload
 
 import (
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
-
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -13,13 +9,7 @@ import (
 type Subsets map[string]map[string]any
 
 // Add adds the requests with some metadata.
-func (s Subsets) Add(match map[string]any) {
-	var pairs []string
-	for _, key := range slices.Sorted(maps.Keys(match)) {
-		pairs = append(pairs, fmt.Sprint(key, "=", match[key]))
-	}
-	s[strings.Join(pairs, ",")] = match
-}
+func (s Subsets) Add(match map[string]any) { s[route.SubsetName(match)] = match }
 
 // SelectedSubsets returns the metadata with which routes send requests to a cluster.
 func SelectedSubsets(splits []*simulate.Split, cluster string) Subsets {

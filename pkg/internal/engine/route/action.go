@@ -9,6 +9,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -133,17 +134,23 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 // weights returns the weights of the clusters after runtime overrides.
 func (s *splitter) weights(config *routev3.WeightedCluster) (weights []uint64, total uint64) {
 	for _, c := range config.GetClusters() {
-		weight := uint64(c.GetWeight().GetValue())
-		if prefix := config.GetRuntimeKeyPrefix(); prefix != "" && s.client == diag.Envoy {
-			if n, ok := eds.RuntimeInteger(s.runtime[prefix+"."+c.GetName()]); ok {
-				weight = uint64(uint32(n))
-			} else {
-				s.ask(diag.NeedsRuntime, "runtime-default", "clusters without the runtime key %s.CLUSTER have their configured weight", prefix)
-			}
+		weight, isOverridden := runtimeWeight(config, c, s.runtime)
+		if prefix := config.GetRuntimeKeyPrefix(); prefix != "" && s.client == diag.Envoy && !isOverridden {
+			s.ask(diag.NeedsRuntime, "runtime-default", "clusters without the runtime key %s.CLUSTER have their configured weight", prefix)
 		}
 		weights, total = append(weights, weight), total+weight
 	}
 	return weights, total
+}
+
+// runtimeWeight returns the weight that the runtime gives one of the clusters, or else its configured one.
+func runtimeWeight(config *routev3.WeightedCluster, c *routev3.WeightedCluster_ClusterWeight, runtime map[string]*structpb.Value) (weight uint64, isOverridden bool) {
+	if prefix := config.GetRuntimeKeyPrefix(); prefix != "" {
+		if n, ok := eds.RuntimeInteger(runtime[prefix+"."+c.GetName()]); ok {
+			return uint64(uint32(n)), true
+		}
+	}
+	return uint64(c.GetWeight().GetValue()), false
 }
 
 // fixedNumber returns the number that the request supplies in place of the random one, or nil.

@@ -39,6 +39,12 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 		w.chooseClients(p.files, nil)
 		Link(p.files)
 	}
+
+	for _, p := range parts {
+		for _, f := range p.files {
+			f.Deployments.BorrowRoutes(w.clusterDeployments)
+		}
+	}
 	return parts, err
 }
 

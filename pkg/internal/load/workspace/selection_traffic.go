@@ -7,6 +7,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // selectForTraffic narrows inputs that were linked with neighbours to what is simulated or compared: their own listeners and routes,
@@ -66,7 +68,7 @@ func (f *File) distinctUses() (resources []*eds.Resource) {
 	dropped := map[definition]bool{}
 	for _, r := range f.Resources {
 		key := definitionOf(r)
-		isRepeated := slices.ContainsFunc(uses[key], func(other *eds.Resource) bool { return haveEqualClusters(r, other) })
+		isRepeated := slices.ContainsFunc(uses[key], func(other *eds.Resource) bool { return haveEqualClusters(r, other) && f.haveEqualSubsets(r, other) })
 		isUseless := isRepeated || f.selection.broken[r.Cluster] || f.isForSibling(r)
 		if isUseless && f.hasContext(r) {
 			dropped[key] = true
@@ -92,6 +94,14 @@ func haveEqualClusters(a, b *eds.Resource) bool {
 		return a.Cluster == b.Cluster
 	}
 	return a.Superseded == b.Superseded && proto.Equal(a.Cluster.Message, b.Cluster.Message)
+}
+
+// haveEqualSubsets reports whether the routes to two equal clusters select the same subsets.
+func (f *File) haveEqualSubsets(a, b *eds.Resource) bool {
+	selected := func(r *eds.Resource) route.Selections {
+		return route.SelectedSubsets(f.Deployments.Of(r), r.Cluster.Message.GetName(), &simulate.Options{})
+	}
+	return !a.HasSubsets() || selected(a).Equal(selected(b))
 }
 
 // isForSibling reports whether the cluster of an assignment asks for another one in the same file.

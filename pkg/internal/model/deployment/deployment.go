@@ -20,6 +20,7 @@ type Deployment struct {
 
 	aggregates []*eds.Cluster
 	routing    routing
+	whole      *Deployment // that this one was narrowed from, or nil
 }
 
 // Assignment returns the resource of the named cluster, or nil if the cluster is unknown or ambiguous. The resource is Absent

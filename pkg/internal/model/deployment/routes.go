@@ -57,6 +57,9 @@ type routing struct {
 	indexSenders sync.Once
 	senders      map[string][]Sender
 
+	findGaps       sync.Once
+	mayLackSenders bool
+
 	findOthers sync.Once
 	others     otherRequests
 

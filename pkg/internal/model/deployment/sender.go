@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -13,8 +14,11 @@ type Sender struct {
 	Chain    *Chain
 	Host     *routev3.VirtualHost                   // nil for a TCP proxy
 	Route    *routev3.Route                         // nil for a TCP proxy
+	Index    int                                    // of Route in Host
 	Weighted *routev3.WeightedCluster_ClusterWeight // nil unless the route has weighted clusters
 	Cluster  string                                 // empty if it names none
+
+	WeightedTCP *tcpv3.TcpProxy_WeightedCluster_ClusterWeight // nil unless a TCP proxy has weighted clusters
 }
 
 // Senders returns the routes and TCP proxies that lead to a cluster, directly or through an aggregate cluster. d may be nil.
@@ -22,8 +26,28 @@ func (d *Deployment) Senders(cluster string) []Sender {
 	if d == nil || cluster == "" {
 		return nil
 	}
+	return d.allSenders()[cluster]
+}
+
+func (d *Deployment) allSenders() map[string][]Sender {
 	d.routing.indexSenders.Do(func() { d.routing.senders = sendersByCluster(d.Chains(), d.aggregates) })
-	return d.routing.senders[cluster]
+	return d.routing.senders
+}
+
+// MayLackSenders reports whether listeners or routes that Senders does not know could lead to any cluster.
+func (d *Deployment) MayLackSenders() bool {
+	d.routing.findGaps.Do(func() {
+		d.routing.mayLackSenders = d.LacksListeners() || slices.ContainsFunc(d.Chains(), (*Chain).hidesSenders)
+	})
+	return d.routing.mayLackSenders
+}
+
+func (c *Chain) hidesSenders() bool {
+	isUnread := c.Config == nil && c.TCP == nil
+	mayBeReplaced := func(s Sender) bool {
+		return len(c.Config.GetRouteSpecifiers())+len(s.Host.GetRouteSpecifiers())+len(s.Route.GetRouteSpecifiers()) > 0
+	}
+	return isUnread || c.mayRouteAnywhere() || slices.ContainsFunc(c.senders(), mayBeReplaced)
 }
 
 func sendersByCluster(chains []*Chain, aggregates []*eds.Cluster) map[string][]Sender {
@@ -47,14 +71,14 @@ func sendersByCluster(chains []*Chain, aggregates []*eds.Cluster) map[string][]S
 func (c *Chain) senders() []Sender {
 	all := []Sender{{Chain: c, Cluster: c.TCP.GetCluster()}}
 	for _, weighted := range c.TCP.GetWeightedClusters().GetClusters() {
-		all = append(all, Sender{Chain: c, Cluster: weighted.GetName()})
+		all = append(all, Sender{Chain: c, WeightedTCP: weighted, Cluster: weighted.GetName()})
 	}
 
 	for _, host := range c.Config.GetVirtualHosts() {
-		for _, r := range host.GetRoutes() {
-			all = append(all, Sender{Chain: c, Host: host, Route: r, Cluster: r.GetRoute().GetCluster()})
+		for i, r := range host.GetRoutes() {
+			all = append(all, Sender{Chain: c, Host: host, Route: r, Index: i, Cluster: r.GetRoute().GetCluster()})
 			for _, weighted := range r.GetRoute().GetWeightedClusters().GetClusters() {
-				all = append(all, Sender{Chain: c, Host: host, Route: r, Weighted: weighted, Cluster: weighted.GetName()})
+				all = append(all, Sender{Chain: c, Host: host, Route: r, Index: i, Weighted: weighted, Cluster: weighted.GetName()})
 			}
 		}
 	}

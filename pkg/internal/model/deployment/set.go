@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -26,6 +27,9 @@ type Set struct {
 
 	replaced map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
 	paired   map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
+
+	users   func() map[*eds.Resource][]*Deployment // see findUsers
+	lenders func() []*Deployment                   // see BorrowRoutes; may be nil
 
 	groups   map[group]*Deployment
 	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
@@ -73,6 +77,7 @@ func Link(files ...*eds.File) *Set {
 	for _, f := range files {
 		s.addFile(f)
 	}
+	s.users = sync.OnceValue(s.findUsers)
 	return s
 }
 

@@ -10,7 +10,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -91,19 +90,11 @@ func matchedLabels(a *workspace.Assignment) (matched []*corev3.Metadata) {
 
 // routedSubsets returns the metadata_match of each route to an assignment's cluster. A weight of 0 counts too, because a
 // canary gets its hosts before its traffic.
-func routedSubsets(a *workspace.Assignment) (subsets []map[string]any) {
-	if a.Deployment == nil || !a.HasSubsets() {
+func routedSubsets(a *workspace.Assignment) []map[string]any {
+	if !a.HasSubsets() {
 		return nil
 	}
-
-	for _, flow := range route.NewTable(a.Deployment.Chains()).Flows("") {
-		for _, target := range flow.Split(diag.Envoy, nil, &simulate.Options{}).Targets {
-			if target.Cluster == a.Cluster.Message.GetName() {
-				subsets = append(subsets, target.MetadataMatch)
-			}
-		}
-	}
-	return subsets
+	return route.SelectedSubsets(a.Deployment, a.Cluster.Message.GetName(), &simulate.Options{}).Matches
 }
 
 // surroundingsOf returns what decides the types of labels for the hosts, or the groups, of an assignment.

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -172,11 +173,15 @@ func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, s
 
 func simulatorFor(r *eds.Resource, client diag.Client, options *simulate.Options) simulator {
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
-		trial := *r
-		trial.Assignment = cla
-		if r.APIVersion == eds.V3 {
-			trial.Original = cla
-		}
-		return simulate.FromResource(&trial, client, options)
+		return route.SimulateCluster(withAssignment(r, cla), client, options)
 	}
+}
+
+func withAssignment(r *eds.Resource, cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
+	trial := *r
+	trial.Assignment = cla
+	if r.APIVersion == eds.V3 {
+		trial.Original = cla
+	}
+	return &trial
 }

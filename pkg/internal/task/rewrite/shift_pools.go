@@ -21,6 +21,7 @@ type sides [2]float64
 type poolID struct {
 	priority uint32
 	degraded bool
+	subset   int                 // see subsetIndex
 	locality simulate.LocalityID // set only if the localities keep their shares
 }
 
@@ -31,12 +32,27 @@ func refOf(e simulate.Endpoint) selector.Ref { return selector.Ref{Group: e.Grou
 
 func (p *shiftProblem) poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
 	inPanic := slices.ContainsFunc(r.Priorities, func(level simulate.Priority) bool { return level.Priority == e.Priority && level.Panic })
-	id := poolID{priority: e.Priority, degraded: e.Class == simulate.ClassDegraded && !inPanic}
+	id := poolID{priority: e.Priority, degraded: e.Class == simulate.ClassDegraded && !inPanic, subset: subsetIndex(r, &e)}
 	isRoutedByZone := p.byZone && e.Priority == 0
 	if p.keepsSplit || isRoutedByZone {
 		id.locality = e.Locality
 	}
 	return id
+}
+
+// mixesSubsets reports whether the weights of a route divide a result's requests among several subsets.
+func mixesSubsets(r *simulate.Result) bool { return r.Subset != nil && len(r.Subset.Parts) > 0 }
+
+// subsetIndex returns the position of the first of those subsets that has an endpoint, or -1. A fallback to all endpoints makes
+// them all compete.
+func subsetIndex(r *simulate.Result, e *simulate.Endpoint) int {
+	hasAll := func(s simulate.Subset) bool { return s.Hosts == len(r.Endpoints) }
+	if !mixesSubsets(r) || slices.ContainsFunc(r.Subset.Parts, hasAll) {
+		return -1
+	}
+
+	_, definition := r.Definition(e)
+	return slices.IndexFunc(r.Subset.Parts, func(s simulate.Subset) bool { return s.Hosts > 0 && hasMetadata(definition, s.Match) })
 }
 
 func (p *shiftProblem) side(r selector.Ref) int {

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
+	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -51,8 +52,11 @@ func (p *shiftProblem) tolerance() float64 { return min(0.001, 0.02*p.target, 0.
 
 func (p *shiftProblem) miss(t *trial) float64 { return math.Abs(t.share - p.target) }
 
+// usesHashTable also holds for several subsets, which have a table each and therefore no Pick.
+func usesHashTable(r *simulate.Result) bool { return r.Method == string(envoy.HashSpace) }
+
 func (p *shiftProblem) accepts(t *trial) bool {
-	if t.result.HasPick() {
+	if usesHashTable(t.result) {
 		return p.miss(t) <= ringSlack*p.tolerance()
 	}
 	return p.miss(t) <= p.tolerance() && t.distortion <= maxDistortion
@@ -99,7 +103,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 // trySelectedOnly returns the trial that changes only the weights of the selection, or nil if that misses the exact share.
 func (p *shiftProblem) trySelectedOnly(factor float64) (*trial, error) {
 	tolerance := 1e-9
-	if p.before.HasPick() { // the factor comes from shares that only approximate the weights
+	if usesHashTable(p.before) { // the factor comes from shares that only approximate the weights
 		tolerance = 0.001
 	}
 	cla, ok := p.reweigh(factor, func(weights []weight) bool { return scaleSelected(weights, tolerance) })
@@ -119,7 +123,7 @@ func (p *shiftProblem) needsNoChange(t *trial) bool {
 	if !p.accepts(t) {
 		return false
 	}
-	if p.before.HasPick() {
+	if usesHashTable(p.before) {
 		return p.miss(t) <= p.tolerance()
 	}
 	return p.miss(t) < 1e-9
@@ -220,7 +224,11 @@ func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, 
 }
 
 func (p *shiftProblem) unreachable(format string, args ...any) error {
-	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes}
+	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes, Subset: p.before.Subset}
+}
+
+func (p *shiftProblem) staysAt(share float64) error {
+	return p.unreachable("with %s and %s, no valid weights change this share; it stays at %s", p.before.Client, p.before.Policy, phrase.Percent(share))
 }
 
 // checkRange rejects targets that would need traffic to move between pools.
@@ -232,13 +240,20 @@ func (p *shiftProblem) checkRange(all pools) error {
 		}
 		return p.unreachable("the selected endpoints get no traffic (%s)", why)
 	}
+
+	bounds := "priorities, health and drops"
+	if mixesSubsets(p.before) {
+		bounds = "subsets, " + bounds
+	}
 	switch low, high := all.shareWith(1/maxFactor), all.shareWith(maxFactor); {
+	case high-low < 1e-9 && mixesSubsets(p.before):
+		return p.staysAt(high)
 	case high-low < 1e-9:
 		return p.unreachable("the share stays at %s, because no other endpoint of the same priority and health gets traffic", phrase.Percent(high))
 	case p.target <= low || p.aim(all) >= high:
 		round := func(bound float64) float64 { return math.Round(bound*1e4) / 1e4 } // the bounds are only approached
-		return p.unreachable("priorities, health and drops keep the share between %s and %s, whatever the weights",
-			phrase.Percent(round(low)), phrase.Percent(round(high)))
+		return p.unreachable("%s keep the share between %s and %s, whatever the weights",
+			bounds, phrase.Percent(round(low)), phrase.Percent(round(high)))
 	}
 	return nil
 }
@@ -269,8 +284,8 @@ func (p *shiftProblem) explain(closest *trial) error {
 	case p.isZoneAware():
 		return p.unreachable("zone-aware routing decides how much each zone gets; the closest share is %s", share)
 	case closest.assignment == p.original:
-		return p.unreachable("with %s and %s, no valid weights change this share; it stays at %s", r.Client, r.Policy, share)
-	case r.HasPick():
+		return p.staysAt(closest.share)
+	case usesHashTable(r):
 		return p.unreachable("the %s table is too small for this share; the closest is %s", r.Policy, share)
 	}
 	return p.unreachable("with %s and %s, the closest share that weights can give is %s", r.Client, r.Policy, share)

@@ -22,7 +22,8 @@ type simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
 // UnreachableError explains why no weights give the requested share.
 type UnreachableError struct {
 	Reason string
-	Notes  []string // what the simulation assumed
+	Notes  []string         // what the simulation assumed
+	Subset *simulate.Subset // of the simulated requests; may be nil
 	// DependsOnMode is set if the share could be met, were it known whether the cluster uses locality weights.
 	DependsOnMode bool
 	// Rejected is the result of a client that does not accept the assignment as it is, or nil.

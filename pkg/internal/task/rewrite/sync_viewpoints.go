@@ -34,7 +34,7 @@ type viewpoint struct {
 }
 
 func (v viewpoint) simulate(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
-	return simulatorFor(v.user.Resource, v.client, v.options)(cla)
+	return simulate.FromResource(withAssignment(v.user.Resource, cla), v.client, v.options)
 }
 
 func (v viewpoint) simulateBoth(before, after *endpointv3.ClusterLoadAssignment) (was, now *simulate.Result, err error) {
@@ -106,17 +106,21 @@ func (v viewpoint) subsetsOfRoutes(proxies []*deployment.Deployment) (subsets ho
 	subsets, routes = hostload.Subsets{}, map[string][]string{}
 	isComplete = true
 	for _, d := range proxies {
-		if d == nil || d.Assignment(cluster) == nil || len(d.Chains()) == 0 {
+		if d == nil || d.Assignment(cluster) == nil {
 			continue
 		}
 
-		isComplete = isComplete && !d.LacksListeners()
-		for _, flow := range route.NewTable(d.Chains()).Flows("") {
-			split := flow.Split(diag.Envoy, route.Runtime(d.Bootstrap, v.options), v.options)
-			isComplete = isComplete && split.Untraced == 0 && !flow.FilterMayChooseSubset()
-			for name, match := range hostload.SelectedSubsets([]*simulate.Split{split}, cluster) {
-				subsets[name] = match
-				routes[name] = append(routes[name], flow.Name)
+		selections := route.SelectedSubsets(d, cluster, v.options)
+		if len(d.Chains())+len(selections.Routes) == 0 { // it has only the cluster
+			continue
+		}
+
+		isComplete = isComplete && selections.IsComplete
+		for _, selection := range selections.Routes {
+			for _, subset := range selection.Subsets {
+				name := route.SubsetName(subset.Match)
+				subsets[name] = subset.Match
+				routes[name] = append(routes[name], selection.Name)
 			}
 		}
 	}

@@ -1,0 +1,104 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down, which spares most clusters a
+// simulation.
+func (w *walk) subsetsAtRisk() route.Selections {
+	hasDownHost := slices.ContainsFunc(w.traffic.counts, func(c lbenvoy.Counts) bool { return c.Healthy+c.Degraded < c.Hosts })
+	if !hasDownHost || w.c.VerdictsOnly {
+		return route.Selections{}
+	}
+
+	r := w.c.Resource
+	showsLabels := coverage.IsDecoded(r) && r.Shows().Has(eds.ShowsPolicy)
+	if !showsLabels || !w.c.Policy(diag.Envoy).Has("subset") {
+		return route.Selections{}
+	}
+	return route.SelectedSubsets(w.c.Deployment, w.c.ClusterName(), &simulate.Options{})
+}
+
+// subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
+func (w *walk) subsetHealth(selections route.Selections) {
+	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
+	for _, selection := range selections.Routes {
+		if selection.FilterMayChooseSubset() {
+			continue
+		}
+
+		for _, subset := range selection.Subsets {
+			name := route.SubsetName(subset.Match)
+			if isChecked[name] {
+				continue
+			}
+			isChecked[name] = true
+			w.checkSubset(subset.Match, fmt.Sprintf("subset %s (route %s)", cmp.Or(name, "without a match"), selection.Name))
+		}
+	}
+}
+
+// checkSubset reports a subset that is in panic or has no usable host. An empty one is a mistake in the route, and is reported there.
+func (w *walk) checkSubset(match map[string]any, subject string) {
+	r := *w.c.Resource
+	r.Cluster = w.c.Cluster
+	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
+	result, err := simulate.FromResource(&r, diag.Envoy, options)
+	if err != nil || result.Subset == nil || result.Subset.Hosts == 0 { // other rules report what cannot be simulated
+		return
+	}
+
+	panics := w.subsetPanics(result, subject)
+	for _, problem := range panics {
+		w.report(problem)
+	}
+
+	serves := func(e simulate.Endpoint) bool { return e.Share > 0 && !isOutOfService(e) }
+	isUnserved := result.Dropped < 1 && !slices.ContainsFunc(result.Endpoints, serves)
+	if isUnserved && len(panics) == 0 {
+		problem := problemf("no-usable-endpoint", diag.Path{}.Field("endpoints"), "no endpoint is usable in %s", subject)
+		problem.GRPC.Effect = new(diag.None)
+		w.report(problem)
+	}
+}
+
+// subsetPanics is panics for the result of a subset.
+func (w *walk) subsetPanics(result *simulate.Result, subject string) (problems []diag.Problem) {
+	for _, p := range result.Priorities {
+		if !p.Panic {
+			continue
+		}
+
+		const format = "priority %d is in panic in %s, so %s"
+		reached := slices.IndexFunc(result.Endpoints, func(e simulate.Endpoint) bool {
+			return e.Priority == p.Priority && e.Share > 0 && isOutOfService(e)
+		})
+		isRefused := p.Unavailable > 0 && result.Unavailable > 0 // panic_mode_any can still find a host
+
+		switch {
+		case reached >= 0:
+			at := groupPath(result.Endpoints[reached].Group)
+			problems = append(problems, problemf("panic-ignores-health", at, format, p.Priority, subject, "its UNHEALTHY or DRAINING endpoints get traffic too"))
+		case isRefused && w.failsOnPanic():
+			at := groupPath(firstOf(w.c.Resource.Assignment, p.Priority, unhealthy))
+			problem := problemf("panic-ignores-health", at, format, p.Priority, subject, "its requests fail because of fail_traffic_on_panic")
+			problem.Envoy.Effect = new(diag.Drop)
+			problems = append(problems, problem)
+		}
+	}
+	return problems
+}
+
+func isOutOfService(e simulate.Endpoint) bool {
+	return e.Class == simulate.ClassUnhealthy || e.Class == simulate.ClassExcluded
+}
