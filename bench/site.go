@@ -52,7 +52,26 @@ func siteRows(ctx context.Context, o options, p programs) ([]row, error) {
 		name := "site: " + verb + ", against a tenth of the site"
 		rows = append(rows, row{name: name, edsctl: command{p.edsctl, verb, large}, baseline: command{p.edsctl, verb, small}, bar: 12})
 	}
-	return rows, nil
+
+	subsets, err := subsetRow(ctx, o, p)
+	return append(rows, subsets), err
+}
+
+// subsetRow writes a site with and without subsets. Each cluster has a draining host, so validate simulates every subset.
+func subsetRow(ctx context.Context, o options, p programs) (row, error) {
+	plain := testsite.Site{Clusters: 600, Hosts: siteHosts, Canaries: true}
+	divided := plain
+	divided.Subsets = true
+
+	plainDir := filepath.Join(o.dir, "site-canaries")
+	dividedDir := filepath.Join(o.dir, "site-subsets")
+	err := errors.Join(commitSite(ctx, plainDir, plain), commitSite(ctx, dividedDir, divided))
+	return row{
+		name:     "site: validate of 600 clusters with subsets, against none",
+		edsctl:   command{p.edsctl, "validate", dividedDir},
+		baseline: command{p.edsctl, "validate", plainDir},
+		bar:      3,
+	}, err
 }
 
 // writePullRequest commits the large site, and then replaces one EDS file with its version from the rolled site.

@@ -38,8 +38,18 @@ const virtualHostFormat = `          - name: %[1]s
             domains: [%[1]s.example.com]
             routes:
             - match: {prefix: /}
-              route: {cluster: %[1]s}
 `
+
+const plainRouteFormat = "              route: {cluster: %s}\n"
+
+const subsetRouteFormat = `              route:
+                weighted_clusters:
+                  clusters:
+                  - {name: %[1]s, weight: 95, metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}}
+                  - {name: %[1]s, weight: 5, metadata_match: {filter_metadata: {envoy.lb: {version: v2}}}}
+`
+
+const subsetConfig = "  lb_subset_config: {subset_selectors: [{keys: [version]}]}\n"
 
 const clusterFormat = `- "@type": type.googleapis.com/envoy.config.cluster.v3.Cluster
   name: %s
@@ -64,7 +74,7 @@ const hostFormat = `    - endpoint:
           socket_address:
             address: %s
             port_value: 8080
-      %s: HEALTHY
+      %s: %s
       load_balancing_weight: %d
       metadata:
         filter_metadata:
@@ -87,6 +97,13 @@ func (s Site) Write(dir string) error {
 		if s.HealthChecks {
 			cds = append(cds, healthChecks...)
 		}
+
+		if s.Subsets {
+			lds = fmt.Appendf(lds, subsetRouteFormat, name)
+			cds = append(cds, subsetConfig...)
+		} else {
+			lds = fmt.Appendf(lds, plainRouteFormat, name)
+		}
 	}
 	files["cds.yaml"] = cds
 	files["lds.yaml"] = lds
@@ -106,7 +123,15 @@ func (s Site) assignment(name string, hosts []host) []byte {
 		if i == 0 || h.zone != hosts[i-1].zone {
 			text = fmt.Appendf(text, "  - locality:\n      region: %s\n      zone: %s\n    lb_endpoints:\n", h.region(), h.zone)
 		}
-		text = fmt.Appendf(text, hostFormat, h.ip, health, h.weight, h.pod)
+
+		status := "HEALTHY"
+		if s.Canaries && i == 0 {
+			status = "DRAINING"
+		}
+		text = fmt.Appendf(text, hostFormat, h.ip, health, status, h.weight, h.pod)
+		if s.Canaries {
+			text = fmt.Appendf(text, "          envoy.lb:\n            version: v%d\n", 1+i%2)
+		}
 	}
 	return text
 }

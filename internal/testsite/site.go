@@ -17,6 +17,8 @@ type Site struct {
 	Weights      int    // the number of different host weights; 0 means 1
 	Policy       string // the lb_policy of every cluster; empty means LEAST_REQUEST
 	HealthChecks bool   // the clusters have active health checks
+	Canaries     bool   // the hosts have two versions, and the first of each cluster is draining
+	Subsets      bool   // each route divides its requests between those versions
 
 	Rolled bool   // every fourth pod has been replaced, as in a rolling deploy
 	Empty  string // the name of a cluster that has lost its hosts
