@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -73,7 +74,7 @@ func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simula
 		Cache: &simulate.Cache{},
 	}
 	// A partial failure passes over the endpoints that are unreachable by then.
-	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.unreachable, o.fail, o.age)
+	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.unreachable, partialLast(o.fail), o.age)
 	for _, d := range o.setDrop {
 		out.Drops = append(out.Drops, simulate.DropChange(d))
 	}
@@ -91,4 +92,17 @@ func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simula
 		out.LocalityWeighted = &o.localityWeighted
 	}
 	return out, nil
+}
+
+// partialLast orders failures so that a partial one is not spent on an endpoint that another names.
+func partialLast(failures []simulate.Change) []simulate.Change {
+	var whole, partial []simulate.Change
+	for _, c := range failures {
+		if scenario.IsPartialFailure(c) {
+			partial = append(partial, c)
+		} else {
+			whole = append(whole, c)
+		}
+	}
+	return append(whole, partial...)
 }

@@ -55,11 +55,6 @@ func (o *simulateOptions) plan(flags *pflag.FlagSet, assertions []*assertion.Ass
 	if o.maxFailed.IsSet {
 		plan.MaxFailed = &o.maxFailed.Fraction
 	}
-	for _, name := range []string{"assert", "max-failed", "capacity", "failures"} {
-		if flags.Changed(name) {
-			plan.Checks = append(plan.Checks, "--"+name)
-		}
-	}
 
 	if o.sweep != "" {
 		s, err := selector.Parse(o.sweep)

@@ -22,7 +22,9 @@ func (o *Outcome) busyViolations(ctx context.Context, subjects []Subject) ([]Vio
 			continue
 		}
 
-		busy, err := o.plan.underLoad(ctx, subjects[i])
+		options := *subjects[i].Options
+		options.Busy = true
+		busy, _, err := o.plan.rerun(ctx, subjects[i], options)
 		if err != nil {
 			return nil, err
 		}
@@ -59,19 +61,4 @@ func dependsOnLoad(r *simulate.Result) bool {
 		weightedStandby := mayUseStandby && e.Weight != r.Endpoints[0].Weight
 		return e.BusyShare > 0 || weightedStandby
 	})
-}
-
-// underLoad runs the plan for one subject with busy hosts.
-func (p *Plan) underLoad(ctx context.Context, s Subject) (*simulate.Result, error) {
-	s.Options = new(*s.Options)
-	s.Options.Busy = true
-	s.Options.Cache = nil // its results share their endpoints
-	s.Options.Outcome = s.Options.Outcome || p.MaxFailed != nil
-	plan := &Plan{Failures: p.Failures, Capacity: p.Capacity}
-	out := Outcome{contexts: make([]ResultContext, 1)}
-	analyses, err := plan.simulateAll(ctx, []Subject{s}, &out)
-	if err != nil {
-		return nil, err
-	}
-	return out.Results[0], plan.analyze(ctx, analyses)
 }

@@ -61,6 +61,8 @@ type ResultContext struct {
 	ExceedsMaxFailed bool
 	// ExceedsAsSimulated is set if MaxFailed is exceeded even without any of the ranked failures.
 	ExceedsAsSimulated bool
+	// BreaksIfWeighted is set if the cluster is unknown, and a limit or assertion holds only without locality weights.
+	BreaksIfWeighted bool
 }
 
 // Of returns the context of a result by its position.

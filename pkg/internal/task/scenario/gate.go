@@ -67,15 +67,19 @@ func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContex
 		c.FalseAssertions = append(c.FalseAssertions, v.assertion)
 	}
 
-	violations = append(violations, overloadViolations(r)...)
+	return append(violations, p.checkLimits(r, c)...), nil
+}
 
+// checkLimits is check without the assertions.
+func (p *Plan) checkLimits(r *simulate.Result, c *ResultContext) []Violation {
+	violations := overloadViolations(r)
 	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 {
 		c.ExceedsMaxFailed = true
 		c.ExceedsAsSimulated = asSimulated
 		message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*p.MaxFailed))
 		violations = append(violations, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})
 	}
-	return violations, nil
+	return violations
 }
 
 func (o *Outcome) scope() *assertion.Scope {

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -25,32 +23,42 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 			return err
 		}
 		o.Violations = append(o.Violations, violations...)
+
+		warnings, err := o.weightedViolations(ctx, scope, subjects[i], r, violations)
+		if err != nil {
+			return recheckError{err}
+		}
+		o.Warnings = append(o.Warnings, warnings...)
+		o.contexts[i].BreaksIfWeighted = len(warnings) > 0
 	}
 
 	warnings, err := o.busyViolations(ctx, subjects)
 	if err != nil {
-		return busyError{err}
+		return recheckError{err}
 	}
-	o.Warnings = warnings
+	o.Warnings = append(o.Warnings, warnings...)
 	o.Failure = o.firstFailure()
 	if o.Failure == "" {
 		o.Unmatched = o.unmatchedIn(scope)
+		o.notePartialFailures(subjects)
 	}
 	return nil
 }
 
-// noteCheckedMode says which of the two locality modes of a result the checks apply to.
-func (o *Outcome) noteCheckedMode() {
-	if len(o.plan.Checks) == 0 {
-		return
-	}
+func (p *Plan) hasLimits() bool { return len(p.Assertions) > 0 || p.Capacity > 0 || p.MaxFailed != nil }
 
-	text := "a locality-weighted cluster is not checked by " + strings.Join(o.plan.Checks, " or ") + "; to check it, add --locality-weighted"
-	for _, r := range o.Results {
-		if r.LocalityWeighted != nil {
-			r.AddNotes(diag.Note{Code: "checked-mode", Text: text})
-		}
+// rerun computes what the limits need for a subject with other options.
+func (p *Plan) rerun(ctx context.Context, s Subject, options simulate.Options) (*simulate.Result, *ResultContext, error) {
+	options.Cache = nil // its results share their endpoints
+	s.Options = &options
+
+	plan := &Plan{Failures: p.Failures, Capacity: p.Capacity, MaxFailed: p.MaxFailed, WhatIfs: p.WhatIfs}
+	out := Outcome{contexts: make([]ResultContext, 1)}
+	analyses, err := plan.simulateAll(ctx, []Subject{s}, &out)
+	if err != nil {
+		return nil, nil, err
 	}
+	return out.Results[0], &out.contexts[0], plan.analyze(ctx, analyses)
 }
 
 func (o *Outcome) firstFailure() string {
@@ -75,12 +83,12 @@ func (o *Outcome) Reported() []*simulate.Result {
 	return o.Results
 }
 
-// busyError occurred under load, after the same plan had worked for idle hosts.
-type busyError struct{ error }
+// recheckError occurred under load or with locality weights, after the same plan had worked without them.
+type recheckError struct{ error }
 
-func (e busyError) Unwrap() error { return e.error }
+func (e recheckError) Unwrap() error { return e.error }
 
 // IsMistake reports whether an error of Plan.Run means that the plan or the what-ifs do not fit the subjects.
 func IsMistake(err error) bool {
-	return err != nil && !errors.Is(err, ErrLimit) && !errors.As(err, new(busyError))
+	return err != nil && !errors.Is(err, ErrLimit) && !errors.As(err, new(recheckError))
 }

@@ -23,8 +23,6 @@ type Plan struct {
 	MaxFailed *float64
 	// Assertions must hold for each result that has shares.
 	Assertions []*assertion.Assertion
-	// Checks names the flags that ask for assertions, limits or failures, for a note on what they do not cover.
-	Checks []string
 	// Question has the what-ifs in words. Run adds what the other fields ask for.
 	Question Question
 	// ForPeople also computes the parts of each ResultContext that only text, Markdown and HTML show.
@@ -45,7 +43,7 @@ type Outcome struct {
 	NotSwept []*simulate.Result
 
 	Violations []Violation
-	Warnings   []Violation // they occur only under load, and do not fail the run
+	Warnings   []Violation // they occur only under load or with locality weights, and do not fail the run
 	Failure    string      // names the first rejection or violation; empty if the run passes
 	// Unmatched has the warnings of a run that passes, about assertions that may hold only because they found no endpoint.
 	Unmatched map[*assertion.Assertion][]string

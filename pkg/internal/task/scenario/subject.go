@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -34,7 +35,7 @@ type Subject struct {
 func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subject {
 	return Subject{
 		Name: r.Name, Client: client, Resource: r, Options: o,
-		Simulate: func(o *simulate.Options) (*simulate.Result, error) { return simulate.FromResource(r, client, o) },
+		Simulate: func(o *simulate.Options) (*simulate.Result, error) { return route.SimulateCluster(r, client, o) },
 	}
 }
 
@@ -47,8 +48,7 @@ func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 	}
 	result.Labels = labelshare.Of(result)
 
-	isOneAssignment := s.Resource != nil && result.Route == nil
-	if !isOneAssignment || !simulate.LocalityModeUnknown(s.Resource, s.Client, o) {
+	if !s.lacksLocalityMode(result, o) {
 		return result, nil
 	}
 
@@ -58,6 +58,12 @@ func (s Subject) simulateModes(o *simulate.Options) (*simulate.Result, error) {
 		result.LocalityWeighted = weighted
 	}
 	return result, err
+}
+
+// lacksLocalityMode reports whether a result of the subject only assumes that its cluster ignores locality weights.
+func (s Subject) lacksLocalityMode(r *simulate.Result, o *simulate.Options) bool {
+	isOneAssignment := s.Resource != nil && r.Route == nil
+	return isOneAssignment && simulate.LocalityModeUnknown(s.Resource, s.Client, o)
 }
 
 // Bootstrap returns the bootstrap of the subject's proxy, or nil.

@@ -38,7 +38,7 @@ func (a *answer) detailBlocks(label string, verbose bool) (page layout.Blocks) {
 		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), zoneReasonWords(r.ZoneAware.Reason))
 	}
 	if r.Subset != nil {
-		f.add("subset: %s, %s", r.Subset.Kind, layout.JoinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
+		f.add("subset: %s", subsetWords(r.Subset))
 	}
 	if verbose {
 		f.addDecisions(r)
@@ -52,6 +52,13 @@ func (a *answer) detailBlocks(label string, verbose bool) (page layout.Blocks) {
 		page.Add(layout.Paragraph{Marker: "- ", Text: layout.Plain(label + line), Hang: 2, Wrap: layout.WrapOnTerminal})
 	}
 	return page
+}
+
+func subsetWords(s *simulate.Subset) string {
+	if s.Route != "" {
+		return s.Reason
+	}
+	return s.Kind + ", " + layout.JoinNonEmpty(": ", escape.Count(s.Hosts, "endpoint"), s.Reason)
 }
 
 // zoneModeWords replaces Envoy's names for the modes of zone-aware routing.

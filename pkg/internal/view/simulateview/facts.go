@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -44,7 +46,8 @@ func (s subject) contrast() (ending string, versus []string) {
 		}
 	}
 
-	if lead.LocalityWeighted == nil || lead.claim.kind > busiestLoad {
+	weightsMatter := lead.LocalityWeighted != nil || lead.context.BreaksIfWeighted
+	if !weightsMatter || lead.claim.kind > busiestLoad {
 		return ending, versus
 	}
 	share, isKnown := lead.measureIn(lead.LocalityWeighted)
@@ -154,13 +157,19 @@ func (a *answer) retriesAll() bool {
 	return DeadShare(a.Result) > 0 && !failsAtHosts(a.Result)
 }
 
-// mayHideLosses reports whether requests could fail although the shares show none. Without a route, they leave out the other
-// subsets of a cluster.
+// mayHideLosses reports whether requests could fail although the shares show none.
 func (a *answer) mayHideLosses() bool {
 	isQualified := a.refusal != nil || len(a.caveats) > 0
 	isUntraced := a.Untraced > 0 || slices.ContainsFunc(a.Failures, func(f simulate.Failure) bool { return f.Untraced > 0 })
-	hasOtherSubsets := a.Subset != nil && a.Route == nil
-	return isQualified || isUntraced || hasOtherSubsets
+	return isQualified || isUntraced || a.mayOmitSubsets()
+}
+
+// mayOmitSubsets reports whether the result is that of a cluster, and requests may select subsets that it leaves out.
+func (a *answer) mayOmitSubsets() bool {
+	if a.Subset == nil || a.Route != nil {
+		return false
+	}
+	return a.Subset.Route == "" || slices.ContainsFunc(a.TypedNotes(), func(n diag.Note) bool { return n.Code == route.OtherSubsets })
 }
 
 // allClear says from when on no requests fail. It is empty unless endpoints fail, and the claim leaves that question open.

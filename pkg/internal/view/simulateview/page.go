@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -133,7 +134,7 @@ func stepBlocks(m layout.Medium, title string, r *simulate.Result) layout.Block 
 // keyWay is the endpoint of a hash key, with that of the state before where it is another one.
 func keyWay(r, before *simulate.Result, i int) string {
 	way := layout.JoinNonEmpty(" ", cmp.Or(r.Keys[i].Address, "no endpoint"), layout.Labelled("in", r.Keys[i].Cluster))
-	hashedBefore := before != nil && (before.HasPick() || len(before.Clusters) > 0)
+	hashedBefore := before != nil && (before.HasPick() || len(before.Clusters) > 0 || scenario.DependsOnHashes(before))
 	if !hashedBefore || len(before.Keys) != len(r.Keys) || before.Keys[i].Address == r.Keys[i].Address {
 		return way
 	}
