@@ -131,10 +131,9 @@ type Reason struct {
 	Related []Reason `json:"related,omitempty"`
 	Display Display  `json:"-"`
 
-	alias   string  // for a Subject with an index, a name that stays the same when its neighbours change
-	edit    edit    // equal for the reasons of one edit
-	cluster string  // the cluster that a reasonUnknown is about
-	share   float64 // of the requests that fail or move, if the reason is about that
+	alias   string // for a Subject with an index, a name that stays the same when its neighbours change
+	edit    edit   // equal for the reasons of one edit
+	cluster string // the cluster that a reasonUnknown is about
 	// advisory marks a kind of review that --max-shift alone did not report when it was released. Only Strict stops for it.
 	advisory bool
 	fromRule bool // it is a finding of validate
