@@ -15,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -48,11 +47,12 @@ follow the update. watch reconnects if the connection is lost.
 ` + sourceHelp + `
 
 Ctrl-C, --for, --max-updates and --until end the watch with exit code 0.
-To gate a rollout, combine --until with --timeout, which exits 4.
+To gate a rollout, watch the proxy's admin port with --until and --timeout,
+which exits 4. Begin the script with trap 'exit 130' INT, so Ctrl-C stops it.
 SIGTERM exits 130 if the condition of --until does not hold yet.`,
 		Example: `  edsctl watch 127.0.0.1:18000
   edsctl watch --bootstrap envoy.yaml -o json | jq .
-  edsctl watch 127.0.0.1:18000/backend --timeout 60s --until 'healthy("all") >= 3'`,
+  edsctl watch 127.0.0.1:9901/backend --timeout 60s --until 'healthy("all") >= 3'`,
 		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
@@ -93,7 +93,7 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	defer cancel()
 	w := &monitor.Watcher{Names: given.names, Until: until, MaxUpdates: o.maxUpdates}
 	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
-	out.subsets.waitsForShares = o.until != "" && expression.UsesShares(o.until)
+	out.blindSpots.relevant = blindSpotsOf(o.until)
 	w.Emit = func(ev monitor.Event) {
 		if out.write(ev); out.err != nil {
 			cancel()

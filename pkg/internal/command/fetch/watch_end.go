@@ -21,7 +21,7 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 	var unmet error
 	if o.until != "" {
 		unmet = out.watcher.Unmet()
-		out.subsets.checkEnd(out.watcher)
+		out.blindSpots.checkEnd()
 	}
 
 	hasTimedOut := errors.Is(cause, errWatchTimeout)

@@ -30,8 +30,8 @@ type watchOutput struct {
 	noted   diag.Notes // each is printed once
 	err     error      // of the first failed write
 
-	hasUpdate bool
-	subsets   subsetWarning
+	hasUpdate  bool
+	blindSpots blindSpotWarnings
 }
 
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
@@ -44,8 +44,8 @@ func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher
 
 	return &watchOutput{
 		stdout: env.Stdout, say: connect.NewRemarks(env, cmd, verbose), watcher: w, format: format,
-		options: layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
-		subsets: subsetWarning{stderr: env.Stderr},
+		options:    layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
+		blindSpots: blindSpotWarnings{stderr: env.Stderr, watcher: w},
 	}
 }
 
@@ -91,7 +91,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 		}
 	}
 
-	o.subsets.checkEvent(ev)
+	o.blindSpots.checkEvent(ev)
 	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
 }
 

@@ -1,6 +1,7 @@
 package expression
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -10,6 +11,8 @@ import (
 	"cel.dev/cel-go/common/overloads"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 )
 
 // The functions that take a selector.
@@ -55,6 +58,23 @@ func Uses(text, variable string) bool {
 func UsesShares(text string) bool {
 	a := analyzeText(text)
 	return slices.ContainsFunc(a.parts, func(e ast.Expr) bool { return a.of(e).role == shareRole })
+}
+
+// healthFields are the fields, apart from shares, that follow from the health of hosts.
+var healthFields = []string{"healthy", "degraded", "excluded", "panic", "availability", "load", "effective_weight"}
+
+// UsesHealth reports whether an expression reads the health of hosts, or selects by it.
+func UsesHealth(text string) bool {
+	a := analyzeText(text)
+	readsHealth := func(e ast.Expr) bool {
+		field := cmp.Or(e.AsIdent(), e.AsSelect().FieldName())
+		return a.of(e).role == healthRole || e.AsCall().FunctionName() == HealthyFunction || slices.Contains(healthFields, field)
+	}
+	selectsByHealth := func(argument string) bool {
+		s, err := hostselect.Parse(argument)
+		return err == nil && hostselect.UsesHealth(s)
+	}
+	return slices.ContainsFunc(a.parts, readsHealth) || slices.ContainsFunc(a.Arguments(CountFunction), selectsByHealth)
 }
 
 // QuantifiesEndpoints reports whether the expression uses all or exists over the endpoints.

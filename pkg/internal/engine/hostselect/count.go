@@ -20,3 +20,8 @@ func ExpectedTerms(s Selector) (selectors []Selector) {
 	}
 	return selectors
 }
+
+// UsesHealth reports whether a selector has a term about the health status.
+func UsesHealth(s Selector) bool {
+	return slices.ContainsFunc(s.terms, func(t term) bool { return t.key == "health" })
+}

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -34,6 +35,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			return ctx.Err()
 		case err == nil:
 			w.Names = resolve(current, requested)
+			w.copies = furtherCopies(current, len(requested) > 0)
 			known := previous.NeverReceived()
 			missing := slices.DeleteFunc(current.NeverReceived(), func(name string) bool { return slices.Contains(known, name) })
 			if n == 1 {
@@ -104,6 +106,18 @@ func resolve(s *source.Snapshot, requested []string) []string {
 		}
 	}
 	return names
+}
+
+// furtherCopies returns the assignments that have the name of an earlier one. The source has chosen them by the requested names.
+func furtherCopies(s *source.Snapshot, withInline bool) map[string][]*eds.Resource {
+	copies, seen := map[string][]*eds.Resource{}, map[string]bool{}
+	for _, held := range s.Assignments {
+		if seen[held.Name] && (withInline || !held.Inline) {
+			copies[held.Name] = append(copies[held.Name], held.Assignment)
+		}
+		seen[held.Name] = true
+	}
+	return copies
 }
 
 // since returns the response that would turn the previous snapshot into s.

@@ -4,26 +4,67 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diag"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // FalseError says that the condition of a watch is false for an assignment.
 type FalseError struct {
 	Name      string
+	Cluster   string   // set if several use the assignment
 	Values    []string // of the parts of the condition
 	Unmatched []string // why terms of count and healthy have never matched
 }
 
-func (e *FalseError) Error() string { return fmt.Sprintf("it is false for %q", e.Name) }
+func (e *FalseError) Error() string {
+	if e.Cluster != "" {
+		return fmt.Sprintf("it is false for %q in cluster %q", e.Name, e.Cluster)
+	}
+	return fmt.Sprintf("it is false for %q", e.Name)
+}
+
+// evaluate explains why the condition does not hold in some cluster of an accepted assignment, or returns nil.
+func (w *Watcher) evaluate(name string) error {
+	versions := w.testedVersions(name)
+	for _, v := range versions {
+		if v.traffic == nil {
+			return fmt.Errorf("cluster %q, which uses %q, cannot be simulated", v.cluster().GetName(), name)
+		}
+		w.seen.Add(w.Until, v.traffic) // one cluster may keep a host that the others have dropped
+	}
+
+	for _, v := range versions {
+		outcomes, err := w.seen.Evaluate(w.Until, v.traffic)
+		if err != nil {
+			return fmt.Errorf("%q: %w", name, err)
+		}
+		for _, outcome := range outcomes {
+			if outcome.Holds {
+				continue
+			}
+			unmet := &FalseError{Name: name, Values: outcome.Values, Unmatched: w.seen.Unmatched(outcome.Assertion, nil)}
+			if len(versions) > 1 {
+				unmet.Cluster = v.cluster().GetName()
+			}
+			return unmet
+		}
+	}
+	return nil
+}
 
 // Unmatched returns the warnings about a condition that holds, but perhaps only because it found no endpoint.
 func (w *Watcher) Unmatched() (warnings []string) {
 	var results []*simulate.Result
-	for _, v := range w.watchedVersions() {
-		results = append(results, v.traffic)
+	for _, name := range w.subscriptions() {
+		for _, v := range w.testedVersions(name) {
+			if v.traffic != nil {
+				results = append(results, v.traffic)
+			}
+		}
 	}
 	for _, a := range w.Until {
 		warnings = append(warnings, w.seen.Unmatched(a, results)...)
@@ -34,35 +75,59 @@ func (w *Watcher) Unmatched() (warnings []string) {
 // KeptHosts returns the addresses that a watched Envoy keeps although they were removed from an assignment for which the
 // condition does not hold.
 func (w *Watcher) KeptHosts() (addresses []string) {
-	for name, v := range w.watchedVersions() {
-		if kept := v.keptHosts(); len(kept) > 0 && w.unmet(name) != nil {
-			addresses = append(addresses, kept...)
+	for _, name := range w.subscriptions() {
+		if w.unmet(name) == nil {
+			continue
+		}
+		for _, v := range w.testedVersions(name) {
+			addresses = append(addresses, v.keptHosts()...)
 		}
 	}
 	slices.Sort(addresses)
 	return slices.Compact(addresses)
 }
 
-// WithSubsets returns the watched assignments whose clusters have subsets, sorted.
-func (w *Watcher) WithSubsets() (names []string) {
-	for name, v := range w.watchedVersions() {
-		if v.hasSubsets() {
-			names = append(names, name)
-		}
+// testedVersions returns an accepted assignment as each of its clusters has it. They can differ in health and in shares.
+func (w *Watcher) testedVersions(name string) []*version {
+	if !w.holds(name) {
+		return nil
 	}
-	slices.Sort(names)
-	return names
+
+	accepted, users := w.states[name].accepted, w.usersOf(name)
+	if len(users) == 0 {
+		return append([]*version{accepted}, grouping.Map(w.copies[name], w.Checker.simulate)...)
+	}
+	return grouping.Map(users, func(c *clusterv3.Cluster) *version {
+		if c.GetName() == accepted.cluster().GetName() {
+			return accepted
+		}
+		shared := *accepted.resource
+		shared.Cluster = &eds.Cluster{Message: c}
+		return w.Checker.simulate(&shared)
+	})
 }
 
-// watchedVersions returns the versions that the condition is tested on, by name.
-func (w *Watcher) watchedVersions() map[string]*version {
-	versions := map[string]*version{}
-	for _, name := range w.subscriptions() {
-		if w.holds(name) && w.states[name].accepted.traffic != nil {
-			versions[name] = w.states[name].accepted
+// usersOf returns the clusters of the bootstrap and of CDS that ask the server for an assignment.
+func (w *Watcher) usersOf(name string) (users []*clusterv3.Cluster) {
+	if w.Subscriptions != nil {
+		for _, e := range w.Subscriptions.Assignments {
+			if e.Name == name && w.Subscriptions.IsStatic(e.Cluster.GetName()) {
+				users = append(users, e.Cluster)
+			}
 		}
 	}
-	return versions
+	for _, c := range w.held().users[name] {
+		users = append(users, c.message)
+	}
+	return users
+}
+
+// cluster returns nil if the cluster is unknown.
+func (v *version) cluster() *clusterv3.Cluster {
+	if v.resource.Cluster == nil {
+		return nil
+	}
+	return v.resource.Cluster.Message
 }
 
 func (v *version) keptHosts() (addresses []string) {
@@ -74,10 +139,4 @@ func (v *version) keptHosts() (addresses []string) {
 		}
 	}
 	return addresses
-}
-
-// hasSubsets reads the notes, which also cover the members of an aggregate cluster.
-func (v *version) hasSubsets() bool {
-	needsMetadata := func(n diag.Note) bool { return n.Needs == diag.NeedsMetadata }
-	return v.traffic != nil && slices.ContainsFunc(v.traffic.TypedNotes(), needsMetadata)
 }

@@ -39,7 +39,8 @@ type Watcher struct {
 	warnings warningLog
 	run      *run
 	proxy    proxyState
-	seen     assertion.Scope // every accepted version, so that Until can wait for an endpoint to be removed
+	copies   map[string][]*eds.Resource // of a running client: each assignment as its clusters after the first have it
+	seen     assertion.Scope            // every accepted version, so that Until can wait for an endpoint to be removed
 	updates  int
 	polled   bool // the events come from a running client, which has accepted whatever it holds
 	down     bool // a disconnect has been reported
@@ -133,7 +134,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 			w.Emit(Event{Kind: Disconnected, Time: ev.Time, Text: w.closeText(ev)})
 		}
 	case xds.Expired:
-		w.emitEach(ev, Expired, ev.Names, "its TTL expired; Envoy keeps the endpoints")
+		w.emitEach(ev, Expired, ev.Names, "its TTL expired")
 	case xds.Stalled:
 		for _, name := range ev.Names {
 			w.timeOut(ev, name)
@@ -407,14 +408,5 @@ func (w *Watcher) unmet(name string) error {
 	if s == nil || s.removed || s.accepted == nil || s.accepted.traffic == nil {
 		return fmt.Errorf("no usable assignment was received for %q", name)
 	}
-	outcomes, err := w.seen.Evaluate(w.Until, s.accepted.traffic)
-	if err != nil {
-		return fmt.Errorf("%q: %w", name, err)
-	}
-	for _, outcome := range outcomes {
-		if !outcome.Holds {
-			return &FalseError{Name: name, Values: outcome.Values, Unmatched: w.seen.Unmatched(outcome.Assertion, nil)}
-		}
-	}
-	return nil
+	return w.evaluate(name)
 }
