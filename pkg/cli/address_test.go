@@ -322,7 +322,7 @@ func TestUnknownName(t *testing.T) {
 		}
 	}
 	address := base.atAddress(t, ordinaryADS)
-	expectEventually(t, `but has "web"; waiting for it`, "fetch", address+"/wbe", "--timeout=50s")
+	expectEventually(t, `note: no answer yet for "wbe"; did you mean "web"\?`, "fetch", address+"/wbe", "--timeout=50s")
 	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", patientWait)
 	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
 	renamed := resourceSet(edsCluster("web", "192.0.2.1")).with("cds name: web", "cds name: shop").with("eds_cluster_config: {", "eds_cluster_config: {service_name: web, ")

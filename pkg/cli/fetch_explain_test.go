@@ -29,6 +29,45 @@ hint: a snapshot cache in ADS mode answers only requests for all its assignments
 	}
 }
 
+func TestScreensOfAServerThatSendsOnlyClusters(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]string{
+		"wbe": `note: no answer yet for "wbe"; did you mean "web"?
+edsctl: fetch: the server has no assignment named "wbe" for the node "edsctl"; it has "web"
+`,
+		"web": `edsctl: fetch: SERVER sent clusters, but no assignment for "web" within 10s
+hint: the server may have no assignment named "web"
+hint: a snapshot cache in ADS mode answers only requests for all its assignments; try --transport delta
+`,
+		"--plaintext": `edsctl: fetch: SERVER sent clusters, but no assignment for "web" within 10s
+hint: the server may not have the endpoints yet; raise --timeout
+hint: a snapshot cache in ADS mode withholds all assignments if one of them matches no cluster; try --transport delta
+`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			address := resourceSet("cds name: web, "+edsOverADS).atAddress(t, ordinaryADS)
+			_, stderr, code := runMain(t, "fetch", address, name, "--timeout=10s")
+			if got := strings.ReplaceAll(stderr, address, "SERVER"); code != exit.Unanswered || got != want {
+				t.Errorf("exit code %d with:\n%swant 4 with:\n%s", code, got, want)
+			}
+		})
+	}
+}
+
+func TestWatchGivesTheCauseOfASilenceOnce(t *testing.T) {
+	t.Parallel()
+	address, stop := serveStream(t, play(nil))
+	defer stop()
+
+	expectEventually(t, `node "edsctl"; likely cause: many servers ignore unknown nodes
+hint: pass the proxy's --node-id, or its bootstrap:\s+edsctl fetch \S+ web --plaintext --bootstrap FILE
+hint: the server may have no assignment named "web"
+hint: a snapshot cache .* try --transport delta
+.* stalled: no assignment arrived in time; the client has no endpoints for it
+`, "watch", address, "web")
+}
+
 func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
 	t.Parallel()
 	plain, weighted := assignmentOf("web", "192.0.2.1"), shopResources(socketListener).without("lds", "rds", "cds")

@@ -23,6 +23,22 @@ type Silence struct {
 	Came  string
 	Cause string
 	Try   []Attempt
+	// Causes has the alternatives in Cause with their kinds, the likeliest first, for the edsctl command.
+	Causes []delivery.Cause
+}
+
+// because returns a silence with one cause.
+func because(kind delivery.CauseKind, text string, try ...Attempt) Silence {
+	cause := delivery.Cause{Kind: kind, Text: text}
+	if len(try) > 0 && try[0] != withoutNames {
+		cause.Remedy = "try " + try[0].String()
+	}
+	return Silence{Cause: text, Try: try, Causes: []delivery.Cause{cause}}
+}
+
+// or adds less likely causes after a punctuation mark.
+func (s Silence) or(mark string, other Silence) Silence {
+	return Silence{Cause: s.Cause + mark + " or " + other.Cause, Try: slices.Concat(s.Try, other.Try), Causes: slices.Concat(s.Causes, other.Causes)}
 }
 
 // Attempt is a change of the command that may help: another value of a flag, or no names when Flag is empty.
@@ -84,16 +100,17 @@ func (t *Tracker) Kind(preset string) Server {
 func (t *Tracker) Explain(o Options, preset string) []Silence {
 	o = o.withDefaults()
 	if t.fixed == nil && !t.hasCDS {
-		s := Silence{Asked: "all clusters", Came: t.came("CDS")}
-		s.Cause, s.Try = t.noClusters(o, preset)
+		s := t.noClusters(o, preset)
+		s.Asked, s.Came = "all clusters", t.came("CDS")
 		s.Try = slices.DeleteFunc(s.Try, func(a Attempt) bool { return a == withoutNames })
 		return []Silence{s}
 	}
 	clusters := t.namedOtherwise()
 	var out []Silence
 	for _, name := range t.Unanswered() {
-		s := Silence{Name: name, Asked: t.asked(o) + clusters[name], Came: t.came("EDS")}
-		if s.Cause, s.Try = t.noAssignment(o, preset, name); t.fixed == nil {
+		s := t.noAssignment(o, preset, name)
+		s.Name, s.Asked, s.Came = name, t.asked(o)+clusters[name], t.came("EDS")
+		if t.fixed == nil {
 			s.Try = slices.DeleteFunc(s.Try, func(a Attempt) bool { return a == withoutNames })
 		}
 		out = append(out, s)
@@ -146,20 +163,20 @@ func (t *Tracker) came(what string) string {
 func (t *Tracker) OnlyIgnored() bool { return t.Responses == 0 && t.Ignored > 0 }
 
 // wrongType is the cause when the server responds with a type other than want.
-func (t *Tracker) wrongType(want string) (string, []Attempt) {
+func (t *Tracker) wrongType(want string, asked Version) Silence {
 	if t.IgnoredType == "" {
-		return fmt.Sprintf("the response has no type_url, so a client ignores it; expected %q", strings.TrimPrefix(want, typePrefix)), nil
+		return because(delivery.OtherCause, fmt.Sprintf("the response has no type_url, so a client ignores it; expected %q", strings.TrimPrefix(want, typePrefix)))
 	}
 	if !strings.HasPrefix(t.IgnoredType, typePrefix) {
-		return fmt.Sprintf("the response's type_url does not start with %q, so a client ignores it", typePrefix), nil
+		return because(delivery.OtherCause, fmt.Sprintf("the response's type_url does not start with %q, so a client ignores it", typePrefix))
 	}
 	var try []Attempt
 	for _, v := range ResourceVersions {
-		if AssignmentURL(v) == t.IgnoredType {
+		if AssignmentURL(v) == t.IgnoredType && v != asked {
 			try = append(try, Attempt{"resource-version", string(v)})
 		}
 	}
-	return fmt.Sprintf("the server responds with a type other than %q, which a client ignores", strings.TrimPrefix(want, typePrefix)), try
+	return because(delivery.OtherCause, fmt.Sprintf("the server responds with a type other than %q, which a client ignores", strings.TrimPrefix(want, typePrefix)), try...)
 }
 
 const namesMustMatch = "an assignment's cluster_name must equal the cluster's service_name or, without one, its name"
@@ -181,89 +198,89 @@ func quoted(names []string) string {
 }
 
 // noClusters is the likely cause of silence after asking for all clusters.
-func (t *Tracker) noClusters(o Options, preset string) (string, []Attempt) {
+func (t *Tracker) noClusters(o Options, preset string) Silence {
 	switch {
 	case t.OnlyIgnored():
-		return t.wrongType(ClusterURL(o.ResourceVersion))
+		return t.wrongType(ClusterURL(o.ResourceVersion), o.ResourceVersion)
 	case t.Kind(preset) == Istiod:
 		return istiodCause(o.Node.GetId())
 	case t.Responses == 0 && (o.Transport == REST || o.Transport == Unary):
-		return noReply, []Attempt{longer}
+		return because(delivery.Slow, noReply, longer)
+	case t.Responses == 0 && t.Kind(preset) == UnknownServer:
+		return unknownNode(o.Node, preset).or(",", because(delivery.OnlyByName, "it serves only assignments, which must be requested by name"))
 	case t.Responses == 0:
-		cause, try := unknownNode(o.Node, preset)
-		if preset == "" {
-			cause += ", or it serves only assignments, which must be requested by name"
-		}
-		return cause, try
+		return unknownNode(o.Node, preset)
 	}
-	return "the server responds, but not to the request for clusters", nil
+	return because(delivery.OtherCause, "the server responds, but not to the request for clusters")
 }
 
 // unknownNode explains how the server chooses a node's configuration.
-func unknownNode(node *corev3.Node, preset string) (string, []Attempt) {
+func unknownNode(node *corev3.Node, preset string) Silence {
 	switch id := node.GetId(); {
 	case preset == "envoy-gateway":
-		return fmt.Sprintf("Envoy Gateway has no Gateway %q: it selects the configuration by node cluster, not by node id", node.GetCluster()), []Attempt{otherCluster}
+		return because(delivery.OtherCause, fmt.Sprintf("Envoy Gateway has no Gateway %q: it selects the configuration by node cluster, not by node id", node.GetCluster()),
+			otherCluster)
 	case preset == "contour":
-		return "Contour is not ready: it serves the same configuration to every node", []Attempt{longer}
+		return because(delivery.Slow, "Contour is not ready: it serves the same configuration to every node", longer)
 	case preset == "consul":
-		return fmt.Sprintf("Consul has no proxy with the service id %q", id), []Attempt{otherNode}
+		return because(delivery.LacksNodeID, fmt.Sprintf("Consul has no proxy with the service id %q", id), otherNode)
 	case preset == "kuma":
-		return fmt.Sprintf("Kuma has no Dataplane %q: the node id must be MESH.NAME", id), []Attempt{otherNode}
+		return because(delivery.LacksNodeID, fmt.Sprintf("Kuma has no Dataplane %q: the node id must be MESH.NAME", id), otherNode)
 	case id == "":
-		return "the node has no id, and many servers ignore unknown nodes", []Attempt{otherNode}
+		return because(delivery.IgnoresNode, "the node has no id, and many servers ignore unknown nodes", otherNode)
 	default:
-		return fmt.Sprintf("the server has nothing for node id %q (many servers ignore unknown nodes)", id), []Attempt{otherNode}
+		return because(delivery.IgnoresNode, fmt.Sprintf("the server has nothing for node id %q (many servers ignore unknown nodes)", id), otherNode)
 	}
 }
 
 // noAssignment is the likely cause of silence about one name.
-func (t *Tracker) noAssignment(o Options, preset, name string) (string, []Attempt) {
+func (t *Tracker) noAssignment(o Options, preset, name string) Silence {
 	kind := t.Kind(preset)
 	// Only the snapshot caches of go-control-plane and java-control-plane have an ADS mode.
 	adsMode := o.Transport == SotW && (kind == UnknownServer || kind == GoControlPlane || kind == Kuma)
 	ads := len(t.Methods) > 0 && strings.Contains(t.Methods[len(t.Methods)-1], "Aggregated")
 	switch c := t.clusters[name]; {
 	case t.OnlyIgnored() || t.EDSResponses == 0 && t.ignoredForEDS:
-		return t.wrongType(AssignmentURL(o.ResourceVersion))
+		return t.wrongType(AssignmentURL(o.ResourceVersion), o.ResourceVersion)
 	case t.refusedClusters != nil:
-		return "the client rejects the clusters, so it requests no assignments: " + withoutDump(t.refusedClusters), []Attempt{taken}
+		return because(delivery.OtherCause, "the client rejects the clusters, so it requests no assignments: "+withoutDump(t.refusedClusters), taken)
 	case t.fixed != nil && c.IsEDS() && c.Service != name:
-		return fmt.Sprintf("%q is a cluster; its assignment is named %q", name, c.Service), []Attempt{withoutNames}
+		return because(delivery.LacksName, fmt.Sprintf("%q is a cluster; its assignment is named %q", name, c.Service), withoutNames)
 	case kind == Istiod && t.Responses == 0:
 		return istiodCause(o.Node.GetId())
 	case t.Responses == 0 && (o.Transport == REST || o.Transport == Unary):
-		return noReply, []Attempt{longer}
+		return because(delivery.Slow, noReply, longer)
 	case t.fixed != nil && t.EDSResponses == 0:
 		return t.noNamedAssignment(o, preset, name, adsMode)
 	case t.EDSResponses == 0 && ads && adsMode:
-		return "the server sent clusters but no assignments: it has none yet, or it is a snapshot cache in ADS mode, which withholds all of them " +
-			"if the cluster_name of one matches no cluster", []Attempt{byDelta, byEDS}
+		const withheld = "it is a snapshot cache in ADS mode, which withholds all of them if the cluster_name of one matches no cluster"
+		early := because(delivery.NoEndpointsYet, "the server sent clusters but no assignments: it has none yet")
+		return early.or(",", because(delivery.HasUnusedName, withheld, byDelta, byEDS))
 	case t.EDSResponses == 0:
-		return "the server sent clusters but no assignments: it may not have the endpoints yet", []Attempt{longer}
+		return because(delivery.NoEndpointsYet, "the server sent clusters but no assignments: it may not have the endpoints yet", longer)
 	case t.fixed == nil && len(t.Strangers) > 0:
-		return fmt.Sprintf("a cluster requests %q, but the server sent %s: %s", name, quoted(t.Strangers), namesMustMatch), nil
+		return because(delivery.LacksName, fmt.Sprintf("a cluster requests %q, but the server sent %s: %s", name, quoted(t.Strangers), namesMustMatch))
 	case t.fixed == nil:
-		return fmt.Sprintf("a cluster requests %q, but the server has no such assignment for this node: %s", name, namesMustMatch), nil
+		return because(delivery.LacksName, fmt.Sprintf("a cluster requests %q, but the server has no such assignment for this node: %s", name, namesMustMatch))
 	case t.EmptyEDS:
-		return fmt.Sprintf("the server does not have %q for this node", name), []Attempt{withoutNames}
+		return because(delivery.LacksName, fmt.Sprintf("the server does not have %q for this node", name), withoutNames)
 	}
-	return fmt.Sprintf("the server has other assignments for this node, but not %q (use the cluster's service_name, which may differ from its name)", name),
-		[]Attempt{withoutNames}
+	return because(delivery.LacksName, fmt.Sprintf("the server has other assignments for this node, but not %q (use the cluster's service_name, which may differ from its name)", name),
+		withoutNames)
 }
 
 // noNamedAssignment lists the causes that remain possible when a request for names gets no response at all.
-func (t *Tracker) noNamedAssignment(o Options, preset, name string, adsMode bool) (string, []Attempt) {
-	cause, try := fmt.Sprintf("the server has no assignment named %q", name), []Attempt{withoutNames}
+func (t *Tracker) noNamedAssignment(o Options, preset, name string, adsMode bool) Silence {
+	s := because(delivery.MayLackName, fmt.Sprintf("the server has no assignment named %q", name), withoutNames)
+	s.Causes[0].Name = name
 	if adsMode {
-		cause += "; or it is a snapshot cache in ADS mode, which responds only when all its assignments are requested"
-		try = append(try, byDelta)
+		const withheld = "it is a snapshot cache in ADS mode, which responds only when all its assignments are requested"
+		s = s.or(";", because(delivery.WantsAllNames, withheld, byDelta))
 	}
 	if t.Responses > 0 { // the clusters arrived, so the server knows the node
-		return cause, try
+		return s
 	}
-	node, first := unknownNode(o.Node, preset)
-	return node + "; or " + cause, append(first, try...)
+	return unknownNode(o.Node, preset).or(";", s)
 }
 
 // withoutDump is the text of a refusal without the cluster that Envoy prints before it, line by line.
@@ -273,14 +290,13 @@ func withoutDump(err error) string {
 }
 
 // istiodCause judges the node id as istiod parses it (pilot/pkg/model/context.go).
-func istiodCause(id string) (string, []Attempt) {
+func istiodCause(id string) Silence {
 	parts := strings.Split(id, "~")
 	form := "<type>~<ip>~<pod>.<namespace>~<namespace>.svc.<domain>"
 	if len(parts) != 4 {
-		return fmt.Sprintf("istiod cannot parse node id %q: it must have the form %s", id, form), []Attempt{asSidecar}
+		return because(delivery.OtherCause, fmt.Sprintf("istiod cannot parse node id %q: it must have the form %s", id, form), asSidecar)
 	}
-	return "istiod is not ready, or the namespace in the node id does not match the credentials",
-		[]Attempt{withoutNames}
+	return because(delivery.OtherCause, "istiod is not ready, or the namespace in the node id does not match the credentials", withoutNames)
 }
 
 // ExplainClose says what the end of a stream, or the failure to open one, means. hints are what to do about it.
@@ -323,8 +339,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case err.Code == codes.ResourceExhausted && has("larger than"):
 		return "the response is larger than the limit", []string{"raise it with --max-msg-size; a limit from the bootstrap stops the proxy too"}
 	case err.Code == codes.InvalidArgument && (has("service node") || has("node information")):
-		c, _ := istiodCause(o.Node.GetId())
-		return c, []string{"use --as istio-sidecar or give --node-id"}
+		return istiodCause(o.Node.GetId()).Cause, []string{"use --as istio-sidecar or give --node-id"}
 	case err.Code == codes.Unknown && has("not implemented") && o.Transport == SotW:
 		return "the server does not implement state of the world", []string{"use --transport delta"}
 	case err.Code == codes.OK:

@@ -4,14 +4,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -27,7 +24,6 @@ type Remarks struct {
 	Verbose  int
 	options  layout.Options
 	Progress *console.Progress // may be nil; a note clears its bar
-	Address  string            // of the source, if it was given without a scheme
 }
 
 func NewRemarks(env *console.Process, cmd *cobra.Command, verbose int) *Remarks {
@@ -72,58 +68,6 @@ func (r *Remarks) Event(ev *xds.Event) {
 	if ev.Kind == xds.Received && ev.Refused != nil && r.Verbose == 0 {
 		r.Note(fmt.Sprintf("the client rejects response %q: %s", ev.Version, eventview.Reason(ev.Refused.Error())))
 	}
-}
-
-// Silence explains one name without an answer.
-func (r *Remarks) Silence(s xds.Silence, names []string) {
-	name := "clusters"
-	if s.Name != "" {
-		name = fmt.Sprintf("%q", s.Name)
-	}
-	exchange := "received " + escape.Text(s.Came)
-	if r.Verbose > 0 || len(names) == 0 { // without names, it says which cluster asks for the assignment
-		exchange = "requested " + layout.OneLine(s.Asked) + "; " + exchange
-	}
-
-	fmt.Fprintf(r.Out, "%s: %s\n", layout.OneLine(name), exchange)
-	fmt.Fprintf(r.Out, "  likely cause: %s\n", escape.Text(s.Cause))
-	for _, a := range s.Try {
-		if isCurrent(r.Cmd, a) {
-			continue
-		}
-		fmt.Fprintf(r.Out, "  try: %s\n", escape.Text(commandWith(r.Cmd, r.Address, names, a)))
-	}
-}
-
-// isCurrent reports whether an attempt would repeat the command.
-func isCurrent(cmd *cobra.Command, a xds.Attempt) bool {
-	f := cmd.Flags().Lookup(a.Flag)
-	if f == nil {
-		return false
-	}
-	if wanted, err := time.ParseDuration(a.Value); err == nil {
-		given, _ := time.ParseDuration(f.Value.String())
-		return given >= wanted
-	}
-	return f.Value.String() == a.Value
-}
-
-// commandWith is the command line as it was given, with another value of a flag, or without names.
-func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attempt) string {
-	var args []string
-	if address != "" {
-		args = append(args, address)
-	}
-	for _, arg := range cmd.Flags().Args() {
-		if ref, ok := source.Parse(arg); ok && ref.Scheme == source.XDS {
-			args = append(args, ref.WithoutNames())
-		}
-	}
-
-	if a.Flag == "" {
-		return flagset.Rerun(cmd, args...).Without("name").String()
-	}
-	return flagset.Rerun(cmd, append(args, names...)...).Without("name").With(a.Flag, a.Value).String()
 }
 
 func (r *Remarks) Findings(v *validateview.Validation, failOn string) {

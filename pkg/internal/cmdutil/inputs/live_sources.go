@@ -12,7 +12,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -253,6 +252,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 	if err != nil {
 		return err
 	}
+	sub.ReportsMissing = true
 	in.GRPC = sub.Client == diag.GRPC
 	if say.Progress != nil {
 		sub.OnSilence = say.Progress.HintAtSilence
@@ -267,10 +267,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		return check.Event(ev)
 	})
 
-	silences, err := sub.Outcome(layout.OneLine(in.Name), in.Fetched, set.options.Live.Timeout, err)
-	if len(silences) > 0 && (in.Fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
-		err = hint.With(err, append([]string{"likely cause: " + in.Fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
-	}
+	err = sub.Outcome(layout.OneLine(in.Name), in.Fetched, set.options.Live.Timeout, err)
 	if err != nil && (exit.CodeOf(err) != exit.Unanswered || in.Fetched.IsEmpty()) {
 		return err
 	}

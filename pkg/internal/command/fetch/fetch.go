@@ -117,7 +117,6 @@ func (r *fetchRun) fetch(parent context.Context, given givenSource) error {
 
 	err = r.fromClient(ctx, from.client)
 	if rest, ok := r.via.RESTFallback(from.url, from.client); ok {
-		r.say.Address = rest.Address
 		return r.fromServer(ctx, from.server.At(rest), given.names)
 	}
 	return err

@@ -52,7 +52,6 @@ func (c *clientFlags) locate(
 		if err != nil {
 			return nil, err
 		}
-		say.Address = ref.Address
 		if ref.Scheme == source.XDS {
 			return &locatedSource{server: given.server.At(ref)}, nil
 		}

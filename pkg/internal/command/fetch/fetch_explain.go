@@ -8,7 +8,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
@@ -18,11 +17,6 @@ import (
 // explain says what is missing from an answer and what is wrong with it, and returns the error of the run.
 func (r *fetchRun) explain(a *answer) error {
 	r.noteGaps(a)
-	for _, s := range a.silences[:min(len(a.silences), phrase.Few)] { // the error names the others
-		s.Cause = a.LikelyCause(s)
-		r.say.Silence(s, a.server.Names)
-	}
-
 	missing := r.reportMissing(a)
 	findings := r.report(r.say, a.check, diag.Info, r.printsTable(a.Snapshot, a.failure))
 	return errors.Join(a.failure, cmp.Or(findings, missing))

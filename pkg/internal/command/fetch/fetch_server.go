@@ -14,10 +14,9 @@ import (
 // answer is all that asking a server has shown. Printing and explaining only read it.
 type answer struct {
 	*source.Fetched
-	server   *source.Server
-	check    *monitor.Checker
-	silences []xds.Silence
-	failure  error // why something that was requested is missing
+	server  *source.Server
+	check   *monitor.Checker
+	failure error // why something that was requested is missing
 }
 
 func (r *fetchRun) fromServer(ctx context.Context, server connect.Server, names []string) error {
@@ -82,8 +81,8 @@ func (r *fetchRun) receive(ctx context.Context, sub *source.Server, check *monit
 		return nil, err
 	}
 
-	silences, failure := sub.Outcome("fetch", fetched, r.timeout, ended)
-	return &answer{Fetched: fetched, server: sub, check: check, silences: silences, failure: failure}, nil
+	failure := sub.Outcome("fetch", fetched, r.timeout, ended)
+	return &answer{Fetched: fetched, server: sub, check: check, failure: failure}, nil
 }
 
 // showWait shows progress until its result is called. With -v, the log of messages is the progress.

@@ -185,7 +185,6 @@ func (o *watchOptions) watchServer(
 			return
 		}
 		emit(ev)
-		hints.explainSilence(ev)
 	}
 
 	var recordErr error

@@ -7,9 +7,10 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -45,12 +46,6 @@ func (h *watchHints) explainClose(ev *xds.Event) {
 	h.give(hints...)
 }
 
-func (h *watchHints) explainSilence(ev monitor.Event) {
-	if ev.Code == monitor.CodeNoResponse {
-		h.give(h.server.NodeHint())
-	}
-}
-
 func (h *watchHints) give(hints ...string) {
 	for _, text := range hints {
 		if !slices.Contains(h.given, text) {
@@ -58,4 +53,31 @@ func (h *watchHints) give(hints ...string) {
 			h.say.Hints(text)
 		}
 	}
+}
+
+// explainSilence words the causes that no earlier event has had. The likeliest continues the text of the event. Its remedy and the
+// other causes are hints, unless the events come from a recording.
+func (o *watchOutput) explainSilence(causes []delivery.Cause) (clause string, hints []string) {
+	var asker delivery.Asker
+	if o.server != nil {
+		causes, asker = o.server.PossibleCauses(causes), o.server.Asker()
+	}
+
+	fresh := slices.DeleteFunc(slices.Clone(causes), func(c delivery.Cause) bool { return o.explained[c] })
+	if len(fresh) == 0 {
+		return "", nil
+	}
+	for _, c := range fresh {
+		o.explained[c] = true
+	}
+
+	advice := delivery.Advise(fresh, asker)
+	clause = "; likely cause: " + advice[0].Cause
+	if o.server == nil {
+		return clause, nil
+	}
+	if advice[0].Remedy != "" {
+		hints = append(hints, advice[0].Remedy)
+	}
+	return clause, append(hints, grouping.Map(advice[1:], delivery.Advice.String)...)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -30,6 +31,7 @@ type watchOutput struct {
 	noted   diag.Notes // each is printed once
 	err     error      // of the first failed write
 
+	explained  map[delivery.Cause]bool
 	hasUpdate  bool
 	blindSpots blindSpotWarnings
 }
@@ -45,6 +47,7 @@ func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher
 	return &watchOutput{
 		stdout: env.Stdout, say: connect.NewRemarks(env, cmd, verbose), watcher: w, format: format,
 		options:    layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
+		explained:  map[delivery.Cause]bool{},
 		blindSpots: blindSpotWarnings{stderr: env.Stderr, watcher: w},
 	}
 }
@@ -92,7 +95,10 @@ func (o *watchOutput) write(ev monitor.Event) {
 	}
 
 	o.blindSpots.checkEvent(ev)
+	cause, hints := o.explainSilence(ev.Causes)
+	line.Text += cause
 	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
+	o.say.Hints(hints...)
 }
 
 func (o *watchOutput) clusterRequest() source.ClusterRequest {

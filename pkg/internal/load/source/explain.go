@@ -177,11 +177,6 @@ func mayRefuseNode(failed *xds.StreamError, cause string) bool {
 	return slices.Contains([]codes.Code{codes.Unknown, codes.InvalidArgument, codes.NotFound, codes.FailedPrecondition, codes.Aborted, codes.Internal}, failed.Code)
 }
 
-// NodeHint is the hint for a server that stays silent.
-func (s *Server) NodeHint() string {
-	return s.withProxyCommand(delivery.AskAsProxy)
-}
-
 func (s *Server) withProxyCommand(advice string) string {
 	if s.ProxyCommand == "" {
 		return advice

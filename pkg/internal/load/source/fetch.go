@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -57,10 +58,11 @@ type Fetched struct {
 
 	// serviceNames has the assignment of each EDS cluster whose name the user has given in its place.
 	serviceNames map[string]string
+	// knownCauses has the cause of each silence that further requests have settled.
+	knownCauses map[string]delivery.Cause
 
 	isNamed        bool // the user chose the assignments
 	lacksListeners bool // the client waits for them, and the time ran out
-	listsNothing   bool // requests without names have brought neither clusters nor assignments
 	endedEarly     bool // the server evidently lacks the names that were still awaited
 }
 
@@ -68,6 +70,7 @@ func newFetched() Fetched {
 	return Fetched{
 		Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{},
 		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{}, serviceNames: map[string]string{},
+		knownCauses: map[string]delivery.Cause{},
 	}
 }
 
@@ -80,24 +83,6 @@ func (f *Fetched) HasNoListeners() bool {
 // IsOwedClusters reports whether the proxy's bootstrap asks this server for clusters, and none have come.
 func (f *Fetched) IsOwedClusters() bool {
 	return f.Served != nil && slices.ContainsFunc(f.Served.Missing, func(m served.Missing) bool { return m.Type == served.Clusters })
-}
-
-// LikelyCause explains a silence. For a name that may be a gRPC target, the server's list of listeners says most.
-func (f *Fetched) LikelyCause(silence xds.Silence) string {
-	for _, m := range f.NotTargets {
-		if m.Name == silence.Name && !m.Silent {
-			return "the name is neither an assignment nor a gRPC target: " + m.Problem().Message
-		}
-	}
-	switch m := f.Absent[silence.Name]; {
-	case m.Withheld && f.isNamed:
-		return served.Missing{Type: m.Type, Name: m.Name, Others: m.Others, Withheld: true}.Problem().Message
-	case m.Withheld, !m.Silent && len(m.Others) > 0, !m.Silent && m.Why != nil && f.Tracker.Responses == 0: // other streams show more
-		return m.Why.Message + "; " + m.Why.Fix
-	case m.Silent:
-		return m.Why.Message
-	}
-	return silence.Cause
 }
 
 // Notes names what was not read from the source with the given name, in one note for each reason.
@@ -259,7 +244,7 @@ func (f *fetch) dropUnrequested() {
 // reportSilence says in due time what is being waited for, unless its result is called first.
 func (f *fetch) reportSilence() (cancel func()) {
 	s := f.server
-	note := s.silenceNote()
+	note := s.silenceNote(f.Tracker)
 	done := make(chan struct{})
 	timer := time.AfterFunc(silenceAfter, func() {
 		defer close(done)

@@ -102,7 +102,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 	case c.isGivenUp:
 		return b.tracker, b.err
 	case c.state == cdsSilent && isOutOfTime && b != nil && b.isEmpty():
-		return tracker, UnansweredError{s.nothingServed(b)}
+		return tracker, UnansweredError{s.nothingServed(tracker, b)}
 	case c.state == cdsSilent && isTypeRefused(err):
 		c.state = cdsRefused
 		return c.replaceRefused(ctx, o, tracker, err)
@@ -156,12 +156,12 @@ func (c *clusterSearch) replaceRefused(ctx context.Context, o xds.Options, track
 	case failed != nil:
 		return tracker, failed
 	case b.isEmpty():
-		return tracker, s.nothingServed(b)
+		return tracker, s.nothingServed(tracker, b)
 	case s.Focus != "": // like any name, it has until the timeout
 	case s.Reconnect:
 		c.onWait(s.silentNode() + "; " + delivery.NameAssignments)
 	default:
-		return tracker, s.nothingServed(b)
+		return tracker, s.nothingServed(tracker, b)
 	}
 	return c.continueWith(b)
 }

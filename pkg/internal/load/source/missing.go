@@ -178,10 +178,6 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 		return
 	}
 
-	canList := f.server.TransportVersion == xds.V3 && f.server.Transport != xds.Unary
-	hasAskedForAll := canList && r.hasListed && f.hasSought && !f.server.SkipClusters
-	f.listsNothing = hasAskedForAll && len(r.listed)+len(f.clusters.resources) == 0
-
 	var used, inline []string // they show what the user may have meant
 	if f.isNamed {
 		used, inline = clusterNames(f.clusters.resources)
@@ -197,13 +193,15 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 		m := served.Missing{Type: served.Assignments, Name: name, Others: NearestFirst(name, others), Silent: true}
 		if f.isNamed {
 			m.Others = f.similarNames(name, others)
-			f.serviceNames[name] = f.serviceName(name)
+			if service := f.serviceName(name); service != name {
+				f.serviceNames[name] = service
+			}
 		}
 
 		a, asked := t.Answer(name), r.of(name)
 		hasError := a != nil && a.Error != nil
 		isUnused := f.isNamed && f.clusters.answered && !slices.Contains(used, name)
-		showsAbsence := len(r.listed) > 0 || asked.isAnswered || isUnused
+		showsAbsence := len(r.listed) > 0 || asked.isAnswered || isUnused || f.endedEarly
 		switch {
 		case hasError && a.Error.Code == codes.Unimplemented:
 			m.Why = delivery.Unimplemented("EDS")
@@ -212,6 +210,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 		case a != nil, !r.isListed(name) && showsAbsence:
 			m.Silent = false
 			m.Why = delivery.NoNamedAssignment(name, f.serviceNames[name], m.Others)
+			f.knownCauses[name] = delivery.Cause{Kind: delivery.LacksName}
 		case r.isWithheld(name):
 			m.Withheld = true
 			m.Others = NearestFirst(name, unused)
@@ -219,14 +218,25 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 			if len(asked.names) < len(t.Names()) {
 				m.Why = delivery.WithheldFromOwnStream()
 			}
+			f.knownCauses[name] = f.withheldCause(m.Why, unused)
 		case t.EDSResponses > 0 && (!asked.isAnswered || r.isListed(name)): // the other responses say nothing about this name
 			m.Why = delivery.OutOfTime()
+			f.knownCauses[name] = delivery.Cause{Kind: delivery.Slow, Text: m.Why.Message}
 		default:
 			m.Why = delivery.Unanswered(causes[name])
 		}
 		f.Absent[name] = m
 		f.set.Missing = append(f.set.Missing, m)
 	}
+}
+
+// withheldCause blames the server only if the request was the client's own. unused are the assignments that it left out.
+func (f *fetch) withheldCause(why *delivery.Explanation, unused []string) delivery.Cause {
+	if !f.isNamed || len(unused) == 0 {
+		return delivery.Cause{Text: why.Message, Remedy: why.Fix}
+	}
+	const format = "the server withholds assignments from a client that does not also ask for %s, as a snapshot cache in ADS mode does"
+	return delivery.Cause{Text: fmt.Sprintf(format, phrase.QuotedList(unused, phrase.Few)), Remedy: delivery.TryDelta}
 }
 
 // NearestFirst moves the name that is most like a given one to the front.

@@ -4,15 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
-	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -97,9 +98,22 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		return
 	}
 	for _, name := range unknown[:min(len(unknown), phrase.Few)] {
-		similar := f.similarNames(name, without(known, f.server.Names))
-		f.onWait(delivery.NoNamedAssignment(name, f.serviceName(name), similar).Message + "; waiting for it")
+		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, f.suggestName(name, without(known, f.server.Names))))
 	}
+}
+
+// suggestName says briefly what the user may have meant by a name that the server lacks.
+func (f *fetch) suggestName(name string, others []string) string {
+	if service := f.serviceName(name); service != "" {
+		return fmt.Sprintf("did you mean its service_name %q?", service)
+	}
+	if near, ok := diag.Nearest(name, others); ok {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	if len(others) == 0 {
+		return "the server does not list it"
+	}
+	return "the server has " + phrase.QuotedList(others, phrase.Few)
 }
 
 // seekClusters asks for all clusters, unless they have come or have been sought.

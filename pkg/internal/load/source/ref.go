@@ -128,14 +128,6 @@ func SchemeHints(address string) []string {
 	}
 }
 
-// WithoutNames returns the argument that names all assignments of a management server.
-func (r Ref) WithoutNames() string {
-	if IsKubernetes(r.Address) || r.IsHTTP() {
-		return r.Address + ElideQuery(Query(r.Arg))
-	}
-	return string(r.Scheme) + r.Address
-}
-
 // IsHTTP reports whether the argument is an http or https URL.
 func (r Ref) IsHTTP() bool { return isHTTP(r.Arg) }
 

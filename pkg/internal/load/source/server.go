@@ -60,6 +60,8 @@ type Server struct {
 	SkipClusters bool
 	// GivesUpOnNames ends the wait once the server evidently lacks the names that have not come.
 	GivesUpOnNames bool
+	// ReportsMissing is set if the command has a finding for each cluster without an assignment, so that its error needs no cause.
+	ReportsMissing bool
 	// OnSilence, if set, is told after two seconds what is still being waited for.
 	OnSilence func(text string)
 	// OnWait, if set, is told instead if the wait is probably in vain, because of the node or a name.
@@ -175,7 +177,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 
 // insteadOf names what the server has in place of a missing assignment, after a semicolon. It returns "" if that is unknown.
 func (f *Fetched) insteadOf(name string) string {
-	if service := f.serviceNames[name]; service != "" && service != name {
+	if service := f.serviceNames[name]; service != "" {
 		return fmt.Sprintf("; the cluster of that name has the service_name %q", service)
 	}
 	if others := f.Absent[name].Others; len(others) > 0 {
@@ -184,9 +186,9 @@ func (f *Fetched) insteadOf(name string) string {
 	return ""
 }
 
-// Outcome turns the result of xds.Fetch into the command's error, and explains each name that got no response. what
+// Outcome turns the result of xds.Fetch into the command's error, which explains each name that got no response. what
 // begins the error's text.
-func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err error) ([]xds.Silence, error) {
+func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err error) error {
 	t := f.Tracker
 	var noListeners error
 	if f.lacksListeners {
@@ -196,60 +198,29 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 	var failed *xds.StreamError
 	switch {
 	case f.Unconnected != nil:
-		return nil, s.Explain(f.Unconnected)
+		return s.Explain(f.Unconnected)
 	case err == nil && t.Responses == 0: // no cluster uses EDS
 		if refusal := cmp.Or(f.Refusals[served.Listeners], f.Refusals[served.Routes]); refusal != nil && len(f.Versions) == 0 {
-			return nil, s.Explain(refusal)
+			return s.Explain(refusal)
 		}
-		return nil, noListeners
+		return noListeners
 	case errors.As(err, &failed):
 		if len(s.Names) > 0 && f.insteadOf(s.Names[0]) != "" {
-			return nil, hint.With(s.Explain(failed), fmt.Sprintf("the server has no %q%s", s.Names[0], f.insteadOf(s.Names[0])))
+			return hint.With(s.Explain(failed), fmt.Sprintf("the server has no %q%s", s.Names[0], f.insteadOf(s.Names[0])))
 		}
-		return nil, s.Explain(failed)
+		return s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
 		if errors.As(t.LastClose, &failed) && t.Responses == 0 {
-			return nil, s.Explain(failed) // it was retried until the deadline
+			return s.Explain(failed) // it was retried until the deadline
 		}
 	case err != nil:
-		return nil, err
+		return err
 	}
 
-	silences := slices.DeleteFunc(t.Explain(s.Options, s.Preset), func(x xds.Silence) bool { return x.Name != "" && f.Absent[x.Name].Why == nil })
-	if len(silences) == 0 {
-		return nil, errors.Join(failedNames(what, f, s.Names), noListeners)
+	if silences := s.silences(f); len(silences) > 0 {
+		return s.silenceError(what, f, silences, timeout)
 	}
-
-	if f.listsNothing {
-		for i := range silences {
-			silences[i].Try = slices.DeleteFunc(silences[i].Try, func(a xds.Attempt) bool { return a.Flag == "" })
-		}
-	}
-
-	var names []string
-	missing := "clusters"
-	if silences[0].Name != "" {
-		names = slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
-		missing = phrase.QuotedList(names, phrase.Many)
-	}
-	if f.endedEarly {
-		name := silences[0].Name
-		err := Unanswered("%s: the server has no assignment named %s for the node %q%s", what, missing, s.Node.GetId(), f.insteadOf(name))
-		if !s.IsGRPCNode && hostPortOrSocket.MatchString(name) {
-			err = hint.With(err, "if it is the target of a gRPC client, add --as grpc")
-		}
-		return nil, err
-	}
-
-	if s.isSilent(t) {
-		return nil, s.silenceError(what, names, timeout)
-	}
-
-	instead := ""
-	if t.OnlyIgnored() {
-		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))
-	}
-	return silences, Unanswered("%s: no answer for %s within %s%s", what, missing, timeout, instead)
+	return errors.Join(failedNames(what, f, s.Names), noListeners)
 }
 
 // failedNames is the error for names that the server answered with an error other than NotFound, and for unsupported names.

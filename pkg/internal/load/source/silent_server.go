@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -19,22 +21,40 @@ func (s *Server) isSilent(t *xds.Tracker) bool {
 	return isStream && !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil
 }
 
-// totalSilence explains a server that answers no request for the names, or for clusters if there are none.
-func (s *Server) totalSilence(names []string) xds.Silence {
-	silences := xds.NewTracker(names).Explain(s.Options, s.Preset)
-	if len(silences) == 0 { // none of the names can be requested
-		return xds.Silence{}
+// causesOf returns the causes of all that a tracker still waits for.
+func (s *Server) causesOf(t *xds.Tracker) (causes []delivery.Cause) {
+	for _, silence := range t.Explain(s.Options, s.Preset) {
+		causes = append(causes, silence.Causes...)
 	}
-	return silences[0]
+	return causes
 }
 
-func suggests(silence xds.Silence, flag string) bool {
-	return slices.ContainsFunc(silence.Try, func(a xds.Attempt) bool { return a.Flag == flag })
+// PossibleCauses corrects the causes that one stream shows by what the run has asked and received on others.
+func (s *Server) PossibleCauses(causes []delivery.Cause) (possible []delivery.Cause) {
+	for _, c := range causes {
+		switch {
+		case c.IsAboutNode() && s.HasAnswered():
+		case c.Kind == delivery.OnlyByName && s.Focus != "":
+			possible = append(possible, delivery.Cause{Kind: delivery.MayLackName, Name: s.Focus})
+		default:
+			possible = append(possible, c)
+		}
+	}
+	return possible
+}
+
+// Asker describes the run for the remedies of a silence.
+func (s *Server) Asker() delivery.Asker {
+	asker := delivery.Asker{NodeID: s.Node.GetId()}
+	if s.Proxy.config == nil {
+		asker.ProxyCommand = s.ProxyCommand
+	}
+	return asker
 }
 
 // silenceNote is the short line for a server that has not answered yet. The causes are left to the error.
-func (s *Server) silenceNote() string {
-	if !suggests(s.totalSilence(nil), "node-id") {
+func (s *Server) silenceNote(t *xds.Tracker) string {
+	if !slices.ContainsFunc(s.causesOf(t), delivery.Cause.IsAboutNode) {
 		return "no answer yet from " + s.Dial.Target
 	}
 
@@ -45,58 +65,103 @@ func (s *Server) silenceNote() string {
 	return note
 }
 
-// silenceError is the error for a server that was silent until the timeout. what begins its text.
-func (s *Server) silenceError(what string, names []string, timeout time.Duration) error {
-	text := s.silentNode()
-	if len(names) > 0 {
-		text = fmt.Sprintf("%s accepted the stream, but sent nothing for %s", s.Dial.Target, phrase.QuotedList(names, phrase.Many))
-	}
-	return hint.With(Unanswered("%s: %s within %s", what, text, timeout), s.silenceHints()...)
-}
-
-// silenceHints gives each likely cause of a silent server with its remedy, the likeliest first.
-func (s *Server) silenceHints() []string {
-	hints := []string{s.ignoredNodeHint()}
-	names := s.givenNames()
-	switch kind := s.presetKind(); {
-	case kind == xds.Istiod: // it answers any name
-	case len(names) > 0:
-		hints = append(hints, "the server may have no assignment named "+phrase.QuotedList(names, phrase.Few))
-	case kind == xds.UnknownServer:
-		hints = append(hints, delivery.NameAssignments)
-	}
-
-	if suggests(s.totalSilence(names), "transport") {
-		hints = append(hints, "a snapshot cache in ADS mode answers only requests for all its assignments; try --transport delta")
-	}
-	return hints
-}
-
-func (s *Server) presetKind() xds.Server { return xds.NewTracker(nil).Kind(s.Preset) }
-
-func (s *Server) ignoredNodeHint() string {
-	if s.presetKind() != xds.UnknownServer {
-		silence := s.totalSilence(nil)
-		if len(silence.Try) == 0 {
-			return silence.Cause
+// silences returns what a fetch has requested in vain, with the causes that remain after all its requests.
+func (s *Server) silences(f *Fetched) (silences []xds.Silence) {
+	for _, silence := range f.Tracker.Explain(s.Options, s.Preset) {
+		if cause, isKnown := f.knownCauses[silence.Name]; isKnown {
+			silence.Causes = []delivery.Cause{cause}
 		}
-		return fmt.Sprintf("%s; try %s", silence.Cause, silence.Try[0])
+		if silence.Name == "" || f.Absent[silence.Name].Why != nil {
+			silences = append(silences, silence)
+		}
 	}
-
-	const cause = "many servers ignore unknown nodes; "
-	if s.Proxy.config != nil || s.ProxyCommand == "" {
-		return cause + fmt.Sprintf("if the proxy does not run as %q, pass its --node-id", s.Node.GetId())
-	}
-	return cause + "pass the proxy's --node-id, or its bootstrap:\n      " + s.ProxyCommand
+	return silences
 }
 
-// IgnoredRequest returns a routine note with what a silent server was asked for.
+// silenceError returns one error for each group of names with the same cause. what begins their texts.
+func (s *Server) silenceError(what string, f *Fetched, silences []xds.Silence, timeout time.Duration) error {
+	hasFindings := s.ReportsMissing && f.Served != nil && silences[0].Name != ""
+	if hasFindings && !s.isSilent(f.Tracker) {
+		return Unanswered("%s: no answer for %s within %s", what, silentSubjects(silences), timeout)
+	}
+
+	type key struct {
+		kind    delivery.CauseKind
+		service string
+	}
+	asker := s.Asker()
+	asker.HasTimedOut = true
+
+	var errs []error
+	for _, same := range grouping.By(silences, func(x xds.Silence) key { return key{x.Causes[0].Kind, f.serviceNames[x.Name]} }) {
+		if same[0].Causes[0].Kind == delivery.LacksName {
+			errs = append(errs, s.unknownNameError(what, f, same))
+			continue
+		}
+		causes := slices.Concat(grouping.Map(same, func(x xds.Silence) []delivery.Cause { return x.Causes })...)
+		err := Unanswered("%s: %s", what, s.describeSilence(f, same, timeout))
+		errs = append(errs, hint.With(err, append(f.targetHints(same[0].Name), s.silenceHints(causes, asker)...)...))
+	}
+	return errors.Join(errs...)
+}
+
+// describeSilence says what came instead of an answer.
+func (s *Server) describeSilence(f *Fetched, silences []xds.Silence, timeout time.Duration) string {
+	t, subjects := f.Tracker, silentSubjects(silences)
+	switch {
+	case s.isSilent(t) && silences[0].Name == "":
+		return fmt.Sprintf("%s within %s", s.silentNode(), timeout)
+	case s.isSilent(t):
+		return fmt.Sprintf("%s accepted the stream, but sent nothing for %s within %s", s.Dial.Target, subjects, timeout)
+	case t.Ignored > 0 && t.EDSResponses == 0:
+		return fmt.Sprintf("no answer for %s within %s: received type %q instead", subjects, timeout, strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))
+	case t.CDSResponses > 0 && t.EDSResponses == 0:
+		return fmt.Sprintf("%s sent clusters, but no assignment for %s within %s", s.Dial.Target, subjects, timeout)
+	}
+	return fmt.Sprintf("no answer for %s within %s", subjects, timeout)
+}
+
+func silentSubjects(silences []xds.Silence) string {
+	if silences[0].Name == "" {
+		return "clusters"
+	}
+	return phrase.QuotedList(grouping.Map(silences, func(x xds.Silence) string { return x.Name }), phrase.Many)
+}
+
+func (s *Server) silenceHints(causes []delivery.Cause, asker delivery.Asker) []string {
+	return grouping.Map(delivery.Advise(s.PossibleCauses(causes), asker), delivery.Advice.String)
+}
+
+// unknownNameError is for names that the server evidently lacks.
+func (s *Server) unknownNameError(what string, f *Fetched, silences []xds.Silence) error {
+	name := silences[0].Name
+	err := Unanswered("%s: the server has no assignment named %s for the node %q%s", what, silentSubjects(silences), s.Node.GetId(), f.insteadOf(name))
+	switch {
+	case !f.isNamed:
+		return hint.With(err, fmt.Sprintf("a cluster asks for %q; %s", name, f.Absent[name].Why.Fix))
+	case !s.IsGRPCNode && hostPortOrSocket.MatchString(name):
+		return hint.With(err, "if it is the target of a gRPC client, add --as grpc")
+	}
+	return hint.With(err, f.targetHints(name)...)
+}
+
+// targetHints names the server's listeners, if a name was first tried as a gRPC target.
+func (f *Fetched) targetHints(name string) []string {
+	for _, m := range f.NotTargets {
+		if m.Name == name && !m.Silent {
+			return []string{"the name is not a gRPC target either: " + m.Problem().Message}
+		}
+	}
+	return nil
+}
+
+// IgnoredRequest returns a routine note with what a server was asked for in vain.
 func (s *Server) IgnoredRequest(f *Fetched) diag.Notes {
-	if !s.WasAsked() || !s.isSilent(f.Tracker) {
+	silences := s.silences(f)
+	if !s.WasAsked() || len(silences) == 0 {
 		return nil
 	}
-	silences := f.Tracker.Explain(s.Options, s.Preset)
-	if len(silences) == 0 {
+	if silences[0].Name == "" && !s.isSilent(f.Tracker) { // the run may not have needed clusters
 		return nil
 	}
 	return diag.Notes{{Code: codeNotRead, Text: "requested " + silences[0].Asked, Routine: true}}
@@ -107,12 +172,13 @@ func (s *Server) silentNode() string {
 }
 
 // nothingServed is the error for a server that has sent neither clusters nor, in answer to b, an assignment.
-func (s *Server) nothingServed(b *standby) error {
+func (s *Server) nothingServed(clusters *xds.Tracker, b *standby) error {
 	target, node := s.Dial.Target, s.Node.GetId()
 	nodeHint := s.withProxyCommand(delivery.RefusedNode)
 	switch names := b.list.Names(b.list.Assignments); {
 	case !b.isEmpty():
-		return hint.With(errors.New(s.silentNode()), s.silenceHints()...)
+		causes := append(s.causesOf(clusters), delivery.Cause{Kind: delivery.OnlyByName})
+		return hint.With(errors.New(s.silentNode()), s.silenceHints(causes, s.Asker())...)
 	case len(names) > 0:
 		return hint.With(Unanswered("%s has no assignment named %s for the node %q", target, phrase.QuotedList(names, phrase.Few), node), nodeHint)
 	}

@@ -93,8 +93,9 @@ func (w *Watcher) timeOut(ev *xds.Event, name string) {
 			"with ADS Envoy reuses the previous one, otherwise it has no endpoints")
 		w.reportRegained(ev, name)
 		w.refreshWarnings(name, s.version)
-	case s.accepted == nil && !s.isLost && !s.isUnused && !w.held().inline[name]:
-		w.emitEach(ev, Stalled, []string{name}, "no assignment arrived in time; the client has no endpoints for it"+w.likelyCause(name))
+	case s.accepted == nil && !s.isLost && !s.isUnused && !w.held().inline[name] && w.Checker.shows(name):
+		const text = "no assignment arrived in time; the client has no endpoints for it"
+		w.Emit(Event{Kind: Stalled, Time: ev.Time, Name: name, Version: ev.Version, Text: text, Causes: w.likelyCauses(name)})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -78,6 +79,7 @@ type Event struct {
 	Name    string
 	Version string
 	Text    string
+	Causes  []delivery.Cause // of a silence, the likeliest first
 
 	// For Updated. ClustersChanged has Rejected and Report if the response has errors.
 	First        bool             // the first version of this name, or the first since its cluster had no hosts

@@ -148,7 +148,7 @@ func TestFaults(t *testing.T) {
 			}
 		}, "", ""},
 
-		{"unknown node", func(s *session) { s.request("edge-2").wait(time.Hour) }, "no_response@5s", `nothing for node id "edge-2"`},
+		{"unknown node", func(s *session) { s.request("edge-2").wait(time.Hour) }, "no_response@5s", `not answered node "edge-2"`},
 		{"slow server", func(s *session) { s.request("edge-1").wait(grace - 1).cds(plainCluster).wait(time.Hour) }, "", ""},
 		{"no connection", func(s *session) { s.request("edge-1").reconnect().wait(time.Hour) }, "", ""},
 		{"up to date after a reconnection", func(s *session) { s.cds(plainCluster).eds(oneHost).reconnect().request("edge-1").wait(time.Hour) }, "", ""},

@@ -22,15 +22,17 @@ func (w *Watcher) awaitResponse(ev *xds.Event) {
 		r.node = request.GetNode()
 	}
 	key := timerKey{CodeNoResponse, ""}
-	if _, running := r.timers[key]; running || r.tracker.Responses > 0 {
+	if _, running := r.timers[key]; running || r.warned[key] || r.tracker.Responses > 0 {
 		return
 	}
 	w.setTimer(key, timer{from: ev.Time, due: ev.Time.Add(grace), fire: func(out Event) {
 		if r.tracker.Responses+r.tracker.Ignored > 0 {
 			return
 		}
-		text := fmt.Sprintf("the server has not answered node %q", r.node.GetId())
-		w.warnOnce(&xds.Event{Time: out.Time}, CodeNoResponse, "", "", text+w.likelyCause(""))
+		out.Text = fmt.Sprintf("the server has not answered node %q", r.node.GetId())
+		out.Kind, out.Causes = Warning, w.likelyCauses("")
+		r.warned[key] = true
+		w.Emit(out)
 	}})
 }
 
@@ -57,15 +59,19 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 	}})
 }
 
-// likelyCause returns what fetch says about an unanswered name, or about any, after a semicolon. It returns "" if it says nothing.
-func (w *Watcher) likelyCause(name string) string {
+// likelyCauses explains an unanswered name, or all of them for "". It returns nothing if a warning has given the cause.
+func (w *Watcher) likelyCauses(name string) (causes []delivery.Cause) {
 	r := w.current()
+	if r.warned[timerKey{CodeUnknownName, name}] || r.warned[timerKey{CodeWrongName, ""}] {
+		return nil
+	}
+
 	for _, s := range r.tracker.Explain(xds.Options{Node: r.node, Transport: w.Transport}, w.Preset) {
 		if name == "" || s.Name == name {
-			return "; likely cause: " + s.Cause
+			causes = append(causes, s.Causes...)
 		}
 	}
-	return ""
+	return causes
 }
 
 // checkEmptied warns if the first version of an assignment on a new stream has lost all its endpoints.
