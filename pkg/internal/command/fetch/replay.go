@@ -17,12 +17,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -42,7 +44,8 @@ func NewReplayCommand(env *console.Process) *cobra.Command {
 		Short: "Show and validate a recording made by watch or fetch",
 		Long: `Show the changes in a recording made with --record, as watch does, and validate
 each assignment again. With --output yaml, json, textpb or pb, print the latest
-version of each assignment instead, or the version at the time of --at.`,
+version of each assignment instead, or the version at the time of --at.
+Only the findings that apply at the end set the exit code.`,
 		Example: `  edsctl replay incident.rec
   edsctl replay incident.rec -o ndjson --name backend
   edsctl replay incident.rec --at 2026-03-01T10:00:00Z -o yaml --with-clusters`,
@@ -81,8 +84,12 @@ func runReplay(cmd *cobra.Command, env *console.Process, o *replayOptions, path 
 	w.Checker.Only = o.names
 	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
 	asLines := slices.Contains(eventview.WatchFormats(), o.output)
+	var printed monitor.Problems
 	if asLines {
-		w.Emit = out.write
+		w.Emit = func(ev monitor.Event) {
+			printed.Add(ev)
+			out.write(ev)
+		}
 	}
 	history, begin, err := replayEvents(in, out, until)
 	switch {
@@ -98,7 +105,19 @@ func runReplay(cmd *cobra.Command, env *console.Process, o *replayOptions, path 
 	if err != nil {
 		return err
 	}
-	return errors.Join(notRecorded(o.names, history.Names(), begin, until), o.report(out.say, w.Checker, diag.Info, false))
+	return errors.Join(notRecorded(o.names, history.Names(), begin, until), o.reportEnd(out.say, w, &printed))
+}
+
+// reportEnd prints the findings that apply at the end of the recording, which alone decide the error, and counts the others.
+func (o *replayOptions) reportEnd(say *connect.Remarks, w *monitor.Watcher, printed *monitor.Problems) error {
+	w.Checker.CheckEnd(w.Names)
+	v := validationOf(w.Checker)
+	past := validateview.Past{
+		Errors: printed.Over(diag.Error, &v.Report), Warnings: printed.Over(diag.Warning, &v.Report), Stalled: printed.StillStalled(w),
+	}
+
+	needsVerdict := past.Errors > 0 || len(v.Resources) > 0 && !past.IsCalm()
+	return o.reportOn(v.After(past), say, w.Checker, diag.Info, needsVerdict)
 }
 
 // replayEvents feeds a recording to the watcher, up to a time unless that is zero. begin is when the recording starts.

@@ -37,7 +37,7 @@ type watchOutput struct {
 }
 
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {
-	if format != "ndjson" { // which has all findings in its updates
+	if format != "ndjson" || w.Replayed { // replay counts them
 		w.SelectWarnings = func(r *validate.Report) []*diag.Finding {
 			v := &validateview.Validation{Report: *r, Clients: w.Checker.Options.Clients}
 			return validateview.ShownWarnings(v, layout.Options{Verbose: verbose > 0})
@@ -56,7 +56,8 @@ func (o *watchOutput) write(ev monitor.Event) {
 	o.hasUpdate = o.hasUpdate || ev.Kind == monitor.Updated
 	isForPrograms := ev.Kind == monitor.Connecting || ev.Kind == monitor.TimedOut
 	isHidden := isForPrograms && o.format != "ndjson"
-	if o.err != nil || isHidden {
+	isInUpdate := ev.Rule != "" && o.format == "ndjson" // which has all findings in its updates
+	if o.err != nil || isHidden || isInUpdate {
 		return
 	}
 

@@ -27,9 +27,12 @@ type Checker struct {
 	FetchedNames []string
 
 	reports   map[string]validate.Report
+	resources map[string]*eds.Resource // that the reports are about
 	order     []string
 	rejection error // of the latest EDS response as a whole
 	clusters  checkedClusters
+	// rejectedClusters has the reports on those with which a recording ends.
+	rejectedClusters []validate.Report
 }
 
 func (c *Checker) shows(name string) bool { return len(c.Only) == 0 || slices.Contains(c.Only, name) }
@@ -126,6 +129,9 @@ func (c *Checker) store(all []checked, ev *xds.Event) {
 	if c.reports == nil {
 		c.reports = make(map[string]validate.Report, len(all))
 	}
+	if c.resources == nil {
+		c.resources = make(map[string]*eds.Resource, len(all))
+	}
 	stored := make(map[string]bool, len(all))
 	for _, duplicates := range []bool{false, true} {
 		for _, one := range all {
@@ -140,7 +146,7 @@ func (c *Checker) store(all []checked, ev *xds.Event) {
 			if stored[name] {
 				report.Findings = slices.Concat(report.Findings, one.Findings)
 			} else {
-				report = one.Report
+				report, c.resources[name] = one.Report, one.resource
 			}
 			c.reports[name], stored[name] = report, true
 		}
@@ -150,6 +156,7 @@ func (c *Checker) store(all []checked, ev *xds.Event) {
 func (c *Checker) forget(name string) {
 	if _, isKnown := c.reports[name]; isKnown {
 		delete(c.reports, name)
+		delete(c.resources, name)
 		c.order = slices.DeleteFunc(c.order, func(other string) bool { return other == name })
 	}
 }
@@ -199,8 +206,8 @@ func isRejection(v diag.Verdict) bool { return v.Kind == diag.Rejected || v.Kind
 // Report joins the latest reports of all names.
 func (c *Checker) Report() validate.Report {
 	out := validate.Report{Resources: make([]validate.Resource, 0, len(c.order))}
-	for _, name := range c.order {
-		r := c.reports[name]
+	assignments := grouping.Map(c.order, func(name string) validate.Report { return c.reports[name] })
+	for _, r := range slices.Concat(c.rejectedClusters, assignments) {
 		for _, f := range r.Findings {
 			f.ResourceIndex = len(out.Resources)
 			out.Findings = append(out.Findings, f)
@@ -212,11 +219,11 @@ func (c *Checker) Report() validate.Report {
 
 // Rejection returns why the client rejects the latest response as a whole, unless a finding already says so.
 func (c *Checker) Rejection() error {
-	if slices.ContainsFunc(c.order, c.rejects) {
+	if slices.ContainsFunc(c.order, c.rejects) || len(c.rejectedClusters) > 0 {
 		return nil
 	}
 	if c.clusters.isRejected() && len(c.order) == 0 {
-		f := c.clusters.report().Findings[0]
+		f := clusterFinding(c.clusters.faults[0])
 		return fmt.Errorf("cluster %q: %s [%s]", f.Resource, f.Message, f.Rule)
 	}
 	return c.rejection

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -15,6 +17,7 @@ import (
 // checkedClusters is what the client has made of the CDS responses so far.
 type checkedClusters struct {
 	faults   []validate.Fault // of the latest response
+	standing []validate.Fault // these, and those of earlier delta responses whose clusters have not changed since
 	held     clusterSet
 	rejected map[string]*eds.Resource // the clusters of the latest response by name, if Envoy has applied none of them
 }
@@ -34,6 +37,7 @@ func (c *Checker) checkClusters(ev *xds.Event) error {
 		entries, s.faults = source.JudgeClusters(ev, c.Source, c.Options)
 	}
 
+	s.standing = append(untouchedBy(ev, s.standing), s.faults...)
 	s.rejected = map[string]*eds.Resource{}
 	if s.isRejected() {
 		for _, entry := range entries {
@@ -49,6 +53,17 @@ func (c *Checker) checkClusters(ev *xds.Event) error {
 	}
 	s.held = s.held.after(ev, c.StaticClusters, func(i int) bool { return ev.Clusters[i].Err != nil || s.hasFault(i) })
 	return nil
+}
+
+// untouchedBy returns the faults of the clusters that a response neither replaces nor removes.
+func untouchedBy(ev *xds.Event, faults []validate.Fault) []validate.Fault {
+	if !ev.IsDelta() {
+		return nil
+	}
+	return slices.DeleteFunc(faults, func(f validate.Fault) bool {
+		name := f.Resource.Cluster.Message.GetName()
+		return slices.Contains(ev.Removed, name) || slices.ContainsFunc(ev.Clusters, func(c xds.Cluster) bool { return c.Name == name })
+	})
 }
 
 func markRejected(clusters []xds.Cluster, faults []validate.Fault) {
@@ -103,16 +118,21 @@ func (c *checkedClusters) invalid() (clusters []*eds.Resource) {
 	return clusters
 }
 
-// report returns the errors of the latest response, each under the name of its cluster, or nil if it has none.
-func (c *checkedClusters) report() *validate.Report {
-	if len(c.faults) == 0 {
-		return nil
-	}
+// affecting returns the faults of clusters that matter to the named assignments. Without names, all do.
+func (c *checkedClusters) affecting(names []string, faults []validate.Fault) []validate.Fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f validate.Fault) bool {
+		if len(names) == 0 || f.Early {
+			return false
+		}
+		message := f.Resource.Cluster.Message
+		e, _ := subscription.OfCluster(message)
+		return !slices.Contains(names, cmp.Or(e.Name, message.GetName())) && !slices.Contains(names, c.held.serviceOf(message.GetName()))
+	})
+}
 
-	findings := make([]diag.Finding, len(c.faults))
-	for i, f := range c.faults {
-		findings[i] = *f.Cause
-		findings[i].Resource, findings[i].ResourceIndex = f.Resource.Cluster.Message.GetName(), -1
-	}
-	return &validate.Report{Findings: findings}
+// clusterFinding returns the error of a fault under the name of its cluster.
+func clusterFinding(f validate.Fault) diag.Finding {
+	finding := *f.Cause
+	finding.Resource, finding.ResourceIndex = f.Resource.Cluster.Message.GetName(), -1
+	return finding
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -114,7 +115,8 @@ func (w *Watcher) followClusters(ev *xds.Event, before clusterSet) {
 // reportClusters emits the event for a CDS response, unless it repeats the previous one.
 func (w *Watcher) reportClusters(ev *xds.Event, changed bool) {
 	s, checked := &w.clusters, &w.Checker.clusters
-	hasErrors := len(checked.faults) > 0
+	faults := checked.affecting(w.Checker.Only, checked.faults)
+	hasErrors := len(faults) > 0
 	unversioned := ev.Version == "" && ev.IsDelta() // a delta response is never a mere repeat
 	isSame := !changed && !unversioned && ev.Version == s.version
 	if s.reported && isSame && hasErrors == s.hadErrors {
@@ -122,12 +124,14 @@ func (w *Watcher) reportClusters(ev *xds.Event, changed bool) {
 	}
 
 	out := w.clustersEvent(ev)
-	out.Rejected, out.Report = hasErrors, checked.report()
+	if hasErrors {
+		out.Rejected, out.Report = true, &validate.Report{Findings: grouping.Map(faults, clusterFinding)}
+	}
 	switch {
 	case checked.isRejected():
 		out.Text = "envoy rejects the whole response and keeps the previous clusters"
 	case hasErrors:
-		out.Text = "envoy rejects " + escape.Count(len(checked.faults), "cluster") + " of the response"
+		out.Text = "envoy rejects " + escape.Count(len(faults), "cluster") + " of the response"
 	case s.hadErrors:
 		out.Text = "accepted"
 	}

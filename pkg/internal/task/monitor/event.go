@@ -74,7 +74,8 @@ const (
 // Event is a change in what the client holds or in its connection, or a fault of the server.
 type Event struct {
 	Kind    Kind
-	Code    Code // for Warning, and for other kinds if they have one of these causes
+	Code    Code   // for Warning, and for other kinds if they have one of these causes
+	Rule    string // for a Warning that is a finding
 	Time    time.Time
 	Name    string
 	Version string

@@ -38,9 +38,7 @@ func (w *Watcher) forgetUnused(before clusterSet) {
 
 func (w *Watcher) forgetFindings(name string) {
 	delete(w.warnings.active, name)
-	if !w.Replayed { // the closing report covers the whole recording
-		w.Checker.forget(name)
-	}
+	w.Checker.forget(name)
 }
 
 func (r *run) forget(name string) {

@@ -12,7 +12,7 @@ func TestNameIsForgottenWithItsLastCluster(t *testing.T) {
 		keepsHosts, keepsReport bool
 	}{
 		{},
-		{isReplayed: true, keepsReport: true},
+		{isReplayed: true},
 		{names: []string{"web"}, keepsHosts: true, keepsReport: true},
 	} {
 		s := newSession(t)

@@ -74,7 +74,7 @@ func (w *Watcher) reportWarnings(ev *xds.Event) {
 			groups = grouping.By(ofRule, func(one warning) string { return one.message })
 		}
 		for _, same := range groups {
-			w.Emit(Event{Kind: Warning, Time: ev.Time, Name: same[0].name, Version: same[0].version, Text: warningText(same)})
+			w.Emit(Event{Kind: Warning, Rule: same[0].rule, Time: ev.Time, Name: same[0].name, Version: same[0].version, Text: warningText(same)})
 		}
 	}
 	w.warnings.fresh = nil

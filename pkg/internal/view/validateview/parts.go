@@ -150,7 +150,8 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 	}
 
 	// After a rejected response, the rest is of little use: clusters without hosts, or routes without clusters.
-	if acceptsRest && len(v.affectedBySiblings(client)) == 0 {
+	// The report on a recording has parts only after such a response.
+	if acceptsRest && len(v.affectedBySiblings(client)) == 0 && v.past == nil {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 		if v.needsXDS(client, hasErrors) {
 			condition := " over xDS"

@@ -18,7 +18,12 @@ func (v *Validation) summary(omitted omissions) layout.Spans {
 	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info] + omitted.followers[diag.Info]
 	counts[diag.Warning] -= omitted.followers[diag.Warning]
 
-	text := layout.Plain(v.checked() + ": " + v.found(counts, omitted.inputs) + ".")
+	found := v.found(counts, omitted.inputs)
+	if v.past != nil {
+		found = v.foundAtEnd(counts)
+	}
+
+	text := layout.Plain(v.checked() + ": " + found + ".")
 	text = append(text, layout.Span{Text: v.validityByAPI(counts[diag.Error] > 0)})
 	for _, client := range v.Clients {
 		text = append(text, v.forToday().tally(client, counts[diag.Error] > 0)...)

@@ -34,6 +34,8 @@ type Validation struct {
 	HasBareFile bool
 	// Identities has, for each of Findings, what identifies it to GitLab. The edsctl command sets it; other programs leave it nil.
 	Identities []string
+
+	past *Past // nil unless the report is about the end of a recording
 }
 
 func (v *Validation) repositoryPath(file string) string {
