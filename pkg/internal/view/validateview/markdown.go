@@ -18,7 +18,11 @@ func validationMarkdown(w io.Writer, v *Validation, o layout.Options) error {
 	}
 	sortBySeverity(findings)
 	var b strings.Builder
-	b.WriteString(layout.MarkdownWriter{}.Render(layout.Heading{Title: "edsctl validate"}, layout.Paragraph{Text: v.summary(omitted)}))
+	head := []layout.Block{layout.Heading{Title: "edsctl validate"}}
+	for _, text := range v.ending(omitted) {
+		head = append(head, layout.Paragraph{Text: text})
+	}
+	b.WriteString(layout.MarkdownWriter{}.Render(head...))
 	if len(findings) > 0 {
 		g := layout.Grid{Header: []string{"Severity", "Location", "Finding", "Rule"}}
 		b.WriteString("\n" + g.MarkdownHeader())

@@ -12,6 +12,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
+// ending returns the last paragraphs of a report.
+func (v *Validation) ending(omitted omissions) []layout.Spans {
+	if refusals := v.todaysRefusals(); refusals != "" {
+		return []layout.Spans{layout.Plain(refusals), v.summary(omitted)}
+	}
+	return []layout.Spans{v.summary(omitted)}
+}
+
 // summary ends a report: what was checked, what was found, and what the selected clients do.
 func (v *Validation) summary(omitted omissions) layout.Spans {
 	counts := v.count()
@@ -24,10 +32,7 @@ func (v *Validation) summary(omitted omissions) layout.Spans {
 	}
 
 	text := layout.Plain(v.checked() + ": " + found + ".")
-	text = append(text, layout.Span{Text: v.validityByAPI(counts[diag.Error] > 0)})
-	for _, client := range v.Clients {
-		text = append(text, v.forToday().tally(client, counts[diag.Error] > 0)...)
-	}
+	text = append(text, v.closingVerdicts()...)
 
 	if n := v.countFixable(); n > 0 {
 		text = append(text, layout.Span{Text: " --fix can repair " + escape.Count(n, "finding") + "."})

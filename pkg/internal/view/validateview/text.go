@@ -38,7 +38,9 @@ func validationText(w io.Writer, v *Validation, o layout.Options) error {
 	t.spellingLines(spellings)
 	t.verdicts(advice)
 	if !o.Quiet {
-		t.Paragraph(layout.Paragraph{Text: v.summary(omitted), Wrap: layout.WrapOnTerminal})
+		for _, text := range v.ending(omitted) {
+			t.Paragraph(layout.Paragraph{Text: text, Wrap: layout.WrapOnTerminal})
+		}
 	}
 	return t.Out.Flush()
 }
