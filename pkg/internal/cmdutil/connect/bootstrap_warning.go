@@ -31,10 +31,6 @@ func (f *Flags) warnOfBootstrap(ctx context.Context, env *console.Process, file 
 	if flag := f.FlagSet.Lookup("validate"); flag != nil && flag.Value.String() == "off" {
 		return
 	}
-	isSilentProbe := env.Stderr == io.Discard
-	if isSilentProbe {
-		return
-	}
 
 	f.bootstrapCheck.Do(func() {
 		profile := fileflags.BootstrapProfile(f.FlagSet, env, file.Name)

@@ -23,8 +23,9 @@ func AllowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 }
 
 // ControlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, label string, ref ProbedRef, allowLockout bool) (*drift.ControlPlane, error) {
-	say := &Remarks{Out: env.Stderr}
+func (f *Flags) ControlPlane(
+	ctx context.Context, env *console.Process, say *Remarks, label string, ref ProbedRef, allowLockout bool,
+) (*drift.ControlPlane, error) {
 	server, err := f.ServerOf(label, ref)
 	if err != nil {
 		return nil, err

@@ -48,14 +48,6 @@ func NewProcess(env *Env) *Process {
 	return &Process{Env: env, Scope: &checkout.Scope{}, Sweeper: &atomicfile.Sweeper{}, Confidential: &redact.Confidential{}}
 }
 
-// WithStderr returns a copy of the process whose messages go to w.
-func (e *Process) WithStderr(w io.Writer) *Process {
-	redirected := *e
-	redirected.Env = new(*e.Env)
-	redirected.Stderr = w
-	return &redirected
-}
-
 // Version of the program, as the linker or the module's build information tells it.
 type Version struct {
 	Number string // "1.2.0", or "devel"

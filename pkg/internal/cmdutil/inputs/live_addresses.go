@@ -44,13 +44,13 @@ func (set *Set) readBareAddresses(bare []*source.Source, known []string) {
 func (set *Set) probeServers(servers []*source.Source) (names []string) {
 	ctx, cancel := context.WithTimeout(set.cmd.Context(), 2*time.Second)
 	defer cancel()
-	quiet := set.env.WithStderr(io.Discard) // the notes come when the server is asked again
+	quiet := &connect.Remarks{Cmd: set.cmd, Out: io.Discard} // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.Connection.ControlPlane(ctx, quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
+		if _, err := set.Connection.ControlPlane(ctx, set.env, quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
 			continue
 		}
 		in := &Live{Source: s}
-		if set.read(ctx, &connect.Remarks{Cmd: set.cmd, Out: io.Discard}, in) == nil {
+		if set.read(ctx, quiet, in) == nil {
 			// What is missing is no error yet, because the server is asked again.
 			set.Live[s.Name] = &Live{Source: s, snapshot: in.snapshot, Fetched: in.Fetched, GRPC: in.GRPC}
 			names = append(names, s.Name)

@@ -34,9 +34,10 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 		return set.WithHeldServers(), sources, nil
 	}
 
+	say := &connect.Remarks{Out: env.Stderr}
 	progress := console.NewProgress(env, "waiting for the control plane")
 	for _, s := range set.HeldServers {
-		reference, err := set.Connection.ControlPlane(cmd.Context(), env, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, o.allowLockout)
+		reference, err := set.Connection.ControlPlane(cmd.Context(), env, say, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, o.allowLockout)
 		if err != nil {
 			return nil, sources, err
 		}
