@@ -215,7 +215,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		}
 		return exit.UsageError(hint.With(unknownFlagError(name), append(suggestFlag(cmd, name), seeHelp(cmd))...))
 	case errors.As(err, &empty):
-		return exit.UsageError(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name))
+		return exit.UsageError(hint.With(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name), suggestValues(empty.GetFlag())...))
 	case errors.As(err, &invalid):
 		return flagset.FlagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
 	}

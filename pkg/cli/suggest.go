@@ -66,9 +66,16 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 	if advice := suggestPreview(cmd, name); advice != "" {
 		return []string{advice}
 	}
-	if guesses, ok := flagGuesses[name]; ok { // a flag with a similar name would mean something else
-		return flagset.SuggestAny("", applicable(cmd, guesses))
+
+	guesses, isGuessed := flagGuesses[name]
+	spellings := applicable(cmd, guesses)
+	if len(spellings) == 0 {
+		spellings = flagsThatTake(cmd, name)
 	}
+	if isGuessed || len(spellings) > 0 { // a flag with a similar name would mean something else
+		return flagset.SuggestAny("", spellings)
+	}
+
 	var names, longer []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {
@@ -83,6 +90,31 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 		return near
 	}
 	return flagset.SuggestAny("", longer)
+}
+
+// flagsThatTake returns each flag that has a word among its values, together with that value.
+func flagsThatTake(cmd *cobra.Command, word string) (spellings []string) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		value, err := flagset.OneOf(word, f.Annotations[flagset.ValuesAnnotation])
+		if err != nil || f.Hidden {
+			return
+		}
+		separator := " "
+		if f.NoOptDefVal != "" { // a separate value would be taken as an argument
+			separator = "="
+		}
+		spellings = append(spellings, "--"+f.Name+separator+value)
+	})
+	return spellings
+}
+
+// suggestValues returns the hint for a flag without its value, if it takes one of some words.
+func suggestValues(f *pflag.Flag) []string {
+	words := f.Annotations[flagset.ValuesAnnotation]
+	if len(words) == 0 {
+		return nil
+	}
+	return []string{"use one of " + strings.Join(words, ", ")}
 }
 
 // suggestPreview returns the hint for a verb or a flag of edit that belongs in --edit, or "".
