@@ -172,7 +172,7 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 		return exit.UsageError(err)
 	case errors.Is(err, diagnose.ErrNothingFound):
 		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(r.inputs.Names), "source")),
-			"pass a whole bootstrap, listener, route configuration or cluster of the v3 API, or the proxy's admin address")
+			"pass a whole bootstrap, listener, route configuration or cluster of the v3 API, or the proxy's admin address or log")
 	case report == nil:
 		return err
 	}

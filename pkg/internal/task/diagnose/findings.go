@@ -10,7 +10,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -43,9 +42,11 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	for _, a := range d.inv.Assignments {
 		x.assignments[resourceKey{a.Resource.File, a.Name}] = a.Resource
 	}
-	named := map[string]bool{}
+	named := map[string]*workspace.File{}
 	for _, f := range d.inv.Files {
-		named[f.Name] = f.IsNamedDocument()
+		if f.IsNamedDocument() {
+			named[f.Name] = f
+		}
 	}
 	for _, r := range v.Resources {
 		if kind := obstacle.OwnVerdicts(&r)[d.Client].Kind; d.proxies[r.File] == nil && (kind == diag.Rejected || kind == diag.Crashes) {
@@ -57,9 +58,9 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	for _, f := range v.Findings {
 		effect := f.Clients[d.Client].Effect
 		switch {
-		case plays(f.Rule, overLimitOfInput), named[f.File] && plays(f.Rule, mayBeCutOff):
+		case plays(f.Rule, overLimitOfInput), named[f.File] != nil && plays(f.Rule, mayBeCutOff):
 			if !x.unreadable[f.File] {
-				errs = append(errs, inputError(&f))
+				errs = append(errs, inputError(&f, named[f.File]))
 			}
 			x.unreadable[f.File] = true
 		case plays(f.Rule, unrendered):
@@ -79,15 +80,6 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	}
 	d.findings = x
 	return errors.Join(errs...)
-}
-
-// inputError turns a finding into the error for a file that cannot be read.
-func inputError(f *diag.Finding) error {
-	place := f.File
-	if f.Span.IsKnown() {
-		place += ":" + f.Span.Start.String()
-	}
-	return hint.With(fmt.Errorf("%s: %s", place, f.Message), cmp.Or(f.Hint, "if Envoy is given this file as it is, it cannot read it either"))
 }
 
 // effectOf returns the effect of a finding as a cause, or "" if it is none.
