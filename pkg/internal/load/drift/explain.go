@@ -192,6 +192,8 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 		return delivery.PollsTimeOut(s.link.Polls.TimedOut, s.link.Polls.Timeout)
 	case isSent && s.link.Polls != nil:
 		return delivery.PollsMissIt()
+	case isSent && s.lostStreams[of] > 0:
+		return delivery.StreamsBroken(version, s.lostStreams[of])
 	case isSent:
 		return delivery.RequestIgnored(version)
 	}

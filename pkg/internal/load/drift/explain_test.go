@@ -143,6 +143,11 @@ func TestExplanations(t *testing.T) {
 		},
 		{"a new stream gets it", waiting, serving("2", 2), "stale not_received:web=request_ignored differs:web", "the name is right"},
 		{
+			"the stream keeps breaking", waiting.andStats("cluster.web.update_failure: 41"), serving("2", 2),
+			"stale not_received:web=streams_broken differs:web", "update_failure is 41",
+		},
+		{"it broke earlier", holding("2", 2).andStats("cluster.web.update_failure: 41"), serving("2", 2), "in_sync", ""},
+		{
 			"another name", waiting, &fixedADS{clusters: both[:1], assignments: []map[string]string{{"wbe": "192.0.2.1"}}},
 			"stale not_received:web=not_served", `no assignment named "web" to this node, but has "wbe"`,
 		},

@@ -213,6 +213,9 @@ func (s *snapshot) takeState(state *admindump.State) {
 	for name := range s.warming {
 		s.neverAssigned[name] = state.NeverAssigned(name)
 	}
+	for _, fact := range state.Facts {
+		s.lostStreams[subject{fact.Subject.Kind, fact.Subject.Name}] = state.UpdateFailures(fact.Subject)
+	}
 }
 
 // describe returns one clause for each run of reasons with the same code and kind of subject.

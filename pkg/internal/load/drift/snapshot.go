@@ -48,8 +48,9 @@ type holdings struct {
 
 	// versions has the last accepted version of CDS, of each cluster's assignment, and of the route configurations from a server.
 	versions      map[subject]string
-	neverAssigned map[string]bool   // the warming clusters that are known to have had no assignment
-	routeFiles    map[string]string // by route configuration, the file that it comes from
+	lostStreams   map[subject]uint64 // for the subjects that the proxy reports a problem with
+	neverAssigned map[string]bool    // the warming clusters that are known to have had no assignment
+	routeFiles    map[string]string  // by route configuration, the file that it comes from
 
 	// These are filled in only if requests are observed.
 	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
@@ -95,7 +96,8 @@ func newSnapshot(source string, names []string) *snapshot {
 		holdings: holdings{
 			taken: time.Now(), clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, routes: map[string]*routeConfig{},
 			listeners: map[string]*listener{}, versions: map[subject]string{}, neverAssigned: map[string]bool{},
-			requests: map[string]map[string]uint64{}, created: map[string]string{},
+			lostStreams: map[subject]uint64{},
+			requests:    map[string]map[string]uint64{}, created: map[string]string{},
 		},
 		expectation: expectation{
 			expected: map[string]*endpointSet{}, surplus: map[string]bool{}, served: map[string]*servedCluster{},

@@ -225,6 +225,22 @@ func (s *State) AssignmentVersion(cluster string) string {
 	return s.ClusterStats(cluster)["version_text"].Value
 }
 
+// UpdateFailures returns the update_failure of the subscription that delivers a subject. For gRPC, it counts lost streams.
+func (s *State) UpdateFailures(of Subject) uint64 {
+	var scope Scope
+	switch {
+	case of == allCDS:
+		scope = s.stats.Of(CDSScope)
+	case of == allLDS:
+		scope = s.stats.Of(LDSScope)
+	case of.Kind == OfRoutes:
+		scope = s.stats[RouteScope][of.Name]
+	case of.Kind == OfCluster:
+		scope = s.ClusterStats(of.Name)
+	}
+	return scope[updateFailure].Count()
+}
+
 // NeverAssigned reports whether the statistics show that a cluster has never accepted an assignment.
 func (s *State) NeverAssigned(cluster string) bool { return neverUpdated(s.ClusterStats(cluster)) }
 

@@ -27,6 +27,8 @@ const (
 	CodeNoPush Code = "no_push"
 	// The proxy never received a resource that a new stream gets.
 	CodeRequestIgnored Code = "request_ignored"
+	// The proxy never received a resource that a new stream gets, and the `update_failure` of that subscription is above 0.
+	CodeStreamsBroken Code = "streams_broken"
 	// CDS changed the cluster after its last assignment.
 	CodeNotResent Code = "not_resent"
 	// The proxy uses delta xDS, and holds a cluster or listener that the server lacks.
@@ -146,6 +148,16 @@ func RequestIgnored(version string) *Explanation {
 		fmt.Sprintf("the name is right, since a new stream gets it with version %q; the server probably ignored "+
 			"the proxy's changed subscription, or took the version as up to date", version),
 		"make the server answer every request that adds resource names, also if the version is unchanged",
+	}
+}
+
+// StreamsBroken is RequestIgnored for a subscription that has lost its stream some times.
+func StreamsBroken(version string, failures uint64) *Explanation {
+	return &Explanation{
+		CodeStreamsBroken,
+		fmt.Sprintf("the name is right, since a new stream gets it with version %q; the proxy's own stream broke "+
+			"before it arrived (update_failure is %d)", version, failures),
+		`find out what ends the stream; the proxy logs the status with "gRPC config stream", and the server's log may say more`,
 	}
 }
 
