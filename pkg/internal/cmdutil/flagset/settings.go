@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -100,6 +101,22 @@ func fillFlag(ctx context.Context, f *pflag.Flag, env *console.Process, project,
 		}
 	}
 	return nil
+}
+
+// IgnoredSetting names the variable or setting that would turn on a boolean flag if it were not marked with NoEnv, or returns "".
+func IgnoredSetting(env *console.Process, flag string) string {
+	where, value := EnvName(flag), env.Getenv(EnvName(flag))
+	for _, read := range []func() (*config.File, error){env.ProjectConfig, env.UserConfig} {
+		file, _ := read() // FillFlags has reported an error
+		if setting, ok := file.Flag(flag); ok && value == "" {
+			where, value = setting.Where, strings.Join(setting.Values, ",")
+		}
+	}
+
+	if isOn, _ := strconv.ParseBool(value); !isOn {
+		return ""
+	}
+	return where
 }
 
 // namesFile tells whether values of --output say where to write: in a file that came with somebody's repository, they

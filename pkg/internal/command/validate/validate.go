@@ -240,6 +240,9 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 
 	r.outcome.Failure = output.ValidationFailure(result.WithoutRepeats(), r.failOn)
 	r.outcome.IsQuiet = r.quiet
+	if r.outcome.Failure != "" {
+		noteIgnoredSetting(env, result.Findings)
+	}
 
 	// A server's partial answer replaces earlier reports. After any other gap, they are kept.
 	keepsFiles := slices.ContainsFunc(r.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
@@ -307,6 +310,15 @@ func noteUnmatched(env *console.Process, clusterFile string, resources []validat
 		if r := &resources[i]; clusterFile != "" && r.Cluster == nil && !r.Absent {
 			fmt.Fprintf(env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is checked without one\n", clusterFile, r.Name)
 		}
+	}
+}
+
+// noteIgnoredSetting explains why findings advise --as-documented to a user who has set it for all commands.
+func noteIgnoredSetting(env *console.Process, findings []diag.Finding) {
+	const flag = "--" + fileflags.DocumentedFlag
+	isAdvised := slices.ContainsFunc(findings, func(f diag.Finding) bool { return strings.Contains(f.Hint, flag) })
+	if where := flagset.IgnoredSetting(env, fileflags.DocumentedFlag); isAdvised && where != "" {
+		console.PrintLine(env.Stderr, "note: %s was ignored, because it applies only to simulate; pass %s, or set it in an override", where, flag)
 	}
 }
 
