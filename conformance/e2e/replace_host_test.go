@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -60,6 +61,33 @@ func TestGuideReplacesAHost(t *testing.T) {
 				t.Error("requests failed")
 			}
 		})
+	}
+}
+
+// Without the script's trap, bash would take the exit code of the interrupted watch for a success.
+func TestGuideStopsAtCtrlC(t *testing.T) {
+	t.Parallel()
+	old, next := startSlowMachine(t), startSlowMachine(t)
+	r, file := startSyncedEnvoy(t, writeFile(t, "hosts.csv", "address,zone\n"+old.address()+",a\n"), syncBootstrap)
+	script := manualScript(t, "docs/guide/authoring.md", "Replace a host on a running Envoy", map[string]string{
+		"192.0.2.1:8080": old.address(), "192.0.2.7:8080": next.address(), "127.0.0.1:9901/backend": r.admin() + "/web -o ndjson",
+		"') > 0": "') > 1", // the first wait never ends
+	})
+
+	cmd := exec.CommandContext(t.Context(), "bash", "-c", script)
+	cmd.Dir = filepath.Dir(file)
+	cmd.Env = []string{"PATH=" + filepath.Dir(edsctlPath(t)) + ":" + os.Getenv("PATH")}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	start(t, cmd).waitFor(t, `"event":"update"`)
+	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGINT); err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 130 {
+		t.Errorf("the script ended with %v, want exit code 130", err)
+	}
+
+	if hosts, err := os.ReadFile(file); err != nil || strings.Contains(string(hosts), "DRAINING") {
+		t.Errorf("want no drained host (%v):\n%s", err, hosts)
 	}
 }
 
