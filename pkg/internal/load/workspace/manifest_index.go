@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -61,11 +62,16 @@ type mountedKey struct {
 	workload objectName
 }
 
+type indexedKey struct {
+	k8s.StoredKey
+	label *deployment.FileLabel
+}
+
 // directoryIndex has the keys and volumes of the manifests in a directory.
 type directoryIndex struct {
 	volumes        map[objectName][]volume // by source
-	all, unmounted map[keyName][]*k8s.StoredKey
-	mounted        map[mountedKey][]*k8s.StoredKey
+	all, unmounted map[keyName][]*indexedKey
+	mounted        map[mountedKey][]*indexedKey
 }
 
 func (w *Workspace) indexOf(dir string) *directoryIndex {
@@ -85,8 +91,8 @@ func (w *Workspace) indexOf(dir string) *directoryIndex {
 
 func newDirectoryIndex(manifests []manifestSummary) *directoryIndex {
 	d := &directoryIndex{
-		volumes: map[objectName][]volume{}, mounted: map[mountedKey][]*k8s.StoredKey{},
-		all: map[keyName][]*k8s.StoredKey{}, unmounted: map[keyName][]*k8s.StoredKey{},
+		volumes: map[objectName][]volume{}, mounted: map[mountedKey][]*indexedKey{},
+		all: map[keyName][]*indexedKey{}, unmounted: map[keyName][]*indexedKey{},
 	}
 	for _, m := range manifests {
 		for _, v := range m.volumes {
@@ -96,15 +102,15 @@ func newDirectoryIndex(manifests []manifestSummary) *directoryIndex {
 	}
 
 	for _, m := range manifests {
-		for i := range m.keys {
-			d.addKey(&m.keys[i])
+		for _, k := range m.keys {
+			d.addKey(&indexedKey{k, deployment.LabelOf(k.File)})
 		}
 	}
 	return d
 }
 
-func (d *directoryIndex) addKey(k *k8s.StoredKey) {
-	name := nameOfKey(*k)
+func (d *directoryIndex) addKey(k *indexedKey) {
+	name := nameOfKey(k.StoredKey)
 	d.all[name] = append(d.all[name], k)
 
 	workloads := d.workloadsMounting(k.Object)
@@ -130,7 +136,7 @@ func (d *directoryIndex) workloadsMounting(objects ...k8s.ID) (workloads []objec
 
 // candidates returns the keys of one name for a manifest. If workloads mount any of its objects, the keys that only other workloads
 // mount are left out. Mount paths would decide too much, because init containers and patches move files.
-func (d *directoryIndex) candidates(name keyName, from manifestSummary) []*k8s.StoredKey {
+func (d *directoryIndex) candidates(name keyName, from manifestSummary) []*indexedKey {
 	workloads := d.workloadsMounting(from.objects...)
 	if len(workloads) == 0 {
 		return d.all[name]
@@ -140,6 +146,6 @@ func (d *directoryIndex) candidates(name keyName, from manifestSummary) []*k8s.S
 	for _, workload := range workloads {
 		keys = append(keys, d.mounted[mountedKey{name, workload}]...)
 	}
-	slices.SortStableFunc(keys, func(a, b *k8s.StoredKey) int { return cmp.Compare(a.File, b.File) })
+	slices.SortStableFunc(keys, func(a, b *indexedKey) int { return cmp.Compare(a.File, b.File) })
 	return grouping.Distinct(keys)
 }

@@ -102,9 +102,10 @@ func (w *Workspace) keysFor(from, name, namespace, resource string) (keys []k8s.
 		return nil
 	}
 
+	isForOthers := deployment.LabelOf(from).OtherDeployments(resource, stemOf(key.name))
 	for _, k := range w.indexOf(path.Dir(from)).candidates(key, w.summaryOf(from)) {
-		if !deployment.NamesOtherDeployment(k.File, from, resource, stemOf(key.name)) && !w.needsRenderer(k.File) {
-			keys = append(keys, *k)
+		if !isForOthers(k.label) && !w.needsRenderer(k.File) {
+			keys = append(keys, k.StoredKey)
 		}
 	}
 	if len(keys) > 0 && w.needsRenderer(from) {
@@ -175,5 +176,5 @@ func (w *Workspace) mayMean(from string, key k8s.StoredKey) bool {
 		return true
 	}
 	candidates := w.indexOf(path.Dir(from)).candidates(nameOfKey(key), w.summaryOf(from))
-	return slices.ContainsFunc(candidates, func(k *k8s.StoredKey) bool { return k.Object == key.Object })
+	return slices.ContainsFunc(candidates, func(k *indexedKey) bool { return k.Object == key.Object })
 }

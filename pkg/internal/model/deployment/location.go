@@ -140,32 +140,63 @@ func (l location) labelArea() area { return area{sameLabel, nil, l.dir + "/" + l
 // namesOtherDeployment reports whether l is labelled for a deployment that from does not belong to, as staging.clusters.yaml
 // is for prod.endpoints.yaml and prod/eds.yaml. A label that is a sequence number or the resource's own name does not count.
 func (l location) namesOtherDeployment(from location, resource string) bool {
-	unlabelled := from.label == "" || slices.Equal(words(from.label), words(resource))
-	isBesideUnlabelled := l.dir == from.dir && unlabelled
+	return from.lookingIn(l.dir, resource).excludes(&FileLabel{l, words(l.label)})
+}
+
+// FileLabel is what the name of a file says about its deployment.
+type FileLabel struct {
+	location
+	words []string
+}
+
+// LabelOf returns the label of a file.
+func LabelOf(file string) *FileLabel {
+	cwd, _ := os.Getwd()
+	at := locate(cwd, file)
+	return &FileLabel{at, words(at.label)}
+}
+
+// seeker is a file that looks for a resource in one directory.
+type seeker struct {
+	file       string
+	acceptsAll bool     // it is in that directory, and has no label
+	known      []string // the words that are no labels of other deployments
+}
+
+func (l location) lookingIn(dir, resource string) seeker {
+	unlabelled := l.label == "" || slices.Equal(words(l.label), words(resource))
+	known := words(strings.ReplaceAll(strings.TrimPrefix(l.dir, dir), "/", "-") + "-" + l.label + "-" + resource)
+	return seeker{file: l.file, acceptsAll: dir == l.dir && unlabelled, known: known}
+}
+
+func (s seeker) excludes(l *FileLabel) bool {
 	hasLabel := strings.Trim(l.label, "0123456789") != ""
-	if !hasLabel || l.file == from.file || isBesideUnlabelled {
+	if !hasLabel || l.file == s.file || s.acceptsAll {
 		return false
 	}
 
-	known := words(strings.ReplaceAll(strings.TrimPrefix(from.dir, l.dir), "/", "-") + "-" + from.label + "-" + resource)
-	return slices.ContainsFunc(words(l.label), func(w string) bool {
-		if slices.Contains(known, w) {
+	return slices.ContainsFunc(l.words, func(w string) bool {
+		if slices.Contains(s.known, w) {
 			return false
 		}
 		if l.typed && !isRoleWord(w) {
 			return true
 		}
 		// Without a resource type in the name, as in envoy-staging.yaml, only an environment is known to be a label.
-		return isEnvironmentWord(w) && slices.ContainsFunc(known, isEnvironmentWord)
+		return isEnvironmentWord(w) && slices.ContainsFunc(s.known, isEnvironmentWord)
 	})
 }
 
-// NamesOtherDeployment reports whether a file is labelled for a deployment that another file does not belong to. The names are
-// those of what is wanted from it, and so are no labels.
-func NamesOtherDeployment(file, from string, names ...string) bool {
-	cwd, _ := os.Getwd()
-	at, origin := locate(cwd, file), locate(cwd, from)
-	return !slices.ContainsFunc(names, func(name string) bool { return !at.namesOtherDeployment(origin, name) })
+// OtherDeployments returns a test for the files beside this one that are labelled for a deployment to which it does not belong.
+// The names are those of what is wanted from them, and so are no labels.
+func (l *FileLabel) OtherDeployments(names ...string) func(*FileLabel) bool {
+	var seekers []seeker
+	for _, name := range names {
+		seekers = append(seekers, l.lookingIn(l.dir, name))
+	}
+	return func(other *FileLabel) bool {
+		return !slices.ContainsFunc(seekers, func(s seeker) bool { return !s.excludes(other) })
+	}
 }
 
 // index finds the nearest values with a name, in a time that does not depend on the number of files.
