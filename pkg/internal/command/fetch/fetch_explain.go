@@ -17,8 +17,15 @@ import (
 // explain says what is missing from an answer and what is wrong with it, and returns the error of the run.
 func (r *fetchRun) explain(a *answer) error {
 	r.noteGaps(a)
-	missing := r.reportMissing(a)
-	findings := r.report(r.say, a.check, diag.Info, r.printsTable(a.Snapshot, a.failure))
+
+	var missing error
+	v := validationOf(a.check)
+	if a.HasTargets && !a.check.Off {
+		v.Report, v.Coverage = a.ValidateTargets(a.check.Source, a.check.Options)
+	} else {
+		missing = r.reportMissing(a)
+	}
+	findings := r.reportOn(v, r.say, a.check, diag.Info, r.printsTable(a.Snapshot, a.failure))
 	return errors.Join(a.failure, cmp.Or(findings, missing))
 }
 

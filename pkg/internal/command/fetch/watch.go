@@ -164,11 +164,12 @@ func (o *watchOptions) watchServer(
 	}
 	out.server = sub
 	sub.Reconnect = true
-	if err := sub.ResolveTargets(ctx, say.Note); err != nil {
+	w.Checker = o.checker(env, &sub.Options)
+	if err := o.resolveTargets(ctx, env, out, sub); err != nil {
 		return err
 	}
 	w.Preset = sub.Preset
-	w.Checker, w.Names = o.checker(env, &sub.Options), sub.FixedNames()
+	w.Names = sub.FixedNames()
 	w.Subscriptions = sub.Proxy.Subscriptions
 	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {

@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,7 +21,7 @@ import (
 func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) error {
 	var unmet error
 	if o.until != "" {
-		unmet = out.watcher.Unmet()
+		unmet = cmp.Or(out.unusableTarget, out.watcher.Unmet())
 		out.blindSpots.checkEnd()
 	}
 

@@ -34,6 +34,8 @@ type watchOutput struct {
 	explained  map[delivery.Cause]bool
 	hasUpdate  bool
 	blindSpots blindSpotWarnings
+
+	unusableTarget error // why --until is not tested yet
 }
 
 func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher, format string, verbose int) *watchOutput {

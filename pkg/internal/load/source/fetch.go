@@ -50,6 +50,8 @@ type Fetched struct {
 	Absent map[string]served.Missing
 	// Inline are those of the assignments that came inside their clusters.
 	Inline []xds.Resource
+	// HasTargets is set if the resources are those that gRPC targets lead to.
+	HasTargets bool
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
 	NotTargets []served.Missing
 
@@ -176,9 +178,9 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 	isGRPC := s.Client == diag.GRPC
 	mayNameTargets := s.IsGRPCNode && len(s.Names) > 0
 	wantsTargets := !s.SkipRouting || mayNameTargets
-	followed := isGRPC && wantsTargets && f.followTargets(ctx)
+	f.HasTargets = isGRPC && wantsTargets && f.followTargets(ctx)
 	switch {
-	case followed:
+	case f.HasTargets:
 		err = f.targetAssignments(ctx)
 	case len(s.Names) > 0:
 		f.isNamed = true
@@ -201,7 +203,7 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 	} else if !isGRPC {
 		f.allClusters = f.knownClusters()
 	}
-	if followed {
+	if f.HasTargets {
 		names := f.set.AssignmentNames()
 		f.Assignments = slices.DeleteFunc(f.Assignments, func(h Held) bool { return !slices.Contains(names, h.Name) })
 	}

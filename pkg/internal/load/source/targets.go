@@ -57,8 +57,8 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 }
 
 // ResolveTargets replaces the names of gRPC targets with those of the assignments that they reach, for a watch. It waits until
-// the server is up and they reach some.
-func (s *Server) ResolveTargets(ctx context.Context, note func(text string)) error {
+// the server is up and they reach some, and until accepts is content with their listeners, routes and clusters.
+func (s *Server) ResolveTargets(ctx context.Context, note func(text string), accepts func(*Fetched) bool) error {
 	if !s.IsGRPCNode || len(s.Names) == 0 {
 		return nil
 	}
@@ -66,7 +66,7 @@ func (s *Server) ResolveTargets(ctx context.Context, note func(text string)) err
 	var reported []string
 	for pause := time.Second; ; pause = min(2*pause, resolveTimeout) {
 		s.Names, s.Targets = names, nil
-		isSettled, notes := s.resolveOnce(ctx)
+		isSettled, notes := s.resolveOnce(ctx, accepts)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -86,7 +86,7 @@ func (s *Server) ResolveTargets(ctx context.Context, note func(text string)) err
 // resolveTimeout limits each attempt of ResolveTargets, and the pause after it.
 const resolveTimeout = 15 * time.Second
 
-func (s *Server) resolveOnce(ctx context.Context) (isSettled bool, notes []string) {
+func (s *Server) resolveOnce(ctx context.Context, accepts func(*Fetched) bool) (isSettled bool, notes []string) {
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
 	f := &fetch{Fetched: newFetched(), server: s, list: s.Proxy.Subscriptions, set: &served.Set{}}
@@ -98,12 +98,12 @@ func (s *Server) resolveOnce(ctx context.Context) (isSettled bool, notes []strin
 	if !areTargets {
 		return true, nil
 	}
-	for _, m := range f.set.Missing {
-		notes = append(notes, m.Problem().Message)
-	}
+	f.proxy, f.Served = s.Proxy, f.set
 	targets := phrase.QuotedList(s.Targets, phrase.Few)
 	s.Names = f.set.AssignmentNames()
 	switch {
+	case !accepts(&f.Fetched):
+		return false, append(notes, "waiting until gRPC can use "+targets)
 	case len(s.Names) == 0:
 		return false, append(notes, "waiting until an assignment is reached from "+targets)
 	case !slices.Equal(s.Names, s.Targets):
