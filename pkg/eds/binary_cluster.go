@@ -112,7 +112,7 @@ func (r *reader) wireClusterResources(c *Cluster, assignment []byte, p placement
 	if res.Absent {
 		last := len(res.Problems) - 1
 		res.Problems[last] = r.clusterNotUnpackable(res.Problems[last].Message, strings.TrimPrefix(res.Problems[last].GRPC.Message, policy.GRPCUnmarshalText))
-		res.Name = edsName(c.Message)
+		res.Name = envoyapi.EDSName(c.Message)
 		return
 	}
 	c.Message.LoadAssignment = res.Assignment

@@ -71,20 +71,12 @@ func (r *reader) setAsideForEDS(inline *Resource, p placement) {
 func (r *reader) clusterAlone(c *Cluster, p placement) {
 	res := r.newResource(p.shape)
 	res.Absent = true
-	res.Name = edsName(c.Message)
+	res.Name = envoyapi.EDSName(c.Message)
 	res.APIVersion, res.Node, res.text = p.version, c.Node, c.text
 	res.Response, res.Cluster, res.Bootstrap = p.response, c, p.bootstrap
 	res.Problems = append(res.Problems, p.problems...)
 	res.Unreadable = c.Unreadable || decode.HasFatal(p.problems) || decode.HasFatal(r.around)
 	r.add(res)
-}
-
-// edsName is the name under which the assignment of a cluster is asked for.
-func edsName(c *clusterv3.Cluster) string {
-	if name := c.GetEdsClusterConfig().GetServiceName(); name != "" {
-		return name
-	}
-	return c.GetName()
 }
 
 // staticClusters reads static_resources.clusters. All of them are decoded before the first resource is made, since

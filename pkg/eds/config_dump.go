@@ -7,6 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -184,7 +185,7 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 func (r *reader) dumpedEndpoints(elements []document.Node, clusters []*dumpedCluster) {
 	waiting := map[string][]*dumpedCluster{}
 	for _, c := range clusters {
-		if name := edsName(c.cluster.Message); !c.warming {
+		if name := envoyapi.EDSName(c.cluster.Message); !c.warming {
 			waiting[name] = append(waiting[name], c)
 		}
 	}

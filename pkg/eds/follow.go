@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // edsPath is the EDS file of the resource's cluster, and where in the cluster it is written; empty when it has none. A dump
@@ -154,7 +155,7 @@ func (r *reader) addAssignmentsOf(entry *Resource, assignments []*Resource) {
 		entry.Superseded = true
 		r.add(entry)
 		entry = new(*entry)
-		entry.Absent, entry.Superseded, entry.Name, entry.Problems = true, false, edsName(entry.Cluster.Message), nil
+		entry.Absent, entry.Superseded, entry.Name, entry.Problems = true, false, envoyapi.EDSName(entry.Cluster.Message), nil
 	}
 	for _, res := range assignments {
 		entry.adopt(res)

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // FromProto returns the resource for an assignment that a management server sends over a state-of-the-world stream. cluster
@@ -33,7 +34,7 @@ func (l *Loader) FromProto(cla *endpointv3.ClusterLoadAssignment, cluster *clust
 	if cluster != nil {
 		res.Cluster = &Cluster{Message: cluster}
 		if cla == nil {
-			res.Name, res.Absent = edsName(cluster), true
+			res.Name, res.Absent = envoyapi.EDSName(cluster), true
 		}
 	}
 	return res

@@ -79,7 +79,7 @@ func (r *reader) pairServed(assignments []*Resource) {
 	entries := r.file.Resources
 	r.file.Resources = nil
 	for _, entry := range entries {
-		name := edsName(entry.Cluster.Message)
+		name := envoyapi.EDSName(entry.Cluster.Message)
 		if ClusterType(entry.Cluster.Message) != TypeEDS || entry.Superseded || byName[name] == nil {
 			r.add(entry)
 			continue

@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 )
 
 // kind of an address, as Envoy distinguishes them.
@@ -85,8 +87,7 @@ func notIP(text string) string {
 		return words + ": it has a no-break space (U+00A0)"
 	}
 
-	isLetter := func(r rune) bool { return r >= 'g' && r <= 'z' || r >= 'G' && r <= 'Z' }
-	if strings.ContainsFunc(text, isLetter) && !strings.ContainsAny(text, ":%/") {
+	if canonical.IsHostName(text) {
 		words += ": host names need a STRICT_DNS or LOGICAL_DNS cluster"
 	}
 	return words

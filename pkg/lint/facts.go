@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
@@ -50,10 +51,7 @@ func (c *Context) EDSName() string {
 		return c.ExpectName
 	}
 	if c.Cluster != nil && c.Cluster.Message != nil {
-		if name := c.Cluster.Message.GetEdsClusterConfig().GetServiceName(); name != "" {
-			return name
-		}
-		return c.Cluster.Message.GetName()
+		return envoyapi.EDSName(c.Cluster.Message)
 	}
 	return c.Resource.Assignment.GetClusterName()
 }

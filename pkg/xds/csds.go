@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // ClientConfig is what one xDS client holds.
@@ -115,7 +116,7 @@ func clustersByService(entries []*statusv3.ClientConfig_GenericXdsConfig) map[st
 		if entry.GetXdsConfig().UnmarshalTo(c) != nil || eds.ClusterType(c) != eds.TypeEDS {
 			continue
 		}
-		service := cmp.Or(c.GetEdsClusterConfig().GetServiceName(), c.GetName())
+		service := envoyapi.EDSName(c)
 		if other := out[service]; other == nil || c.GetName() < other.Message.GetName() {
 			out[service] = &eds.Cluster{Message: c}
 		}

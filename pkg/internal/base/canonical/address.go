@@ -4,6 +4,7 @@ package canonical
 import (
 	"fmt"
 	"net/netip"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -59,3 +60,9 @@ func ip6Text(ip netip.Addr) string {
 	}
 	return fmt.Sprintf("::%d.%d.%d.%d%s", b[12], b[13], b[14], b[15], zone)
 }
+
+// hostName requires a letter, and after a dot a last label that begins with one, so that a mistyped IP address is not a name.
+var hostName = regexp.MustCompile(`^([\w.-]+\.|[\w-]*)[A-Za-z][\w-]*\.?$`)
+
+// IsHostName reports whether an address without its port looks like a host name.
+func IsHostName(text string) bool { return hostName.MatchString(text) }

@@ -79,3 +79,14 @@ func FuzzParseLocality(f *testing.F) {
 		}
 	})
 }
+
+func TestIsHostName(t *testing.T) {
+	for text, want := range map[string]bool{
+		"db": true, "web-1.example.com.": true, "10-0-0-1.pod": true, "3f2a9c": true, "my_service": true,
+		"": false, "10.0.0.256": false, "10.0.0.1x": false, "1O.0.0.1": false, "fe80::g": false, "web:80": false, "two words": false,
+	} {
+		if got := IsHostName(text); got != want {
+			t.Errorf("IsHostName(%q) = %v, want %v", text, got, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package envoyapi
 import (
 	"cmp"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 )
@@ -21,4 +22,9 @@ func ShallowCopy[M proto.Message](m M) M {
 // SourceFile returns the path of the file that a config source reads, or "".
 func SourceFile(source *corev3.ConfigSource) string {
 	return cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()) //nolint:staticcheck // deprecated, but in use
+}
+
+// EDSName returns the name under which a cluster asks for its assignment.
+func EDSName(c *clusterv3.Cluster) string {
+	return cmp.Or(c.GetEdsClusterConfig().GetServiceName(), c.GetName())
 }

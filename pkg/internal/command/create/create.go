@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
@@ -18,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -257,7 +256,6 @@ func refusesHostName(assignment *endpointv3.ClusterLoadAssignment, findings []di
 			return false
 		}
 		host := rewrite.EndpointAt(assignment, f.Path).GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
-		labels := strings.Split(strings.TrimSuffix(host, "."), ".")
-		return strings.IndexFunc(labels[len(labels)-1], unicode.IsLetter) == 0 && !strings.Contains(host, ":")
+		return canonical.IsHostName(host)
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // explain says what is missing from an answer and what is wrong with it, and returns the error of the run.
@@ -63,7 +64,7 @@ func (r *fetchRun) lackingCluster(a *answer) []*eds.Resource {
 	case wasLookedUp, a.ClusterRequest == source.ClustersRefused:
 		return a.WithoutCluster()
 	case r.output == "table":
-		return slices.DeleteFunc(a.WithoutCluster(), func(one *eds.Resource) bool { return !source.WeighsLocalities(one) })
+		return slices.DeleteFunc(a.WithoutCluster(), func(one *eds.Resource) bool { return !simulate.HasLocalityWeights(one.Assignment) })
 	}
 	return nil
 }

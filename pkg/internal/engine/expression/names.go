@@ -75,11 +75,7 @@ func namesLocality(name string, locality *corev3.Locality) bool {
 	return canonical.Locality(canonical.ParseLocality(name)) == canonical.Locality(locality)
 }
 
-var (
-	// hostName requires a letter, so that a mistyped IP is not a name.
-	hostName   = regexp.MustCompile(`^[\w.-]*[A-Za-z][\w.-]*$`)
-	socketPath = regexp.MustCompile(`^(\.{0,2}/|@|envoy://)|^[\w./-]+\.sock(et)?$`)
-)
+var socketPath = regexp.MustCompile(`^(\.{0,2}/|@|envoy://)|^[\w./-]+\.sock(et)?$`)
 
 func canNameAddress(text string) bool {
 	if parseIP(text).IsValid() || socketPath.MatchString(text) {
@@ -91,7 +87,7 @@ func canNameAddress(text string) bool {
 
 	host, port, _ := net.SplitHostPort(text)
 	_, err := strconv.ParseUint(port, 10, 16)
-	return err == nil && hostName.MatchString(host)
+	return err == nil && canonical.IsHostName(host)
 }
 
 // isLocalityName is false for a single word, which names a region without zones but is usually meant as a zone.

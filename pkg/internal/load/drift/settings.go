@@ -1,7 +1,6 @@
 package drift
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -55,7 +54,7 @@ func (s *snapshot) expectClusters(clusters []*servedCluster) {
 			continue
 		}
 		s.checkCluster(served)
-		if !s.selects(name, serviceName(served.message)) {
+		if !s.selects(name, envoyapi.EDSName(served.message)) {
 			continue
 		}
 
@@ -130,15 +129,11 @@ func (c settingsComparison) compare() settingsResult {
 
 // adoptSource leaves the effective service name as the only difference in the eds_cluster_config of two clusters.
 func adoptSource(held, written *clusterv3.Cluster) {
-	if serviceName(held) == serviceName(written) {
+	if envoyapi.EDSName(held) == envoyapi.EDSName(written) {
 		held.EdsClusterConfig = written.GetEdsClusterConfig()
 		return
 	}
 	held.EdsClusterConfig.EdsConfig = written.GetEdsClusterConfig().GetEdsConfig()
-}
-
-func serviceName(m *clusterv3.Cluster) string {
-	return cmp.Or(m.GetEdsClusterConfig().GetServiceName(), m.GetName())
 }
 
 func usesADS(m *clusterv3.Cluster) bool {

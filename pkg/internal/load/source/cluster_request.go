@@ -5,13 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // ClusterRequest says what became of the request for a server's clusters.
@@ -57,7 +56,7 @@ func (r ClusterRequest) Notes(assignments ...*eds.Resource) diag.Notes {
 	}
 
 	names := phrase.QuotedList(grouping.Map(assignments, func(a *eds.Resource) string { return a.Name }), phrase.Many)
-	hasWeights := slices.ContainsFunc(assignments, WeighsLocalities)
+	hasWeights := slices.ContainsFunc(assignments, func(r *eds.Resource) bool { return simulate.HasLocalityWeights(r.Assignment) })
 	unknown := "load balancing settings are unknown"
 	if hasWeights {
 		unknown = "it is unknown whether locality weights count"
@@ -76,13 +75,6 @@ func (r ClusterRequest) Notes(assignments ...*eds.Resource) diag.Notes {
 		note.Text = fmt.Sprintf("no cluster was received for %s, so %s", names, unknown)
 	}
 	return diag.Notes{note}
-}
-
-// WeighsLocalities reports whether an assignment has locality weights that can change its shares.
-func WeighsLocalities(r *eds.Resource) bool {
-	localities := r.Assignment.GetEndpoints()
-	isWeighted := func(l *endpointv3.LocalityLbEndpoints) bool { return l.GetLoadBalancingWeight() != nil }
-	return len(localities) > 1 && slices.ContainsFunc(localities, isWeighted)
 }
 
 // WithoutCluster returns the assignments whose cluster is unknown.

@@ -1,7 +1,6 @@
 package subscription
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,7 +33,7 @@ func OfCluster(c *clusterv3.Cluster) (Entry, bool) {
 		return Entry{}, false
 	}
 	config := c.GetEdsClusterConfig()
-	return Entry{Name: cmp.Or(config.GetServiceName(), c.GetName()), Source: config.GetEdsConfig(), Cluster: c}, true
+	return Entry{Name: envoyapi.EDSName(c), Source: config.GetEdsConfig(), Cluster: c}, true
 }
 
 // HasInlineHosts reports whether a cluster, which may be nil, takes its hosts from its load_assignment.

@@ -194,7 +194,7 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 // assignment and lacks the new one.
 func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
 	wanted := func(r *eds.Resource) string {
-		return cmp.Or(clusterOf(r).GetEdsClusterConfig().GetServiceName(), clusterOf(r).GetName())
+		return envoyapi.EDSName(clusterOf(r))
 	}
 	has := func(name string) bool {
 		return slices.ContainsFunc(c.now.Assignments, func(a workspace.Assignment) bool {

@@ -34,7 +34,7 @@ const noAssignment = "the file contains no ClusterLoadAssignment"
 func (s *Source) lacking(r *eds.Resource) lack {
 	name := ""
 	if r.Cluster != nil {
-		name = cmp.Or(r.Cluster.Message.GetEdsClusterConfig().GetServiceName(), r.Cluster.Message.GetName())
+		name = envoyapi.EDSName(r.Cluster.Message)
 	}
 
 	if r.Followed {

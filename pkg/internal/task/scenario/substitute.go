@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -89,7 +90,7 @@ func withNames(r *eds.Resource) *eds.Resource {
 		out.Cluster.Message = proto.CloneOf(r.Cluster.Message)
 		cluster := out.Cluster.Message
 		cluster.Name = cmp.Or(cluster.GetName(), name)
-		name = cmp.Or(cluster.GetEdsClusterConfig().GetServiceName(), cluster.GetName())
+		name = envoyapi.EDSName(cluster)
 		if inline := cluster.GetLoadAssignment(); inline != nil {
 			inline.ClusterName = cmp.Or(inline.GetClusterName(), name)
 		}
