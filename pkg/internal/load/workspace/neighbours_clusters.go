@@ -15,6 +15,7 @@ func (w *Workspace) WithClustersFor(_ context.Context, name string, others []*Fi
 	with.clusters, with.misshapen = clusterOwners{}, misshapenIn(others)
 
 	var deployments []*deployment.Deployment
+	hasSubsets := false // then the routes in other files matter, wherever the cluster is
 	target := AbsPath(name)
 	for _, f := range others {
 		for _, r := range f.Used() {
@@ -25,6 +26,7 @@ func (w *Workspace) WithClustersFor(_ context.Context, name string, others []*Fi
 			if d := f.Deployments.Of(r); !slices.Contains(deployments, d) {
 				deployments = append(deployments, d)
 			}
+			hasSubsets = hasSubsets || r.HasSubsets()
 
 			hasClusterElsewhere := AbsPath(r.Cluster.File) != target
 			hasBootstrapElsewhere := r.Bootstrap != nil && AbsPath(r.Bootstrap.File) != target
@@ -34,7 +36,7 @@ func (w *Workspace) WithClustersFor(_ context.Context, name string, others []*Fi
 		}
 	}
 
-	isUsed := len(with.clusters) > 0 || with.misshapen.has(name)
+	isUsed := len(with.clusters) > 0 || with.misshapen.has(name) || hasSubsets
 	if w.config.ClusterFile != "" || !isUsed {
 		return w, nil
 	}

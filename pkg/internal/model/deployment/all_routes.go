@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"cmp"
+	"path/filepath"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -23,12 +24,19 @@ func (d *Deployment) UsersOf(cluster string) []*Deployment {
 	users := d.set.users()[own]
 	if len(users)+len(d.Listeners()) == 0 && d.set.lenders != nil {
 		for _, lender := range d.set.lenders() {
-			if lent := lender.Assignment(cluster); lent != nil && lent.Cluster.File == own.Cluster.File {
+			if lent := lender.Assignment(cluster); lent != nil && d.set.absolute(lent.Cluster.File) == d.set.absolute(own.Cluster.File) {
 				return lender.UsersOf(cluster)
 			}
 		}
 	}
 	return grouping.Distinct(append([]*Deployment{d}, users...))
+}
+
+func (s *Set) absolute(name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join(s.cwd, name)
 }
 
 // findUsers returns the deployments whose routes lead to each cluster.

@@ -19,6 +19,8 @@ type Unapplied struct {
 func (f *File) assignments(version *eds.File) []*workspace.Assignment {
 	linked := &workspace.File{File: new(*version)}
 	workspace.Link([]*workspace.File{linked})
+	linked.Deployments.BorrowRoutes(f.ws.ClusterDeployments)
+
 	var all []*workspace.Assignment
 	for _, r := range linked.Used() {
 		if r.Kind() == eds.KindAssignment && r.File == f.Name {
