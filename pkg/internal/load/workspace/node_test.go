@@ -62,7 +62,7 @@ func FuzzDeployment(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		report := w.Report(w.Parse("x.yaml", []byte(text), true).File, false)
+		report := w.Report(w.Parse("x.yaml", []byte(text), true).File, workspace.Profile{}, false)
 		for _, finding := range report.Findings {
 			if finding.ResourceIndex >= len(report.Resources) {
 				t.Errorf("%s refers to resource %d of %d", finding.Rule, finding.ResourceIndex, len(report.Resources))
