@@ -48,10 +48,12 @@ func (p *Problems) add(severity diag.Severity, name, rule string) {
 	p.findings = append(p.findings, diag.Finding{Severity: severity, Resource: name, Rule: rule})
 }
 
-// Over counts the problems of a severity that the final report does not have.
-func (p *Problems) Over(severity diag.Severity, final *validate.Report) (n int) {
+// Over counts the problems of a severity that the final report does not have. A fault of the server lasts while its
+// assignment is stalled.
+func (p *Problems) Over(severity diag.Severity, final *validate.Report, stalled []string) (n int) {
 	for _, f := range p.findings {
-		if f.Severity == severity && !hasFinding(final, f) {
+		isLasting := f.Rule == "" && slices.Contains(stalled, f.Resource)
+		if f.Severity == severity && !isLasting && !hasFinding(final, f) {
 			n++
 		}
 	}
