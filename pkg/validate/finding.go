@@ -53,6 +53,9 @@ func fileOf(c *lint.Context, p diag.Path) string {
 	return c.Resource.File
 }
 
+// lostTextRules report text that does not reach the message. gRPC never sees that text, but its users lose the setting too.
+var lostTextRules = []string{"unknown-field", "enum-name-unknown", "duplicate-key", "field-both-spellings", "merge-key"}
+
 // severityOf is the severity for the selected clients: the strongest of those that each of them gives.
 func severityOf(r *ruled, clients []diag.Client) diag.Severity {
 	if len(clients) == 0 {
@@ -74,6 +77,8 @@ func severityFor(r *ruled, client diag.Client) diag.Severity {
 	switch {
 	case effect >= diag.Reject, r.unreadable():
 		return diag.Error
+	case client == diag.GRPC && r.Span.IsKnown() && slices.Contains(lostTextRules, r.Rule):
+		return severityFor(r, diag.Envoy)
 	case advice && r.rule.Severity == diag.Warning && r.Envoy.Effect != nil: // the check found this instance harmless
 		return diag.Info
 	case r.rule.Departs && !silenced && (client == diag.Envoy && !r.grpcAlone() || advice):

@@ -36,6 +36,12 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 // is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error,
 // which takes a second simulation.
 func (c *comparison) simulateUpdate(r *Result, u *update) error {
+	isUnparsed := u.New != nil && (u.New.Unreadable || u.New.Cluster != nil && u.New.Cluster.Unreadable)
+	if isUnparsed && c.comparesAll() && !includesEnvoy(u.clients()) { // gRPC has no shares, and the file's error is reported
+		r.markNotComputed()
+		return nil
+	}
+
 	if f := u.newObstacle(); f != nil && includesEnvoy(u.clients()) && c.isNewObstacle(u.was.Obstacle(), f) {
 		u.after.Judge = u.now.Validator().Whole
 	}
