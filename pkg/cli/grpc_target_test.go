@@ -20,6 +20,8 @@ func TestFollowedTargetIsValidated(t *testing.T) {
 		})
 	}
 
+	expectRun(t, 0, "gRPC cannot dial it", "fetch", sound.asServer(t, ordinaryADS)+"/web", "--as=grpc", "--plaintext", patientWait)
+
 	target := sound.asServer(t, ordinaryADS) + "/shop"
 	expectRun(t, 0, "1 listener.*gRPC accepts", "fetch", target, "--as=grpc", "--plaintext", "--output=table", patientWait)
 	expectRun(t, 0, "2 endpoints", "watch", target, "--as=grpc", "--plaintext", "--until=size(endpoints) > 0", "--timeout=1m", patientWait)

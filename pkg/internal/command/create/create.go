@@ -26,6 +26,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -83,7 +84,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	}
 	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(eds.V3))
 	o.Profile.Bind(cmd, "client", "envoy-version", fileflags.DocumentedFlag)
-	flagset.DescribeEnum(cmd, "client", "client to write for (Envoy by default)")
+	flagset.DescribeEnum(cmd, "client", "client to write for (inferred by default)")
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
 	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
@@ -222,7 +223,19 @@ func (o *createOptions) validation(cmd *cobra.Command, env *console.Process) (va
 	if o.Path() == "" {
 		return o.Resolve(env.ClientGetenv()).Validation, nil
 	}
-	return profileFor(o.File).Validation, nil
+	if eds.Shape(o.shape) == eds.ShapeBootstrap { // itself a sign of Envoy
+		return profileFor(o.File).Validation, nil
+	}
+
+	ws, err := workspace.Open(cmd.Context(), workspace.Config{ProfileFor: profileFor})
+	if err != nil {
+		return validate.Options{}, err
+	}
+	file := ws.Unwritten(o.File)
+	for _, note := range workspace.ClientNotes(file) {
+		console.PrintLine(env.Stderr, "note: %s", note.Text)
+	}
+	return file.Profile.Validation, nil
 }
 
 // report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.

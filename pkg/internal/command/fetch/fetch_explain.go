@@ -18,6 +18,9 @@ import (
 // explain says what is missing from an answer and what is wrong with it, and returns the error of the run.
 func (r *fetchRun) explain(a *answer) error {
 	r.noteGaps(a)
+	if a.failure == nil {
+		warnOfNonTargets(r.env, a.Fetched)
+	}
 
 	var missing error
 	v := validationOf(a.check)

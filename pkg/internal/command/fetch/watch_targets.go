@@ -20,6 +20,11 @@ func (o *watchOptions) resolveTargets(ctx context.Context, env *console.Process,
 			return false
 		}
 
+		if !f.HasTargets {
+			warnOfNonTargets(env, f)
+			return out.unusableTarget == nil
+		}
+
 		failures := targetFailures(f, out.watcher.Checker)
 		for _, text := range failures {
 			if !warned[text] {
@@ -34,6 +39,13 @@ func (o *watchOptions) resolveTargets(ctx context.Context, env *console.Process,
 		}
 		return out.unusableTarget == nil
 	})
+}
+
+// warnOfNonTargets keeps the verdict on an assignment from passing for that on a target of the same name.
+func warnOfNonTargets(env *console.Process, f *source.Fetched) {
+	for _, m := range f.NotTargets {
+		console.PrintLine(env.Stderr, "warning: %q is taken as an assignment, and gRPC cannot dial it: %s", m.Name, m.Problem().Message)
+	}
 }
 
 // targetFailures describes the listeners, routes and clusters that gRPC lacks or cannot use.

@@ -90,19 +90,21 @@ func (s *Server) resolveOnce(ctx context.Context, accepts func(*Fetched) bool) (
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
 	f := &fetch{Fetched: newFetched(), server: s, list: s.Proxy.Subscriptions, set: &served.Set{}}
-	areTargets := f.followTargets(ctx)
+	f.HasTargets = f.followTargets(ctx)
 	if failed := f.Refusals[served.Listeners]; failed != nil && failed.Code == codes.Unavailable {
 		err := ConnectionError(s.Options, s.TLSAdvice, failed)
 		return false, append([]string{err.Error() + "; retrying"}, hint.Of(err)...)
 	}
-	if !areTargets {
-		return true, nil
-	}
 	f.proxy, f.Served = s.Proxy, f.set
+	isAccepted := accepts(&f.Fetched)
+	if !f.HasTargets {
+		return isAccepted, nil
+	}
+
 	targets := phrase.QuotedList(s.Targets, phrase.Few)
 	s.Names = f.set.AssignmentNames()
 	switch {
-	case !accepts(&f.Fetched):
+	case !isAccepted:
 		return false, append(notes, "waiting until gRPC can use "+targets)
 	case len(s.Names) == 0:
 		return false, append(notes, "waiting until an assignment is reached from "+targets)

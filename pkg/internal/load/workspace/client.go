@@ -10,10 +10,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // ChooseClient gives a file from Read the client that Load would give it.
 func (w *Workspace) ChooseClient(f *File) { w.chooseClients([]*File{f}, nil) }
+
+// Unwritten returns a file for an assignment that is about to be written, with the client that it will have.
+func (w *Workspace) Unwritten(name string) *File {
+	w.scope.Add(name)
+	f := &File{File: &eds.File{Name: name, Resources: []*eds.Resource{{File: name}}}, Profile: w.config.ProfileFor(name)}
+	w.ChooseClient(f)
+	return f
+}
 
 // chooseClients gives each unlinked file for which no client was chosen the client of its directory. A file that a bootstrap
 // loads stays Envoy's.
@@ -136,7 +145,7 @@ func (s *search) listDirectory(dir string) (names []string) {
 		case entry.Name()[0] == '.':
 		case entry.IsDir() && deployment.IsRoleDirectory(entry.Name()):
 			names = append(names, s.listDirectory(name)...)
-		case hasConfigExtension(name):
+		case hasConfigExtension(name), placeholder.MatchesSourceGlobs(name):
 			names = append(names, name)
 		}
 	}

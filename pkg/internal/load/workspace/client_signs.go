@@ -3,6 +3,7 @@ package workspace
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
@@ -27,7 +28,7 @@ func (s *clientSigns) chooseGRPC() bool { return s.apiListener != "" && s.envoy 
 func findClientSigns(files []*File) *clientSigns {
 	s := &clientSigns{}
 	for _, f := range files {
-		if len(f.Bootstraps()) > 0 {
+		if len(f.Bootstraps()) > 0 || f.isBootstrapTemplate() {
 			s.envoy = cmp.Or(s.envoy, f.Name)
 			continue
 		}
@@ -47,9 +48,15 @@ func findClientSigns(files []*File) *clientSigns {
 	return s
 }
 
+func (f *File) isBootstrapTemplate() bool {
+	return f.Unevaluated() && containsAny(f.Data, "static_resources", "dynamic_resources")
+}
+
 func isEnvoyListener(l *listenerv3.Listener) bool {
 	isForMobile := l.GetApiListener().GetApiListener().MessageName().Name() == "EnvoyMobileHttpConnectionManager"
-	return isForMobile || served.LacksAPIListener(l)
+	mayBeForServer := strings.Contains(l.GetName(), "/") // Envoy's listeners, too, are often named after their addresses
+	isOtherSocket := l.GetApiListener() == nil && !mayBeForServer
+	return isForMobile || isOtherSocket || served.LacksAPIListener(l)
 }
 
 // findEnvoyCluster returns the first file with a cluster that gRPC rejects and that no route names, or "".

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
@@ -149,6 +150,8 @@ func OfConfig(c *eds.Config) Subject {
 		s.Kind = Listener
 	case *routev3.RouteConfiguration:
 		s.Kind = Routes
+	case *clusterv3.Cluster: // one that is missing
+		s.Kind = Cluster
 	}
 	return s
 }

@@ -1,8 +1,10 @@
 package rewrite
 
 import (
+	"cmp"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/author"
@@ -27,8 +29,9 @@ func (f *File) AddVerb(a *Add) author.Verb {
 
 // addPlan has the hosts of an Add, as they were given and as they are to be written.
 type addPlan struct {
-	given []*hostlist.Host
-	specs []*author.EndpointSpec
+	given   []*hostlist.Host
+	specs   []*author.EndpointSpec
+	forGRPC bool // a new group needs a locality and a weight
 }
 
 // take adds one host, and describes it as sync does.
@@ -41,6 +44,9 @@ func (p *addPlan) take(step int, cla *endpointv3.ClusterLoadAssignment) (*author
 	written, groups := p.specs[step].Endpoint, outcome.Want.GetEndpoints()
 	g := slices.IndexFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool { return slices.Contains(g.GetLbEndpoints(), written) })
 	added := arrival{given: p.given[step].Endpoint, written: written, group: groups[g], isGroupNew: g >= len(cla.GetEndpoints())}
+	if p.forGRPC && added.isGroupNew {
+		added.group.Locality = cmp.Or(added.group.Locality, &corev3.Locality{})
+	}
 
 	outcome.Messages = nil
 	outcome.AddNotes(added.describe().About(addressOf(written)))
@@ -59,7 +65,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	}
 	added := grouping.Map(hosts, func(h *hostlist.Host) *syncedHost { return &syncedHost{listed: h} })
 	peers := newPeerIndex(p, added)
-	needsWeights := slices.ContainsFunc(users, func(a *workspace.Assignment) bool { return coverage.OnlyGRPC(a.Validation.Clients) })
+	forGRPC := slices.ContainsFunc(users, func(a *workspace.Assignment) bool { return coverage.OnlyGRPC(a.Validation.Clients) })
 	var specs []*author.EndpointSpec
 	for _, h := range added {
 		place, weight := h.listed.Place, h.listed.LocalityWeight
@@ -68,7 +74,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 			place = withSharedRegion(place, p.groups)
 			h.to = len(p.groups)
 			p.groups = append(p.groups, completed(place, nil))
-			if needsWeights && weight == nil {
+			if forGRPC && weight == nil {
 				weight = p.weightOfNewGroup(p.groups[h.to], hosts)
 			}
 		}
@@ -77,7 +83,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 		specs = append(specs, &author.EndpointSpec{Endpoint: endpoint, Place: author.Place(place), LocalityWeight: weight})
 	}
 	a.Remarks = p.appendAdvice(a.Remarks)
-	return &addPlan{given: hosts, specs: specs}, nil
+	return &addPlan{given: hosts, specs: specs, forGRPC: forGRPC}, nil
 }
 
 // weightOfNewGroup returns the weight that one of some hosts gives a group, or else the one that the other groups share, or nil.
