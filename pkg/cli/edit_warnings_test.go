@@ -36,7 +36,7 @@ func (p *drawnProxy) drawEdit(first int) []string {
 func TestEditWarnsWhenTheGateObjects(t *testing.T) {
 	t.Parallel()
 	warnings := map[string]*regexp.Regexp{
-		"failures": regexp.MustCompile(`(?m)^warning: web: .*requests that fail`),
+		"failures": regexp.MustCompile(`(?m)^warning: web: .*the share of requests that .* rises`),
 		"warm-up":  regexp.MustCompile(`(?m)^warning: web: .*(its new hosts|before the new ones are checked)`),
 		"standby":  regexp.MustCompile(`(?m)^warning: web: .*standby`),
 		"new-host": regexp.MustCompile(`(?m)^warning: web: .*transport label`),
