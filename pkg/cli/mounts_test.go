@@ -195,3 +195,35 @@ func TestValidateNamesASkippedAssignment(t *testing.T) {
 		}
 	}
 }
+
+func TestGateOnSeparatingTwoProxies(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+
+	second := strings.NewReplacer("metadata: {name: ", "metadata: {name: inner-", "edge", "inner", "10.0.0", "10.0.1", "10000", "10001")
+	pod := "apiVersion: v1\nkind: Pod\nmetadata: {name: edge}\nspec: {containers: [{name: envoy}], volumes: [{configMap: {name: hosts}}]}\n---\n"
+	edge := oneProxy().joined()["all.yaml"] + "---\n"
+	inner, innerHosts := second.Replace(edge), second.Replace(hostsManifest)
+	before := manifests{"all.yaml": pod + edge + inner}
+	byProxy := manifests{"all.yaml": pod + edge, "inner.yaml": inner}
+	byKind := before.replaced("all.yaml", hostsManifest, "", innerHosts, "").with("a.yaml", hostsManifest).with("b.yaml", innerHosts)
+
+	for name, tt := range map[string]struct {
+		after   manifests
+		verdict string
+	}{
+		"a file for each proxy":          {byProxy, "pass"},
+		"a file for each assignment":     {byKind, "pass"},
+		"a listener changes as well":     {byProxy.replaced("all.yaml", "10000", "10002"), "review"},
+		"a mounted ConfigMap is deleted": {before.replaced("all.yaml", hostsManifest, ""), "review"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			before.changeTo(t, tt.after)
+			if got := gateVerdictOf(t, "."); got != tt.verdict {
+				stdout, _, _ := runMain(t, "diff", "--base", "HEAD", "--gate", "harm")
+				t.Errorf("the gate says %s, want %s:\n%s", got, tt.verdict, stdout)
+			}
+		})
+	}
+}

@@ -142,12 +142,18 @@ func (c *comparison) wasRival(r *eds.Resource) bool {
 	}
 
 	return slices.ContainsFunc(c.files.roots, func(p filePair) bool {
-		isSettled := func(key string) bool {
-			return c.was.Workspace.IsAmbiguous(p.Old, key) && !c.now.Workspace.IsUnlinked(p.New, key) && len(readKeys(p.New)[key]) > 0
-		}
+		isSettled := func(key string) bool { return c.settles(p, key) }
 		isSuccessor := func(now *eds.Resource) bool { return now.Name == r.Name && now.Kind() == r.Kind() }
-		return p.Old != nil && p.New != nil && slices.ContainsFunc(keys, isSettled) && slices.ContainsFunc(p.New.Resources, isSuccessor)
+		return slices.ContainsFunc(keys, isSettled) && slices.ContainsFunc(p.New.Resources, isSuccessor)
 	})
+}
+
+// settles reports whether a key that was ambiguous for a file is now followed.
+func (c *comparison) settles(p filePair, key string) bool {
+	if p.Old == nil || p.New == nil {
+		return false
+	}
+	return c.was.Workspace.IsAmbiguous(p.Old, key) && !c.now.Workspace.IsUnlinked(p.New, key) && len(readKeys(p.New)[key]) > 0
 }
 
 // compareMounts reports configuration that moves to another ConfigMap, Secret or key, unless the pods follow it, and pods
@@ -177,7 +183,12 @@ func (c *comparison) compareMounts() error {
 	added, successors := without(after, before), map[k8s.ID]k8s.ID{}
 	for _, was := range without(before, after) {
 		if len(added) == 0 {
-			break // it was removed, which the comparison of its content shows
+			// The comparison of its content shows the removal, unless another object's key takes its place.
+			isReplaced := slices.ContainsFunc(c.files.changed, func(p filePair) bool { return c.settles(p, was.key) })
+			if isReplaced && uses(was.ID) {
+				report(was.Name, was.file, 0, fmt.Sprintf("%s is removed, but pods still mount that %s", was, was.Kind))
+			}
+			continue
 		}
 		sameKey := slices.IndexFunc(added, func(m mount) bool { return m.key == was.key })
 		sameObject := slices.IndexFunc(added, func(m mount) bool { return m.ID == was.ID })

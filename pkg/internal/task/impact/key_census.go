@@ -48,6 +48,19 @@ func (s *side) filledKeys(others []string) keysByName {
 	return keys
 }
 
+// keepsTexts reports whether an old file has a key, and every object has the same text under that name as before, in whichever file.
+func (c keyCensus) keepsTexts(key, oldFile string) bool {
+	texts := func(keys []k8s.StoredKey) []string {
+		labelled := grouping.Map(keys, func(k k8s.StoredKey) string { return k.Object.String() + "\n" + k.Value })
+		slices.Sort(labelled)
+		return labelled
+	}
+
+	before, after := c.before()[key], c.after()[key]
+	isCounted := slices.ContainsFunc(before, func(k k8s.StoredKey) bool { return k.File == oldFile })
+	return isCounted && slices.Equal(texts(before), texts(after))
+}
+
 // keepsAll is keeps for several keys. It is false for none.
 func (c keyCensus) keepsAll(old []mount) bool {
 	return len(old) > 0 && !slices.ContainsFunc(old, func(m mount) bool { return !c.keeps(m) })

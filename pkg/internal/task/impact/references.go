@@ -38,7 +38,8 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 			continue
 		}
 		comparedOnItsOwn := !wasKey && c.was.hasRead(oldName) && c.now.hasRead(newName)
-		if err == nil && comparedOnItsOwn {
+		onlyMoved := c.was.Workspace.IsAmbiguous(p.Old, name) && c.unlinked.census.keepsTexts(path.Base(name), oldName)
+		if err == nil && (comparedOnItsOwn || onlyMoved) {
 			continue
 		}
 
