@@ -112,10 +112,7 @@ func runReplay(cmd *cobra.Command, env *console.Process, o *replayOptions, path 
 func (o *replayOptions) reportEnd(say *connect.Remarks, w *monitor.Watcher, printed *monitor.Problems) error {
 	w.Checker.CheckEnd(w.Names)
 	v := validationOf(w.Checker)
-	stalled := printed.StillStalled(w)
-	past := validateview.Past{
-		Errors: printed.Over(diag.Error, &v.Report, stalled), Warnings: printed.Over(diag.Warning, &v.Report, stalled), Stalled: stalled,
-	}
+	past := validateview.Past(printed.End(w, &v.Report))
 
 	needsVerdict := past.Errors > 0 || len(v.Resources) > 0 && !past.IsCalm()
 	return o.reportOn(v.After(past), say, w.Checker, diag.Info, needsVerdict)

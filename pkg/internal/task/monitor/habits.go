@@ -87,7 +87,18 @@ func (w *Watcher) checkHabits(ev *xds.Event) {
 	}
 	x.nonces = appendBounded(x.nonces, ev.Nonce)
 
+	w.current().latest[ev.TypeURL] = x
 	w.checkLoop(ev, x, service, changed)
+}
+
+// isRepeating reports whether the last responses of some type have changed nothing, as in a loop.
+func (w *Watcher) isRepeating() bool {
+	for _, x := range w.current().latest {
+		if x.repeats >= loopLength {
+			return true
+		}
+	}
+	return false
 }
 
 // checkLoop warns about responses that keep coming although nothing changes.

@@ -28,6 +28,7 @@ const Tick xds.Kind = "tick"
 type run struct {
 	tracker   *xds.Tracker
 	exchanges map[exchangeKey]*exchange
+	latest    map[string]*exchange             // by type, that of the last response; it outlives its stream
 	versions  map[string]map[string][]labelled // by type URL; see exchange
 	open      map[string]bool                  // the methods that have a stream
 	node      *corev3.Node                     // of the requests
@@ -54,7 +55,7 @@ type timer struct {
 func (w *Watcher) current() *run {
 	if w.run == nil {
 		w.run = &run{
-			tracker: xds.NewTracker(w.Names), exchanges: map[exchangeKey]*exchange{},
+			tracker: xds.NewTracker(w.Names), exchanges: map[exchangeKey]*exchange{}, latest: map[string]*exchange{},
 			warned: map[timerKey]bool{}, timers: map[timerKey]timer{}, versions: map[string]map[string][]labelled{}, open: map[string]bool{},
 		}
 	}
@@ -115,7 +116,6 @@ func (w *Watcher) advance(now time.Time, end bool) (fired bool) {
 // Finish ends a run of a recording at its last event, and reports what is still missing.
 func (w *Watcher) Finish() {
 	w.advance(w.current().now, true)
-	w.run = nil
 }
 
 // Follow runs a subscription, which passes its events to its argument, and the timers beside it. handle must call Handle.

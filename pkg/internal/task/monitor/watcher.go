@@ -80,6 +80,7 @@ func (w *Watcher) state(name string) *state {
 // Resubscribe starts a new run of a recording. The assignments are kept, so that changes between runs show.
 func (w *Watcher) Resubscribe(names []string) {
 	w.Finish()
+	w.run = nil
 	w.Names, w.clusters = names, clusterLog{}
 	w.Checker.clusters = checkedClusters{}
 	for _, s := range w.states {

@@ -14,10 +14,11 @@ import (
 type Past struct {
 	Errors, Warnings int      // that are over
 	Stalled          []string // the assignments that still have no endpoints
+	IsLooping        bool     // the server still resends the same content
 }
 
 // IsCalm reports whether there is nothing to add to the findings.
-func (p Past) IsCalm() bool { return p.Errors+p.Warnings+len(p.Stalled) == 0 }
+func (p Past) IsCalm() bool { return p.Errors+p.Warnings+len(p.Stalled) == 0 && !p.IsLooping }
 
 // After returns the validation as the end of a recording.
 func (v *Validation) After(past Past) *Validation {
@@ -39,6 +40,9 @@ func (v *Validation) foundAtEnd(counts [diag.Error + 1]int) string {
 	}
 	if names := v.past.Stalled; len(names) > 0 {
 		now = append(now, "no endpoints for "+phrase.QuotedList(names, phrase.Few))
+	}
+	if v.past.IsLooping {
+		now = append(now, "a loop of resends")
 	}
 
 	var earlier []string
