@@ -61,7 +61,8 @@ func TestWatchGivesTheCauseOfASilenceOnce(t *testing.T) {
 	defer stop()
 
 	expectEventually(t, `node "edsctl"; likely cause: many servers ignore unknown nodes
-hint: pass the proxy's --node-id, or its bootstrap:\s+edsctl fetch \S+ web --plaintext --bootstrap FILE
+hint: pass the proxy's --node-id, or its bootstrap:
+      edsctl fetch \S+ web --plaintext --bootstrap FILE
 hint: the server may have no assignment named "web"
 hint: a snapshot cache .* try --transport delta
 .* stalled: no assignment arrived in time; the client has no endpoints for it

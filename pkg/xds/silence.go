@@ -165,10 +165,10 @@ func (t *Tracker) OnlyIgnored() bool { return t.Responses == 0 && t.Ignored > 0 
 // wrongType is the cause when the server responds with a type other than want.
 func (t *Tracker) wrongType(want string, asked Version) Silence {
 	if t.IgnoredType == "" {
-		return because(delivery.OtherCause, fmt.Sprintf("the response has no type_url, so a client ignores it; expected %q", strings.TrimPrefix(want, typePrefix)))
+		return because(delivery.WrongType, fmt.Sprintf("the response has no type_url, so a client ignores it; expected %q", strings.TrimPrefix(want, typePrefix)))
 	}
 	if !strings.HasPrefix(t.IgnoredType, typePrefix) {
-		return because(delivery.OtherCause, fmt.Sprintf("the response's type_url does not start with %q, so a client ignores it", typePrefix))
+		return because(delivery.WrongType, fmt.Sprintf("the response's type_url does not start with %q, so a client ignores it", typePrefix))
 	}
 	var try []Attempt
 	for _, v := range ResourceVersions {
@@ -176,7 +176,7 @@ func (t *Tracker) wrongType(want string, asked Version) Silence {
 			try = append(try, Attempt{"resource-version", string(v)})
 		}
 	}
-	return because(delivery.OtherCause, fmt.Sprintf("the server responds with a type other than %q, which a client ignores", strings.TrimPrefix(want, typePrefix)), try...)
+	return because(delivery.WrongType, fmt.Sprintf("the server responds with a type other than %q, which a client ignores", strings.TrimPrefix(want, typePrefix)), try...)
 }
 
 const namesMustMatch = "an assignment's cluster_name must equal the cluster's service_name or, without one, its name"

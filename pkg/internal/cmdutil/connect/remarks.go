@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -31,23 +32,23 @@ func NewRemarks(env *console.Process, cmd *cobra.Command, verbose int) *Remarks 
 }
 
 // Note says something that the user should know, in one line.
-func (r *Remarks) Note(text string) { r.line("note", text) }
+func (r *Remarks) Note(text string) { r.line("note", layout.OneLine(text)) }
 
 // warn reports a problem that is not a finding, in one line.
-func (r *Remarks) warn(text string) { r.line("warning", text) }
+func (r *Remarks) warn(text string) { r.line("warning", layout.OneLine(text)) }
 
 // Hints says what to do about a failure that does not end the run.
 func (r *Remarks) Hints(texts ...string) {
 	for _, text := range texts {
-		r.line("hint", text)
+		r.line("hint", escape.Text(text))
 	}
 }
 
-func (r *Remarks) line(label, text string) {
+func (r *Remarks) line(label, escaped string) {
 	if r.Progress != nil {
 		r.Progress.Finish()
 	}
-	fmt.Fprintf(r.Out, "%s: %s\n", label, layout.OneLine(text))
+	fmt.Fprintf(r.Out, "%s: %s\n", label, escaped)
 }
 
 func (r *Remarks) notes(texts []string) {

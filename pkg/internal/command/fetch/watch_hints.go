@@ -72,7 +72,9 @@ func (o *watchOutput) explainSilence(causes []delivery.Cause) (clause string, hi
 	}
 
 	advice := delivery.Advise(fresh, asker)
-	clause = "; likely cause: " + advice[0].Cause
+	if isKnown := o.hasWrongType && fresh[0].Kind == delivery.WrongType; !isKnown {
+		clause = "; likely cause: " + advice[0].Cause
+	}
 	if o.server == nil {
 		return clause, nil
 	}

@@ -31,9 +31,10 @@ type watchOutput struct {
 	noted   diag.Notes // each is printed once
 	err     error      // of the first failed write
 
-	explained  map[delivery.Cause]bool
-	hasUpdate  bool
-	blindSpots blindSpotWarnings
+	explained    map[delivery.Cause]bool
+	hasWrongType bool // a warning has said so
+	hasUpdate    bool
+	blindSpots   blindSpotWarnings
 
 	unusableTarget error // why --until is not tested yet
 }
@@ -56,6 +57,7 @@ func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher
 
 func (o *watchOutput) write(ev monitor.Event) {
 	o.hasUpdate = o.hasUpdate || ev.Kind == monitor.Updated
+	o.hasWrongType = o.hasWrongType || ev.Code == monitor.CodeWrongType
 	isForPrograms := ev.Kind == monitor.Connecting || ev.Kind == monitor.TimedOut
 	isHidden := isForPrograms && o.format != "ndjson"
 	isInUpdate := ev.Rule != "" && o.format == "ndjson" // which has all findings in its updates

@@ -121,15 +121,16 @@ func (s *Snapshot) unreadNoun(t served.Type) string {
 // fetch is one attempt of Server.Fetch.
 type fetch struct {
 	Fetched
-	server   *Server
-	list     *subscription.List
-	onEvent  handler
-	onWait   func(text string) // see Server.OnWait
-	set      *served.Set
-	requests *requests
-	polls    *slowPolls
-	awaited  atomic.Value // names the type that was requested last, apart from assignments
-	onStall  func()       // if set, it is called when assignments are slow
+	server       *Server
+	list         *subscription.List
+	onEvent      handler
+	onWait       func(text string) // see Server.OnWait
+	hasNotedName atomic.Bool       // a note has said that a name is probably wrong
+	set          *served.Set
+	requests     *requests
+	polls        *slowPolls
+	awaited      atomic.Value // names the type that was requested last, apart from assignments
+	onStall      func()       // if set, it is called when assignments are slow
 
 	mu       sync.Mutex    // guards the fields below
 	latency  time.Duration // of the first response
@@ -256,7 +257,7 @@ func (f *fetch) reportSilence() (cancel func()) {
 			f.onWait("still waiting for a connection to " + s.Dial.Target)
 		case !s.hasAnswered.Load() && !isAwaited:
 			f.onWait(note)
-		case s.OnSilence == nil:
+		case s.OnSilence == nil, f.hasNotedName.Load():
 		case len(names) > 0:
 			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))
 		case isAwaited:

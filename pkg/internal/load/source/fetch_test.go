@@ -40,6 +40,27 @@ func TestSilenceIsReportedAfterTwoSeconds(t *testing.T) {
 	})
 }
 
+func TestMisspeltNameGetsNoSecondNote(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		for hasNoted, want := range map[bool]int{false: 1, true: 0} {
+			notes := 0
+			s := &Server{Proxy: NewProxy(nil, nil), OnSilence: func(string) { notes++ }}
+			s.contact.HasSent.Store(true)
+			f := &fetch{Fetched: newFetched(), server: s, requests: newRequests()}
+			f.awaited.Store("listeners")
+			f.hasNotedName.Store(hasNoted)
+
+			heard := f.reportSilence()
+			time.Sleep(2 * silenceAfter)
+			heard()
+			if notes != want {
+				t.Errorf("name noted: %t; got %d more notes, want %d", hasNoted, notes, want)
+			}
+		}
+	})
+}
+
 func TestReplyAppliesResponses(t *testing.T) {
 	t.Parallel()
 	sent := func(name string) xds.Resource { return xds.Resource{Name: name, Any: &anypb.Any{}} }

@@ -98,6 +98,7 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		return
 	}
 	for _, name := range unknown[:min(len(unknown), phrase.Few)] {
+		f.hasNotedName.Store(true)
 		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, f.suggestName(name, without(known, f.server.Names))))
 	}
 }

@@ -29,6 +29,7 @@ const (
 	WantsAllNames            // a snapshot cache in ADS mode was asked for some of its assignments
 	HasUnusedName            // such a cache has an assignment that no cluster asks for
 	NoEndpointsYet           // it has sent only clusters
+	WrongType                // it responds with a type that a client ignores
 	Slow                     // more time may help
 )
 
