@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -78,7 +79,13 @@ func TestGuideStopsAtCtrlC(t *testing.T) {
 	cmd.Dir = filepath.Dir(file)
 	cmd.Env = []string{"PATH=" + filepath.Dir(edsctlPath(t)) + ":" + os.Getenv("PATH")}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	start(t, cmd).waitFor(t, `"event":"update"`)
+	// A background job ignores SIGINT. Unless it is handled here, bash inherits that and cannot trap it.
+	_, restore := signal.NotifyContext(t.Context(), os.Interrupt)
+	rollout := start(t, cmd)
+	restore()
+	t.Cleanup(func() { _ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }) // with the command that it is running
+
+	rollout.waitFor(t, `"event":"update"`)
 	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
