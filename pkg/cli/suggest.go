@@ -47,6 +47,7 @@ var flagGuesses = map[string][]string{
 	"to":     {"--to-format", "--to-shape", "--to-api-version"},
 	"down":   {"--fail SELECTOR", "--unreachable SELECTOR"},
 	"zone":   {"edit zone=ZONE", "edit add HOST,zone=ZONE", "create HOST:PORT,zone=ZONE", "--node-locality REGION/ZONE"},
+	"grpc":   {"--client grpc", "--as grpc"}, // only the first applies to files too
 	"path":   {"--route HOST/PATH"},
 	"port": {
 		"serve --listen HOST:PORT", "--listener PORT",

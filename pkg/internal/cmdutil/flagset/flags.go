@@ -137,7 +137,7 @@ const ValuesAnnotation = "edsctl_values"
 
 // DeclareValues records and completes the values of a new flag.
 func DeclareValues(cmd *cobra.Command, name string, allowed []string) {
-	cmd.Flags().Lookup(name).Annotations = map[string][]string{ValuesAnnotation: allowed}
+	cmd.Flag(name).Annotations = map[string][]string{ValuesAnnotation: allowed}
 	CompleteFlag(cmd, name, cobra.FixedCompletions(Completions(allowed), cobra.ShellCompDirectiveNoFileComp))
 }
 
@@ -212,7 +212,7 @@ func AddColorFlag(root *cobra.Command) {
 	value := console.ColorAuto
 	modes := []string{console.ColorAuto, console.ColorAlways, console.ColorNever}
 	root.PersistentFlags().Var(enum{&value, modes}, "color", "when to colour the output: auto, always, never")
-	CompleteFlag(root, "color", cobra.FixedCompletions(Completions(modes), cobra.ShellCompDirectiveNoFileComp))
+	DeclareValues(root, "color", modes)
 }
 
 // FlagValueError says that a value does not fit the flag (or the variable) called name.

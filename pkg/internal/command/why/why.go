@@ -174,7 +174,7 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 		return hint.With(fmt.Errorf("why: %w in %s", err, escape.Count(len(r.inputs.Names), "source")),
 			"pass a whole bootstrap, listener, route configuration or cluster of the v3 API, or the proxy's admin address or log")
 	case report == nil:
-		return err
+		return diagnose.ExplainReplyAsName(err, r.inputs.Names)
 	}
 
 	r.outcome.AddGaps(err)

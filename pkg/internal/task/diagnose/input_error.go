@@ -3,20 +3,33 @@ package diagnose
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
+const needsProxy = "why needs the proxy's admin port or its log: run 'edsctl why HOST:PORT' or 'edsctl why LOGFILE'"
+
+// ExplainReplyAsName adds a hint to the error for a missing file if the only input is a text such as "no healthy upstream".
+func ExplainReplyAsName(err error, names []string) error {
+	isSentence := len(names) == 1 && strings.Contains(names[0], " ") && !configName.MatchString(names[0])
+	if isSentence && errors.Is(err, fs.ErrNotExist) {
+		return hint.With(err, "if this is an error message, "+needsProxy)
+	}
+	return err
+}
+
 // inputError turns a finding into the error for a file that cannot be read. named is nil unless the user has named the file.
 func inputError(f *diag.Finding, named *workspace.File) error {
 	if named != nil && isPastedReply(named.Name, named.Data) {
-		return hint.With(fmt.Errorf("%s: this looks like an error message, which is not enough to find its cause", f.File),
-			"why needs the proxy's admin port or its log: run 'edsctl why HOST:PORT' or 'edsctl why LOGFILE'")
+		return hint.With(fmt.Errorf("%s: this looks like an error message, which is not enough to find its cause", f.File), needsProxy)
 	}
 
 	place := f.File
