@@ -48,6 +48,15 @@ func (f Failures) Fate() string {
 	return f.counted.Fate()
 }
 
+// Figures returns a text such as "0% -> 10%". If that is not the whole loss, it also gives the rest.
+func (f Failures) Figures() string {
+	before, after := phrase.Percent(f.Before), phrase.Percent(f.After)
+	if f.leftOut <= negligible {
+		return before + " -> " + after
+	}
+	return fmt.Sprintf("from %s to %s, and another %s go to endpoints marked as down", before, after, phrase.Percent(f.leftOut))
+}
+
 func (l Loss) nameParts(failed string) string {
 	var parts []string
 	if l.Failed > negligible {

@@ -40,8 +40,9 @@ func (l Loss) Total() float64 { return l.Failed + l.Dropped + l.Draining }
 type Failures struct {
 	Before, After float64
 
-	counted    Loss // has each part that either of them includes
-	onlyUnsent bool // they leave out the requests to hosts that are down
+	counted    Loss    // has each part that either of them includes
+	onlyUnsent bool    // they leave out the requests to hosts that are down
+	leftOut    float64 // the share of those afterwards
 }
 
 // Rise reports whether more requests are lost afterwards.
@@ -50,12 +51,14 @@ func (f Failures) Rise() bool { return f.After > f.Before+negligible }
 // CompareFailures returns the total losses. If these do not rise, it returns the shares that reach no host at all,
 // because a host that is marked as down may in fact have served its requests.
 func CompareFailures(before, after *simulate.Result) Failures {
-	if f := compareLosses(LossOf(before), LossOf(after)); f.Rise() {
-		return f
+	total := compareLosses(LossOf(before), LossOf(after))
+	if total.Rise() {
+		return total
 	}
 
 	f := compareLosses(unsent(before), unsent(after))
 	f.onlyUnsent = true
+	f.leftOut = total.After - f.After
 	return f
 }
 

@@ -124,8 +124,7 @@ func (r *Result) clientClause(t *diff.Traffic) string {
 }
 
 func (r *Result) failureReason(h trafficHarm) Reason {
-	message := fmt.Sprintf("more requests of %s %s%s: %s -> %s",
-		theSubject, h.failures.Fate(), r.clientClause(h.traffic), phrase.Percent(h.failures.Before), phrase.Percent(h.failures.After))
+	message := fmt.Sprintf("more requests of %s %s%s: %s", theSubject, h.failures.Fate(), r.clientClause(h.traffic), h.failures.Figures())
 	failing := newReason(reasonFailures, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
 	failing.Display.Text = r.unmatched
 

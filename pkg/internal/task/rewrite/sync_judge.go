@@ -7,7 +7,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -115,8 +114,7 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 // requests, so that taking them out overloads no other host.
 func harmOf(was, now *simulate.Result, limit float64) *RefusedError {
 	if failures := hostload.CompareFailures(was, now); failures.Rise() {
-		return &RefusedError{Reason: fmt.Sprintf("the share of requests that %s rises (%s -> %s)",
-			failures.Fate(), phrase.Percent(failures.Before), phrase.Percent(failures.After))}
+		return &RefusedError{Reason: fmt.Sprintf("the share of requests that %s rises (%s)", failures.Fate(), failures.Figures())}
 	}
 	if sharesStayWithin(was, now, limit) {
 		return nil
