@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -41,8 +42,16 @@ func (r *Request) shiftPlanner(args []string) (planner, error) {
 			n := diag.Notef("still-drained", "the hosts stay drained; to send them this share, run: %s", r.commandLine("undrain", args[0]))
 			e.remarks = []rewrite.Remark{{Note: n}}
 		}
+		if len(request.Unfollowed) > 0 {
+			e.remarks = append(e.remarks, unfollowedWarning(request.Unfollowed))
+		}
 		return e, t.CheckComputedWeights(e.Data)
 	}, nil
+}
+
+func unfollowedWarning(routes []string) rewrite.Remark {
+	const format = "this share does not hold for routes that select subsets (%s); to move their requests between subsets, change those routes"
+	return rewrite.Warning(diag.Notef("unfollowed-routes", format, phrase.List(grouping.Distinct(routes), phrase.Few)))
 }
 
 // drainHints returns the command that gives a selection none or all of the traffic, if there is one.

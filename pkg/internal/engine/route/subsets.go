@@ -87,9 +87,10 @@ func sendersOf(users []*deployment.Deployment, cluster string) (senders []deploy
 
 // AlwaysSelect reports whether all routes to the cluster are known, and each of them selects a subset.
 func (all Selections) AlwaysSelect() bool {
-	lacksMatch := func(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[0].Match) == 0 }
 	return all.IsComplete && len(all.Routes) > 0 && !slices.ContainsFunc(all.Routes, lacksMatch)
 }
+
+func lacksMatch(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[0].Match) == 0 }
 
 // Equal reports whether the routes of two proxies divide their requests alike.
 func (all Selections) Equal(other Selections) bool {

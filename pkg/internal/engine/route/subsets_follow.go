@@ -36,6 +36,15 @@ func SimulateCluster(r *eds.Resource, client diag.Client, o *simulate.Options) (
 	return result, nil
 }
 
+// Unfollowed names the routes that select subsets, if SimulateCluster ignores them because other requests may select none.
+func Unfollowed(r *eds.Resource, client diag.Client, o *simulate.Options) []string {
+	selections := selectionsFor(r, client, o)
+	if selections.AlwaysSelect() {
+		return nil
+	}
+	return grouping.Map(slices.DeleteFunc(selections.Routes, lacksMatch), func(s Selection) string { return s.Name })
+}
+
 // selectionsFor is empty if routes have no say in the subset, or the input does not show which hosts are in it.
 func selectionsFor(r *eds.Resource, client diag.Client, o *simulate.Options) Selections {
 	if client != diag.Envoy || o == nil || o.MetadataMatch != nil {

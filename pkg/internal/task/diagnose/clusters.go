@@ -30,6 +30,7 @@ type part struct {
 	hosts      []host
 	stats      counts         // of a running proxy
 	match      map[string]any // of a route to the cluster
+	targets    int            // how many of the route's targets lead to it
 }
 
 // collect takes the cluster's priorities and hosts from the result.
@@ -37,6 +38,7 @@ func (p *part) collect(split *simulate.Split) {
 	for _, t := range split.Targets {
 		if t.Cluster == p.Name {
 			p.match = t.MetadataMatch
+			p.targets++
 		}
 	}
 	for i := range p.result.Priorities {
@@ -47,6 +49,21 @@ func (p *part) collect(split *simulate.Split) {
 	if p.resource != nil {
 		p.hosts = hostsOf(p.result, p.Name, p.resource)
 	}
+}
+
+// findsSubsets reports whether the cluster has every subset that the requests ask for.
+func (p *part) findsSubsets() bool {
+	fallsBack := slices.ContainsFunc(p.result.TypedNotes(), func(n diag.Note) bool { return n.Code == "subset-fallback" })
+	return p.flow != nil && p.resource.HasSubsets() && !fallsBack
+}
+
+// pool names what a share of lost requests refers to. Without any usable host, that is the whole cluster.
+func (p *part) pool() string {
+	isOneSubset := p.targets == 1 && len(p.match) > 0 && p.findsSubsets()
+	if isOneSubset && slices.ContainsFunc(p.hosts, host.isUsable) {
+		return fmt.Sprintf("subset %s of cluster %q", describeMatch(p.match), p.Name)
+	}
+	return fmt.Sprintf("cluster %q", p.Name)
 }
 
 func countHosts(cla *endpointv3.ClusterLoadAssignment) (n int) {
@@ -247,7 +264,7 @@ func (w *walk) explainPanic(p *part, loss hostload.Loss) {
 	share := loss.Total() / p.Share
 	fate := phrase.Percent(share) + " of its requests go to " + p.downHosts(loss)
 	c := p.cause(panicMode, p.failureOf(share), atCluster,
-		fmt.Sprintf("cluster %q has too few healthy hosts and is in panic, so %s", p.Name, fate),
+		fmt.Sprintf("%s has too few healthy hosts and is in panic, so %s", p.pool(), fate),
 		"restore the hosts", p.priorityEvidence()...)
 	c.relief = w.panicRelief(p)
 	c.Fix += c.relief
@@ -288,9 +305,10 @@ func (w *walk) panicRelief(p *part) string {
 func (w *walk) explainUnavailable(p *part) (named bool) {
 	share := phrase.Percent(p.Unavailable / p.Share)
 	healthy := slices.ContainsFunc(p.hosts, func(h host) bool { return h.Class == simulate.ClassHealthy })
-	if !healthy || !p.resource.HasSubsets() || w.Client == diag.GRPC {
+	isSubsetDown := p.findsSubsets() && !p.flow.FilterMayChooseSubset()
+	if !healthy || isSubsetDown || !p.resource.HasSubsets() || w.Client == diag.GRPC {
 		c := w.withHealth(p, p.cause(noUsableHost, p.failureOf(p.Unavailable/p.Share), atCluster,
-			fmt.Sprintf("%s of the requests to cluster %q find no usable host", share, p.Name),
+			fmt.Sprintf("%s of the requests to %s find no usable host", share, p.pool()),
 			"restore the hosts; Envoy uses unhealthy ones only in panic, and only without fail_traffic_on_panic", p.priorityEvidence()...))
 		if w.Client == diag.GRPC {
 			c.Fix = "gRPC uses only HEALTHY or UNKNOWN hosts in a locality with a load_balancing_weight; give the cluster such a host"

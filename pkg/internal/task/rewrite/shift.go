@@ -24,9 +24,10 @@ type Shift struct {
 	Selector selector.Selector
 	Share    float64
 	Settings Settings
-	// Outcomes and Drained are filled in as the verb runs.
-	Outcomes []Traffic
-	Drained  bool // the selected endpoints get the share only once they are undrained
+	// The other fields are filled in as the verb runs.
+	Outcomes   []Traffic
+	Drained    bool     // the selected endpoints get the share only once they are undrained
+	Unfollowed []string // the routes that select subsets, if the share is that of requests which select none
 }
 
 // Traffic is the share that a shift gives its endpoints, for one client and cluster.
@@ -89,6 +90,8 @@ func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client)
 	for _, a := range users {
 		for _, client := range clients {
 			options := s.Settings(a)
+			s.Unfollowed = append(s.Unfollowed, route.Unfollowed(a.Resource, client, options)...)
+
 			all = append(all, simulatorFor(a.Resource, client, options))
 			if !simulate.LocalityModeUnknown(a.Resource, client, options) {
 				modes = append(modes, "")
