@@ -85,7 +85,7 @@ func TestIsHostName(t *testing.T) {
 		"db": true, "web-1.example.com.": true, "10-0-0-1.pod": true, "3f2a9c": true, "my_service": true,
 		"": false, "10.0.0.256": false, "10.0.0.1x": false, "1O.0.0.1": false, "fe80::g": false, "web:80": false, "two words": false,
 	} {
-		if got := IsHostName(text); got != want {
+		if got := canonical.IsHostName(text); got != want {
 			t.Errorf("IsHostName(%q) = %v, want %v", text, got, want)
 		}
 	}

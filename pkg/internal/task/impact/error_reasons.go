@@ -67,9 +67,6 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 		version = bothVersions
 	}
 	text := rejection(client.String(), string(diag.Rejected), version, f.Message)
-	if client == diag.GRPC && f.Clients[client].Effect < diag.Reject {
-		text = "the file cannot be parsed: " + f.Message
-	}
 	change := diff.Change{Kind: kindFile, Field: reasonRejected, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 
 	reason := newReason(reasonRejected, f.File, change, text)

@@ -7,7 +7,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -21,10 +20,7 @@ func errorsOf(file *workspace.File, report validate.Report, client diag.Client) 
 	for _, f := range report.Findings {
 		verdict := report.Resources[f.ResourceIndex].Verdicts[client]
 		isRefused := verdict.Kind == diag.Rejected || verdict.Kind == diag.Crashes
-		isUnparsed := verdict.Kind == diag.NotApplicable && f.Severity == diag.Error && decode.IsFatal(f.Rule)
 		switch {
-		case isUnparsed && coverage.OnlyGRPC(workspace.ClientsOf(file)): // otherwise it is Envoy's rejection
-			deciding = append(deciding, f)
 		case !isRefused || f.Clients[client].Effect < diag.Reject:
 		case f.Rule == verdict.Rule:
 			deciding = append(deciding, f)

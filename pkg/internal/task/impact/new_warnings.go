@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -91,7 +92,9 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		if c.generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
 			continue
 		}
-		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f), harmful: subscription.IsCutOff(f)})
+		// gRPC has no verdict on a text that cannot be parsed, so no rejection stands for this error.
+		isUnparsed := f.Severity == diag.Error && decode.IsFatal(f.Rule) && !includesEnvoy(clientsOfFiles(p))
+		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f), harmful: isUnparsed || subscription.IsCutOff(f)})
 	}
 	return warnings
 }

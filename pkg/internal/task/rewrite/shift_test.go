@@ -140,7 +140,7 @@ func TestSolveUnreachable(t *testing.T) {
 		{twoZones + ",priority=1", "zone=b", []simulator{flat}, "get no traffic"},
 		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []simulator{flat}, "between 0% and 30%"},
 		{twoZones, "zone=b", []simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
-		{twoZones, "address=10.0.0.1", []simulator{grpc}, "also change the proportions"},
+		{twoZones, "address=10.0.0.1", []simulator{grpc}, "gRPC ignores host weights"},
 		{twoZones, "address=10.0.0.2", []simulator{flat, weighted}, "do not work for envoy"},
 	} {
 		_, _, err := solve(t, build(t, tt.endpoints), tt.selection, 0.4, tt.simulators...)
