@@ -22,7 +22,14 @@ func TestUntilTestsTheClustersThatAssertDoes(t *testing.T) {
 		expectRun(t, 0, `false for "web" in cluster "weighted"`, "watch", source, patientWait, "--max-updates=1", "--until", inOne)
 		expectRun(t, 0, "2 endpoints", "watch", source, patientWait, "--timeout=50s", "--until", inBoth)
 	}
-	expectRun(t, 0, "2 endpoints", "watch", proxy+"/plain", "--timeout=50s", "--until", inOne)
+
+	for _, source := range []string{server, proxy} {
+		expectRun(t, 0, "50", "simulate", source, "--name=plain", patientWait, "--assert", inOne)
+		expectRun(t, 0, "2 endpoints", "watch", source+"/plain", patientWait, "--timeout=50s", "--until", inOne)
+		for _, names := range [][]string{{"weighted"}, {"plain", "weighted"}, {"plain", "web"}} {
+			expectRun(t, 0, `false for "web"`, append([]string{"watch", source, patientWait, "--max-updates=1", "--until", inOne}, names...)...)
+		}
+	}
 }
 
 func TestControlPlaneCannotSeeHealthChecks(t *testing.T) {

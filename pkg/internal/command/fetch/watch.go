@@ -154,62 +154,6 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 	return nil
 }
 
-func (o *watchOptions) watchServer(
-	ctx context.Context, env *console.Process, out *watchOutput, via connect.Connector, server connect.Server,
-) error {
-	say, w := out.say, out.watcher
-	sub, err := via.Subscription(ctx, env, say, server, w.Names, false)
-	if err != nil {
-		return err
-	}
-	out.server = sub
-	sub.Reconnect = true
-	w.Checker = o.checker(env, &sub.Options)
-	if err := o.resolveTargets(ctx, env, out, sub); err != nil {
-		return err
-	}
-	w.Preset = sub.Preset
-	w.Names = sub.FixedNames()
-	w.Subscriptions = sub.Proxy.Subscriptions
-	recorder, err := recordServer(ctx, o.record, sub)
-	if err != nil {
-		return err
-	}
-
-	hints := &watchHints{server: sub, say: say}
-	emit := w.Emit
-	w.Emit = func(ev monitor.Event) {
-		if ev.Code == monitor.CodeNoResponse && !sub.WasAsked() { // the connection's own failure follows
-			return
-		}
-		if ev.Code == monitor.CodeNoResponse && sub.HasAnswered() { // with an empty list, which the watcher does not see
-			return
-		}
-		emit(ev)
-	}
-
-	var recordErr error
-	subscribe := func(handle func(*xds.Event) error) error { return sub.Watch(ctx, handle) }
-	err = w.Follow(subscribe, func(ev *xds.Event) error {
-		recordErr = cmp.Or(recordErr, recorder.Record(ev))
-		if ev.Kind == xds.Sent {
-			w.Transport = sub.Transport
-		}
-		say.Event(ev)
-		sub.Proxy.Attach(ev)
-		done, nack := w.Handle(ev)
-		hints.explainClose(ev)
-		if done || recordErr != nil {
-			return xds.Stop(nack)
-		}
-		return nack
-	})
-	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
-		err = sub.Explain(failed)
-	}
-	return errors.Join(recordErr, recorder.Close(), err)
-}
-
 func compileUntil(env *console.Process, expr string) ([]*assertion.Assertion, error) {
 	if expr == "" {
 		return nil, nil

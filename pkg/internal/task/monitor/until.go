@@ -15,7 +15,7 @@ import (
 // FalseError says that the condition of a watch is false for an assignment.
 type FalseError struct {
 	Name      string
-	Cluster   string   // set if several use the assignment
+	Cluster   string   // set if it was named, or if several use the assignment
 	Values    []string // of the parts of the condition
 	Unmatched []string // why terms of count and healthy have never matched
 }
@@ -47,7 +47,7 @@ func (w *Watcher) evaluate(name string) error {
 				continue
 			}
 			unmet := &FalseError{Name: name, Values: outcome.Values, Unmatched: w.seen.Unmatched(outcome.Assertion, nil)}
-			if len(versions) > 1 {
+			if len(versions) > 1 || w.selection.clusters[v.cluster().GetName()] != "" {
 				unmet.Cluster = v.cluster().GetName()
 			}
 			return unmet
@@ -93,7 +93,7 @@ func (w *Watcher) testedVersions(name string) []*version {
 		return nil
 	}
 
-	accepted, users := w.states[name].accepted, w.usersOf(name)
+	accepted, users := w.states[name].accepted, w.testedClusters(name)
 	if len(users) == 0 {
 		return append([]*version{accepted}, grouping.Map(w.copies[name], w.Checker.simulate)...)
 	}

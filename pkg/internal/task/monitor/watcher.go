@@ -44,6 +44,8 @@ type Watcher struct {
 	updates  int
 	polled   bool // the events come from a running client, which has accepted whatever it holds
 	down     bool // a disconnect has been reported
+
+	selection selection
 }
 
 // state is what is known about one name.
@@ -77,7 +79,7 @@ func (w *Watcher) state(name string) *state {
 	return w.states[name]
 }
 
-// Resubscribe starts a new run of a recording. The assignments are kept, so that changes between runs show.
+// Resubscribe starts a new run. The assignments are kept, so that changes between runs show.
 func (w *Watcher) Resubscribe(names []string) {
 	w.Finish()
 	w.run = nil
@@ -408,6 +410,9 @@ func (w *Watcher) unmet(name string) error {
 	}
 	if s == nil || s.removed || s.accepted == nil || s.accepted.traffic == nil {
 		return fmt.Errorf("no usable assignment was received for %q", name)
+	}
+	if err := w.checkNamedClusters(name); err != nil {
+		return err
 	}
 	return w.evaluate(name)
 }

@@ -1,0 +1,108 @@
+package fetch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+func (o *watchOptions) watchServer(
+	ctx context.Context, env *console.Process, out *watchOutput, via connect.Connector, server connect.Server,
+) error {
+	say, w := out.say, out.watcher
+	sub, err := via.Subscription(ctx, env, say, server, w.Names, false)
+	if err != nil {
+		return err
+	}
+	out.server = sub
+	sub.Reconnect = true
+	w.Checker = o.checker(env, &sub.Options)
+	if err := o.resolveTargets(ctx, env, out, sub); err != nil {
+		return err
+	}
+	w.Preset = sub.Preset
+	w.Names = sub.FixedNames()
+	w.Subscriptions = sub.Proxy.Subscriptions
+
+	emit := w.Emit
+	w.Emit = func(ev monitor.Event) {
+		if ev.Code == monitor.CodeNoResponse && !sub.WasAsked() { // the connection's own failure follows
+			return
+		}
+		if ev.Code == monitor.CodeNoResponse && sub.HasAnswered() { // with an empty list, which the watcher does not see
+			return
+		}
+		emit(ev)
+	}
+
+	selectClusters(out, w.NamedClusters()) // of the bootstrap
+	recorder, err := recordServer(ctx, o.record, sub)
+	if err != nil {
+		return err
+	}
+	err = followServer(ctx, out, recorder)
+	return errors.Join(err, recorder.Close())
+}
+
+// followServer subscribes again whenever the named clusters need other assignments.
+func followServer(ctx context.Context, out *watchOutput, recorder *serverRecording) error {
+	for {
+		named, err := followSubscription(ctx, out, recorder)
+		if err != nil || len(named) == 0 {
+			return err
+		}
+
+		selectClusters(out, named)
+		if err := recorder.begin(); err != nil {
+			return err
+		}
+	}
+}
+
+// selectClusters replaces the names of clusters with those of their assignments, because a server knows only the latter.
+func selectClusters(out *watchOutput, named []monitor.NamedCluster) {
+	if len(named) == 0 {
+		return
+	}
+
+	for _, c := range named {
+		out.say.Note(fmt.Sprintf("watching %q, the service_name of cluster %q", c.Assignment, c.Name))
+	}
+	out.watcher.SelectClusters(named)
+	out.server.Names = out.watcher.Names
+}
+
+// followSubscription runs until the watch is done, or returns the named clusters whose assignments it lacks.
+func followSubscription(ctx context.Context, out *watchOutput, recorder *serverRecording) (named []monitor.NamedCluster, err error) {
+	say, w, sub := out.say, out.watcher, out.server
+	hints := &watchHints{server: sub, say: say}
+	var recordErr error
+	subscribe := func(handle func(*xds.Event) error) error { return sub.Watch(ctx, handle) }
+	err = w.Follow(subscribe, func(ev *xds.Event) error {
+		recordErr = cmp.Or(recordErr, recorder.Record(ev))
+		if ev.Kind == xds.Sent {
+			w.Transport = sub.Transport
+		}
+		say.Event(ev)
+		sub.Proxy.Attach(ev)
+		done, nack := w.Handle(ev)
+		hints.explainClose(ev)
+		if !done && ev.Kind == xds.Received && ev.IsCDS() {
+			named = w.NamedClusters()
+		}
+		if done || len(named) > 0 || recordErr != nil {
+			return xds.Stop(nack)
+		}
+		return nack
+	})
+	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
+		err = sub.Explain(failed)
+	}
+	return named, errors.Join(recordErr, err)
+}
