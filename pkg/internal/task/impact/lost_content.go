@@ -78,7 +78,7 @@ func (report *Report) failsAsRejected(file string) bool {
 
 // failLostContent adds the reason for the file. Approving it also approves the reviews of what the file held.
 func (c *comparison) failLostContent(oldName string, f changedFile) {
-	text := "no longer holds configuration that Envoy can load"
+	text := "no longer holds configuration that can be loaded"
 	if len(bytes.TrimSpace(f.after)) == 0 {
 		text = "is now empty"
 	}

@@ -16,7 +16,10 @@ func (c *comparison) reviewLostResponses() {
 
 	reported := map[string]bool{}
 	for _, u := range c.updates {
-		if !losesResponse(u.Pair) || reported[u.New.File] || c.report.failsAsRejected(u.New.File) {
+		if !losesResponse(u.Pair) || !includesEnvoy(u.clients()) {
+			continue
+		}
+		if reported[u.New.File] || c.report.failsAsRejected(u.New.File) {
 			continue
 		}
 

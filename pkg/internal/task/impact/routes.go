@@ -150,7 +150,7 @@ func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName 
 func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff.Change) error {
 	r.settings = settingKinds(was.Settings, now.Settings)
 	described := append(changes(was.Settings, now.Settings), order...)
-	settings := c.changesOf(diff.Route, c.settingDifferences(was, now), was.at, now.at)
+	settings := c.settingChanges(was, now)
 	if len(described)+len(settings) == 0 {
 		settings = c.hiddenDestinationChanges(was, now)
 	}
@@ -270,6 +270,18 @@ func (c *chainComparison) reviewUnknownClusters(r *Result, added node) {
 			r.addReason(reason.asAdvice("its name is right").causedBy(r.edit))
 		}
 	}
+}
+
+// settingChanges describes the differences in two nodes' settings. A route's timeout lowers no limit of gRPC, which ignores it.
+func (c *chainComparison) settingChanges(was, now node) []diff.Change {
+	settings := c.changesOf(diff.Route, c.settingDifferences(was, now), was.at, now.at)
+	for i, change := range settings {
+		lowersTimeout := change.Field == "route.timeout" && change.Limit == diff.Lowered
+		if lowersTimeout && !includesEnvoy(clientsOfProxies(c.proxies)) {
+			settings[i].Limit = ""
+		}
+	}
+	return settings
 }
 
 // settingDifferences compares what two nodes do to a request, apart from selecting it and choosing its cluster.
