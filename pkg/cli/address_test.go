@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -48,15 +46,8 @@ func (o *awaitedOutput) Write(p []byte) (int, error) {
 // expectEventually runs a command until its output matches, and then interrupts it.
 func expectEventually(t *testing.T, pattern string, args ...string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	out := &awaitedOutput{pattern: regexp.MustCompile("(?s)" + pattern), onMatch: cancel}
-	Main(ctx, Env{
-		Stdin: strings.NewReader(""), Stdout: out, Stderr: out, Getenv: func(string) string { return "" },
-		UserConfigDir: func() (string, error) { return "", errors.New("none") },
-	}, args)
-	if !out.pattern.MatchString(out.text.String()) {
-		t.Errorf("%q: want %q in:\n%s", args, pattern, out.text.String())
+	if output, _ := runUntil(t, pattern, 0, args...); !regexp.MustCompile("(?s)" + pattern).MatchString(output) {
+		t.Errorf("%q: want %q in:\n%s", args, pattern, output)
 	}
 }
 
