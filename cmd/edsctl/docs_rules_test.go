@@ -56,6 +56,7 @@ What ` + "`edsctl validate`" + ` reports, by id. ` + "`edsctl rules ID`" + ` exp
 
 The table gives the severity for Envoy. A finding has a lower severity if the mistake does less
 harm in that input. A rule's page leaves out a client that is not affected, and says so if a client is not checked.
+Mistakes in a file's text count for both clients.
 
 A client stops at the first error, so the order of its checks decides which error it reports. ` + "`edsctl rules -o json`" + ` gives
 each rule's stages in that order. A rule that does not affect the verdict has none.

@@ -37,7 +37,7 @@ var summaries = map[string]string{
 	"ClusterLoadAssignment.Policy.drop_overloads":               "Requests to drop before an endpoint is picked. Envoy supports one category; gRPC supports several.",
 	"ClusterLoadAssignment.Policy.DropOverload.category":        "Label under which the drops are counted.",
 	"ClusterLoadAssignment.Policy.DropOverload.drop_percentage": "Share to drop, such as {numerator: 5}. A plain number is not valid.",
-	"ClusterLoadAssignment.Policy.overprovisioning_factor":      "A percentage. With the default of 140, failover starts when fewer than 72% of the endpoints are healthy.",
+	"ClusterLoadAssignment.Policy.overprovisioning_factor":      "A percentage. With the default of 140, failover starts when fewer than 71.43% of the endpoints are healthy.",
 	"ClusterLoadAssignment.Policy.endpoint_stale_after":         "The endpoints expire if no update arrives within this time.",
 	"ClusterLoadAssignment.Policy.weighted_priority_health":     "Measure a priority's health by endpoint weight instead of endpoint count.",
 
