@@ -47,7 +47,8 @@ func (w *Watcher) evaluate(name string) error {
 				continue
 			}
 			unmet := &FalseError{Name: name, Values: outcome.Values, Unmatched: w.seen.Unmatched(outcome.Assertion, nil)}
-			if len(versions) > 1 || w.selection.clusters[v.cluster().GetName()] != "" {
+			isNamed := w.selection.clusters[v.cluster().GetName()] != ""
+			if isNamed || len(versions) > 1 {
 				unmet.Cluster = v.cluster().GetName()
 			}
 			return unmet

@@ -7,6 +7,7 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -19,7 +20,7 @@ type selection struct {
 	clusters map[string]string // the assignment of each name that is a cluster's
 }
 
-// NamedClusters returns those of a wait whose assignments have yet to be subscribed.
+// NamedClusters returns the clusters that a wait names, if their assignments are not subscribed for them yet.
 func (w *Watcher) NamedClusters() (named []NamedCluster) {
 	if len(w.Until) == 0 {
 		return nil
@@ -47,13 +48,8 @@ func (w *Watcher) SelectClusters(named []NamedCluster) {
 		delete(w.states, c.Assignment) // a version from an earlier run may be out of date
 	}
 
-	var names []string
-	for _, given := range w.selection.given {
-		if name := cmp.Or(w.selection.clusters[given], given); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	w.Resubscribe(names)
+	names := grouping.Map(w.selection.given, func(name string) string { return cmp.Or(w.selection.clusters[name], name) })
+	w.Resubscribe(grouping.Distinct(names))
 }
 
 func (w *Watcher) givenNames() []string {
