@@ -71,6 +71,7 @@ var (
 	link        = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+	sourceFile  = regexp.MustCompile(`([\w/]+\.(?:go|proto))\b(?:\]\(([^)\s]+)\))?`)
 	pageName    = regexp.MustCompile(`(?m)(?:^|[ ("]|blob/main/)(docs/[\w/-]+\.md(?:#[\w-]+)?)`)
 )
 
@@ -118,6 +119,26 @@ func TestLinks(t *testing.T) {
 		if !linked[page] {
 			t.Errorf("no page links to %s", page)
 		}
+	}
+}
+
+// TestWhereToStart requires that the tour of the code names each source file in a link to that file.
+func TestWhereToStart(t *testing.T) {
+	const page = "docs/development/architecture.md"
+	_, section, _ := strings.Cut(read(t, page), "\n## Where to start\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+
+	files := sourceFile.FindAllStringSubmatch(section, -1)
+	if len(files) == 0 {
+		t.Fatalf("%s names no file under Where to start", page)
+	}
+	for _, match := range files {
+		name, target := match[1], match[2]
+		if !strings.HasSuffix(target, "/"+name) {
+			t.Errorf("%s names %s without a link to it", page, name)
+			continue
+		}
+		checkTarget(t, page, path.Join(path.Dir(page), target), "")
 	}
 }
 

@@ -1,5 +1,6 @@
 // Package edscheck validates and simulates endpoint assignments in a Go program, typically a control plane that wants to know
-// what its clients will do with an update before it sends one. The results are those of the edsctl command.
+// what its clients will do with an update before it sends one. It uses the rules and models of the edsctl command, but its
+// simulations do not follow the subsets that routes select. To simulate a subset, set MetadataMatch in Options.WhatIf.
 //
 // The functions do not modify their arguments and are safe for concurrent use.
 package edscheck
