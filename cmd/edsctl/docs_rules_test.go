@@ -19,13 +19,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
-const rulePages = "../../docs/rules"
+const (
+	rulePages     = "../../docs/rules"
+	generatedRule = "<!-- Generated from pkg/lint and testdata/lint by make docs. -->\n"
+)
 
 // checkRulePage compares the page of a rule with its source: the registry, the explanation, the inputs and what validate says about
 // them. The first input of each kind is also what `edsctl rules ID` shows.
 func checkRulePage(t *testing.T, rule *lint.Rule, bad, good []lintInput) {
 	t.Helper()
-	golden(t, rulePages+"/"+rule.ID+".md", rulePage(t, rule)+examples(t, rule.ID, bad, good))
+	golden(t, rulePages+"/"+rule.ID+".md", generatedRule+rulePage(t, rule)+examples(t, rule.ID, bad, good))
 	if os.Getenv("UPDATE") != "" {
 		return // the embedded page is still the old one
 	}
@@ -38,7 +41,7 @@ func checkRulePage(t *testing.T, rule *lint.Rule, bad, good []lintInput) {
 // TestDocsRules checks the index of the rules. TestRuleInputs checks their pages.
 func TestDocsRules(t *testing.T) {
 	t.Parallel()
-	golden(t, rulePages+"/README.md", ruleIndex())
+	golden(t, rulePages+"/README.md", generatedRule+ruleIndex(t))
 	pages, err := filepath.Glob(rulePages + "/*.md")
 	if err != nil {
 		t.Fatal(err)
@@ -70,25 +73,32 @@ each rule's stages in that order. A rule that does not affect the verdict has no
 |---|---|---|
 `
 
-func ruleIndex() string {
+func ruleIndex(t *testing.T) string {
+	t.Helper()
 	var b strings.Builder
 	b.WriteString(rulesIntro)
 	for _, r := range lint.Rules() {
-		fmt.Fprintf(&b, "| [`%s`](%s.md) | %s | %s |\n", r.ID, r.ID, r.Severity, r.Summary)
+		forEnvoy, _, _ := strings.Cut(severityOf(t, &r), ";")
+		fmt.Fprintf(&b, "| [`%s`](%s.md) | %s | %s |\n", r.ID, r.ID, forEnvoy, r.Summary)
 	}
 	return b.String()
+}
+
+// severityOf returns a rule's severity in the words of `edsctl rules ID`.
+func severityOf(t *testing.T, r *lint.Rule) string {
+	t.Helper()
+	var explained strings.Builder
+	if err := render.RuleExplanations(&explained, []lint.Rule{*r}); err != nil {
+		t.Fatal(err)
+	}
+	return regexp.MustCompile(`(?m)^  severity +(.*)`).FindStringSubmatch(explained.String())[1]
 }
 
 func rulePage(t *testing.T, r *lint.Rule) string {
 	t.Helper()
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n> %s\n\n", r.ID, r.Summary)
-	var explained strings.Builder
-	if err := render.RuleExplanations(&explained, []lint.Rule{*r}); err != nil {
-		t.Fatal(err)
-	}
-	severity := regexp.MustCompile(`(?m)^  severity +(.*)`).FindStringSubmatch(explained.String())[1]
-	fmt.Fprintf(&b, "Severity: %s. Needs: %s.", severity, render.NeedsInWords(r.Needs))
+	fmt.Fprintf(&b, "Severity: %s. Needs: %s.", severityOf(t, r), render.NeedsInWords(r.Needs))
 	if r.Since != "" {
 		fmt.Fprintf(&b, " Since: Envoy %s.", r.Since)
 	}

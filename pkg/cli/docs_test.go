@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/testcache"
 )
@@ -31,25 +32,57 @@ func docsRoot() *cobra.Command {
 	return root
 }
 
-// TestDocsCommands compares docs/cli, one page a command, with the command tree. UPDATE=1 rewrites it.
+const generatedPage = "<!-- Generated from the help of the commands by make docs. -->\n"
+
+// TestDocsCommands compares docs/cli, one page a command and one for the shared flags, with the command tree. UPDATE=1 rewrites it.
 func TestDocsCommands(t *testing.T) {
-	pages := map[string]string{}
-	var walk func(*cobra.Command)
-	walk = func(cmd *cobra.Command) {
-		name := strings.ReplaceAll(cmd.CommandPath(), " ", "_")
-		var page bytes.Buffer
-		if err := doc.GenMarkdown(cmd, &page); err != nil {
-			t.Fatal(err)
-		}
-		pages["cli/"+name+".md"] = strings.TrimRight(strings.ReplaceAll(page.String(), boolValues, strings.Repeat(" ", len(boolValues))), "\n") + "\n"
-		for _, sub := range cmd.Commands() {
-			if sub.IsAvailableCommand() {
-				walk(sub)
-			}
+	root := docsRoot()
+	pages := map[string]string{"cli/options.md": optionsPage(root), "cli/edsctl.md": cobraPage(t, root)}
+	for _, cmd := range root.Commands() {
+		if cmd.IsAvailableCommand() {
+			pages["cli/edsctl_"+cmd.Name()+".md"] = commandPage(t, cmd.Name())
 		}
 	}
-	walk(docsRoot())
 	compareDocs(t, pages, "cli")
+}
+
+func optionsPage(root *cobra.Command) string {
+	const intro = "## Shared options\n\nSeveral commands have these flags. The page of each [command](edsctl.md) names those that it takes.\n"
+
+	var flags strings.Builder
+	writeFlags(&flags, "Flags", sharedFlags(root))
+	writeFlags(&flags, "Global flags", root.PersistentFlags())
+	return generatedPage + intro + "\n```" + flags.String() + "```\n"
+}
+
+// commandPage describes the flags that the command's help lists as its own, and only names the others.
+func commandPage(t *testing.T, name string) string {
+	t.Helper()
+	cmd := findSub(docsRoot(), name) // a tree of its own, because hiding a flag changes which ones count as shared
+	own, _ := ownFlags(cmd)
+
+	var shared []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if own.Lookup(f.Name) == nil && !f.Hidden {
+			shared = append(shared, "`--"+f.Name+"`")
+			f.Hidden = true
+		}
+	})
+
+	const next = "### SEE ALSO"
+	names := "It takes these [shared options](options.md): " + strings.Join(shared, ", ") + ".\n\n"
+	return strings.Replace(cobraPage(t, cmd), next, names+next, 1)
+}
+
+func cobraPage(t *testing.T, cmd *cobra.Command) string {
+	t.Helper()
+	var page bytes.Buffer
+	if err := doc.GenMarkdown(cmd, &page); err != nil {
+		t.Fatal(err)
+	}
+
+	text := strings.ReplaceAll(page.String(), boolValues, strings.Repeat(" ", len(boolValues)))
+	return generatedPage + strings.TrimRight(text, "\n") + "\n"
 }
 
 // TestDocsExitCodes compares the table of docs/reference/settings.md with the one table of the code.

@@ -63,6 +63,9 @@ sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
 The columns of a CSV file are address, port and the same keys. Plain lines of IP
 or IP:PORT need no header.
 
+Automatic locality weights, the default for gRPC, also count unhealthy hosts, so
+gRPC sends their share to the other hosts of their locality.
+
 Without --to-shape, a file gets the shape that Envoy needs if a bootstrap beside
 it or in the same repository loads it. Any other file that -o replaces keeps
 its shape.

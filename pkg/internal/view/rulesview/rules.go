@@ -103,7 +103,7 @@ func NeedsInWords(needs string) string {
 	words := map[string]string{
 		"cla":       "the assignment",
 		"cluster":   "the cluster around the assignment",
-		"bootstrap": "the bootstrap around the assignment",
+		"bootstrap": "the configuration that it checks (clusters, listeners, routes or a bootstrap)",
 		"source":    "how the assignment arrives (--source), and under which name",
 		"istio":     "Kubernetes and Istio objects, with --workload",
 		"update":    "two versions of the assignment (diff, edit, serve, watch, replay)",
@@ -117,6 +117,10 @@ func NeedsInWords(needs string) string {
 // severityInWords adds the severity for gRPC if that is higher than the one for Envoy.
 func severityInWords(r *lint.Rule) string {
 	text := r.Severity.String()
+	if r.ID == "grpc-setting-ignored" { // unlike gRPC's other rules, it is not checked if Envoy is a client
+		text = "not reported for Envoy"
+	}
+
 	switch effect := r.Effects[diag.GRPC].Strongest(); {
 	case effect >= diag.Reject && r.Severity < diag.Error:
 		text += "; error with --client grpc"
