@@ -37,7 +37,7 @@ func TestReplayNames(t *testing.T) {
 		{[]string{"--name", "bad"}, exit.Findings, `in "bad" endpoints[0]`},
 		{[]string{"--name", "a"}, 0, "Checked 1 assignment: no problems found."},
 		{[]string{"--name", "bat"}, exit.Failure, "edsctl: replay: \"bat\" is not in the recording\nhint: did you mean 'bad'?\n"},
-		{[]string{"--name", "a", "--name", "nothing"}, exit.Failure, "edsctl: replay: \"nothing\" is not in the recording\nhint: recorded names: \"a\", \"bad\"\n"},
+		{[]string{"--name", "a", "--name", "nothing"}, exit.Failure, "edsctl: replay: \"nothing\" is not in the recording\nhint: available names: a, bad\n"},
 		{[]string{"--at", "2020-01-01T00:00:00Z"}, exit.Failure, "edsctl: replay: no assignment had arrived by 2020-01-01T00:00:00Z: the recording begins at "},
 	}
 	for _, tt := range tests {

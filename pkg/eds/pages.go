@@ -38,7 +38,7 @@ func (f *File) addHosts(listed []*Resource) {
 	byCluster, withoutCluster := map[string]*Resource{}, map[string][]*Resource{}
 	for _, r := range f.Used() {
 		if r.Cluster != nil {
-			byCluster[r.clusterName()] = r
+			byCluster[r.ClusterName()] = r
 		} else if r.Kind() == KindAssignment {
 			withoutCluster[r.Name] = append(withoutCluster[r.Name], r)
 		}
@@ -57,7 +57,7 @@ func (f *File) addHosts(listed []*Resource) {
 		}
 		r.takeHosts(hosts)
 		if r.Dumped != nil && r.Cluster != nil && r.Kind() == KindAssignment {
-			r.Dumped.Assignments[r.clusterName()] = r
+			r.Dumped.Assignments[r.ClusterName()] = r
 		}
 	}
 }
@@ -77,7 +77,7 @@ func (r *Resource) takeHosts(hosts *Resource) {
 		return
 	case r.Kind() == KindWarming:
 		if len(hosts.Hosts) > 0 {
-			r.addState(admindump.PagesDisagree, disagree+"/clusters shows it with hosts", r.clusterName())
+			r.addState(admindump.PagesDisagree, disagree+"/clusters shows it with hosts", r.ClusterName())
 		}
 		return
 	case r.Kind() == KindCluster:
@@ -89,7 +89,7 @@ func (r *Resource) takeHosts(hosts *Resource) {
 		var same bool
 		r.Assignment, same = hoststatus.Merge(r.Assignment, hosts.Hosts, hoststatus.EffectiveHealth)
 		if !same && usesAssignment {
-			r.addState(admindump.PagesDisagree, disagree+"the hosts are taken from /clusters", r.clusterName())
+			r.addState(admindump.PagesDisagree, disagree+"the hosts are taken from /clusters", r.ClusterName())
 		}
 	}
 

@@ -115,8 +115,8 @@ func (f *File) inspect(p *runningProxy) {
 	clusters := map[string]*Resource{}
 	for _, r := range p.resources {
 		if r.Cluster != nil || r.status != nil || r.Kind() == KindAssignment {
-			clusters[r.clusterName()] = r
-			r.noteRuntime(p.state.Overrides, p.state.ClusterStats(r.clusterName())[admindump.MaintenanceRefused])
+			clusters[r.ClusterName()] = r
+			r.noteRuntime(p.state.Overrides, p.state.ClusterStats(r.ClusterName())[admindump.MaintenanceRefused])
 		}
 	}
 

@@ -1,7 +1,6 @@
 package eds
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -66,11 +65,11 @@ func (r *Resource) noteRuntime(overrides, refused admindump.Stat) {
 	if b := r.Surroundings(); b != nil {
 		bootstrap = b.Message
 	}
-	configured, _ := RuntimeInteger(r.Surroundings().Runtime()[admindump.MaintenanceKey(r.clusterName())])
+	configured, _ := RuntimeInteger(r.Surroundings().Runtime()[admindump.MaintenanceKey(r.ClusterName())])
 	switch {
 	case refused.Count() > 0 && configured == 0 && admindump.RuntimeMayDiffer(overrides, bootstrap):
 		r.addStateNote(admindump.RuntimeChanged, fmt.Sprintf("the proxy has refused requests in maintenance mode (%s is %d), which the input does not configure; /runtime shows whether %s is still set",
-			admindump.MaintenanceRefused, refused.Count(), admindump.MaintenanceKey(r.clusterName())))
+			admindump.MaintenanceRefused, refused.Count(), admindump.MaintenanceKey(r.ClusterName())))
 	case overrides.Count() > 0:
 		r.addStateNote(admindump.RuntimeChanged, "the runtime values that were set through /runtime_modify are not in the input; /runtime shows them")
 	}
@@ -81,14 +80,6 @@ func nameSpan(n document.Node) diag.Span {
 		return name.Span()
 	}
 	return diag.Span{}
-}
-
-// clusterName returns the name of the resource's cluster, or the resource's own if the input does not have that.
-func (r *Resource) clusterName() string {
-	if r.Cluster != nil {
-		return r.Cluster.Message.GetName()
-	}
-	return cmp.Or(r.status.GetName(), r.Name)
 }
 
 // markWithoutEndpoints marks the clusters of a dump without include_eds whose hosts may differ from their configuration.

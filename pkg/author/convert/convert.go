@@ -243,7 +243,7 @@ func (c Conversion) collect(in []Input, whole bool) (*batch, error) {
 // selected returns the resources of a file that Name selects.
 func (c Conversion) selected(f Input) []*eds.Resource {
 	return slices.DeleteFunc(withoutRepeats(f.File.Resources), func(r *eds.Resource) bool {
-		return c.Name != "" && r.Name != c.Name && (r.Cluster == nil || r.Cluster.Message.GetName() != c.Name)
+		return c.Name != "" && !r.HasName(c.Name)
 	})
 }
 

@@ -9,9 +9,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -25,7 +25,7 @@ func FindScope(ctx context.Context, ws *workspace.Workspace, paths []string) (*r
 // explainChoice gives an error in the choice of files, assignments or routes its hints and exit code.
 func explainChoice(err error) error {
 	if unknown, ok := errors.AsType[*rewrite.UnknownNameError](err); ok {
-		return flagset.NoSuchName(unknown.Name, unknown.Known)
+		return suggest.NoSuchName(unknown.Name, unknown.Known)
 	}
 	if _, ok := errors.AsType[*rewrite.ChoiceError](err); ok {
 		return exit.UsageError(err)

@@ -81,7 +81,7 @@ func assignmentsIn(ctx context.Context, config workspace.Config, names []string)
 // endpointAsSource returns a usage error if the address is that of an endpoint.
 func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []workspace.Assignment) error {
 	arg := s.Arg
-	address := strings.TrimPrefix(arg, "unix:")
+	address := strings.TrimPrefix(s.Address, "unix:")
 	endpoint, err := selector.Parse("address=" + address)
 	if err != nil {
 		return nil
@@ -103,7 +103,7 @@ func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []worksp
 				"if it is the admin interface of an Envoy, write " + flagset.ShellQuoted(string(source.Admin)+arg),
 			}
 		}
-		return exit.UsageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name), hints...))
+		return exit.UsageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", s.Address, a.Name), hints...))
 	}
 	return nil
 }

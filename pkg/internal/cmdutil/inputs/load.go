@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
@@ -83,13 +84,13 @@ func Named(cmd *cobra.Command, all []workspace.Assignment, name string, args []s
 	var names []string
 	var out []workspace.Assignment
 	for _, r := range all {
-		names = append(names, r.Name)
+		names = append(names, workspace.NamesOf(r.Resource)...)
 		if r.HasName(name) {
 			out = append(out, r)
 		}
 	}
 	if len(out) == 0 {
-		return nil, flagset.NoSuchName(name, names)
+		return nil, suggest.NoSuchName(name, names)
 	}
 	return out, nil
 }

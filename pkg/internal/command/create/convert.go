@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -181,16 +182,16 @@ func (o *convertOptions) checkName(in []convert.Input) error {
 	var names []string
 	for _, f := range in {
 		for _, r := range f.File.Resources {
-			if (&workspace.Assignment{Resource: r}).HasName(o.name) {
+			if r.HasName(o.name) {
 				return nil
 			}
-			names = append(names, r.Name)
+			names = append(names, workspace.NamesOf(r)...)
 		}
 	}
 	if o.name == "" {
 		return nil
 	}
-	return flagset.NoSuchName(o.name, names)
+	return suggest.NoSuchName(o.name, names)
 }
 
 // noteIgnoredWeights names the assignments that get a new cluster in which Envoy ignores their locality weights.

@@ -193,7 +193,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	if err := output.OverInput(r.outputs, r.inputFiles(before, after)); err != nil {
 		return err
 	}
-	if err := r.checkName(all); err != nil {
+	if err := impact.CheckName(before, after, r.name); err != nil {
 		return err
 	}
 	if err := whatif.ResolveNodeLocality(r.shared, all); err != nil {
@@ -292,18 +292,6 @@ func (r *diffRun) inputFiles(sides ...impact.Side) []string {
 		}
 	}
 	return names
-}
-
-// checkName fails if neither side has what --name asks for.
-func (o *diffOptions) checkName(all []workspace.Assignment) error {
-	if o.name == "" || slices.ContainsFunc(all, func(a workspace.Assignment) bool { return a.HasName(o.name) }) {
-		return nil
-	}
-	names := make([]string, len(all))
-	for i, a := range all {
-		names[i] = a.Name
-	}
-	return flagset.NoSuchName(o.name, names)
 }
 
 func diffOutput(oldName, newName string, compared *impact.Report, advice diag.Advice) *diffview.Diff {

@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -184,10 +184,7 @@ func notRecorded(wanted, recorded []string, begin, until time.Time) error {
 		if slices.Contains(recorded, name) {
 			continue
 		}
-		hints := flagset.DidYouMean(name, recorded, "")
-		if len(hints) == 0 && len(recorded) > 0 {
-			hints = []string{"recorded names: " + phrase.QuotedList(recorded, phrase.Many)}
-		}
+		hints := suggest.Hints(name, recorded)
 		errs = append(errs, hint.With(fmt.Errorf("replay: %q is not in the recording%s", name, by), hints...))
 	}
 	return errors.Join(errs...)

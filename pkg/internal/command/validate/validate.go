@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
@@ -215,7 +216,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return r.reportGaps(ctx, env, result, checked)
 	case r.name != "" && len(result.Resources) == 0:
-		r.outcome.AddGap(outcome.Empty, fmt.Errorf("--name: no assignment or cluster is named %q", r.name))
+		r.outcome.AddGap(outcome.Empty, suggest.NoSuchName(r.name, checked.KnownNames))
 		return r.reportGaps(ctx, env, result, checked)
 	}
 	files := slices.Concat(result.Read, paths, []string{r.baseline.readFrom, r.baseline.writeTo})

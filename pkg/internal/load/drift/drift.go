@@ -14,7 +14,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 )
 
 // Source is where proxies are read from: a Live, or the result of SavedProxies or SavedPages.
@@ -159,10 +161,24 @@ func checkNames(snapshots []*snapshot) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		if !found[name] {
-			return fmt.Errorf("no proxy has a cluster or assignment named %q", name)
+			err := fmt.Errorf("no proxy has a cluster or assignment named %q", name)
+			return hint.With(err, suggest.Hints(name, heldNames(snapshots))...)
 		}
 	}
 	return nil
+}
+
+// heldNames returns the names of the proxies' clusters and assignments.
+func heldNames(snapshots []*snapshot) (names []string) {
+	for _, s := range snapshots {
+		for name, c := range s.clusters {
+			names = append(names, name, c.service)
+		}
+		for name, c := range s.warming {
+			names = append(names, name, c.service)
+		}
+	}
+	return names
 }
 
 func groupNotes(snapshots []*snapshot) []*Note {

@@ -110,13 +110,28 @@ func IsControlPlane(arg string) bool {
 // IsKubernetes reports whether an argument or an address begins with k8s://.
 func IsKubernetes(arg string) bool { return strings.HasPrefix(arg, string(Kubernetes)) }
 
-// IsBareAddress reports whether an argument is HOST:PORT or unix:PATH, and no file has that name.
+// IsBareAddress reports whether an argument is HOST:PORT or unix:PATH, perhaps followed by names, and is not the path of a file.
 func IsBareAddress(arg string) bool {
-	if !bareAddress.MatchString(arg) {
-		return false
+	address, _ := cutBareNames(arg)
+	return bareAddress.MatchString(address) && !exists(address) && !exists(arg)
+}
+
+// cutBareNames is cutNames, except that it keeps the relative path of a socket whole.
+func cutBareNames(arg string) (address, names string) {
+	if strings.HasPrefix(arg, "unix:") && !unixSocket.MatchString(arg) {
+		return arg, ""
 	}
-	_, err := os.Stat(arg)
-	return err != nil
+	return cutNames(arg)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// WithoutNames returns an argument without the names at its end.
+func WithoutNames(arg string, names []string) string {
+	return strings.TrimSuffix(arg, "/"+strings.Join(names, ","))
 }
 
 // SchemeHints says how to turn a bare address into a source.

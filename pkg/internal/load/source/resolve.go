@@ -120,7 +120,8 @@ func (r Resolver) resolve(ctx context.Context, arg string) []*Source {
 	s := &Source{Ref: ref, Name: WithoutQuery(arg), cluster: r.Cluster}
 	switch {
 	case !isLive && r.BareAddresses && IsBareAddress(arg):
-		s.Ref = Ref{Arg: arg, Scheme: Admin, Address: arg, Bare: true}
+		address, names := cutBareNames(arg)
+		s.Ref = Ref{Arg: arg, Scheme: Admin, Address: address, Names: SplitNames(names), Bare: true}
 		s.Name = string(Admin) + arg
 		return r.running(ctx, s, "source")
 	case !isLive && !r.BareAddresses && isLoopbackSource(arg):

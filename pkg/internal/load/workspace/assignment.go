@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -72,19 +71,6 @@ func (a *Assignment) ContextFile() string {
 		return ""
 	}
 	return a.Cluster.File
-}
-
-// HasName reports whether the assignment or its cluster has the given name.
-func (a *Assignment) HasName(name string) bool {
-	if a.Name == name {
-		return true
-	}
-	c := a.Cluster
-	if c == nil || c.Message.GetName() != name {
-		return false
-	}
-	// A lone cluster from --cluster is attached to every assignment, but its name stands only for the one that it asks for.
-	return !c.FromFlag || a.Name == cmp.Or(c.Message.GetEdsClusterConfig().GetServiceName(), c.Message.GetLoadAssignment().GetClusterName(), name)
 }
 
 // AbsentError explains why a resource has no assignment.

@@ -28,7 +28,7 @@ func (f *File) validate() validate.Report {
 // Check is File.Report, but for a template it reports what holds for any values.
 func (w *Workspace) Check(f *File) validate.Report {
 	if f.Unevaluated() {
-		_, report := w.checkRest(f, nil)
+		_, report := w.checkRest(f, NameFilter{})
 		return report
 	}
 	return f.Report()

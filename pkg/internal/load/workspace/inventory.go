@@ -120,7 +120,7 @@ func (inv *Inventory) add(f *File) error {
 			leftOut = append(leftOut, r)
 		default:
 			leftOut = append(leftOut, r)
-			if inv.subject == "" || (&Assignment{Resource: r}).HasName(inv.subject) {
+			if inv.subject == "" || r.HasName(inv.subject) {
 				withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
 			}
 			for _, p := range r.ProxyState() {

@@ -13,8 +13,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// checkTemplate validates as much of a template as does not depend on its placeholders. See Validate for names.
-func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
+// checkTemplate validates as much of a template as does not depend on its placeholders.
+func (w *Workspace) checkTemplate(f *File, filter NameFilter) validate.Report {
 	t := f.template
 	if t.isGenerator {
 		return validate.Report{Findings: templateNotice(f, "was not checked", t.recipe(f.Name, "validate"))}
@@ -28,7 +28,7 @@ func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 	}
 
 	hint := t.recipe(f.Name, "validate")
-	sampled, rest := w.checkRest(f, names)
+	sampled, rest := w.checkRest(f, filter)
 	isNamedButUnfillable := f.Named && sampled == nil && templateProblem(f.File) != nil
 	if !t.isSource || isNamedButUnfillable {
 		return w.checkUnfilled(f, hint, rest.Findings)
@@ -109,12 +109,12 @@ func (w *Workspace) escalate(report *validate.Report, marks []placeholder.Mark) 
 
 // checkRest validates a template with sample values, and keeps the findings that would hold for any values. The file is nil
 // if the placeholders stand for more than values.
-func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Report) {
+func (w *Workspace) checkRest(f *File, filter NameFilter) (*eds.File, validate.Report) {
 	t := f.template
 	if !t.hasOnlyValues(f) {
 		return nil, validate.Report{}
 	}
-	run := w.checkSamples(f, placeholder.Samples(t.marks), names)
+	run := w.checkSamples(f, placeholder.Samples(t.marks), filter)
 	if run == nil {
 		return nil, validate.Report{}
 	}
@@ -123,7 +123,7 @@ func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Repo
 		return nil, validate.Report{}
 	}
 	if len(run.samples) > 0 {
-		run = w.withScalars(f, run, names)
+		run = w.withScalars(f, run, filter)
 		dropSampleEffects(&run.report, f.Name, run.filled, run.samples)
 		restorePositions(&run.report, f.Name, run.filled)
 	}
@@ -139,13 +139,13 @@ type sampleRun struct {
 }
 
 // checkSamples returns nil if the template has no configuration with these samples.
-func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, names []string) *sampleRun {
+func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, filter NameFilter) *sampleRun {
 	filled := placeholder.Replace(f.Data, samples)
 	sampled := w.parseRendered(f.Name, filled.Text, false, f.template)
 	if !hasContent(sampled.File) {
 		return nil
 	}
-	sampled.narrow(names)
+	sampled.narrow(filter)
 	set := deployment.Link(sampled.File)
 	sampled.Resources = set.Resources(sampled.File)
 	options := w.optionsFor(&File{File: sampled.File, Profile: f.Profile, Deployments: set})
@@ -157,12 +157,12 @@ func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, nam
 // NewSyntaxError returns the syntax error that a template has whatever its values are, unless its old version, a file of another
 // workspace, has one too or needs a renderer. Both are Unevaluated.
 func (w *Workspace) NewSyntaxError(f *File, before *Workspace, old *File) (finding diag.Finding, found bool) {
-	sampled, report := w.checkRest(f, nil)
+	sampled, report := w.checkRest(f, NameFilter{})
 	i := slices.IndexFunc(report.Findings, func(f diag.Finding) bool { return f.Rule == "syntax" })
 	if i < 0 || !unparsed(sampled) {
 		return finding, false
 	}
-	sampled, _ = before.checkRest(old, nil)
+	sampled, _ = before.checkRest(old, NameFilter{})
 	return report.Findings[i], sampled != nil && !unparsed(sampled)
 }
 

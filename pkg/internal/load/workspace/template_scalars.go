@@ -12,7 +12,7 @@ import (
 
 // withScalars repeats a run with numbers and booleans for the samples in listeners and routes that need them, because a sample that
 // does not decode hides the other errors around it. It keeps only the findings that remain when those are 0 and false.
-func (w *Workspace) withScalars(f *File, run *sampleRun, names []string) *sampleRun {
+func (w *Workspace) withScalars(f *File, run *sampleRun, filter NameFilter) *sampleRun {
 	opposite := slices.Clone(run.samples)
 	isChanged := false
 	for _, kind := range []struct {
@@ -33,7 +33,7 @@ func (w *Workspace) withScalars(f *File, run *sampleRun, names []string) *sample
 		}
 
 		if len(undecoded) > 0 {
-			run = cmp.Or(w.checkSamples(f, samples, names), run)
+			run = cmp.Or(w.checkSamples(f, samples, filter), run)
 			isChanged = true
 		}
 	}
@@ -41,7 +41,7 @@ func (w *Workspace) withScalars(f *File, run *sampleRun, names []string) *sample
 		return run
 	}
 
-	other := cmp.Or(w.checkSamples(f, opposite, names), run)
+	other := cmp.Or(w.checkSamples(f, opposite, filter), run)
 	run.report.Findings = slices.DeleteFunc(run.report.Findings, func(finding diag.Finding) bool {
 		return !isUndecoded(finding) && !slices.ContainsFunc(other.report.Findings, func(same diag.Finding) bool {
 			return same.Rule == finding.Rule && same.Span.Start.Line == finding.Span.Start.Line && same.Message == finding.Message

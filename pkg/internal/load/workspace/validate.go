@@ -30,6 +30,8 @@ type Validation struct {
 	Misshapen Misshapen
 	// HasBareFile is set if the verdicts hold only as long as no bootstrap loads one of the inputs, which could not be ruled out.
 	HasBareFile bool
+	// KnownNames are those of all assignments and clusters, if only some were asked for.
+	KnownNames []string
 
 	renderings rendering.Outputs
 	inputs     []coverage.Input
@@ -71,15 +73,20 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		files = append(files, p.files...)
 	}
 	var emptied map[*File]bool
+	var known []string
 	if len(names) == 0 {
 		emptied = w.emptiedFiles(files)
+	} else {
+		known = NamesOf(ResourcesOf(files)...)
 	}
+
+	filter := FilterByName(names, files)
 	groupResponses(files, func(f *File) validate.Options { return w.optionsFor(f) })
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
 		}
-		f.narrow(names)
+		f.narrow(filter)
 		f.Skipped = f.Skipped && !emptied[f] && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
 	}
@@ -93,7 +100,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		case f.sidecar != nil:
 			reports[i] = f.checkGenerated()
 		case f.template != nil && !f.isLoadedByNeighbour():
-			reports[i] = w.checkTemplate(f, names)
+			reports[i] = w.checkTemplate(f, filter)
 		default:
 			options := w.optionsFor(f)
 			options.Responses = f.responses
@@ -112,19 +119,20 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files))
+	out.KnownNames = known
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)
 }
 
 // narrow drops what Validate leaves out if it is given names.
-func (f *File) narrow(names []string) {
-	if len(names) == 0 {
+func (f *File) narrow(filter NameFilter) {
+	if len(filter.names) == 0 {
 		return
 	}
 	f.Configs = nil
 	f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
 		mayHaveAnyName := r.Name == "" && r.Unreadable
-		return !mayHaveAnyName && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
+		return !mayHaveAnyName && !filter.Selects(r)
 	})
 }
 

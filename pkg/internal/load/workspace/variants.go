@@ -240,7 +240,7 @@ func (w *Workspace) VariantNotes(files []*File) (notes diag.Notes) {
 		return len(f.Followed) == 0 || len(nameWords(path.Base(f.Name))) == 0
 	})
 	loaded := LoadedBy(referrers)
-	isSubject := func(l Loaded) bool { return (&Assignment{Resource: l.Resource}).HasName(w.config.Subject) }
+	isSubject := func(l Loaded) bool { return l.Resource.HasName(w.config.Subject) }
 	if w.config.Subject != "" && slices.ContainsFunc(loaded, isSubject) {
 		loaded = slices.DeleteFunc(loaded, func(l Loaded) bool { return !isSubject(l) })
 	}

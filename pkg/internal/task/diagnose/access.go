@@ -62,7 +62,7 @@ func (d *diagnosis) indexClusters() (clusters map[string]*workspace.Assignment, 
 	clusters, owners = map[string]*workspace.Assignment{}, map[string][]string{}
 	for i := range d.inv.Assignments {
 		a := &d.inv.Assignments[i]
-		name := clusterName(a.Resource)
+		name := a.ClusterName()
 		clusters[name] = a
 		for _, group := range a.Assignment.GetEndpoints() {
 			for _, e := range group.GetLbEndpoints() {

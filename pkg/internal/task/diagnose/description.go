@@ -79,7 +79,7 @@ func (d *diagnosis) examinedClusters() (held []heldCluster) {
 func (d *diagnosis) clusterToDescribe() (heldCluster, bool) {
 	held := d.examinedClusters()
 	if d.Name != "" {
-		held = slices.DeleteFunc(held, func(h heldCluster) bool { return !h.isNamed(d.Name) })
+		held = slices.DeleteFunc(held, func(h heldCluster) bool { return !d.named[h.name] })
 	}
 
 	for _, c := range d.Causes {
@@ -108,7 +108,7 @@ func (d *diagnosis) describeCluster() *Description {
 	p := held.proxy
 	out := &Description{Name: held.name, Proxy: p.Name, Counters: held.counters()}
 	r := p.resource(held.name)
-	isHeld := func(a workspace.Assignment) bool { return a.File == p.Name && clusterName(a.Resource) == held.name }
+	isHeld := func(a workspace.Assignment) bool { return a.File == p.Name && a.ClusterName() == held.name }
 	if i := slices.IndexFunc(d.inv.Assignments, isHeld); i >= 0 {
 		r = d.inv.Assignments[i].Resource
 		out.Hosts = held.hostStates(d.simulateAlone(&d.inv.Assignments[i]))

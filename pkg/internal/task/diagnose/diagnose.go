@@ -27,6 +27,9 @@ type diagnosis struct {
 	causes      map[causeKey]*Cause
 	comparisons map[string][]*comparison // by the name of the proxy
 
+	named          map[string]bool // the clusters that Name stands for
+	namedResources []*eds.Resource // those of them that the input has
+
 	findings    findingIndex
 	examined    map[string]bool // the names of the clusters and assignments that the question leads to
 	filters     map[string]bool // the names of those that requests pass and that may answer them
@@ -75,6 +78,7 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 		Question: q, Report: &Report{Causes: []*Cause{}, Unchecked: []Gap{}, Notes: []string{}}, inv: inv,
 		proxies: map[string]*proxy{}, causes: map[causeKey]*Cause{}, examined: map[string]bool{}, filters: map[string]bool{},
 	}
+	d.resolveName()
 	inputErr = d.adoptStats(inputErr)
 	d.compareSources(ctx)
 	inputErr = errors.Join(inputErr, d.readProxies())

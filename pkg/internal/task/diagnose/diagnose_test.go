@@ -23,7 +23,7 @@ func TestOrderAndNames(t *testing.T) {
 			causes:  []string{"requests_fail endpoint-not-ip bad", "warning health-status cart"},
 			checked: diagnose.Checked{Routes: 3, Clusters: 1, Hosts: 2},
 		},
-		{name: "misspelt name", files: troubled, cluster: "carts", err: `did you mean "cart"?`, usage: true},
+		{name: "misspelt name", files: troubled, cluster: "carts", err: `is named "carts"`, usage: true},
 		{
 			name:   "a cause that two files share is listed once",
 			files:  files{"a.yaml": toWeb(emptyCluster("web"))["envoy.yaml"], "b.yaml": toWeb(emptyCluster("web"))["envoy.yaml"]},

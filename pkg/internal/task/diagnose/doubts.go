@@ -65,7 +65,7 @@ func suggestsExcerpt(f *diag.Finding, file *workspace.File) bool {
 	case plays(f.Rule, unnamedAssignment):
 		return every(file.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeAssignment || r.Shape == eds.ShapeList })
 	case plays(f.Rule, clusterConstraint):
-		unnamed := func(r *eds.Resource) bool { return r.Cluster == nil || clusterName(r) == "" }
+		unnamed := func(r *eds.Resource) bool { return r.Cluster == nil || r.ClusterName() == "" }
 		return f.Path.String() == "cluster.name" && every(file.Resources, unnamed)
 	case plays(f.Rule, unknownCluster):
 		return !source.IsControlPlane(file.Name) && every(file.Resources, func(r *eds.Resource) bool { return r.Cluster == nil })

@@ -155,7 +155,7 @@ func (d *diagnosis) hasWrittenWeights(f *diag.Finding) bool {
 	if r == nil || r.Cluster == nil {
 		return false
 	}
-	return !usesEDS(r) && meshService(clusterName(r)) == ""
+	return !usesEDS(r) && meshService(r.ClusterName()) == ""
 }
 
 func (d *diagnosis) addFindings() {
@@ -214,7 +214,7 @@ func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
 func (d *diagnosis) affectsNamedSibling(f *diag.Finding) bool {
 	return d.Name != "" && slices.ContainsFunc(d.findings.Resources, func(r validate.Resource) bool {
 		subject := r.Subjects[d.Client]
-		isNamed := r.Name == d.Name || r.Cluster != nil && r.Cluster.Name == d.Name
+		isNamed := r.Name == d.Name || r.Cluster != nil && d.named[r.Cluster.Name]
 		return isNamed && subject.Sibling.Decides() && subject.Cause.Resource == f.Resource && subject.Cause.Rule == f.Rule
 	})
 }

@@ -112,8 +112,8 @@ func (d *diagnosis) gapForSources(p *proxy) {
 	}
 	var clusters []string
 	for _, r := range p.Used() {
-		if usesEDS(r) && r.Kind() == eds.KindAssignment && d.examined[clusterName(r)] {
-			clusters = append(clusters, clusterName(r))
+		if usesEDS(r) && r.Kind() == eds.KindAssignment && d.examined[r.ClusterName()] {
+			clusters = append(clusters, r.ClusterName())
 		}
 	}
 	for _, same := range grouping.By(clusters, p.compareCommand) {

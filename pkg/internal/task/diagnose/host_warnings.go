@@ -22,7 +22,7 @@ func (x *findingIndex) indexHostWarning(f *diag.Finding) {
 		return
 	}
 
-	cluster := clusterName(r)
+	cluster := r.ClusterName()
 	if f.ResourceIndex >= 0 && x.Resources[f.ResourceIndex].Cluster != nil { // several clusters can share the assignment
 		cluster = x.Resources[f.ResourceIndex].Cluster.Name
 	}

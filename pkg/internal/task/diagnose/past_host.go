@@ -135,7 +135,7 @@ func (q *inquiry) isFarAbove(busy hostLoad, all []hostLoad) bool {
 
 // simulateAlone returns the expected shares of a cluster's hosts. It has no hosts if the cluster cannot be simulated.
 func (d *diagnosis) simulateAlone(a *workspace.Assignment) *part {
-	name := clusterName(a.Resource)
+	name := a.ClusterName()
 	o := d.options(a.SimulationOptions(nil))
 	o.Clusters = withCluster{a.Deployment, a.Resource}
 	split := &simulate.Split{Name: name, Targets: []simulate.Target{{Cluster: name, Share: 1}}}

@@ -57,9 +57,9 @@ func (w *walk) addUnreachedClusters() {
 		}
 		for _, r := range f.Used() {
 			lacksEndpoints := r.Kind() == eds.KindCluster && r.NamedBy == nil && !simulate.WithoutEndpoints(r)
-			if lacksEndpoints && !w.examined[clusterName(r)] {
-				w.clusters.add("", clusterName(r), 1)
-				w.endpointsMissing[clusterName(r)] = true
+			if lacksEndpoints && !w.examined[r.ClusterName()] {
+				w.clusters.add("", r.ClusterName(), 1)
+				w.endpointsMissing[r.ClusterName()] = true
 			}
 		}
 	}
@@ -115,7 +115,7 @@ func (d *diagnosis) pointToIgnoredWeights() {
 		if r == nil || !warnsOfWeights || d.effectOf(f) != "" {
 			continue
 		}
-		if name := clusterName(r); d.examined[name] && meshService(name) == "" {
+		if name := r.ClusterName(); d.examined[name] && meshService(name) == "" {
 			clusters = union(clusters, []string{name})
 			rules = union(rules, []string{f.Rule})
 		}

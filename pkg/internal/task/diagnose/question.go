@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -75,11 +77,29 @@ type QuestionError struct{ error }
 
 func (e QuestionError) Unwrap() error { return e.error }
 
+// resolveName finds the clusters that have the question's name or ask for it.
+func (d *diagnosis) resolveName() {
+	if d.Name == "" {
+		return
+	}
+
+	d.named = map[string]bool{d.Name: true} // a route or a log may have a cluster that the input lacks
+	filter := workspace.FilterByName([]string{d.Name}, d.inv.Files)
+	for _, r := range workspace.ResourcesOf(d.inv.Files) {
+		if filter.IsNamed(r) {
+			d.named[r.ClusterName()] = true
+			d.namedResources = append(d.namedResources, r)
+		}
+	}
+}
+
 // asksAbout reports whether the question's name and selector allow a cluster. r may be nil.
 func (w *walk) asksAbout(cluster string, r *eds.Resource) bool {
 	if w.Name != "" {
-		namesAssignment := r != nil && w.Name == r.Name
-		return w.Name == cluster || namesAssignment
+		if r != nil && r.Cluster != nil && r.Cluster.FromFlag { // it may be attached to every assignment
+			return cluster == w.Name || r.HasName(w.Name)
+		}
+		return w.named[cluster]
 	}
 	if w.Endpoints == nil || w.Request != nil {
 		return true
@@ -89,7 +109,7 @@ func (w *walk) asksAbout(cluster string, r *eds.Resource) bool {
 
 // asksAboutRoute reports whether the question covers what filters do to the requests of a split.
 func (w *walk) asksAboutRoute(split *simulate.Split) bool {
-	return w.Request != nil || !w.narrowed() || slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return t.Cluster == w.Name })
+	return w.Request != nil || !w.narrowed() || slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return w.named[t.Cluster] })
 }
 
 // matching returns the places of the hosts that the question's selector matches.
@@ -104,8 +124,8 @@ func (d *diagnosis) matching(cluster string, r *eds.Resource) map[selector.Ref]b
 
 // checkQuestion accounts for a name or a selector that matches nothing.
 func (w *walk) checkQuestion(all []workspace.Assignment) error {
-	if w.Name != "" && !w.examined[w.Name] {
-		if err := w.explainUnknownName(all); err != nil {
+	if w.Name != "" {
+		if err := w.checkName(); err != nil {
 			return err
 		}
 	}
@@ -124,7 +144,7 @@ func (w *walk) checkQuestion(all []workspace.Assignment) error {
 	}
 	joined := &endpointv3.ClusterLoadAssignment{}
 	for _, r := range candidates {
-		joined.Endpoints = append(joined.Endpoints, hostselect.View(r, clusterName(r)).GetEndpoints()...)
+		joined.Endpoints = append(joined.Endpoints, hostselect.View(r, r.ClusterName()).GetEndpoints()...)
 	}
 	if len(candidates) == 0 {
 		return nil
@@ -141,29 +161,39 @@ func (w *walk) checkQuestion(all []workspace.Assignment) error {
 	return nil
 }
 
-// explainUnknownName returns an error unless a running proxy lacks the cluster, or a log may mention it.
-func (w *walk) explainUnknownName(all []workspace.Assignment) error {
-	w.examined[w.Name] = true
-	var names []string
-	for _, a := range all {
-		names = append(names, clusterName(a.Resource))
-	}
-	for _, f := range w.inv.Files {
-		if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Name == w.Name || clusterName(r) == w.Name }) {
-			w.gapForEndpoints(w.Name)
-			return nil
-		}
-	}
-	mayExplain := func(c *Cause) bool { return c.Subject == "CDS" || c.Subject == w.Name || c.Code == disconnected }
-	if w.hasLogs() || slices.ContainsFunc(w.Causes, mayExplain) {
-		w.note("name-unknown", "the input has no cluster or assignment named %q", w.Name)
+// checkName adds the named clusters that the walk has not reached to the question. An unknown name is an error, unless a running
+// proxy lacks the cluster, or a log may mention it.
+func (w *walk) checkName() error {
+	if w.Request != nil && w.examined[w.Name] { // other clusters with the name are not on the request's way
 		return nil
 	}
-	err := fmt.Errorf("--name: no cluster or assignment is named %q", w.Name)
-	if near, ok := diag.Nearest(w.Name, names); ok {
-		err = fmt.Errorf("%w; did you mean %q?", err, near)
+
+	var unreached []string
+	for _, r := range w.namedResources {
+		if cluster := r.ClusterName(); !w.examined[cluster] && !slices.Contains(unreached, cluster) {
+			unreached = append(unreached, cluster)
+		}
 	}
-	return QuestionError{err}
+	if len(unreached) > 0 {
+		w.gapForEndpoints(unreached...)
+	}
+
+	isKnown := w.examined[w.Name] || len(w.namedResources) > 0
+	for _, name := range append(workspace.NamesOf(w.namedResources...), w.Name) {
+		w.examined[name] = true
+	}
+	if isKnown {
+		return nil
+	}
+
+	known := workspace.NamesOf(workspace.ResourcesOf(w.inv.Files)...)
+	mayExplain := func(c *Cause) bool { return c.Subject == "CDS" || c.Subject == w.Name || c.Code == disconnected }
+	if !w.hasLogs() && !slices.ContainsFunc(w.Causes, mayExplain) {
+		return QuestionError{suggest.NoSuchName(w.Name, known)}
+	}
+	text := fmt.Sprintf("the input has no cluster or assignment named %q", w.Name)
+	w.note("name-unknown", "%s", strings.Join(append([]string{text}, suggest.Hints(w.Name, known)...), "; "))
+	return nil
 }
 
 // narrow removes the causes that have passed without harm, and those that the question does not lead to.

@@ -78,7 +78,7 @@ func (d *diagnosis) readProxy(f *workspace.File, status *admindump.State) *proxy
 	live := d.Live[f.Name]
 	p := &proxy{File: f, live: live != nil || status != nil, listens: len(f.Listeners()) > 0, wiring: newWiring()}
 	p.narrowed = live != nil && len(live.Names) > 0
-	if live != nil && live.Dial.Plaintext && f.Name == "admin://"+live.Dial.Target {
+	if live != nil && live.Dial.Plaintext && source.WithoutNames(f.Name, live.Names) == "admin://"+live.Dial.Target {
 		p.plainAddress = live.Dial.Target
 	}
 	p.readCounters(d.Observed[f.Name])
@@ -127,7 +127,7 @@ func selects(names []string, f *workspace.File, of admindump.Subject) bool {
 		return true
 	}
 	return slices.Contains(names, of.Name) ||
-		slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return clusterName(r) == of.Name })
+		slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.ClusterName() == of.Name })
 }
 
 // evidenceOf places the evidence of a fact in the inputs.
@@ -246,7 +246,7 @@ func (d *diagnosis) completeState(p *proxy) {
 				d.note(problem.Rule, "%s", problem.Message)
 			}
 		}
-		if c := d.find(p.Name, admindump.OfCluster, clusterName(r), warming); c != nil && usesDNS(r) {
+		if c := d.find(p.Name, admindump.OfCluster, r.ClusterName(), warming); c != nil && usesDNS(r) {
 			c.Fix = "check that the proxy's DNS resolver answers, or set wait_for_warm_on_init to false"
 		}
 	}
@@ -262,10 +262,3 @@ func (d *diagnosis) completeState(p *proxy) {
 }
 
 const endpointsNotDumped = "the endpoints of EDS clusters and the health of hosts"
-
-func clusterName(r *eds.Resource) string {
-	if r.Cluster != nil {
-		return r.Cluster.Message.GetName()
-	}
-	return r.Name
-}

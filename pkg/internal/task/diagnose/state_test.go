@@ -115,7 +115,7 @@ func TestQuestionsAboutAProxy(t *testing.T) {
 	waits := rig{secrets: []string{"cert"}, warming: []string{edsCluster("api", tls)}, routes: []string{routeTo("/", "api")}}
 	badListener := rig{listeners: []string{activeListener, rejectedListener}}
 	misspelt := r.lifetime("a name that nothing explains", neverSent(ofLDS)).about("", "api")
-	misspelt.err = "no cluster or assignment is named"
+	misspelt.err = "no assignment or cluster is named"
 	misspelt.usage = true
 	none := counters{}
 	runScenarios(t, []scenario{

@@ -25,7 +25,7 @@ func (p *proxy) readCounters(x *Observation) {
 		}
 		p.period = &period{to: newReading(stats)}
 		for _, r := range p.Resources {
-			p.period.to.addHosts(clusterName(r), r.Hosts)
+			p.period.to.addHosts(r.ClusterName(), r.Hosts)
 		}
 	}
 }
@@ -49,7 +49,7 @@ func (d *diagnosis) addTraffic() (err error) {
 		if assignments[a.File] == nil {
 			assignments[a.File] = map[string]*workspace.Assignment{}
 		}
-		assignments[a.File][clusterName(a.Resource)] = &d.inv.Assignments[i]
+		assignments[a.File][a.ClusterName()] = &d.inv.Assignments[i]
 	}
 
 	for _, f := range d.inv.Files {

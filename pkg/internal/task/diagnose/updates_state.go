@@ -179,7 +179,7 @@ func (d *diagnosis) addResendLoop(p *proxy) {
 	var clusters []string
 	var fastest float64
 	for _, r := range p.Used() {
-		name := clusterName(r)
+		name := r.ClusterName()
 		stats := p.clusterCounts(name)
 		n := stats.of(unchangedUpdates)
 		if seconds == 0 || usesDNS(r) || float64(n) < perSecond*max(seconds, 1) {

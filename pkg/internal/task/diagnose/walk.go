@@ -122,7 +122,7 @@ type withCluster struct {
 }
 
 func (s withCluster) Assignment(name string) *eds.Resource {
-	if name == clusterName(s.resource) {
+	if name == s.resource.ClusterName() {
 		return s.resource
 	}
 	return s.Deployment.Assignment(name)
@@ -133,8 +133,8 @@ func (w *walk) examineUnrouted(all []workspace.Assignment) error {
 	for _, aggregates := range []bool{true, false} {
 		for i := range all {
 			a := &all[i]
-			name := clusterName(a.Resource)
-			isUnaskedBuiltIn := istio.IsBuiltIn(name) && name != w.Name
+			name := a.ClusterName()
+			isUnaskedBuiltIn := istio.IsBuiltIn(name) && !w.named[name]
 			if w.reached[a.Resource] || a.Resource.IsAggregate() != aggregates || isUnaskedBuiltIn {
 				continue
 			}
@@ -217,7 +217,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 	for _, share := range result.Clusters {
 		p := &part{ClusterShare: share, origin: from, result: result, resource: o.Clusters.Assignment(share.Name)}
 		p.elsewhere = p.resource == nil && o.MayBeElsewhere != nil && o.MayBeElsewhere(share.Name)
-		asksAboutAggregate := w.Name != "" && w.Name == share.Aggregate
+		asksAboutAggregate := share.Aggregate != "" && w.named[share.Aggregate]
 		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) {
 			p.collect(split)
 			w.examine(p)
@@ -226,7 +226,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 		}
 	}
 
-	if result.Unavailable > split.Unavailable && (w.Name == "" || w.Name == split.Name) {
+	if result.Unavailable > split.Unavailable && (w.Name == "" || w.named[split.Name]) {
 		w.explainAggregates(result.TypedNotes(), from)
 	}
 	isAskedRequest := w.Request != nil && from.call == nil

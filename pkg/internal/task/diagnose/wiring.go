@@ -183,7 +183,7 @@ func (p *proxy) clusterNames(r reading) []string {
 		scopes[r.stats.ScopeName(ofCluster, p.StatName(name))] = true
 	}
 	for _, resource := range p.Resources {
-		add(clusterName(resource))
+		add(resource.ClusterName())
 	}
 	if !p.narrowed {
 		for name := range r.hosts {
@@ -203,7 +203,7 @@ func (p *proxy) resource(cluster string) *eds.Resource {
 	if p.byCluster == nil {
 		p.byCluster = map[string]*eds.Resource{}
 		for _, r := range p.Resources {
-			p.byCluster[clusterName(r)] = r
+			p.byCluster[r.ClusterName()] = r
 		}
 	}
 	return p.byCluster[cluster]

@@ -4,22 +4,68 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // comparedAssignments leaves out the assignments that were not asked for, and those that the other side cannot have.
 func comparedAssignments(before, after Side, name string) (was, now []workspace.Assignment, notes diag.Notes) {
-	now, was = narrowToNames(before.Live, before.Assignments, after.Assignments), narrowToNames(after.Live, after.Assignments, before.Assignments)
-	if name != "" { // one side may lack it, which is a difference
-		other := func(a workspace.Assignment) bool { return !a.HasName(name) }
-		was, now = slices.DeleteFunc(slices.Clone(was), other), slices.DeleteFunc(slices.Clone(now), other)
-	}
+	was, now = selectedAssignments(before, after, name), selectedAssignments(after, before, name)
+	dropLookedUpClusters(before.Live, was, now)
+	dropLookedUpClusters(after.Live, now, was)
+
 	now = dropOrphans(after, now, was)
 	was, notes = dropStatic(was, now, before.isServed(), after.isServed())
 	now, more := dropStatic(now, was, after.isServed(), before.isServed())
 	return was, now, append(notes, more...)
+}
+
+// CheckName fails if a name is given, and selects nothing on either side.
+func CheckName(before, after Side, name string) error {
+	if name == "" {
+		return nil
+	}
+	if len(selectedAssignments(before, after, name))+len(selectedAssignments(after, before, name)) > 0 {
+		return nil
+	}
+
+	var known []string
+	for _, a := range slices.Concat(before.Assignments, after.Assignments) {
+		known = append(known, workspace.NamesOf(a.Resource)...)
+	}
+	return suggest.NoSuchName(name, known)
+}
+
+// selectedAssignments narrows a side to the names in the other's address, if it has any of them, and then to name, if that is set.
+func selectedAssignments(side, other Side, name string) []workspace.Assignment {
+	files := side.Files
+	if side.hasOnlyAssignments() { // any other side that lacks a named cluster has lost it
+		files = other.Files
+	}
+	keep := func(all []workspace.Assignment, names ...string) []workspace.Assignment {
+		filter := workspace.FilterByName(names, files)
+		return slices.DeleteFunc(slices.Clone(all), func(a workspace.Assignment) bool { return !filter.Selects(a.Resource) })
+	}
+
+	selected := keep(side.Assignments, other.Live.Names...)
+	if len(selected) == 0 {
+		selected = side.Assignments
+	}
+	if name == "" {
+		return selected
+	}
+	return keep(selected, name)
+}
+
+// hasOnlyAssignments reports whether the side says nothing about clusters, listeners or routes.
+func (s Side) hasOnlyAssignments() bool {
+	isAboutClusters := func(r *eds.Resource) bool { return workspace.ShowsCluster(r) || r.Shape == eds.ShapeCDS }
+	return !slices.ContainsFunc(s.Files, func(f *workspace.File) bool {
+		return f.AllClusters || len(f.Configs) > 0 || slices.ContainsFunc(f.Resources, isAboutClusters)
+	})
 }
 
 // dropOrphans leaves out the assignments that a server still has although it has stopped sending their clusters, because no
@@ -39,30 +85,22 @@ func dropOrphans(after Side, now, was []workspace.Assignment) []workspace.Assign
 	return slices.DeleteFunc(slices.Clone(now), func(a workspace.Assignment) bool { return a.Cluster == nil && cameWithCDS[a.Name] })
 }
 
-// narrowToNames handles a live side that was given names. It returns the other side's assignments with those names, or all
-// if there are none.
-//
-// A cluster that was looked up for such a side is context. If it balances like the other side's, it is dropped in favour
-// of that one, so that differences such as the cluster type are not reported.
-func narrowToNames(ref source.Ref, side, other []workspace.Assignment) []workspace.Assignment {
-	named := slices.DeleteFunc(slices.Clone(other), func(a workspace.Assignment) bool { return !slices.ContainsFunc(ref.Names, a.HasName) })
-	if len(named) == 0 {
-		named = other
-	}
+// dropLookedUpClusters handles a live side that was given names, whose clusters are only context. One that balances like the
+// other side's is dropped in favour of that one, so that differences such as the cluster type are not reported.
+func dropLookedUpClusters(ref source.Ref, side, other []workspace.Assignment) {
 	if ref.Scheme == source.Admin || len(ref.Names) == 0 {
-		return named
+		return
 	}
 
 	for _, a := range side {
 		balancesAlike := func(b workspace.Assignment) bool {
-			isCounterpart := a.Name == b.Name || len(named) == 1
+			isCounterpart := a.Name == b.Name || len(other) == 1
 			return isCounterpart && b.Cluster != nil && source.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
 		}
-		if a.Cluster != nil && slices.ContainsFunc(named, balancesAlike) {
+		if a.Cluster != nil && slices.ContainsFunc(other, balancesAlike) {
 			a.Cluster = nil
 		}
 	}
-	return named
 }
 
 // dropStatic leaves out the clusters without EDS of a proxy or server that the other side cannot have: all of them if it holds

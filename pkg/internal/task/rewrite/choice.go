@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
@@ -32,7 +33,7 @@ func (c Choice) isUnqualified() bool { return c.Name == "" && !c.All }
 
 // allowsName reports whether the value of --name, which may be empty, allows an assignment.
 func allowsName(name string, r *eds.Resource) bool {
-	return name == "" || (&workspace.Assignment{Resource: r}).HasName(name)
+	return name == "" || r.HasName(name)
 }
 
 // candidates returns the assignments in a file's own text that --name allows.
@@ -162,7 +163,7 @@ func (c Choice) Pick(f, linked *File) ([]*eds.Resource, error) {
 	case len(names) == 0:
 		return nil, fmt.Errorf("%s: the file itself contains no assignment", f.Name)
 	case len(chosen) == 0:
-		return nil, &UnknownNameError{Name: c.Name, Known: names}
+		return nil, suggest.NoSuchName(c.Name, workspace.NamesOf(Choice{}.candidates(cmp.Or(linked, f).File)...))
 	case len(distinct) > 1 && c.isUnqualified():
 		err := choiceErrorf("%s contains %s; choose one with --name%s", f.Name, escape.Count(len(names), "assignment"), c.orAll(", or use --all"))
 		return nil, hint.With(err, "available names: "+phrase.Names(namesToOffer(f.Resources)))

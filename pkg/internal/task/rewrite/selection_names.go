@@ -6,7 +6,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -50,7 +49,7 @@ func assignmentNames(resources []*eds.Resource) map[string]string {
 		if !r.Followed { // otherwise it is a cluster's copy
 			nodes[name][r.Node] = true
 		}
-		if r.Cluster != nil && (&workspace.Assignment{Resource: r}).HasName(r.Cluster.Message.GetName()) {
+		if r.Cluster != nil && r.HasName(r.Cluster.Message.GetName()) {
 			names[r.Cluster.Message.GetName()] = name
 		}
 	}
