@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 )
@@ -28,7 +29,7 @@ func newCompletionCmd(env *console.Process) *cobra.Command {
   edsctl completion powershell | Out-String | Invoke-Expression`,
 		Args: flagset.CheckArgs(func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
-				return fmt.Errorf("give one shell: %s", strings.Join(shells, ", "))
+				return exit.WithUsage(fmt.Errorf("give one shell: %s", strings.Join(shells, ", ")))
 			}
 			if _, err := flagset.OneOf(args[0], shells); err != nil {
 				return fmt.Errorf("shell %q: %w", args[0], err)

@@ -26,28 +26,45 @@ func wantsBriefHelp(cmd *cobra.Command, args []string) bool {
 
 // briefHelp has the everyday flags or the commands, and as many examples as there is room for.
 func briefHelp(cmd *cobra.Command) string {
-	usage, tail, height := cmd.UseLine(), briefFlags(cmd), screenHeight
+	tail, height := briefFlags(cmd), screenHeight
 	switch {
 	case !cmd.HasParent():
-		usage, tail, height = cmd.Name()+" COMMAND [flags]", briefCommands(cmd), heightWithList
+		tail, height = briefCommands(cmd), heightWithList
 	case cmd.Name() == "edit":
 		tail, height = briefVerbs()+tail, heightWithList
 	}
-	head := wrapDescription(cmd.Short) + "\n\nUsage: " + usage + "\n"
+	head := wrapDescription(cmd.Short) + "\n\nUsage: " + usageLine(cmd) + "\n"
 	tail += fmt.Sprintf("\nRun '%s --help' for the full help.\n", cmd.CommandPath())
 	examples, pending := "", "\nExamples:\n"
-	for line := range strings.Lines(wrapExamples(cmd.Example)) {
-		line = strings.TrimSuffix(line, "\n")
-		pending += line + "\n"
-		if strings.HasSuffix(line, `\`) || strings.HasSuffix(line, "|") {
-			continue
-		}
+	for _, example := range splitExamples(cmd) {
+		pending += example + "\n"
 		if strings.Count(head+examples+pending+tail, "\n") > height {
 			break
 		}
 		examples, pending = examples+pending, ""
 	}
 	return head + examples + tail
+}
+
+func usageLine(cmd *cobra.Command) string {
+	if !cmd.HasParent() {
+		return cmd.Name() + " COMMAND [flags]"
+	}
+	return cmd.UseLine()
+}
+
+// splitExamples returns the examples of a command's help, each with the lines that continue it.
+func splitExamples(cmd *cobra.Command) (examples []string) {
+	pending := ""
+	for line := range strings.Lines(wrapExamples(cmd.Example)) {
+		pending += line
+		if strings.HasSuffix(line, "\\\n") || strings.HasSuffix(line, "|\n") {
+			continue
+		}
+		examples = append(examples, strings.TrimSuffix(pending, "\n"))
+		pending = ""
+	}
+	return examples
 }
 
 func briefFlags(cmd *cobra.Command) string {

@@ -29,6 +29,9 @@ func runHints(cmd *cobra.Command, args []string, err error) []string {
 		name := cmp.Or(unparsedValue(args, "--cluster"), "NAME")
 		return []string{"to choose a cluster, use --name " + flagset.ShellQuoted(name), seeHelp(cmd)}
 	}
+	if exit.NeedsUsage(err) {
+		return append(slices.Clip(hint.Of(err)), usageHint(cmd, args), seeHelp(cmd))
+	}
 	if hints := hint.Of(err); len(hints) > 0 {
 		return hints
 	}

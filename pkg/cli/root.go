@@ -206,27 +206,26 @@ func flagError(cmd *cobra.Command, err error) error {
 	switch {
 	case !cmd.HasParent() && cmd.Flags().NArg() > 0: // the flag is unknown because the command is
 		return unknownCommand(cmd, cmd.Flags().Args())
-	case errors.As(err, &missing) && slices.Contains([]string{"f", "file", "filename"}, missing.GetSpecifiedName()):
-		return exit.UsageError(hint.With(err, "give files as arguments: "+cmd.UseLine(), "to choose an output format, use --format"))
 	case errors.As(err, &missing):
 		name := missing.GetSpecifiedName()
 		if len(name) == 1 && missing.GetSpecifiedShortnames() != "" {
-			return exit.UsageError(hint.With(fmt.Errorf("-%s: unknown flag", name), append(fileHint("-"+missing.GetSpecifiedShortnames()), seeHelp(cmd))...))
+			return refuseFlag(cmd, fmt.Errorf("-%s: unknown flag", name), fileHint("-"+missing.GetSpecifiedShortnames()))
 		}
-		return exit.UsageError(hint.With(unknownFlagError(name), append(suggestFlag(cmd, name), seeHelp(cmd))...))
+		return refuseFlag(cmd, unknownFlagError(name), suggestFlag(cmd, name))
 	case errors.As(err, &empty):
 		return exit.UsageError(hint.With(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name), suggestValues(empty.GetFlag())...))
 	case errors.As(err, &invalid):
 		return flagset.FlagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
 	}
-	return exit.UsageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
+	return refuseFlag(cmd, fmt.Errorf("%s: %w", cmd.Name(), err), nil)
 }
 
-func seeHelp(cmd *cobra.Command) string {
-	if _, hasShared := ownFlags(cmd); hasShared {
-		return fmt.Sprintf("run '%s --help' and 'edsctl help options' for the flags", cmd.CommandPath())
+// refuseFlag gives the error for an unknown flag its suggestions, or the usage if there are none.
+func refuseFlag(cmd *cobra.Command, err error, suggestions []string) error {
+	if len(suggestions) == 0 {
+		return exit.UsageError(exit.WithUsage(err))
 	}
-	return fmt.Sprintf("run '%s --help' for the flags", cmd.CommandPath())
+	return exit.UsageError(hint.With(err, append(suggestions, seeHelp(cmd))...))
 }
 
 // fileHint tells how to name a file whose name begins like a flag.

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
@@ -56,6 +57,9 @@ var flagGuesses = map[string][]string{
 	},
 }
 
+// maxTypoEdits keeps long names that share a word, such as --output-format and --input-format, from passing for typos.
+const maxTypoEdits = 2
+
 // suggestFlag returns the hint for a flag that the command does not have, if there is one.
 func suggestFlag(cmd *cobra.Command, name string) []string {
 	if spelling := formatSpelling(cmd, name); spelling != "" {
@@ -82,7 +86,9 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 		if f.Hidden {
 			return
 		}
-		names = append(names, f.Name)
+		if diag.Distance(strings.ToLower(name), f.Name) <= maxTypoEdits {
+			names = append(names, f.Name)
+		}
 		if len(name) > 2 && strings.HasPrefix(f.Name, name) {
 			longer = append(longer, "--"+f.Name)
 		}

@@ -16,7 +16,7 @@ import (
 // addPlanner returns the function that adds hosts to a file.
 func (r *Request) addPlanner(args []string) planner {
 	return func(t editTarget) (*Planned, error) {
-		hosts, err := ParseHosts(args, t.shortLabels())
+		hosts, err := parseHosts(args, t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(args)); err != nil {
 			return nil, exit.UsageError(fmt.Errorf("add: %w", err))
 		}
@@ -41,8 +41,8 @@ func addressSelectors(args []string) (all rewrite.Selectors) {
 	return all
 }
 
-// ParseHosts reads the arguments of add and create.
-func ParseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.Host, err error) {
+// parseHosts reads the arguments of add.
+func parseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.Host, err error) {
 	for _, arg := range args {
 		spec, err := labels.ExpandHost(arg)
 		if err != nil {
@@ -64,10 +64,22 @@ func FieldOwner(isLocality bool) hostfield.Owner {
 	return hostfield.Host
 }
 
+func (o *VerbOptions) fieldOwner(verb string) hostfield.Owner {
+	return FieldOwner(o.locality && verb != "set-health")
+}
+
+// fieldArgs returns the FIELD=VALUE words of set, or of a verb that stands for one of its fields.
+func fieldArgs(verb string, args []string) []string {
+	if field, ok := strings.CutPrefix(verb, "set-"); ok {
+		return []string{field + "=" + args[1]}
+	}
+	return args[1:]
+}
+
 // setPlanner returns the function that writes fields in a file, for set and the verbs that stand for one of its fields.
 func (r *Request) setPlanner(verb, selection string, fields []string) planner {
 	return func(t editTarget) (*Planned, error) {
-		request, err := parseSet(selection, fields, FieldOwner(r.Flags.locality && verb != "set-health"), t.shortLabels())
+		request, err := parseSet(selection, fields, r.Flags.fieldOwner(verb), t.shortLabels())
 		if err := cmp.Or(err, t.CheckArguments(fields)); err != nil {
 			return nil, exit.UsageError(fmt.Errorf("%s: %w", verb, err))
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -65,10 +64,8 @@ func (r *Request) planner(ctx context.Context, name string, args []string) (plan
 		return r.shiftPlanner(args)
 	case "add":
 		return r.addPlanner(args), nil
-	case "set":
-		return r.setPlanner(name, args[0], args[1:]), nil
-	case "set-weight", "set-health":
-		return r.setPlanner(name, args[0], []string{strings.TrimPrefix(name, "set-") + "=" + args[1]}), nil
+	case "set", "set-weight", "set-health":
+		return r.setPlanner(name, args[0], fieldArgs(name, args)), nil
 	case "sync":
 		return r.syncPlanner(ctx, args[0])
 	}

@@ -50,9 +50,20 @@ func Verbs() []Verb {
 	}
 }
 
+// FindVerb returns the verb with a name.
+func FindVerb(name string) (Verb, bool) {
+	for _, v := range Verbs() {
+		if v.Name == name {
+			return v, true
+		}
+	}
+	return Verb{}, false
+}
+
 // IsVerb reports whether a word is the name of a verb.
 func IsVerb(word string) bool {
-	return slices.ContainsFunc(Verbs(), func(v Verb) bool { return v.Name == word })
+	_, ok := FindVerb(word)
+	return ok
 }
 
 // ErrUnknownVerb is the error for a word that is not the name of a verb.

@@ -3,11 +3,9 @@ package flagset
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
@@ -15,8 +13,7 @@ import (
 func CheckArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if err := check(cmd, args); err != nil {
-			hints := append(slices.Clip(hint.Of(err)), "usage: "+cmd.UseLine())
-			return exit.UsageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), hints...))
+			return exit.Usagef("%s: %w", cmd.Name(), err)
 		}
 		return nil
 	}
@@ -26,7 +23,7 @@ func CheckArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 func NoArgs() cobra.PositionalArgs {
 	return CheckArgs(func(_ *cobra.Command, args []string) error {
 		if len(args) > 0 {
-			return fmt.Errorf("takes no arguments, but got %q", args[0])
+			return exit.WithUsage(fmt.Errorf("takes no arguments, but got %q", args[0]))
 		}
 		return nil
 	})
@@ -36,7 +33,7 @@ func NoArgs() cobra.PositionalArgs {
 func AtLeastOne(what string) cobra.PositionalArgs {
 	return CheckArgs(func(_ *cobra.Command, args []string) error {
 		if len(args) == 0 {
-			return errors.New("no " + what + " given")
+			return exit.WithUsage(errors.New("no " + what + " given"))
 		}
 		return nil
 	})
@@ -46,7 +43,7 @@ func AtLeastOne(what string) cobra.PositionalArgs {
 func atMostOne(what string) cobra.PositionalArgs {
 	return CheckArgs(func(_ *cobra.Command, args []string) error {
 		if len(args) > 1 {
-			return fmt.Errorf("takes one %s, but got %q as well", what, args[1])
+			return exit.WithUsage(fmt.Errorf("takes one %s, but got %q as well", what, args[1]))
 		}
 		return nil
 	})

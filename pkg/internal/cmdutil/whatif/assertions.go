@@ -2,8 +2,10 @@ package whatif
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -15,7 +17,10 @@ import (
 func CompileAssertions(env *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
-		return nil, exit.Usagef("%s: %w", flag, err)
+		hints := append(slices.Clip(hint.Of(err)),
+			`write a condition such as 'healthy("all") >= 3' or 'share("zone=a") <= 0.5'`,
+			"run 'edsctl help assertions' for more")
+		return nil, hint.With(exit.Usagef("%s: %w", flag, err), hints...)
 	}
 
 	for _, text := range texts {

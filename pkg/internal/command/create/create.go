@@ -90,7 +90,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	flagset.DescribeEnum(cmd, "client", "client to write for (inferred by default)")
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
-	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
+	flagset.ListVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", parseHost)
 	flagset.ListVar(fs, &o.tables, "csv", "FILE", "CSV file or lines of IP[:PORT], - for standard input (repeatable)", asIs)
 	flagset.ListVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
 	o.ListOptions.Bind(cmd, "", "slices and DNS")
@@ -137,7 +137,7 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet, hosts []*hostlist.Hos
 		return err
 	}
 	if len(hosts)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
-		return hint.With(exit.Usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv, or give hosts after the name")
+		return hint.With(exit.WithUsage(exit.Usagef("create: no endpoints given")), "use --endpoint, --csv, --endpoint-slice, --dns or --srv, or give hosts after the name")
 	}
 	return nil
 }
@@ -163,7 +163,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		return err
 	}
 	if c.Name == "" {
-		return exit.UsageError(hint.With(errors.New("create: no name given"), "usage: "+cmd.UseLine()))
+		return exit.UsageError(exit.WithUsage(errors.New("create: no name given")))
 	}
 	if err := author.CheckText(c.Name); err != nil {
 		return exit.UsageError(fmt.Errorf("create: name %w", err))
@@ -256,22 +256,35 @@ func (o *createOptions) report(env *console.Process, c *gathered, assignment *en
 		}
 	}
 	if failed && !o.allowInvalid {
-		advice := []string{"use --allow-invalid to write it anyway"}
-		if eds.APIVersion(o.version) == eds.V3 && refusesHostName(assignment, findings) { // older versions are checked without their cluster
-			advice = slices.Insert(advice, 0, "for host names, use --to-shape cluster, which writes a STRICT_DNS cluster for Envoy")
-		}
+		advice := o.refusalHints(refusedAddresses(assignment, findings))
 		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), advice...))
 	}
 	return nil
 }
 
-// refusesHostName reports whether a finding is about a host name, as opposed to a mistyped IP address.
-func refusesHostName(assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) bool {
-	return slices.ContainsFunc(findings, func(f diag.Finding) bool {
-		if f.Rule != "endpoint-not-ip" {
-			return false
+// refusalHints returns the advice for a result with errors. Some of its addresses may have been refused.
+func (o *createOptions) refusalHints(addresses []string) []string {
+	for _, address := range addresses {
+		if hints := fileHints(address); hints != nil {
+			return hints
 		}
-		host := rewrite.EndpointAt(assignment, f.Path).GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
-		return canonical.IsHostName(host)
-	})
+	}
+
+	const override = "use --allow-invalid to write it anyway"
+	hasHostName := slices.ContainsFunc(addresses, canonical.IsHostName)
+	if hasHostName && eds.APIVersion(o.version) == eds.V3 { // older versions are checked without their cluster
+		return []string{"for host names, use --to-shape cluster, which writes a STRICT_DNS cluster for Envoy", override}
+	}
+	return []string{override}
+}
+
+// refusedAddresses returns the addresses that should be IP addresses, and are not.
+func refusedAddresses(assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) (addresses []string) {
+	for _, f := range findings {
+		if f.Rule == "endpoint-not-ip" {
+			socket := rewrite.EndpointAt(assignment, f.Path).GetEndpoint().GetAddress().GetSocketAddress()
+			addresses = append(addresses, socket.GetAddress())
+		}
+	}
+	return addresses
 }

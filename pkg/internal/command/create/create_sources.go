@@ -32,10 +32,18 @@ func (o *createOptions) readHosts(args []string) ([]*hostlist.Host, error) {
 		return o.endpoints, nil
 	}
 	if address, _, _ := strings.Cut(args[0], ","); hostlist.IsIP(address) {
-		return nil, fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0])
+		return nil, exit.WithUsage(fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0]))
 	}
-	hosts, err := editing.ParseHosts(args[1:], nil)
-	return append(hosts, o.endpoints...), err
+
+	var hosts []*hostlist.Host
+	for _, arg := range args[1:] {
+		host, err := parseHost(arg)
+		if err != nil {
+			return nil, err
+		}
+		hosts = append(hosts, host)
+	}
+	return append(hosts, o.endpoints...), nil
 }
 
 // gatherHosts adds the hosts of the command line. One without a port gets that of --port, or else that of the others.
@@ -74,7 +82,7 @@ func (o *createOptions) gather(cmd *cobra.Command, env *console.Process, args []
 	}
 
 	if err := o.gatherHosts(c, hosts); err != nil {
-		return nil, exit.UsageError(fmt.Errorf("create: %w", err))
+		return nil, exit.UsageError(fmt.Errorf("create: %w", explainMissingPort(err, hosts)))
 	}
 	for _, name := range o.tables {
 		if err := o.gatherList(cmd, env, c, name); err != nil {

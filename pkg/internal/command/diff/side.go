@@ -3,11 +3,13 @@ package diff
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -46,7 +48,7 @@ func (o *diffOptions) checkSides(args []string) error {
 
 	switch {
 	case sides != 2:
-		return errors.New("needs two sides, OLD and NEW, or --base REV")
+		return exit.WithUsage(errors.New("needs two sides, OLD and NEW, or --base REV"))
 	case len(args) == 2 && args[0] == "-" && args[1] == "-":
 		return errors.New("only one side can be standard input")
 	}
@@ -141,7 +143,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
 		errs[1] = nil // of a flag, which both sides read
 	}
-	if err := errors.Join(errs[:]...); err != nil {
+	if err := errors.Join(r.suggestBase(errs[0]), errs[1]); err != nil {
 		return before, after, err
 	}
 	// One side may be empty in a new or abandoned deployment, but a comparison of nothing with nothing proves nothing.
@@ -149,6 +151,19 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 		err = inputs.NoneFound("diff", escape.Count(max(len(r.sides[0].Paths), len(r.sides[1].Paths)), "path"))
 	}
 	return sides[0], sides[1], err
+}
+
+// suggestBase adds a hint to the error of an old side that does not exist, because git diff takes a revision in that place.
+func (r *diffRun) suggestBase(err error) error {
+	if r.base != "" || !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if _, statErr := os.Stat(r.sides[0].name); statErr == nil { // another file is missing
+		return err
+	}
+
+	const advice = "to compare the working tree with a git revision, run 'edsctl diff --base REV [PATH...]'"
+	return hint.With(err, append(slices.Clip(hint.Of(err)), advice)...)
 }
 
 // loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
@@ -130,20 +131,23 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 	paths, verb := splitEditArgs(args)
 	switch {
 	case len(paths) == 0:
-		return errors.New("no file given")
+		return exit.WithUsage(errors.New("no file given"))
 	case len(args) == 1:
 		return nil
 	case len(paths) > 1 && editing.IsVerb(args[0]): // the verb came first
 		verb = args[1:]
 	case len(verb) == 0:
-		return errors.New("several files need a verb, because the editor opens only one")
+		return exit.WithUsage(errors.New("several files need a verb, because the editor opens only one"))
 	}
 
 	err := editing.CheckVerb(verb)
-	if errors.Is(err, editing.ErrUnknownVerb) && editing.IsVerb(args[0]) {
-		return hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(verb[0]) + " " + args[0] + " ..."})...)
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, editing.ErrUnknownVerb) && editing.IsVerb(args[0]):
+		err = hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(verb[0]) + " " + args[0] + " ..."})...)
 	}
-	return err
+	return exit.WithUsage(err)
 }
 
 func editVerbsHelp() string {
@@ -170,7 +174,12 @@ func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []st
 		return runEditor(ctx, r)
 	}
 	defer console.ExitSoon(ctx, env)() // there is no editor to wait for
-	return r.Run(ctx, verb, func(edits []*editing.Planned) error { return writeEdits(ctx, r, edits) })
+
+	err = r.Run(ctx, verb, func(edits []*editing.Planned) error { return writeEdits(ctx, r, edits) })
+	if exit.CodeOf(err) == exit.Usage && o.verb.IsMisarranged(verb[0], verb[1:]) {
+		return exit.WithUsage(err)
+	}
+	return err
 }
 
 // newEditRequest finds the files at the paths, and reads those that describe the client.

@@ -37,7 +37,7 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 		ValidArgs: flagset.Completions(shapes),
 		Args: flagset.CheckArgs(func(cmd *cobra.Command, args []string) error {
 			if err := cobra.MaximumNArgs(1)(cmd, args); err != nil {
-				return err
+				return exit.WithUsage(err)
 			}
 			if len(args) == 1 {
 				if _, err := flagset.OneOf(strings.ToLower(args[0]), shapes); err != nil {
