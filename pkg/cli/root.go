@@ -62,7 +62,7 @@ func run(ctx context.Context, env *console.Process, args []string) int {
 	if ctx.Err() != nil && (err != nil || !polite) {
 		err = context.Canceled // whatever a command made of it
 	}
-	env.WarnOfUnreadStdin()
+	env.WarnOfUnreadStdin(output.IsTerse(cmd))
 	exit.PrintError(env.Stderr, err)
 	code := exit.CodeOf(err)
 	output.NoteKeptReports(env, cmd, code)

@@ -89,15 +89,8 @@ func NoteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
 	if cmd == nil || code != exit.Failure && code != exit.Unanswered {
 		return
 	}
-	flag := cmd.Flags().Lookup("output")
-	if flag == nil {
-		return
-	}
-
-	if targets, ok := flag.Value.(*TargetList); ok {
-		for _, t := range *targets.Items {
-			noteIfKept(env, t.File)
-		}
+	for _, t := range targetsOf(cmd) {
+		noteIfKept(env, t.File)
 	}
 }
 
