@@ -15,6 +15,8 @@ var (
 	// envoySyntax matches a key that only Envoy has, or the type of an assignment where a message declares it.
 	envoySyntax = regexp.MustCompile(`(?m)(^|[\s{,"'])(static_resources|staticResources|dynamic_resources|[acl]ds_config|[acl]dsConfig|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
 		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
+	// routingType matches the declared type of a listener or route configuration.
+	routingType = regexp.MustCompile(`@type["':\s]*[\w.]*/envoy\.[\w.]+\.(Listener|RouteConfiguration)\b`)
 	// assignmentStart matches a text whose first key is the name of an assignment.
 	assignmentStart = regexp.MustCompile(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
 )
@@ -22,6 +24,9 @@ var (
 // looksLikeEnvoy reports whether a text that cannot be parsed is meant as Envoy configuration. A mere mention of
 // cluster_name is not enough: dashboards, Helm charts and other programs' settings use that word too.
 func (r *reader) looksLikeEnvoy() bool {
+	if routingType.Match(r.src) && !HasPlaceholder(string(r.src)) {
+		return true
+	}
 	if !r.isMarked() {
 		return false
 	}
