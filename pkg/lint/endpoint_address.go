@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 )
 
 // resolverHint is what Envoy adds to what it says about an address of an EDS or STATIC cluster (upstream_impl.cc,
@@ -81,7 +82,11 @@ func (w *walk) resolve(a *corev3.Address, path func() diag.Path) address {
 	case got.rule != "" && w.dns && got.rule != "named-port":
 		// DNS clusters resolve names; other forms have rules of their own there.
 	case got.rule != "":
-		w.report(diag.Problem{Rule: got.rule, Path: path().Field(got.field), Message: got.words, Hint: got.hint, Envoy: EnvoySays(got.says + resolverHint)})
+		problem := diag.Problem{Rule: got.rule, Path: path().Field(got.field), Message: got.words, Hint: got.hint, Envoy: EnvoySays(got.says + resolverHint)}
+		if got.rule == "endpoint-not-ip" && !grpcCanDial(a.GetSocketAddress().GetAddress()) {
+			problem.GRPC.Effect = new(diag.Drop)
+		}
+		w.report(problem)
 	case got.kind == ipAddress:
 		w.families.add(got.ip.Addr(), path)
 		w.routable(got.ip.Addr(), path)
@@ -90,6 +95,12 @@ func (w *walk) resolve(a *corev3.Address, path func() diag.Path) address {
 		w.socketFields(s, path)
 	}
 	return got
+}
+
+// grpcCanDial reports whether an address that Envoy refuses is a host name, or an IP address with an unusual zone.
+func grpcCanDial(address string) bool {
+	_, err := netip.ParseAddr(address)
+	return err == nil || canonical.IsHostName(address)
 }
 
 // routable advises against addresses that nothing can connect to.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -76,6 +77,8 @@ func severityFor(r *ruled, client diag.Client) diag.Severity {
 	silenced := advice && r.rule.Effects[diag.Envoy].Strongest() != diag.None && r.in.UnknownFields == "ignore"
 	switch {
 	case effect >= diag.Reject, r.unreadable():
+		return diag.Error
+	case client == diag.GRPC && coverage.IsMalformedForGRPC(r.Rule, r.outcomes[client]):
 		return diag.Error
 	case client == diag.GRPC && r.Span.IsKnown() && slices.Contains(lostTextRules, r.Rule):
 		return severityFor(r, diag.Envoy)

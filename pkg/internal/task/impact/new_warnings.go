@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
@@ -92,11 +93,16 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		if c.generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
 			continue
 		}
-		// gRPC has no verdict on a text that cannot be parsed, so no rejection stands for this error.
-		isUnparsed := f.Severity == diag.Error && decode.IsFatal(f.Rule) && !includesEnvoy(clientsOfFiles(p))
-		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f), harmful: isUnparsed || subscription.IsCutOff(f)})
+		isHarmful := subscription.IsCutOff(f) || !includesEnvoy(clientsOfFiles(p)) && harmsGRPC(&f)
+		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f), harmful: isHarmful})
 	}
 	return warnings
+}
+
+// harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, and grpc-go
+// accepts a malformed address.
+func harmsGRPC(f *diag.Finding) bool {
+	return f.Severity == diag.Error && (decode.IsFatal(f.Rule) || coverage.IsMalformedForGRPC(f.Rule, f.Clients[diag.GRPC]))
 }
 
 // coversFewer reports whether an old finding about localities without a weight stands for fewer of them than there are now. The
