@@ -54,7 +54,11 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 				signs = w.signsOfDirectory(dir, members)
 			}
 			f.signs = signs
-			if signs.chooseGRPC() {
+			switch {
+			case !signs.chooseGRPC():
+			case signs.suggestEnvoyToo(f):
+				f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
+			default:
 				f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
 			}
 		}

@@ -14,6 +14,7 @@ import (
 // The codes of the notes about a client that the user did not choose.
 const (
 	codeClientInferred = "client-inferred"
+	codeEnvoyToo       = "envoy-too"
 	codeGRPCUnchecked  = "grpc-unchecked"
 )
 
@@ -25,7 +26,7 @@ func (inv *Inventory) CheckedClientNotes(files []*File) diag.Notes {
 	directories := grouping.Set(files, func(f *File) *clientSigns { return f.signs })
 	var judged []validate.Resource
 	for _, f := range inv.Files {
-		if directories[f.signs] && f.isInferredGRPC() && !f.Referenced {
+		if directories[f.signs] && f.isInferredGRPC() && !f.isForEnvoyToo() && !f.Referenced {
 			judged = append(judged, f.Report().Resources...)
 		}
 	}
@@ -34,11 +35,18 @@ func (inv *Inventory) CheckedClientNotes(files []*File) diag.Notes {
 
 func (f *File) isInferredGRPC() bool { return f.signs != nil && f.signs.chooseGRPC() }
 
+func (f *File) isForEnvoyToo() bool {
+	return f.isInferredGRPC() && len(f.Profile.Validation.Clients) > 1
+}
+
 // clientNotes takes the verdicts on the files that have become gRPC's.
 func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
-	var used, unused, forEnvoy []string
+	var used, unused, forEnvoy, forBoth []string
 	for _, f := range files {
 		switch {
+		case f.isForEnvoyToo():
+			used = append(used, f.signs.apiListener)
+			forBoth = append(forBoth, f.Name)
 		case f.isInferredGRPC():
 			used = append(used, f.signs.apiListener)
 		case f.signs != nil && f.signs.apiListener != "":
@@ -54,6 +62,11 @@ func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
 			advice = "Envoy would reject " + list(rejected) + ", so use --client all if it gets these files too"
 		}
 		notes.Add(diag.Notef(codeClientInferred, "the client is gRPC, because of the API listener in %s; %s", list(used), advice))
+	}
+	if len(forBoth) > 0 {
+		const format = "the assignments in %s are judged for Envoy too, because they have neither a route nor locality weights; " +
+			"to choose one client, set client under overrides in .edsctl.yaml"
+		notes.Add(diag.Notef(codeEnvoyToo, format, list(forBoth)))
 	}
 	if len(unused) > 0 {
 		notes.Add(diag.Notef(codeGRPCUnchecked, "the client is Envoy, because of %s; use --client grpc or --client all to check the API listener in %s",

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -20,6 +22,8 @@ type clientSigns struct {
 	apiListener string // the first file with a listener for gRPC clients
 	envoy       string // the first file with something that only Envoy can use
 	hasProxy    bool   // that is a bootstrap or a listener, so no further file can change the client
+
+	routed map[string]bool // the names of the assignments that routes lead to, if the client is gRPC
 }
 
 func (s *clientSigns) chooseGRPC() bool { return s.apiListener != "" && s.envoy == "" }
@@ -43,9 +47,28 @@ func findClientSigns(files []*File) *clientSigns {
 
 	s.hasProxy = s.envoy != ""
 	if s.chooseGRPC() {
-		s.envoy = findEnvoyCluster(files)
+		routed := routedClusters(files)
+		s.envoy = findEnvoyCluster(files, routed)
+		s.routed = assignmentNames(files, routed)
 	}
 	return s
+}
+
+// suggestEnvoyToo reports whether a file in gRPC's directory has EDS assignments with localities, none of which has a route or
+// the locality weights that gRPC needs.
+func (s *clientSigns) suggestEnvoyToo(f *File) (found bool) {
+	hasWeight := func(group *endpointv3.LocalityLbEndpoints) bool { return group.GetLoadBalancingWeight() != nil }
+	for _, r := range f.Resources {
+		groups := r.Assignment.GetEndpoints()
+		if len(groups) == 0 || r.Source.InLoadAssignment() {
+			continue
+		}
+		if s.routed[r.Name] || slices.ContainsFunc(groups, hasWeight) {
+			return false
+		}
+		found = true
+	}
+	return found
 }
 
 func (f *File) isBootstrapTemplate() bool {
@@ -60,8 +83,7 @@ func isEnvoyListener(l *listenerv3.Listener) bool {
 }
 
 // findEnvoyCluster returns the first file with a cluster that gRPC rejects and that no route names, or "".
-func findEnvoyCluster(files []*File) string {
-	routed := routedClusters(files)
+func findEnvoyCluster(files []*File, routed map[string]deployment.Usage) string {
 	for _, f := range files {
 		for _, r := range clusterEntries(f) {
 			if _, isRouted := routed[r.Cluster.Message.GetName()]; isRouted {
@@ -90,6 +112,22 @@ func routedClusters(files []*File) map[string]deployment.Usage {
 		}
 	}
 	return deployment.Usages(chains, aggregates)
+}
+
+// assignmentNames returns the names that some clusters ask for. One that the files lack is taken to ask for its own name.
+func assignmentNames(files []*File, clusters map[string]deployment.Usage) map[string]bool {
+	asksFor := map[string]string{}
+	for _, f := range files {
+		for _, r := range clusterEntries(f) {
+			asksFor[r.Cluster.Message.GetName()] = envoyapi.EDSName(r.Cluster.Message)
+		}
+	}
+
+	names := map[string]bool{}
+	for cluster := range clusters {
+		names[cmp.Or(asksFor[cluster], cluster)] = true
+	}
+	return names
 }
 
 // clusterEntries returns the resources that stand for a file's own clusters.
