@@ -9,6 +9,7 @@ import (
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 	"google.golang.org/protobuf/proto"
 
@@ -32,6 +33,7 @@ type chain struct {
 	*route.Outline
 	filters    *listenerv3.FilterChain // nil for an API listener or a route configuration
 	config     *routev3.RouteConfiguration
+	rds        *hcmv3.Rds // nil unless it asks for its routes by name
 	tcp        *tcpv3.TcpProxy
 	corsFilter string // see corsFilterOf
 	at, routes place  // of the filter chain, and of its route configuration or TCP proxy
@@ -57,6 +59,7 @@ func (s *side) listenersOf(p *proxy) (listeners []*listener) {
 		l := listeners[len(listeners)-1]
 		ch := &chain{Outline: o, filters: linked.Filters, config: linked.Config, tcp: linked.TCP, at: l.at, routes: l.at.field("api_listener.api_listener.route_config")}
 		ch.corsFilter = corsFilterOf(linked.HTTP)
+		ch.rds = linked.HTTP.GetRds()
 		ch.isSilent = isSilent(linked)
 		if ch.filters != nil {
 			ch.at, ch.isDefault = l.at.field("default_filter_chain"), true
@@ -230,6 +233,8 @@ func (c *comparison) compareListeners(p proxyPair, was, now *listener) (skipped 
 	}
 	for _, pair := range pairChains(was.chains, now.chains) {
 		switch {
+		case c.losesRoutes(pair.Old, pair.New):
+			c.failLostRoutes(pair.Old)
 		case pair.Old != nil && pair.New != nil && pair.Old.Known != pair.New.Known:
 			skipped = append(skipped, pair.New.Name)
 		case pair.Old == nil || pair.New == nil:

@@ -24,8 +24,8 @@ const (
 	reasonFailures = "failures"
 	// FAIL if a client newly rejects the configuration. REVIEW if an old error affects the change.
 	reasonRejected = "rejected"
-	// FAIL if a listener or filter chain is gone, or a cluster that is still in use is removed or renamed. REVIEW if the
-	// input does not show whether it is in use. FAIL also if a file that held configuration is now empty or holds other text.
+	// FAIL if a listener or filter chain is gone, or a cluster or route configuration that is still in use is removed or renamed.
+	// REVIEW if the input does not show whether it is in use. FAIL also if a file that held configuration is now empty or holds other text.
 	reasonRemoved = "removed"
 	// FAIL: a referenced file is gone.
 	reasonMissing = "missing-file"

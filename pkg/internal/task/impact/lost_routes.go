@@ -1,0 +1,57 @@
+package impact
+
+import (
+	"slices"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+)
+
+// losesRoutes reports whether a filter chain still asks for a route configuration that the change removes from the tree. One
+// that has only moved out of the listener's reach is not lost. Either version of the chain may be nil.
+func (c *comparison) losesRoutes(was, now *chain) bool {
+	if was == nil || now == nil || !c.whole() || c.AssignmentsOnly {
+		return false
+	}
+	if was.config == nil || now.config != nil {
+		return false
+	}
+	if was.rds == nil || !proto.Equal(was.rds, now.rds) {
+		return false
+	}
+	if c.unlinked.ledTo(was.routes.file, c.removalOfRoutes(was).Line) {
+		return false
+	}
+
+	name := was.config.GetName()
+	return c.now.countRouteConfigs(name) < c.was.countRouteConfigs(name)
+}
+
+func (s *side) countRouteConfigs(name string) (count int) {
+	for message := range s.places {
+		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name {
+			count++
+		}
+	}
+	return count
+}
+
+func (c *comparison) removalOfRoutes(was *chain) diff.Change {
+	return c.located(diff.Change{Kind: diff.RouteRemoved, Old: "route configuration", Effect: diff.Computed}, was.routes, place{})
+}
+
+// failLostRoutes reports a route configuration once, however many filter chains ask for it.
+func (c *comparison) failLostRoutes(was *chain) {
+	r := newResult(was.config.GetName(), was.routes.file, "", c.removalOfRoutes(was))
+	isSame := func(other *Result) bool {
+		return other.Name == r.Name && other.OldFile == r.OldFile && len(other.Changes) == 1 && other.Changes[0].Kind == diff.RouteRemoved
+	}
+	if slices.ContainsFunc(c.report.Results, isSame) {
+		return
+	}
+
+	r.fail(reasonRemoved, r.Changes[0], "route configuration %s is removed, but it is still in use", theSubject)
+	c.add(r)
+}
