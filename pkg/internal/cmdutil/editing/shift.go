@@ -35,7 +35,7 @@ func (r *Request) shiftPlanner(args []string) (planner, error) {
 		request := &rewrite.Shift{Selector: selection, Share: share, Settings: t.PlanningSettings(t.settings)}
 		e, err := r.plan(t, t.ShiftVerb(request))
 		if err != nil {
-			return nil, r.shiftError(err, args[0], args[1])
+			return nil, r.shiftError(err, args[0], args[1], request.HasFraction)
 		}
 		e.shares = request.Outcomes
 		if request.Drained {
@@ -70,9 +70,9 @@ func (r *Request) drainHints(selection string, share float64) []string {
 
 const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
 
-func (r *Request) shiftError(err error, selection, share string) error {
+func (r *Request) shiftError(err error, selection, share string, hasFraction bool) error {
 	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
-		hints := slices.Concat(subsetHints(unreachable.Subset), unreachable.Notes)
+		hints := slices.Concat(subsetHints(unreachable.Subset, hasFraction), unreachable.Notes)
 		if unreachable.DependsOnMode {
 			hints = []string{localityModeHint}
 		}
@@ -85,10 +85,12 @@ func (r *Request) shiftError(err error, selection, share string) error {
 }
 
 // subsetHints names the route that decides which subsets get requests, if one does. s may be nil.
-func subsetHints(s *simulate.Subset) []string {
+func subsetHints(s *simulate.Subset, hasFraction bool) []string {
 	switch {
 	case s == nil || s.Route == "":
 		return nil
+	case hasFraction:
+		return []string{"route " + s.Route + " selects the subsets; change that fraction, or shift within one subset with --metadata-match KEY=VALUE"}
 	case len(s.Parts) == 0:
 		return []string{"route " + s.Route + " selects one subset; give it weights for several, or shift within another subset with --metadata-match KEY=VALUE"}
 	}
@@ -135,7 +137,7 @@ func (r *Request) runRouteShift(ctx context.Context, cluster, percent string, us
 		}
 		edited, err := t.ShiftRoutes(cluster, share, choice.AllowsRoute)
 		if err != nil {
-			return nil, r.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
+			return nil, r.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent, false)
 		}
 
 		unchecked := diag.Notef("hosts-unchecked", "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests")

@@ -250,14 +250,8 @@ func SubsetCriteria(matches ...*corev3.Metadata) map[string]any {
 
 // noteExtraRequests mentions load that a route causes beyond the first attempt of each request.
 func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
-	levels := [][]*routev3.RouteAction_RequestMirrorPolicy{
-		action.GetRequestMirrorPolicies(), s.host.GetRequestMirrorPolicies(), s.chain.Config.GetRequestMirrorPolicies(),
-	}
-	// Only the most specific level that has mirrors applies.
-	if i := slices.IndexFunc(levels, func(l []*routev3.RouteAction_RequestMirrorPolicy) bool { return len(l) > 0 }); i >= 0 {
-		for _, mirror := range levels[i] {
-			s.note("request_mirror_policies", "requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
-		}
+	for _, mirror := range deployment.MirrorPolicies(s.chain.Config, s.host, action) {
+		s.note("request_mirror_policies", "requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
 	}
 	if deployment.RetriesOtherPriorities(s.host, action) {
 		s.note("retry_priority", "the shares are those of first attempts; retry_priority sends retries to other priorities")

@@ -11,21 +11,30 @@ import (
 // WithRivals widens the flow of a route to all requests that meet its conditions, including those that a runtime_fraction
 // gives to other routes. It returns nil if those routes depend on more than these conditions.
 func (f *Flow) WithRivals() *Flow {
+	if wide, isExact := f.widen(); isExact {
+		return wide
+	}
+	return nil
+}
+
+// widen is WithRivals for the requests that meet no narrower conditions. isExact is set if it holds for the others too.
+func (f *Flow) widen() (_ *Flow, isExact bool) {
 	wide, own := *f, conditions(f.host.GetRoutes()[f.index])
+	isExact = true
 	for i, r := range f.host.GetRoutes() {
 		partial := r.GetMatch().GetRuntimeFraction() != nil
-		switch match := conditions(r); {
-		case covers(match, own):
+		switch {
+		case disjoint(r.GetMatch(), own):
+		case covers(conditions(r), own):
 			wide.rivals = append(wide.rivals, i)
 			if !partial {
-				return &wide
+				return &wide, isExact
 			}
-		case disjoint(match, own):
 		case i > f.index || partial: // an earlier fraction would skew the random numbers of only some of the requests
-			return nil
+			isExact = false
 		}
 	}
-	return &wide
+	return &wide, isExact
 }
 
 // followRivals is matchRoutes for requests that are known to meet the conditions of the given routes.

@@ -41,12 +41,15 @@ func Shadowed(routes []*routev3.Route) []Shadow {
 	var out []Shadow
 	sets := requestSets(routes)
 	for i, set := range sets {
-		hides := func(earlier *requestSet) bool {
-			return !earlier.partial && earlier.contains(set) && earlier.path.GetPathSpecifier() != nil
-		}
-		if by := slices.IndexFunc(sets[:i], hides); by >= 0 && set.path.GetPathSpecifier() != nil {
+		if by := slices.IndexFunc(sets[:i], func(earlier *requestSet) bool { return earlier.hides(set) }); by >= 0 {
 			out = append(out, Shadow{i, by, routes})
 		}
 	}
 	return out
+}
+
+// hides reports whether the route of s is certain to leave no request for that of a later set.
+func (s *requestSet) hides(later *requestSet) bool {
+	havePaths := s.path.GetPathSpecifier() != nil && later.path.GetPathSpecifier() != nil
+	return havePaths && !s.partial && s.contains(later)
 }

@@ -3,13 +3,13 @@ package route
 import (
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -30,12 +30,6 @@ func SubsetName(match map[string]any) string {
 	return strings.Join(pairs, ",")
 }
 
-// Selection is how one route or TCP proxy divides its requests to a cluster.
-type Selection struct {
-	*Flow
-	Subsets []Subset // in the route's order
-}
-
 // Selections are those of all routes to a cluster.
 type Selections struct {
 	Routes []Selection // that send it requests
@@ -43,6 +37,11 @@ type Selections struct {
 	Matches []map[string]any
 	// IsComplete is set if no request can have other metadata, through a filter or a route that the input lacks.
 	IsComplete bool
+
+	cluster string
+	entries map[string]bool // the names under which routes reach the cluster: its own, and those of aggregate clusters
+	users   []*deployment.Deployment
+	runtime map[string]*structpb.Value
 }
 
 // SelectedSubsets finds the subsets of a cluster that Envoy's routes select. It reads only the routes to that cluster, so it
@@ -52,25 +51,34 @@ func SelectedSubsets(d *deployment.Deployment, cluster string, o *simulate.Optio
 		return Selections{}
 	}
 	users := d.UsersOf(cluster)
+	senders := sendersOf(users, cluster)
 
+	all := Selections{
+		Matches: grouping.Map(senders, matchOf),
+		cluster: cluster,
+		entries: grouping.Set(senders, func(s deployment.Sender) string { return s.Cluster }),
+		users:   users,
+		runtime: Runtime(users[0].Bootstrap, o),
+	}
+	all.Routes = selectionsOf(senders, ownRequests, all.runtime)
+
+	mayLackRoutes := slices.ContainsFunc(users, (*deployment.Deployment).MayLackSenders)
+	all.IsComplete = !mayLackRoutes && !slices.ContainsFunc(all.Routes, Selection.FilterMayChooseSubset)
+	return all
+}
+
+// selectionsOf returns a selection for each route that has a sender with a weight.
+func selectionsOf(senders []deployment.Sender, kind selectionKind, runtime map[string]*structpb.Value) (selections []Selection) {
 	type origin struct {
 		chain *deployment.Chain
 		route *routev3.Route
 	}
-	byRoute := grouping.By(sendersOf(users, cluster), func(s deployment.Sender) origin { return origin{s.Chain, s.Route} })
+	partOf := func(s deployment.Sender) Subset { return Subset{matchOf(s), float64(weightOf(s, runtime))} }
 
-	all := Selections{IsComplete: !slices.ContainsFunc(users, (*deployment.Deployment).MayLackSenders)}
-	runtime := Runtime(users[0].Bootstrap, o)
-	for _, senders := range byRoute {
-		all.Matches = append(all.Matches, grouping.Map(senders, matchOf)...)
-
-		selection := Selection{flowOf(senders[0]), divideBySubset(senders, runtime)}
-		if len(selection.Subsets) > 0 {
-			all.Routes = append(all.Routes, selection)
-			all.IsComplete = all.IsComplete && !selection.FilterMayChooseSubset()
-		}
+	for _, ofRoute := range grouping.By(senders, func(s deployment.Sender) origin { return origin{s.Chain, s.Route} }) {
+		selections = append(selections, newSelection(flowOf(ofRoute[0]), kind, grouping.Map(ofRoute, partOf)))
 	}
-	return all
+	return slices.DeleteFunc(selections, Selection.isIdle)
 }
 
 // sendersOf leaves out a route configuration on its own if a listener in another file uses it.
@@ -90,38 +98,60 @@ func (all Selections) AlwaysSelect() bool {
 	return all.IsComplete && len(all.Routes) > 0 && !slices.ContainsFunc(all.Routes, lacksMatch)
 }
 
-func lacksMatch(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[0].Match) == 0 }
+// FilterChoosesAll reports whether every request to the cluster passes a filter that can set its subset.
+func (all Selections) FilterChoosesAll() bool {
+	isUnfiltered := func(s Selection) bool { return !s.FilterMayChooseSubset() }
+	return len(all.Routes) > 0 && !slices.ContainsFunc(all.Routes, isUnfiltered)
+}
 
 // Equal reports whether the routes of two proxies divide their requests alike.
 func (all Selections) Equal(other Selections) bool {
-	return all.IsComplete == other.IsComplete && slices.EqualFunc(all.Routes, other.Routes, func(a, b Selection) bool { return a.dividesLike(b) })
+	divisions := func(s Selections) []Selection {
+		return slices.Concat(s.Routes, grouping.Map(s.Routes, s.withFractions), s.mirrors())
+	}
+	return all.IsComplete == other.IsComplete && slices.EqualFunc(divisions(all), divisions(other), Selection.dividesLike)
 }
 
-// divideBySubset adds up the weights of one route by their metadata, and leaves out those of 0.
-func divideBySubset(senders []deployment.Sender, runtime map[string]*structpb.Value) (subsets []Subset) {
-	total := 0.0
-	for _, sender := range senders {
-		weight := float64(weightOf(sender, runtime))
-		if weight == 0 {
-			continue
-		}
+// withFractions returns how the cluster gets all requests that meet the conditions of a route, whichever route a
+// runtime_fraction gives them to.
+func (all Selections) withFractions(s Selection) Selection {
+	if !s.meetsFraction() {
+		return s
+	}
 
-		total += weight
-		subset := Subset{matchOf(sender), weight}
-		if i := slices.IndexFunc(subsets, subset.hasSameMatch); i >= 0 {
-			subsets[i].Share += weight
-		} else {
-			subsets = append(subsets, subset)
+	// The result of a cluster leaves out what filters do to its requests.
+	withoutFilters := &deployment.Chain{Parts: s.chain.Parts, Config: s.chain.Config}
+	flow, _ := flowOf(deployment.Sender{Chain: withoutFilters, Host: s.host, Route: s.route(), Index: s.index}).widen()
+	split := flow.Split(diag.Envoy, all.runtime, &simulate.Options{})
+
+	var parts []Subset
+	for _, target := range split.Targets {
+		if all.entries[target.Cluster] {
+			parts = append(parts, Subset{target.MetadataMatch, target.Share})
 		}
 	}
 
-	for i := range subsets {
-		subsets[i].Share /= total
+	wide := newSelection(s.Flow, withFraction, parts)
+	if wide.dividesLike(s) {
+		return s
 	}
-	return subsets
+	wide.notes = slices.DeleteFunc(split.TypedNotes, func(n diag.Note) bool { return n.Needs != diag.NeedsRuntime && n.Code != "shared-number" })
+	return wide
 }
 
-func (s Subset) hasSameMatch(other Subset) bool { return reflect.DeepEqual(s.Match, other.Match) }
+// mirrors returns the selections of the routes that copy requests to the cluster, unless a filter may set their metadata.
+func (all Selections) mirrors() []Selection {
+	var senders []deployment.Sender
+	for _, d := range all.users {
+		for _, mirror := range d.Mirrors(all.cluster) {
+			fraction := mirror.Policy.GetRuntimeFraction()
+			if fraction == nil || readFraction(fraction, all.runtime).value() > 0 {
+				senders = append(senders, mirror.Sender)
+			}
+		}
+	}
+	return slices.DeleteFunc(selectionsOf(senders, mirrored, all.runtime), Selection.FilterMayChooseSubset)
+}
 
 func flowOf(s deployment.Sender) *Flow {
 	c := &chain{Chain: s.Chain}

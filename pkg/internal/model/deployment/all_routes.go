@@ -2,7 +2,9 @@ package deployment
 
 import (
 	"cmp"
+	"maps"
 	"path/filepath"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -39,11 +41,12 @@ func (s *Set) absolute(name string) string {
 	return filepath.Join(s.cwd, name)
 }
 
-// findUsers returns the deployments whose routes lead to each cluster.
+// findUsers returns the deployments whose routes or mirrors lead to each cluster.
 func (s *Set) findUsers() map[*eds.Resource][]*Deployment {
 	users := map[*eds.Resource][]*Deployment{}
 	for _, d := range s.Deployments {
-		for cluster := range d.allSenders() {
+		routed := slices.Collect(maps.Keys(d.allSenders()))
+		for _, cluster := range slices.AppendSeq(routed, maps.Keys(d.allMirrors())) {
 			if r := d.Assignment(cluster); r != nil {
 				users[r] = append(users[r], d)
 			}

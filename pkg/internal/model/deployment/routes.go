@@ -57,6 +57,9 @@ type routing struct {
 	indexSenders sync.Once
 	senders      map[string][]Sender
 
+	indexMirrors sync.Once
+	mirrors      map[string][]Mirror
+
 	findGaps       sync.Once
 	mayLackSenders bool
 

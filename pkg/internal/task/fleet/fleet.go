@@ -11,7 +11,9 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -61,15 +63,20 @@ func Shared(subjects []scenario.Subject, callers []Caller) ([]scenario.Subject, 
 }
 
 func withNote(s scenario.Subject, note diag.Note) scenario.Subject {
-	run := s.Simulate
-	s.Simulate = func(o *simulate.Options) (*simulate.Result, error) {
+	plain := s
+	s.Simulate = addingNote(plain.Simulate, note)
+	s.SimulatorFor = func(a route.Arrival) scenario.Simulator { return addingNote(plain.SimulatorFor(a), note) }
+	return s
+}
+
+func addingNote(run scenario.Simulator, note diag.Note) scenario.Simulator {
+	return func(o *simulate.Options) (*simulate.Result, error) {
 		r, err := run(o)
 		if err == nil {
 			r.AddNotes(note)
 		}
 		return r, err
 	}
-	return s
 }
 
 // subject returns the fleet as something that can be simulated.
@@ -79,8 +86,21 @@ func (f *fleet) subject() scenario.Subject {
 		f.assumedLocal = proportionalCluster(f.members)
 		f.notes.Add(diag.Note{Code: "no-local-cluster", Needs: diag.NeedsLocalCluster, Text: "zone-aware routing assumes a local cluster with proxies in proportion to the callers' weights"})
 	}
+	if f.ownInputs {
+		for _, m := range f.members[1:] {
+			s.Arrivals = s.Arrivals.Join(m.subject.Arrivals)
+		}
+	}
 	s.Simulate = f.simulate
+	s.SimulatorFor = f.simulatorFor
 	return s
+}
+
+// simulatorFor lets every caller follow an arrival.
+func (f *fleet) simulatorFor(arrival route.Arrival) scenario.Simulator {
+	following := *f
+	following.members = grouping.Map(f.members, func(m member) member { return member{m.Caller, m.subject.Follow(arrival)} })
+	return following.simulate
 }
 
 func totalWeight(members []member) float64 {

@@ -25,9 +25,10 @@ type Shift struct {
 	Share    float64
 	Settings Settings
 	// The other fields are filled in as the verb runs.
-	Outcomes   []Traffic
-	Drained    bool     // the selected endpoints get the share only once they are undrained
-	Unfollowed []string // the routes that select subsets, if the share is that of requests which select none
+	Outcomes    []Traffic
+	Drained     bool     // the selected endpoints get the share only once they are undrained
+	Unfollowed  []string // the routes that select subsets, if the share is that of requests which select none
+	HasFraction bool     // a runtime_fraction divides the requests among subsets
 }
 
 // Traffic is the share that a shift gives its endpoints, for one client and cluster.
@@ -90,7 +91,9 @@ func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client)
 	for _, a := range users {
 		for _, client := range clients {
 			options := s.Settings(a)
-			s.Unfollowed = append(s.Unfollowed, route.Unfollowed(a.Resource, client, options)...)
+			arrivals := route.ArrivalsAt(a.Resource, client, options)
+			s.Unfollowed = append(s.Unfollowed, arrivals.Unfollowed...)
+			s.HasFraction = s.HasFraction || arrivals.List[0].HasFraction()
 
 			all = append(all, simulatorFor(a.Resource, client, options))
 			if !simulate.LocalityModeUnknown(a.Resource, client, options) {
@@ -175,8 +178,10 @@ func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, s
 }
 
 func simulatorFor(r *eds.Resource, client diag.Client, options *simulate.Options) simulator {
+	arrivals := route.ArrivalsAt(r, client, options)
+	run := arrivals.Follow(arrivals.List[0])
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
-		return route.SimulateCluster(withAssignment(r, cla), client, options)
+		return run(withAssignment(r, cla), client, options)
 	}
 }
 

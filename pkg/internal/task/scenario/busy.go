@@ -18,7 +18,7 @@ func (o *Outcome) busyViolations(ctx context.Context, subjects []Subject) ([]Vio
 	scope := o.scope()
 	var out []Violation
 	for i, r := range o.Results {
-		if !dependsOnLoad(r) {
+		if !dependsOnLoad(r) || subjects[i].usual != nil {
 			continue
 		}
 

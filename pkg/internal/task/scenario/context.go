@@ -63,6 +63,11 @@ type ResultContext struct {
 	ExceedsAsSimulated bool
 	// BreaksIfWeighted is set if the cluster is unknown, and a limit or assertion holds only without locality weights.
 	BreaksIfWeighted bool
+
+	usual *simulate.Result // see Subject.usual
+	// route names the route of the result, and limitedRoute the one that the capacity and the assertions are about. Both are empty
+	// unless the routes to the cluster differ.
+	route, limitedRoute string
 }
 
 // Of returns the context of a result by its position.
@@ -132,6 +137,15 @@ func IsAboutUnnoticedFailure(n diag.Note) bool {
 func contextOf(s *Subject) (c ResultContext) {
 	c.FailsHosts = slices.ContainsFunc(s.Options.Changes, func(change simulate.Change) bool { return change.Kind == simulate.Fail })
 	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
+	c.usual = s.usual
+	if len(s.Arrivals.List) > 1 {
+		c.route = s.followed.Route()
+		c.limitedRoute = c.route
+	}
+	if s.usual != nil {
+		c.limitedRoute = s.Arrivals.List[0].Route()
+	}
+
 	if r := s.Resource; r != nil {
 		reportsNoHosts := r.Reported() && len(r.Assignment.GetEndpoints()) == 0
 		c.MayNeedNoHosts = reportsNoHosts && r.Cluster == nil && len(r.ProxyState()) == 0

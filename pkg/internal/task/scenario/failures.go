@@ -28,7 +28,10 @@ type analysis struct {
 }
 
 func (p *Plan) newAnalysis(s Subject, base *simulate.Result) *analysis {
-	a := &analysis{Plan: p, subject: s, base: base, meter: meterFor(base, p.Capacity), faults: p.Failures.faults(base)}
+	a := &analysis{Plan: p, subject: s, base: base, meter: meterFor(base, p.capacityFor(&s)), faults: p.Failures.faults(base)}
+	if p.onlyLimits && p.Failures == Endpoint { // most hosts are in other subsets
+		a.faults = slices.DeleteFunc(a.faults, func(f fault) bool { return f.member.Share == 0 })
+	}
 	if base.CanRerun() && (p.Failures == Endpoint || p.Failures == Priority) {
 		a.partition = newPartition(base)
 	}

@@ -59,7 +59,7 @@ func orDropped(r *simulate.Result) string {
 
 // check applies the assertions and limits to one result, and records in its context which of them it breaks.
 func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContext) ([]Violation, error) {
-	violations, err := falseAssertions(scope, p.Assertions, r)
+	violations, err := falseAssertions(scope, p.Assertions, cmp.Or(c.usual, r))
 	if err != nil {
 		return nil, err
 	}
@@ -67,17 +67,30 @@ func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContex
 		c.FalseAssertions = append(c.FalseAssertions, v.assertion)
 	}
 
-	return append(violations, p.checkLimits(r, c)...), nil
+	return append(onRoute(c.limitedRoute, violations...), p.checkLimits(r, c)...), nil
 }
 
 // checkLimits is check without the assertions.
-func (p *Plan) checkLimits(r *simulate.Result, c *ResultContext) []Violation {
-	violations := overloadViolations(r)
+func (p *Plan) checkLimits(r *simulate.Result, c *ResultContext) (violations []Violation) {
+	if p.Capacity > 0 {
+		violations = onRoute(c.limitedRoute, overloadViolations(cmp.Or(c.usual, r))...)
+	}
 	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 {
 		c.ExceedsMaxFailed = true
 		c.ExceedsAsSimulated = asSimulated
 		message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*p.MaxFailed))
-		violations = append(violations, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})
+		violations = append(violations, onRoute(c.route, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})...)
+	}
+	return violations
+}
+
+// onRoute adds the name of a route, which may be empty, to the details of some violations.
+func onRoute(route string, violations ...Violation) []Violation {
+	if route == "" {
+		return violations
+	}
+	for i := range violations {
+		violations[i].Details = append(slices.Clip(violations[i].Details), "these are the requests of route "+route)
 	}
 	return violations
 }

@@ -41,6 +41,7 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	if o.Failure == "" {
 		o.Unmatched = o.unmatchedIn(scope)
 		o.notePartialFailures(subjects)
+		o.noteOtherArrivals(subjects)
 	}
 	return nil
 }
@@ -52,7 +53,7 @@ func (p *Plan) rerun(ctx context.Context, s Subject, options simulate.Options) (
 	options.Cache = nil // its results share their endpoints
 	s.Options = &options
 
-	plan := &Plan{Failures: p.Failures, Capacity: p.Capacity, MaxFailed: p.MaxFailed, WhatIfs: p.WhatIfs}
+	plan := &Plan{Failures: p.Failures, Capacity: p.Capacity, MaxFailed: p.MaxFailed, WhatIfs: p.WhatIfs, onlyLimits: p.onlyLimits}
 	out := Outcome{contexts: make([]ResultContext, 1)}
 	analyses, err := plan.simulateAll(ctx, []Subject{s}, &out)
 	if err != nil {

@@ -31,6 +31,8 @@ type Plan struct {
 	WhatIfs []string
 	// Progress, if set, receives an estimate of the fraction of the work that is done.
 	Progress func(done float64)
+
+	onlyLimits bool // nothing reads the results, except to check Capacity and MaxFailed
 }
 
 // Outcome is the result of a Plan, judged by its assertions and limits.
@@ -61,6 +63,18 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	chosen, err := out.chooseArrivals(ctx, subjects)
+	if err != nil {
+		return nil, err
+	}
+	if chosen != nil {
+		subjects = chosen
+		if out, err = p.run(ctx, subjects); err != nil {
+			return nil, err
+		}
+	}
+
 	if p.Sweep == nil {
 		if err := p.addSubstitutes(ctx, subjects, out); err != nil {
 			return nil, err
@@ -220,7 +234,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	if p.Capacity > 0 || p.Failures != "" {
 		noteOneZone(s.Options, result)
 	}
-	if p.Capacity > 0 {
+	if p.capacityFor(s) > 0 {
 		loads := meterFor(result, p.Capacity).loads(result)
 		result.Capacity = &simulate.Capacity{RPS: p.Capacity, Hottest: loads.hottest(result.RPS), Overloaded: loads.overloaded}
 		if result.Untraced > 0 {
@@ -244,6 +258,14 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		resultContext.BeforeDetection, err = beforeDetection(s, result)
 	}
 	return err
+}
+
+// capacityFor returns the capacity that applies to the result of a subject, or 0.
+func (p *Plan) capacityFor(s *Subject) float64 {
+	if s.usual != nil {
+		return 0
+	}
+	return p.Capacity
 }
 
 // noteOneZone says if the loads of hosts are those of a single zone-aware proxy.

@@ -3,6 +3,7 @@
 package scenario
 
 import (
+	"maps"
 	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -28,15 +29,36 @@ type Subject struct {
 	// Unedited is the same subject in the files as they are, if this one comes from edited files.
 	Unedited *Subject
 	// Simulate is called with Options or with a modified copy of them, possibly many times and concurrently.
-	Simulate func(*simulate.Options) (*simulate.Result, error)
+	Simulate Simulator
+
+	// Arrivals are the requests that reach a cluster, and Simulate follows the first. They are empty for a route.
+	Arrivals route.Arrivals
+	// SimulatorFor returns what Simulate is for one of the Arrivals.
+	SimulatorFor func(route.Arrival) Simulator
+
+	followed route.Arrival
+	// usual is the result that the capacity and the assertions are about, if another one is shown for Plan.MaxFailed.
+	usual *simulate.Result
 }
+
+// Simulator computes the result of a subject.
+type Simulator = func(*simulate.Options) (*simulate.Result, error)
 
 // FromResource returns the subject for an assignment or an aggregate cluster.
 func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subject {
-	return Subject{
-		Name: r.Name, Client: client, Resource: r, Options: o,
-		Simulate: func(o *simulate.Options) (*simulate.Result, error) { return route.SimulateCluster(r, client, o) },
+	arrivals := route.ArrivalsAt(r, client, o)
+	simulatorFor := func(arrival route.Arrival) Simulator {
+		run := arrivals.Follow(arrival)
+		return func(current *simulate.Options) (*simulate.Result, error) {
+			if !maps.Equal(current.Runtime, o.Runtime) { // it sets the weights and fractions of routes
+				return route.ArrivalsAt(r, client, current).Follow(arrival)(r, client, current)
+			}
+			return run(r, client, current)
+		}
 	}
+
+	s := Subject{Name: r.Name, Client: client, Resource: r, Options: o, Arrivals: arrivals, SimulatorFor: simulatorFor}
+	return s.Follow(arrivals.List[0])
 }
 
 // simulateModes is Simulate for a result that is reported. It adds the Labels, and Result.LocalityWeighted if
