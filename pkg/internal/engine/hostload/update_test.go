@@ -3,7 +3,6 @@ package hostload
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -120,19 +119,6 @@ func TestShowKept(t *testing.T) {
 		if keeps := cluster == withChecks; (settled != nil) != keeps || slices.Contains(r.Traffic[0].Notes, KeptNote) != keeps {
 			t.Errorf("%s: got the settled traffic %v and the notes %q", cluster, settled, r.Traffic[0].Notes)
 		}
-	}
-}
-
-func TestSelectedSubsets(t *testing.T) {
-	t.Parallel()
-	split := &simulate.Split{Targets: []simulate.Target{
-		{Cluster: "a", Share: 0.5, MetadataMatch: map[string]any{"v": "1", "canary": true}},
-		{Cluster: "a", Share: 0.25},
-		{Cluster: "a", MetadataMatch: map[string]any{"v": "2"}},
-		{Cluster: "b", Share: 0.25, MetadataMatch: map[string]any{"v": "3"}},
-	}}
-	if got := slices.Sorted(maps.Keys(SelectedSubsets([]*simulate.Split{split}, "a"))); !slices.Equal(got, []string{"", "canary=true,v=1"}) {
-		t.Errorf("got %q", got)
 	}
 }
 

@@ -208,39 +208,6 @@ func placesOf(c *diff.Change, p diff.Pair) (was, now place) {
 	return was, now
 }
 
-// subsetUse says how the requests that reach a cluster select its subsets.
-type subsetUse int
-
-const (
-	noSubsets      subsetUse = iota // or the user gave the metadata
-	someRoutes                      // some routes have a metadata_match
-	allRoutes                       // every route has one
-	subsetsUnknown                  // none has, so a filter or a route outside the input selects them
-)
-
-func subsetUseOf(r *eds.Resource, p *proxy, o *simulate.Options) subsetUse {
-	if len(o.MetadataMatch) > 0 || !r.HasSubsets() {
-		return noSubsets
-	}
-	with, without := false, false
-	if p != nil {
-		for _, split := range p.splits() {
-			for _, t := range split.Targets {
-				if t.Cluster == r.Cluster.Message.GetName() {
-					with, without = with || len(t.MetadataMatch) > 0, without || len(t.MetadataMatch) == 0
-				}
-			}
-		}
-	}
-	switch {
-	case !with:
-		return subsetsUnknown
-	case without:
-		return someRoutes
-	}
-	return allRoutes
-}
-
 // viewNote says whose traffic is shown if the shares depend on the caller's zone.
 func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) diag.Notes {
 	if t.Before == nil {

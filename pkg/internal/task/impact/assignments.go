@@ -3,7 +3,6 @@ package impact
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -227,9 +226,9 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 		r.Findings = u.now.RelevantUpdateFindings(findings)
 	}
 	if c.comparesAll() && includesEnvoy(u.clients()) {
-		u.subsets = subsetUseOf(u.Old, u.proxies.Old, u.before)
+		u.subsets = c.subsetUseOf(u)
 		r.applySubsets(u.subsets)
-		if u.New.HasSubsets() && u.proxies.New.filterMayChooseSubset(clusterOf(u.New).GetName()) {
+		if selectionsOf(u.now, u.New, u.after).FilterChoosesAll() {
 			r.doubtSubsets(func(*diff.Traffic) bool { return lacksOnlySubset(u.New) })
 		}
 	}
@@ -238,24 +237,19 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 
 // judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
 func (c *comparison) judgeHosts(r *Result, u *update) error {
-	var subsets map[string]map[string]any
-	if u.subsets == someRoutes || u.subsets == allRoutes {
-		subsets = u.proxies.New.selectedSubsets(u.routed.New)
-		selectedBefore := u.proxies.Old.selectedSubsets(u.routed.Old)
-		maps.DeleteFunc(subsets, func(name string, _ map[string]any) bool { return selectedBefore[name] == nil })
-	}
-	groups, err := hostGroups(r, u.routed, subsets, u.before, u.after)
+	groups, err := hostGroups(r, u.routed, u.lastingSubsets(), u.before, u.after)
 	if err != nil {
 		return err
 	}
-	if u.subsets == subsetsUnknown { // the shares may be those of no real request
-		groups = nil
+	if u.subsets == subsetsUnknown || u.subsets == routesNearby { // the cluster's shares may be those of no real request
+		groups = slices.DeleteFunc(groups, func(g hostGroup) bool { return g.subset == "" })
 	}
 
 	r.hasFactors = c.addLoads(r, groups)
 	r.reviewReplacements(groups)
-	p, name := u.proxies.New, clusterOf(u.routed.New).GetName()
-	if p != nil {
+	name := clusterOf(u.routed.New).GetName()
+	proxies := c.now.proxiesUsing(u.now, name)
+	for _, p := range proxies {
 		p.lacksFactors[name] = !r.hasFactors
 	}
 	if !u.inPlace {
@@ -263,8 +257,10 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 	}
 
 	model := hostload.NewUpdate(u.sent.Old, u.routed.New, c.Profile.Validation.EnvoyVersion)
-	if p != nil && len(model.Kept) > 0 {
-		p.running[name] = model.Running
+	if len(model.Kept) > 0 {
+		for _, p := range proxies {
+			p.running[name] = model.Running
+		}
 	}
 	r.reviewUpdate(model)
 	if err := c.reviewWarmUp(r, model, groups); err != nil {
@@ -315,6 +311,10 @@ func (r *Result) applySubsets(use subsetUse) {
 	case subsetsUnknown:
 		r.markNotComputed()
 		r.AddNotes(diag.Notef("subsets-unknown", "no route in the input says which subsets requests select; use --metadata-match KEY=VALUE").About(r.Name))
+	case routesNearby:
+		r.markNotComputed()
+		const text = "the routes that select its subsets are not compared; compare the directories, or use --metadata-match KEY=VALUE"
+		r.AddNotes(diag.Notef("subsets-unknown", text).About(r.Name))
 	case noSubsets, someRoutes:
 	}
 }

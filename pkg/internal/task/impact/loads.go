@@ -12,7 +12,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -81,17 +80,6 @@ func hostGroups(r *Result, p diff.Pair, subsets map[string]map[string]any, befor
 		groups = append(groups, hostGroup{name, t, &options})
 	}
 	return groups, nil
-}
-
-// selectedSubsets returns the metadata with which routes send requests to a cluster of a proxy, which may be nil, by a name
-// such as "version=v2".
-func (p *proxy) selectedSubsets(r *eds.Resource) map[string]map[string]any {
-	if p == nil || !r.HasSubsets() {
-		return nil
-	}
-	subsets := hostload.SelectedSubsets(p.splits(), clusterOf(r).GetName())
-	delete(subsets, "")
-	return subsets
 }
 
 // addLoads records the highest load factor of the groups, and reports whether factors describe every move within them.

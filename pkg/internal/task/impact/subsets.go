@@ -1,15 +1,95 @@
 package impact
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
+
+// subsetUse says how the requests that reach a cluster select its subsets.
+type subsetUse int
+
+const (
+	noSubsets      subsetUse = iota // or the user gave the metadata
+	someRoutes                      // some routes have a metadata_match
+	allRoutes                       // every route has one
+	routesNearby                    // some have one, but they are in files beside those that are compared
+	subsetsUnknown                  // none has, so a filter or a route outside the input selects them
+)
+
+// selectionsOf returns the subsets that routes select in an assignment's cluster. r is the version with that cluster.
+func selectionsOf(a *workspace.Assignment, r *eds.Resource, o *simulate.Options) route.Selections {
+	if !r.HasSubsets() {
+		return route.Selections{}
+	}
+	return route.SelectedSubsets(a.Deployment, clusterOf(r).GetName(), o)
+}
+
+// subsetUseOf also counts the matches with a weight of 0, because they show that routes choose the subsets.
+func (c *comparison) subsetUseOf(u *update) subsetUse {
+	if len(u.before.MetadataMatch) > 0 || !u.Old.HasSubsets() {
+		return noSubsets
+	}
+
+	selections := selectionsOf(u.was, u.Old, u.before)
+	cluster := clusterOf(u.Old).GetName()
+	compared := 0
+	for _, p := range c.was.proxiesUsing(u.was, cluster) {
+		compared += len(p.Senders(cluster))
+	}
+
+	switch {
+	case !slices.ContainsFunc(selections.Matches, func(match map[string]any) bool { return len(match) > 0 }):
+		return subsetsUnknown
+	case compared < len(selections.Matches):
+		return routesNearby
+	case slices.ContainsFunc(selections.Matches, func(match map[string]any) bool { return len(match) == 0 }):
+		return someRoutes
+	}
+	return allRoutes
+}
+
+// lastingSubsets returns the metadata with which the routes of both sides send requests.
+func (u *update) lastingSubsets() hostload.Subsets {
+	if u.subsets == noSubsets || u.subsets == subsetsUnknown {
+		return nil
+	}
+
+	before := subsetsIn(selectionsOf(u.was, u.routed.Old, u.before))
+	subsets := subsetsIn(selectionsOf(u.now, u.routed.New, u.after))
+	maps.DeleteFunc(subsets, func(name string, _ map[string]any) bool { return name == "" || before[name] == nil })
+	return subsets
+}
+
+func subsetsIn(selections route.Selections) hostload.Subsets {
+	subsets := hostload.Subsets{}
+	for _, selection := range selections.Routes {
+		for _, subset := range selection.Subsets {
+			subsets.Add(subset.Match)
+		}
+	}
+	return subsets
+}
+
+// proxiesUsing returns the proxy of an assignment, and those whose routes lead to its cluster from other files.
+func (s *side) proxiesUsing(a *workspace.Assignment, cluster string) []*proxy {
+	if a.Deployment == nil {
+		return nil
+	}
+
+	users := grouping.Distinct(append(a.Deployment.UsersOf(cluster), a.Deployment))
+	proxies := grouping.Map(users, func(d *deployment.Deployment) *proxy { return s.proxyOf[d] })
+	return slices.DeleteFunc(proxies, func(p *proxy) bool { return p == nil })
+}
 
 // doubtSubsets asks for a review instead of failing if Envoy's new failures are due to an empty subset, and a filter may choose
 // another one. isSubsetsFault reports whether they are.
@@ -30,24 +110,6 @@ func (r *Result) doubtSubsets(isSubsetsFault func(*diff.Traffic) bool) {
 // lacksOnlySubset reports whether a cluster, which may be nil, has hosts that could serve if requests selected them.
 func lacksOnlySubset(r *eds.Resource) bool {
 	return r != nil && r.HasSubsets() && len(hostload.UsablePriorities(r)) > 0
-}
-
-// filterMayChooseSubset reports whether all requests of a proxy, which may be nil, to a cluster pass a filter that can set
-// their subset.
-func (p *proxy) filterMayChooseSubset(cluster string) (found bool) {
-	if p == nil || p.routing == nil {
-		return false
-	}
-	for i, flow := range route.NewTable(p.Chains()).Flows("") {
-		if !slices.ContainsFunc(p.splits()[i].Targets, func(t simulate.Target) bool { return t.Cluster == cluster }) {
-			continue
-		}
-		if !flow.FilterMayChooseSubset() {
-			return false
-		}
-		found = true
-	}
-	return found
 }
 
 // qualifyTraffic adds what the input leaves open about the new destination of a flow, which is nil if there is no route.
