@@ -8,6 +8,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -63,8 +64,8 @@ func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContex
 	if err != nil {
 		return nil, err
 	}
-	for _, v := range violations {
-		c.FalseAssertions = append(c.FalseAssertions, v.assertion)
+	if c.usual == nil { // or else they are false for another result than the one that is shown
+		c.FalseAssertions = grouping.Map(violations, func(v Violation) string { return v.assertion })
 	}
 
 	return append(onRoute(c.limitedRoute, violations...), p.checkLimits(r, c)...), nil
