@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"bytes"
 	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -21,7 +22,7 @@ func (c *comparison) losesRoutes(was, now *chain) bool {
 	if was.rds == nil || !proto.Equal(was.rds, now.rds) {
 		return false
 	}
-	if c.unlinked.ledTo(was.routes.file, c.removalOfRoutes(was).Line) {
+	if c.losesPathTo(was) {
 		return false
 	}
 
@@ -29,7 +30,23 @@ func (c *comparison) losesRoutes(was, now *chain) bool {
 	return c.now.countRouteConfigs(name) < c.was.countRouteConfigs(name)
 }
 
+// losesPathTo reports whether the path to a chain's routes no longer leads to a file, which has a reason of its own.
+func (c *comparison) losesPathTo(was *chain) bool {
+	file := was.routes.file
+	if c.unlinked.ledTo(file, c.removalOfRoutes(was).Line) {
+		return true
+	}
+	old := c.was.contents[file]
+	return old != nil && old.isReferenced() && c.now.contents[c.samePath(file)] == nil
+}
+
+// countRouteConfigs also counts the templates that may render one.
 func (s *side) countRouteConfigs(name string) (count int) {
+	for _, f := range s.Files {
+		if f.Unevaluated() && bytes.Contains(f.Data, []byte(name)) && bytes.Contains(f.Data, []byte("domains")) {
+			count++
+		}
+	}
 	for message := range s.places {
 		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name {
 			count++
