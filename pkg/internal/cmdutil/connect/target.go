@@ -58,5 +58,10 @@ func (f *Flags) noServerError(notes, names []string) error {
 	if f.bootstrap != "" {
 		return hint.With(fmt.Errorf("no management server found in %s", f.bootstrap), append(notes, how)...)
 	}
-	return hint.With(errors.New("no server given"), how+", or give an Envoy or gRPC bootstrap with --bootstrap FILE")
+
+	err := errors.New("no server given")
+	if f.FlagSet.NArg() == 0 {
+		err = exit.WithUsage(err)
+	}
+	return hint.With(err, how+", or give an Envoy or gRPC bootstrap with --bootstrap FILE")
 }
