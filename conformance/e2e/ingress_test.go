@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"fmt"
 	"math"
 	"net/http"
 	"os"
@@ -24,6 +25,9 @@ func TestIngress(t *testing.T) {
 			t.Run("shares", in.testShares)
 			t.Run("healthy", in.testHealthy)
 			t.Run("guide", in.testGuide)
+			if kind.preset == contour.preset {
+				t.Run("name of a cluster", in.testClusterName)
+			}
 			if kind.preset == envoyGateway.preset {
 				t.Run("two Gateways", in.testTwoGateways)
 				t.Run("routes are forbidden", in.testForbiddenRoutes)
@@ -139,6 +143,26 @@ func (in *ingress) testGuide(t *testing.T) {
 	_, script, _ := strings.Cut(section, "```sh\n")
 	script, _, _ = strings.Cut(script, "```")
 	result{stdout: in.sh(t, script)}.want(t, 0, "no cause found", "no problems found")
+}
+
+// Contour calls a cluster NAMESPACE/SERVICE/PORT/HASH, and its assignment NAMESPACE/SERVICE/PORT_NAME.
+func (in *ingress) testClusterName(t *testing.T) {
+	const service = "shop/web/http"
+	dump := in.ask(t, "fetch SERVER --with-clusters -o json").stdout
+	cluster := regexp.MustCompile(`shop/web/80/[0-9a-f]+`).FindString(dump)
+	if cluster == "" {
+		t.Fatalf("Contour has no cluster for the Service web:\n%s", dump)
+	}
+
+	byService := in.ask(t, "fetch SERVER -o yaml --name "+service)
+	byService.want(t, 0, "cluster_name: "+service, "192.0.2.11", "192.0.2.12", "192.0.2.13")
+	byCluster := in.ask(t, "fetch SERVER -o yaml --name "+cluster)
+	byCluster.want(t, 0, fmt.Sprintf("%q, the service_name of cluster %q", service, cluster))
+	if byCluster.stdout != byService.stdout {
+		t.Errorf("the cluster's name gives:\n%s\nits service_name gives:\n%s", byCluster.stdout, byService.stdout)
+	}
+
+	in.ask(t, "watch SERVER --max-updates 1 --timeout 20s --name "+cluster).want(t, 0, service, "3 endpoints")
 }
 
 func (in *ingress) testTwoGateways(t *testing.T) {

@@ -316,13 +316,34 @@ func TestUnknownName(t *testing.T) {
 	expectEventually(t, `note: no answer yet for "wbe"; did you mean "web"\?`, "fetch", address+"/wbe", "--timeout=50s")
 	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", patientWait)
 	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
-	renamed := resourceSet(edsCluster("web", "192.0.2.1")).with("cds name: web", "cds name: shop").with("eds_cluster_config: {", "eds_cluster_config: {service_name: web, ")
-	expectRun(t, exit.Unanswered, `the cluster of that name has the service_name "web"`, "fetch", renamed.atAddress(t, ordinaryADS)+"/shop", patientWait)
-	for command, limit := range map[string]string{"fetch": "--timeout=50s", "watch": "--for=50s"} {
-		expectEventually(t, `service_name "web"`, command, renamed.atAddress(t, ordinaryADS), "--name=shop", limit, patientWait)
-	}
 	expectRun(t, exit.Unanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
 	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
+}
+
+func TestServerIsAskedForTheServiceName(t *testing.T) {
+	t.Parallel()
+	renamed := resourceSet(edsCluster("web", "192.0.2.1")).with("cds name: web", "cds name: shop").with("eds_cluster_config: {", "eds_cluster_config: {service_name: web, ")
+	const note = `"web", the service_name of cluster "shop"`
+	for name, args := range map[string][]string{
+		"sotw":          {renamed.atAddress(t, ordinaryADS)},
+		"delta":         {renamed.atAddress(t, ordinaryADS), "--transport=delta"},
+		"ADS mode":      {renamed.atAddress(t, cacheInADSMode)},
+		"REST with 404": {serveHandler(t, renamed.overREST(t, true))},
+		"no validation": {renamed.atAddress(t, ordinaryADS), "--validate=off"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, command := range [][]string{{"fetch"}, {"watch", "--max-updates=1"}} {
+				stdout, stderr, code := runMain(t, slices.Concat(command, args, []string{"--name=shop", "--timeout=20s", patientWait})...)
+				if code != 0 || !strings.Contains(stdout, "web") || strings.Count(stderr, note) != 1 {
+					t.Errorf("%s: exit code %d:\n%s%s", command[0], code, stdout, stderr)
+				}
+			}
+		})
+	}
+
+	expectRun(t, exit.Unanswered, `the cluster of that name has the service_name "web"`,
+		"fetch", renamed.atAddress(t, ordinaryADS)+"/shop", "--as=grpc")
 }
 
 func TestSilenceNamesTheNodeFirst(t *testing.T) {

@@ -92,6 +92,7 @@ func (c Connector) Subscription(
 	s.GivesUpOnNames = server.found != nil && !c.WaitsForServer && !c.FlagSet.Changed("timeout")
 	s.SkipClusters = c.clusterWait == 0
 	s.OnSlowPoll = say.warn
+	s.OnNamedCluster = say.Note
 	s.OnFound = func(p source.Protocol) {
 		verbosity, _ := c.FlagSet.GetCount("verbose")
 		if text := c.foundNote(conn, s, p, verbosity > 0); text != "" {

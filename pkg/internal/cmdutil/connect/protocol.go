@@ -97,7 +97,7 @@ func (f *Flags) foundNote(conn *connection, s *source.Server, p source.Protocol,
 		return ""
 	}
 
-	words := append(f.sameServer(conn, s.Names), "--transport", string(p.Transport))
+	words := append(f.sameServer(conn, s.Named.Given(s.Names)), "--transport", string(p.Transport))
 	if p.TransportVersion != xds.V3 || p.ResourceVersion != xds.V3 {
 		words = append(words, "--transport-version", string(p.TransportVersion), "--resource-version", string(p.ResourceVersion))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -16,7 +17,7 @@ import (
 )
 
 // serverRecording records the events of a server. The header of a run says how to read them, so it begins a new run if the
-// server turns out to need another protocol or to lack clusters, or the names to be gRPC targets.
+// server turns out to need another protocol or to lack clusters, or the names to be gRPC targets or clusters.
 type serverRecording struct {
 	*xds.Recorder
 	server *source.Server
@@ -26,13 +27,14 @@ type serverRecording struct {
 
 // recordedRun is what must stay the same within a run.
 type recordedRun struct {
-	transport          xds.Transport
-	version            xds.Version
-	hasNames, wantsAll bool
+	transport xds.Transport
+	version   xds.Version
+	names     string
+	wantsAll  bool
 }
 
 func runOf(s *source.Server) recordedRun {
-	return recordedRun{s.Transport, s.ResourceVersion, len(s.Names) > 0, s.Proxy.Subscriptions.WantsAllAssignments()}
+	return recordedRun{s.Transport, s.ResourceVersion, strings.Join(s.Names, ","), s.Proxy.Subscriptions.WantsAllAssignments()}
 }
 
 func recordServer(ctx context.Context, file string, s *source.Server) (*serverRecording, error) {

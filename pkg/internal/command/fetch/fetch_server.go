@@ -41,7 +41,6 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 	sub.Reconnect = r.retry
 
 	check := r.checker(r.env, &sub.Options)
-	check.FetchedNames = sub.Names
 	needsClusters := !check.Off || r.printsDump() || r.record != ""
 	if !needsClusters && !r.FlagSet.Changed("cluster-wait") {
 		sub.ClusterWait = 0
@@ -75,6 +74,7 @@ func (r *fetchRun) receive(ctx context.Context, sub *source.Server, check *monit
 			return xds.Stop(nil)
 		}
 		r.say.Event(ev)
+		check.ExpectFetch(sub)
 		return check.Event(ev)
 	})
 	if err := errors.Join(recordErr, recorder.Close(), r.say.Cmd.Context().Err()); err != nil {

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -27,6 +29,7 @@ func (o *watchOptions) watchServer(
 		return err
 	}
 	w.Preset = sub.Preset
+	w.IsGRPCNode = sub.IsGRPCNode
 	w.Names = sub.FixedNames()
 	w.Subscriptions = sub.Proxy.Subscriptions
 
@@ -65,44 +68,66 @@ func followServer(ctx context.Context, out *watchOutput, recorder *serverRecordi
 	}
 }
 
-// selectClusters replaces the names of clusters with those of their assignments, because a server knows only the latter.
-func selectClusters(out *watchOutput, named []monitor.NamedCluster) {
+// selectClusters turns the watch to the assignments of the named clusters, and says so.
+func selectClusters(out *watchOutput, named []*clusterv3.Cluster) {
 	if len(named) == 0 {
 		return
 	}
 
 	for _, c := range named {
-		out.say.Note(fmt.Sprintf("watching %q, the service_name of cluster %q", c.Assignment, c.Name))
+		out.say.Note("watching " + source.DescribeService(c))
 	}
-	out.watcher.SelectClusters(named)
-	out.server.Names = out.watcher.Names
+	out.watcher.SelectClusters(out.server, named)
 }
 
 // followSubscription runs until the watch is done, or returns the named clusters whose assignments it lacks.
-func followSubscription(ctx context.Context, out *watchOutput, recorder *serverRecording) (named []monitor.NamedCluster, err error) {
+func followSubscription(ctx context.Context, out *watchOutput, recorder *serverRecording) (named []*clusterv3.Cluster, err error) {
 	say, w, sub := out.say, out.watcher, out.server
 	hints := &watchHints{server: sub, say: say}
+	ctx, unsubscribe := context.WithCancel(ctx)
+	defer unsubscribe()
+	subscribe := func(handle func(*xds.Event) error) error {
+		defer unsubscribe()
+		return sub.Watch(ctx, handle)
+	}
+
 	var recordErr error
-	subscribe := func(handle func(*xds.Event) error) error { return sub.Watch(ctx, handle) }
+	var isDone bool
 	err = w.Follow(subscribe, func(ev *xds.Event) error {
+		if len(named) > 0 && ev.Kind != xds.Sent { // the next subscription takes over
+			return xds.Stop(nil)
+		}
+
 		recordErr = cmp.Or(recordErr, recorder.Record(ev))
 		if ev.Kind == xds.Sent {
 			w.Transport = sub.Transport
 		}
 		say.Event(ev)
-		sub.Proxy.Attach(ev)
+		sub.Attach(ev)
 		done, nack := w.Handle(ev)
 		hints.explainClose(ev)
-		if !done && ev.Kind == xds.Received && ev.IsCDS() {
+
+		isDone = isDone || done || ctx.Err() != nil
+		switch {
+		case isDone:
+		case ev.Kind == xds.Received && ev.IsCDS():
 			named = w.NamedClusters()
+		case ev.Kind == monitor.Tick:
+			if named = w.NamedClusters(); len(named) > 0 {
+				unsubscribe() // a timer has no stream to stop
+			}
 		}
 		if done || len(named) > 0 || recordErr != nil {
 			return xds.Stop(nack)
 		}
 		return nack
 	})
+
+	if len(named) > 0 {
+		return named, recordErr
+	}
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
 		err = sub.Explain(failed)
 	}
-	return named, errors.Join(recordErr, err)
+	return nil, errors.Join(recordErr, err)
 }

@@ -12,7 +12,13 @@ import (
 
 // addAccessFlags gives the commands that read a live source again the flags with which this run has reached it.
 func addAccessFlags(gaps []diagnose.Gap, set *inputs.Set) {
-	isLive := func(word string) bool { return set.Live[word] != nil }
+	addresses := map[string]bool{}
+	for name, in := range set.Live {
+		addresses[name] = true
+		addresses[source.WithoutNames(in.Arg, in.Names)] = true
+	}
+
+	isLive := func(word string) bool { return addresses[strings.Trim(word, "'")] }
 	for i, gap := range gaps {
 		words := strings.Fields(gap.Command)
 		if !strings.HasPrefix(gap.Command, "edsctl why ") || !slices.ContainsFunc(words, isLive) {

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -48,6 +49,26 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 	}
 	sources.Wait = func() func() { return progress.Countdown(o.Live.Timeout) }
 	return others, sources, nil
+}
+
+// unreadRoutes returns a gap for each live source that was read without its listeners, because its address has names.
+func unreadRoutes(set *inputs.Set) (gaps []diagnose.Gap) {
+	for _, name := range set.Names {
+		in := set.Live[name]
+		if in == nil || in.ReadErr != nil || len(in.Names) == 0 {
+			continue
+		}
+		if in.Fetched != nil && in.Fetched.HasTargets {
+			continue
+		}
+
+		words := []string{"edsctl", "why", source.WithoutNames(in.Arg, in.Names)}
+		if len(in.Names) == 1 {
+			words = append(words, "--name", in.Names[0])
+		}
+		gaps = append(gaps, diagnose.Gap{What: "routes and filters, because the address ends in a name", Command: flagset.ShellWords(words)})
+	}
+	return gaps
 }
 
 // hasProxy reports whether any of the inputs is a running proxy or its saved pages.

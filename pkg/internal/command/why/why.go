@@ -133,6 +133,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	}
 
 	q.Sources = sources
+	q.Unread = unreadRoutes(set)
 	q.Live = map[string]*source.Client{}
 	var read []*source.Source
 	for name, in := range set.Live {

@@ -149,7 +149,8 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 		defer output.Unlock()
 		s.OnSlowPoll(text)
 	})
-	return s.search(ctx, onEvent, func(ctx context.Context, onEvent handler) (*Fetched, error) {
+
+	ask := func(ctx context.Context, onEvent handler) (*Fetched, error) {
 		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests(), polls: polls}
 		f.onEvent = func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
@@ -167,6 +168,22 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 			}
 		}
 		return &f.Fetched, f.fetch(ctx)
+	}
+
+	return s.search(ctx, onEvent, func(ctx context.Context, onEvent handler) (*Fetched, error) {
+		fetched, err := ask(ctx, onEvent)
+		named, ok := errors.AsType[*clusterNamesError](err)
+		if !ok {
+			return fetched, err
+		}
+
+		for _, c := range named.clusters {
+			if s.OnNamedCluster != nil {
+				s.OnNamedCluster("asking for " + DescribeService(c))
+			}
+		}
+		s.SelectClusters(named.clusters)
+		return ask(ctx, onEvent)
 	})
 }
 
@@ -192,7 +209,7 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 		err = f.everything(ctx)
 	}
 
-	f.Assignments = append(FromTracker(f.Tracker).Assignments, f.Assignments...)
+	f.Assignments = append(f.received(), f.Assignments...)
 	mayKnowOthers := f.isNamed && (lacksPath(err) || f.requests.hasListed)
 	if err == nil || errors.Is(err, context.DeadlineExceeded) || mayKnowOthers {
 		f.explainAssignments(ctx)
@@ -219,6 +236,15 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 		err = ctx.Err()
 	}
 	return err
+}
+
+// received returns the assignments that have come, with the clusters that the names select.
+func (f *fetch) received() []Held {
+	all := FromTracker(f.Tracker).Assignments
+	for i := range all {
+		all[i].shared = slices.DeleteFunc(all[i].shared, f.server.Named.Excludes)
+	}
+	return all
 }
 
 // connectionFailure says why a fetch that ended with err has sent no request. It returns nil if the cause is on this machine,
@@ -397,7 +423,7 @@ func (f *fetch) run(ctx context.Context, o xds.Options, ask func(context.Context
 			f.noteResponse(ev, time.Since(start))
 		}
 		f.requests.add(ev)
-		f.server.Proxy.Attach(ev)
+		f.server.Attach(ev)
 		return f.onEvent(ev)
 	})
 	if errors.Is(err, context.Canceled) {

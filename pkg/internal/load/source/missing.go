@@ -190,9 +190,9 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	}
 
 	for _, name := range absent {
-		m := served.Missing{Type: served.Assignments, Name: name, Others: NearestFirst(name, others), Silent: true}
+		m := served.Missing{Type: served.Assignments, Name: name, Others: nearestFirst(name, others), Silent: true}
 		if f.isNamed {
-			m.Others = f.similarNames(name, others)
+			m.Others, _ = f.suggestions(name, others)
 			if service := f.serviceName(name); service != name {
 				f.serviceNames[name] = service
 			}
@@ -209,11 +209,11 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 			m.Why = delivery.Unanswered(fmt.Sprintf("the server returned %s: %s", a.Error.Code, a.Error.Message))
 		case a != nil, !r.isListed(name) && showsAbsence:
 			m.Silent = false
-			m.Why = delivery.NoNamedAssignment(name, f.serviceNames[name], m.Others)
+			m.Why = delivery.NoAssignment(name, m.Others)
 			f.knownCauses[name] = delivery.Cause{Kind: delivery.LacksName}
 		case r.isWithheld(name):
 			m.Withheld = true
-			m.Others = NearestFirst(name, unused)
+			m.Others = nearestFirst(name, unused)
 			m.Why = delivery.Withheld(unused)
 			if len(asked.names) < len(t.Names()) {
 				m.Why = delivery.WithheldFromOwnStream()
@@ -239,8 +239,8 @@ func (f *fetch) withheldCause(why *delivery.Explanation, unused []string) delive
 	return delivery.Cause{Text: fmt.Sprintf(format, phrase.QuotedList(unused, phrase.Few)), Remedy: delivery.TryDelta}
 }
 
-// NearestFirst moves the name that is most like a given one to the front.
-func NearestFirst(name string, others []string) []string {
+// nearestFirst moves the name that is most like a given one to the front.
+func nearestFirst(name string, others []string) []string {
 	if near, ok := diag.Nearest(name, others); ok {
 		return append([]string{near}, without(others, []string{near})...)
 	}

@@ -9,9 +9,12 @@ import (
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"google.golang.org/grpc/codes"
 
-	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -23,7 +26,14 @@ const listPatience = 400 * time.Millisecond
 // errOnlyInlineLeft ends a request whose remaining names belong to clusters without EDS.
 var errOnlyInlineLeft = errors.New("the remaining names are those of clusters without EDS")
 
-// named asks for the assignments that the user has named. A name that gets none may be that of a cluster with inline hosts.
+// clusterNamesError ends an attempt whose names include those of clusters that ask for other assignments.
+type clusterNamesError struct{ clusters []*clusterv3.Cluster }
+
+func (*clusterNamesError) Error() string {
+	return "some names are those of clusters with another service_name"
+}
+
+// named asks for the assignments that the user has named. A name that gets none may be that of a cluster.
 func (f *fetch) named(ctx context.Context) error {
 	err := f.endpoints(ctx, f.server.Names)
 	f.ClusterRequest = f.server.ClusterLookup(f.Tracker.CDSResponses > 0)
@@ -35,6 +45,12 @@ func (f *fetch) named(ctx context.Context) error {
 		f.seekClusters(ctx, f.server.services(f.server.Transport)...)
 	case isTypeRefused(err): // the other service has its own turn
 		f.seekClusters(ctx, f.server.Service)
+	}
+
+	if isAnswered := err == nil || isNotFound(err) || lacksPath(err); isAnswered {
+		if clusters := f.clustersNamedBy(slices.DeleteFunc(slices.Clone(absent), f.hasFailed)); len(clusters) > 0 {
+			return &clusterNamesError{clusters}
+		}
 	}
 
 	clusters, _ := served.Pick(served.Clusters, f.knownClusters(), absent)
@@ -51,6 +67,46 @@ func (f *fetch) named(ctx context.Context) error {
 		return nil
 	}
 	return err
+}
+
+// isNotFound reports whether a gRPC server has ended the call because it lacks a name.
+func isNotFound(err error) bool {
+	failed, ok := errors.AsType[*xds.StreamError](err)
+	return ok && failed.Code == codes.NotFound && failed.HTTP == 0
+}
+
+// hasFailed reports whether the server has answered a name with an error that leaves open whether it exists.
+func (f *fetch) hasFailed(name string) bool {
+	a := f.Tracker.Answer(name)
+	return a != nil && a.Error != nil && a.Error.Code != codes.NotFound
+}
+
+// clustersNamedBy returns the EDS clusters that some missing names stand for. A name that a cluster asks for stands for none.
+func (f *fetch) clustersNamedBy(missing []string) (named []*clusterv3.Cluster) {
+	isSecondAttempt := len(f.server.Named.clusters) > 0
+	if len(missing) == 0 || isSecondAttempt || f.server.IsGRPCNode { // the names of a gRPC node are meant as targets
+		return nil
+	}
+
+	clusters := f.edsClusters()
+	for _, name := range without(missing, grouping.Map(clusters, envoyapi.EDSName)) {
+		if i := slices.IndexFunc(clusters, func(c *clusterv3.Cluster) bool { return c.GetName() == name }); i >= 0 {
+			named = append(named, clusters[i])
+		}
+	}
+	return named
+}
+
+// edsClusters returns those of the bootstrap, and those of the server that they do not shadow.
+func (f *fetch) edsClusters() (clusters []*clusterv3.Cluster) {
+	list := f.list.Clone()
+	list.AddClusters(served.Messages[*clusterv3.Cluster](f.knownClusters())...)
+	for _, e := range list.Assignments {
+		if e.Cluster != nil {
+			clusters = append(clusters, e.Cluster)
+		}
+	}
+	return clusters
 }
 
 // absentNames returns the requested names for which no assignment has come.
@@ -73,7 +129,7 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		return
 	}
 
-	if len(used)+len(inline) == 0 {
+	if len(used)+len(inline)+len(f.clustersNamedBy(pending)) == 0 {
 		limit = nil // only the list can tell what the server has
 	}
 	var assignments []string
@@ -82,14 +138,19 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 		assignments = f.requests.listed
 	case <-limit:
 	}
+
+	pending, _ = f.requests.pending()
+	pending = without(pending, inline)
+	if clusters := f.clustersNamedBy(without(pending, assignments)); len(clusters) > 0 {
+		stop(&clusterNamesError{clusters})
+		return
+	}
 	isSilent := len(assignments) == 0 && !f.server.hasAnswered.Load()
 	if ctx.Err() != nil || isSilent {
 		return
 	}
 
 	f.server.hasAnswered.Store(true)
-	pending, _ = f.requests.pending()
-	pending = without(pending, inline)
 	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(assignments, used, inline))))
 	unknown := without(pending, known)
 	if len(unknown) > 0 && len(unknown) == len(pending) && f.server.GivesUpOnNames {
@@ -99,22 +160,28 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 	}
 	for _, name := range unknown[:min(len(unknown), phrase.Few)] {
 		f.hasNotedName.Store(true)
-		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, f.suggestName(name, without(known, f.server.Names))))
+		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, briefSuggestion(f.suggestions(name, known))))
 	}
 }
 
-// suggestName says briefly what the user may have meant by a name that the server lacks.
-func (f *fetch) suggestName(name string, others []string) string {
-	if service := f.serviceName(name); service != "" {
-		return fmt.Sprintf("did you mean its service_name %q?", service)
+// suggestions returns what the user may have meant by a name that the server lacks.
+func (f *fetch) suggestions(name string, assignments []string) ([]string, suggest.Likeness) {
+	known := assignments
+	if !f.server.IsGRPCNode {
+		known = slices.Concat(known, grouping.Map(f.edsClusters(), (*clusterv3.Cluster).GetName))
 	}
-	if near, ok := diag.Nearest(name, others); ok {
-		return fmt.Sprintf("did you mean %q?", near)
-	}
-	if len(others) == 0 {
+	return suggest.Names(name, without(known, f.server.Named.Given(f.server.Names)))
+}
+
+// briefSuggestion words a suggestion for the note of a wait.
+func briefSuggestion(names []string, likeness suggest.Likeness) string {
+	switch {
+	case len(names) == 0:
 		return "the server does not list it"
+	case likeness == suggest.Nearest:
+		return fmt.Sprintf("did you mean %q?", names[0])
 	}
-	return "the server has " + phrase.QuotedList(others, phrase.Few)
+	return "the server has " + phrase.QuotedList(names, phrase.Few)
 }
 
 // seekClusters asks for all clusters, unless they have come or have been sought.
@@ -157,11 +224,6 @@ func clusterNames(clusters []served.Resource) (used, inline []string) {
 		}
 	}
 	return used, inline
-}
-
-// similarNames puts the most likely of the others first. If name is that of a cluster, that is its service_name.
-func (f *fetch) similarNames(name string, others []string) []string {
-	return NearestFirst(cmp.Or(f.serviceName(name), name), others)
 }
 
 // serviceName returns the assignment that a cluster asks for, or "".

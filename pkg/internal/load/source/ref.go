@@ -129,9 +129,10 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// WithoutNames returns an argument without the names at its end.
+// WithoutNames returns an argument without the names at the end of its path.
 func WithoutNames(arg string, names []string) string {
-	return strings.TrimSuffix(arg, "/"+strings.Join(names, ","))
+	path, _, _ := strings.Cut(arg, "?")
+	return strings.TrimSuffix(path, "/"+strings.Join(names, ",")) + arg[len(path):]
 }
 
 // SchemeHints says how to turn a bare address into a source.

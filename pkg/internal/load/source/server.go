@@ -27,7 +27,8 @@ import (
 // Server is a management server, with what to ask it for and as whom.
 type Server struct {
 	xds.Options
-	Names  []string // empty for the assignments of all clusters
+	Names  []string      // empty for the assignments of all clusters
+	Named  NamedClusters // see SelectClusters
 	Preset string
 	Proxy  *Proxy
 	// HasDefaultNode is set if edsctl has made up the node id.
@@ -62,6 +63,8 @@ type Server struct {
 	GivesUpOnNames bool
 	// ReportsMissing is set if the command has a finding for each cluster without an assignment, so that its error needs no cause.
 	ReportsMissing bool
+	// OnNamedCluster, if set, is told that a cluster's service_name is requested in place of its name.
+	OnNamedCluster func(text string)
 	// OnSilence, if set, is told after two seconds what is still being waited for.
 	OnSilence func(text string)
 	// OnWait, if set, is told instead if the wait is probably in vain, because of the node or a name.

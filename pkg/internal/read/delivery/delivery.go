@@ -300,18 +300,6 @@ func NoAssignment(name string, unused []string) *Explanation {
 	return x
 }
 
-// NoNamedAssignment is NoAssignment for a name that the user gave. service is what a cluster of that name asks for, or "".
-func NoNamedAssignment(name, service string, others []string) *Explanation {
-	if service == "" || service == name {
-		return NoAssignment(name, others)
-	}
-
-	x := NoAssignment(name, nil)
-	x.Message += fmt.Sprintf("; the cluster of that name has the service_name %q", service)
-	x.Fix = fmt.Sprintf("ask for %q instead", service)
-	return x
-}
-
 // NoResource is for a listener, route configuration or cluster that the server has not sent.
 func NoResource(kind, name string) *Explanation {
 	return &Explanation{

@@ -97,6 +97,9 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 		return nil, cmp.Or(inputErr, d.nothingFound(in.ws.UnreadLogs(ctx, in.args)))
 	}
 
+	for _, g := range q.Unread {
+		d.gap(g.What, g.Command)
+	}
 	d.gapForLogs(in.ws.UnreadLogs(ctx, in.args))
 	for _, f := range inv.Files {
 		if f.Log == nil {

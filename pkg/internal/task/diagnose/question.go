@@ -34,6 +34,8 @@ type Question struct {
 	Advice       diag.Advice
 	// Live has the inputs that are running clients, by name.
 	Live map[string]*source.Client
+	// Unread names what the form of the live inputs leaves out.
+	Unread []Gap
 	// Observed has the counters of those that are Envoys.
 	Observed map[string]*Observation
 	Sources  Sources

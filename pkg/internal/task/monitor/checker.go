@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -23,8 +24,10 @@ type Checker struct {
 	Only    []string // the names to report on; empty for all
 
 	StaticClusters []string // clusters that CDS cannot redefine
-	// FetchedNames are those of a named fetch. Unless NACKs is set, the clusters of other assignments are only screened.
-	FetchedNames []string
+
+	// fetchedNames are those of a named fetch. Unless NACKs is set, the clusters of other assignments are only screened.
+	fetchedNames []string
+	named        source.NamedClusters
 
 	reports   map[string]validate.Report
 	resources map[string]*eds.Resource // that the reports are about

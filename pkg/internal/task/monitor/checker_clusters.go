@@ -31,8 +31,8 @@ func (c *Checker) checkClusters(ev *xds.Event) error {
 	var entries []*eds.Resource
 	switch {
 	case c.Off, c.Client != diag.Envoy:
-	case len(c.FetchedNames) > 0 && !c.NACKs:
-		entries, s.faults = source.JudgeClustersOf(c.FetchedNames, ev, c.Source, c.Options)
+	case len(c.fetchedNames) > 0 && !c.NACKs:
+		entries, s.faults = source.JudgeClustersOf(c.fetchedNames, ev, c.Source, c.Options)
 	default:
 		entries, s.faults = source.JudgeClusters(ev, c.Source, c.Options)
 	}
@@ -51,7 +51,7 @@ func (c *Checker) checkClusters(ev *xds.Event) error {
 	if c.NACKs || s.held.byName != nil { // otherwise their assignments are still shown
 		markRejected(ev.Clusters, s.faults)
 	}
-	s.held = s.held.after(ev, c.StaticClusters, func(i int) bool { return ev.Clusters[i].Err != nil || s.hasFault(i) })
+	s.held = s.held.after(ev, c.StaticClusters, c.named, func(i int) bool { return ev.Clusters[i].Err != nil || s.hasFault(i) })
 	return nil
 }
 

@@ -12,6 +12,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
+// ExpectFetch takes the names that a fetch is asking for. If they have changed, the next clusters are the first of a new attempt.
+func (c *Checker) ExpectFetch(server *source.Server) {
+	if !slices.Equal(c.fetchedNames, server.Names) {
+		c.fetchedNames, c.named = server.Names, server.Named
+		c.clusters = checkedClusters{}
+	}
+}
+
 // CheckRemainingClusters completes the reports of a fetch with the EDS clusters that no response has covered: those that share
 // an assignment with another, and the rejected ones that got none.
 func (c *Checker) CheckRemainingClusters(server *source.Server, f *source.Fetched) {
@@ -25,6 +33,9 @@ func (c *Checker) CheckRemainingClusters(server *source.Server, f *source.Fetche
 			continue
 		}
 		for _, message := range users[held.Name] {
+			if c.named.Excludes(message) {
+				continue
+			}
 			r := *held.Assignment
 			r.Cluster = &eds.Cluster{Message: message}
 			c.addReport(held.Name, &r)
@@ -33,7 +44,8 @@ func (c *Checker) CheckRemainingClusters(server *source.Server, f *source.Fetche
 
 	for _, fault := range c.clusters.faults {
 		e, usesEDS := subscription.OfCluster(fault.Resource.Cluster.Message)
-		isWanted := len(server.Names) == 0 || slices.Contains(server.Names, e.Name)
+		isNamed := slices.Contains(server.Names, e.Name) && !c.named.Excludes(e.Cluster)
+		isWanted := len(server.Names) == 0 || isNamed
 		isShadowed := slices.Contains(c.StaticClusters, e.Cluster.GetName())
 		if usesEDS && isWanted && !isShadowed && !fault.Early && c.latest(e.Name) == nil {
 			c.addReport(e.Name, fault.Resource)

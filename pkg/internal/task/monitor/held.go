@@ -7,6 +7,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -14,7 +15,7 @@ import (
 // cluster is what the client holds of one cluster from CDS. Each change makes a new one, as it does in Envoy.
 type cluster struct {
 	message   *clusterv3.Cluster // the accepted version
-	service   string             // the assignment that it asks for, if any
+	service   string             // the assignment that it asks for, unless that is watched only for other clusters
 	hasHosts  bool               // those of the last accepted version of that assignment
 	isWarming bool               // it waits for its first answer, while the version that it replaces serves the requests
 	isChanged bool               // it replaces another version
@@ -56,7 +57,7 @@ type clusterSet struct {
 }
 
 // after returns the set after a CDS response. A cluster that is unchanged, or whose index isRejected, keeps its identity.
-func (s clusterSet) after(ev *xds.Event, static []string, isRejected func(index int) bool) clusterSet {
+func (s clusterSet) after(ev *xds.Event, static []string, named source.NamedClusters, isRejected func(index int) bool) clusterSet {
 	next := clusterSet{byName: map[string]*cluster{}, users: map[string][]*cluster{}, inline: map[string]bool{}}
 	if ev.IsDelta() {
 		maps.Copy(next.byName, s.byName)
@@ -66,6 +67,9 @@ func (s clusterSet) after(ev *xds.Event, static []string, isRejected func(index 
 	for i, c := range slices.Backward(ev.Clusters) { // the first of a name counts
 		if slices.Contains(static, c.Name) {
 			continue
+		}
+		if named.Excludes(c.Message) {
+			c.Service = ""
 		}
 		message := c.Message
 		if old := s.byName[c.Name]; !isRejected(i) {

@@ -20,7 +20,7 @@ func (w *Watcher) checkRebuilds(ev *xds.Event, before clusterSet) {
 		built := w.held().byName[c.Name]
 		isBuilt := built != nil && built != before.byName[c.Name] && built.message == c.Message
 		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, c.Service)
-		if !isBuilt || !isWatched {
+		if !isBuilt || !isWatched || w.Checker.named.Excludes(c.Message) {
 			continue
 		}
 

@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,7 +8,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -47,16 +46,28 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 	}
 
 	w.setTimer(timerKey{CodeUnknownName, ""}, timer{from: ev.Time, due: ev.Time.Add(unknownNameAfter), exact: true, fire: func(out Event) {
-		known := slices.Concat(w.held().services(), slices.Sorted(maps.Keys(w.held().inline)))
+		r.areNamesOverdue = true
+		known := w.knownNames()
 		others := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(w.Names, name) })
 		for _, name := range r.tracker.Names() {
 			exists := w.hasAssignment(name) || slices.Contains(known, name) || slices.Contains(w.Checker.StaticClusters, name)
 			if !exists && w.Checker.shows(name) {
-				similar := source.NearestFirst(cmp.Or(w.held().serviceOf(name), name), others)
-				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoNamedAssignment(name, w.held().serviceOf(name), similar).Message)
+				similar, _ := suggest.Names(name, others)
+				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoAssignment(name, similar).Message)
 			}
 		}
 	}})
+}
+
+// knownNames returns the names that can be watched according to CDS.
+func (w *Watcher) knownNames() []string {
+	known := slices.AppendSeq(w.held().services(), maps.Keys(w.held().inline))
+	for name := range w.held().byName {
+		if w.requestOf(name).Name != "" {
+			known = append(known, name)
+		}
+	}
+	return known
 }
 
 // likelyCauses explains an unanswered name, or all of them for "". It returns nothing if a warning has given the cause.

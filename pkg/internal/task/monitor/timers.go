@@ -38,6 +38,8 @@ type run struct {
 	timers    map[timerKey]timer
 	next      time.Time // no timer is due earlier
 	now       time.Time
+
+	areNamesOverdue bool // the server has had time to send the named assignments
 }
 
 type timerKey struct {
@@ -126,7 +128,7 @@ func (w *Watcher) Follow(subscribe func(func(*xds.Event) error) error, handle fu
 		mu.Lock()
 		defer mu.Unlock()
 		if now := time.Now(); w.advance(now, end) {
-			_ = handle(&xds.Event{Kind: Tick, Time: now}) // only a response can end a watch
+			_ = handle(&xds.Event{Kind: Tick, Time: now}) // only a response can be refused
 		}
 	}
 

@@ -47,7 +47,7 @@ func (w *Watcher) evaluate(name string) error {
 				continue
 			}
 			unmet := &FalseError{Name: name, Values: outcome.Values, Unmatched: w.seen.Unmatched(outcome.Assertion, nil)}
-			isNamed := w.selection.clusters[v.cluster().GetName()] != ""
+			isNamed := w.Checker.named.AssignmentOf(v.cluster().GetName()) != ""
 			if isNamed || len(versions) > 1 {
 				unmet.Cluster = v.cluster().GetName()
 			}
@@ -94,7 +94,7 @@ func (w *Watcher) testedVersions(name string) []*version {
 		return nil
 	}
 
-	accepted, users := w.states[name].accepted, w.testedClusters(name)
+	accepted, users := w.states[name].accepted, w.usersOf(name)
 	if len(users) == 0 {
 		return append([]*version{accepted}, grouping.Map(w.copies[name], w.Checker.simulate)...)
 	}
@@ -108,7 +108,7 @@ func (w *Watcher) testedVersions(name string) []*version {
 	})
 }
 
-// usersOf returns the clusters of the bootstrap and of CDS that ask the server for an assignment.
+// usersOf returns the watched clusters of the bootstrap and of CDS that ask the server for an assignment.
 func (w *Watcher) usersOf(name string) (users []*clusterv3.Cluster) {
 	if w.Subscriptions != nil {
 		for _, e := range w.Subscriptions.Assignments {
@@ -120,7 +120,7 @@ func (w *Watcher) usersOf(name string) (users []*clusterv3.Cluster) {
 	for _, c := range w.held().users[name] {
 		users = append(users, c.message)
 	}
-	return users
+	return slices.DeleteFunc(users, w.Checker.named.Excludes)
 }
 
 // cluster returns nil if the cluster is unknown.

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -29,6 +30,7 @@ type Watcher struct {
 	Replayed      bool                   // the events come from a recording, which does not say whether a reconnect followed
 	Preset        string                 // the value of --as
 	Transport     xds.Transport          // empty if it is not known
+	IsGRPCNode    bool                   // Names are meant as targets, so none stands for a cluster
 	SparesClient  bool                   // Poll waits longer than its interval if reading the client is slow
 
 	// SelectWarnings, if set, picks the findings that get an event of their own when their rule begins to apply.
@@ -44,8 +46,6 @@ type Watcher struct {
 	updates  int
 	polled   bool // the events come from a running client, which has accepted whatever it holds
 	down     bool // a disconnect has been reported
-
-	selection selection
 }
 
 // state is what is known about one name.
@@ -105,6 +105,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		x := w.exchange(ev)
 		x.answer, x.answeredAt = ev.Ack, ev.Time
 		w.awaitResponse(ev)
+		w.awaitStaticNames(ev)
 	case xds.Note:
 		w.checkDelivery(ev)
 	case xds.Received:
@@ -403,7 +404,7 @@ func (w *Watcher) unmet(name string) error {
 		return fmt.Errorf("it is unknown which version of %q Envoy has applied", name)
 	}
 	if s != nil && s.isUnused {
-		return fmt.Errorf("no cluster uses %q any more", name)
+		return cmp.Or(w.checkNamedClusters(name), fmt.Errorf("no cluster uses %q any more", name))
 	}
 	if s != nil && s.isLost {
 		return fmt.Errorf("a cluster that uses %q has no endpoints", name)
