@@ -3,6 +3,7 @@ package route
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -71,20 +72,34 @@ func DirectStatus(m simulate.RouteMatch) (status int) {
 func (t *Table) Flows(listener string) []*Flow {
 	var flows []*Flow
 	for _, c := range t.chains {
-		if !c.calledBy(listener) {
-			continue
+		if c.calledBy(listener) {
+			flows = append(flows, c.flows()...)
 		}
-		if c.Config == nil {
-			flows = append(flows, &Flow{Name: c.Name, chain: c})
-		}
-		for _, host := range c.Config.GetVirtualHosts() {
-			if host.GetMatcher() != nil {
-				flows = append(flows, &Flow{Name: c.hostName(host), chain: c, host: host, index: -1})
-			}
-			for i := range host.GetRoutes() {
-				flows = append(flows, c.routeFlow(host, i))
-			}
-		}
+	}
+	return flows
+}
+
+// HasRoutes reports whether any of the table's flows is Known.
+func (t *Table) HasRoutes() bool {
+	return slices.ContainsFunc(t.chains, func(c *chain) bool { return slices.ContainsFunc(c.flows(), (*Flow).Known) })
+}
+
+func (c *chain) flows() (flows []*Flow) {
+	if c.Config == nil {
+		return []*Flow{{Name: c.Name, chain: c}}
+	}
+	for _, host := range c.Config.GetVirtualHosts() {
+		flows = append(flows, c.hostFlows(host)...)
+	}
+	return flows
+}
+
+func (c *chain) hostFlows(host *routev3.VirtualHost) (flows []*Flow) {
+	if host.GetMatcher() != nil {
+		flows = append(flows, &Flow{Name: c.hostName(host), chain: c, host: host, index: -1})
+	}
+	for i := range host.GetRoutes() {
+		flows = append(flows, c.routeFlow(host, i))
 	}
 	return flows
 }

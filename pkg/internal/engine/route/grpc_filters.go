@@ -126,7 +126,7 @@ func describeFilterConfig(config *anypb.Any) string {
 
 // noteUncheckedGRPCFilters looks at the listener and all its routes, because grpc-go rejects them as a whole.
 func (s *splitter) noteUncheckedGRPCFilters() {
-	c := s.chain
+	c := s.chain.representative()
 	c.findUnchecked.Do(func() {
 		collect := func(v envoyapi.Visit) bool {
 			t := grpcFilterTypes[proto.MessageName(v.Message)]

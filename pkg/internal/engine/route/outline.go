@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -36,11 +37,17 @@ type Node struct {
 	AbortsUncertain bool
 }
 
-// Outline is the Node of a filter chain.
+// Outline is the Node of a filter chain. Its only child is its TCP proxy, if it has one; Host describes its virtual hosts.
 type Outline struct {
 	Node
 	Listener, File string
 	Known          bool // the routes are in the input
+	// First is the first of the chains with this route configuration and these HTTP filters, or nil if no other has them.
+	// The nodes below such chains differ only in their paths and flows.
+	First *deployment.Chain
+
+	chain   *chain
+	runtime map[string]*structpb.Value
 }
 
 // Settings are the requests that a node takes and how it divides them, by name. They include the effect of the runtime, which
@@ -80,7 +87,7 @@ func (t *Table) Outlines(runtime map[string]*structpb.Value) []*Outline {
 	var outlines []*Outline
 	for _, c := range t.chains {
 		whole := &Flow{Name: c.Name, chain: c}
-		o := &Outline{Listener: c.Name, File: whole.File(), Known: whole.Known()}
+		o := &Outline{Listener: c.Name, File: whole.File(), Known: whole.Known(), chain: c, runtime: runtime}
 		o.Node = Node{Path: c.Name, Name: c.Name, Selector: fieldText(c.Filters, "filter_chain_match")}
 		if c.Listener != nil {
 			o.Listener = c.ListenerName()
@@ -88,19 +95,20 @@ func (t *Table) Outlines(runtime map[string]*structpb.Value) []*Outline {
 		if c.TCP != nil {
 			o.Children = append(o.Children, whole.node(runtime))
 		}
-		for _, host := range c.Config.GetVirtualHosts() {
-			o.Children = append(o.Children, c.hostNode(host, runtime))
+		if c.first != nil {
+			o.First = c.first.Chain
 		}
 		outlines = append(outlines, o)
 	}
 	return outlines
 }
 
-func (c *chain) hostNode(host *routev3.VirtualHost, runtime map[string]*structpb.Value) *Node {
+// Host describes one of the chain's virtual hosts, with its routes.
+func (o *Outline) Host(host *routev3.VirtualHost) *Node {
 	domains := strings.Join(slices.Sorted(slices.Values(host.GetDomains())), ", ")
-	n := &Node{Path: c.hostName(host), Name: host.GetName(), Selector: domains, Settings: Settings{"domains": {Text: domains}}}
+	n := &Node{Path: o.chain.hostName(host), Name: host.GetName(), Selector: domains, Settings: Settings{"domains": {Text: domains}}}
 	for i := range host.GetRoutes() {
-		n.Children = append(n.Children, c.routeFlow(host, i).node(runtime))
+		n.Children = append(n.Children, o.chain.routeFlow(host, i).node(o.runtime))
 	}
 	return n
 }

@@ -58,9 +58,14 @@ func TestOutlines(t *testing.T) {
 	}
 	want := []*Outline{
 		{Listener: "tcp", Known: true, Node: Node{Path: "tcp", Name: "tcp", Children: []*Node{proxy}}},
-		{Listener: "web", Known: true, Node: Node{Path: "web", Name: "web", Children: []*Node{host}}},
+		{Listener: "web", Known: true, Node: Node{Path: "web", Name: "web"}},
 	}
-	if diff := cmp.Diff(want, table.Outlines(nil), cmpopts.IgnoreFields(Node{}, "Flow")); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
+	outlines := table.Outlines(nil)
+	ignored := cmp.Options{cmpopts.IgnoreFields(Node{}, "Flow"), cmpopts.IgnoreUnexported(Outline{})}
+	if diff := cmp.Diff(want, outlines, ignored); diff != "" {
+		t.Fatalf("chains (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff(host, outlines[1].Host(table.chains[1].Config.GetVirtualHosts()[0]), ignored); diff != "" {
+		t.Errorf("virtual host (-want +got):\n%s", diff)
 	}
 }

@@ -76,7 +76,7 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 		}
 	}
 
-	if s.Verdict = c.verdict(client, o.Getenv); s.Verdict != nil {
+	if s.Verdict = c.representative().verdict(client, o.Getenv); s.Verdict != nil {
 		return s
 	}
 	if client == diag.Envoy && !s.admits(f.entry) {

@@ -22,6 +22,10 @@ type Table struct{ chains []*chain }
 type chain struct {
 	*deployment.Chain
 
+	// first is the first of the table's chains with this route configuration and these HTTP filters, which may be this one.
+	// It is nil if no other chain has them.
+	first *chain
+
 	findUnchecked sync.Once // so that the routes are not searched again for each flow
 	unchecked     []grpcFilterType
 	checkGRPC     sync.Once
@@ -34,6 +38,7 @@ func NewTable(chains []*deployment.Chain) *Table {
 	for _, c := range chains {
 		t.chains = append(t.chains, &chain{Chain: c})
 	}
+	linkChains(t.chains)
 	return t
 }
 

@@ -46,17 +46,25 @@ func (t *Table) GRPCFlows(listener string) []*Flow {
 	}
 	var flows []*Flow
 	for _, c := range chains {
-		own := slices.DeleteFunc((&Table{[]*chain{c}}).Flows(""), (*Flow).IsHTTPOnly)
-		if host, known := TargetHost(c.Chain); known {
-			unusable := UnusableByGRPC(host) != ""
-			own = slices.DeleteFunc(own, func(f *Flow) bool { return unusable || f.host != host })
-		}
+		own := slices.DeleteFunc(c.targetFlows(), (*Flow).IsHTTPOnly)
 		if len(own) == 0 {
 			own = []*Flow{{Name: c.Name, chain: c, request: &Request{Method: "POST", Host: c.Name, Path: "/"}}}
 		}
 		flows = append(flows, own...)
 	}
 	return flows
+}
+
+// targetFlows returns the flows of the virtual host that an API listener's target selects, or all if that is unknown.
+func (c *chain) targetFlows() []*Flow {
+	host, known := TargetHost(c.Chain)
+	switch {
+	case !known:
+		return c.flows()
+	case UnusableByGRPC(host) != "":
+		return nil
+	}
+	return c.hostFlows(host)
 }
 
 // findByTarget is Find for a request without a host.

@@ -63,7 +63,7 @@ func (p *Proxy) Routes() *route.Table { return route.NewTable(p.Chains()) }
 
 // HasRoutes reports whether the input has any of the proxy's routes or TCP proxies, and not just references to them.
 func (p *Proxy) HasRoutes() bool {
-	return slices.ContainsFunc(p.Routes().Flows(""), (*route.Flow).Known)
+	return p.Routes().HasRoutes()
 }
 
 // SimulationOptions completes base, which may be nil, for the routes of this proxy.

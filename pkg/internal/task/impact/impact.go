@@ -142,6 +142,7 @@ type comparison struct {
 	rejections      map[reportedError]bool // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
+	sharedRoutes    map[firstChains]*sharedRoutes
 
 	// These are set if there is a Checkout.
 	advisors       [2]*rendering.Advisor
@@ -153,6 +154,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
+		sharedRoutes: map[firstChains]*sharedRoutes{},
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.lastLines = map[fileLine]int{}

@@ -65,6 +65,7 @@ func (c *chainComparison) hasFactors(r *Result) bool {
 
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
 func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic, err error) {
+	c.simulationsUsed++
 	for _, client := range clientsOfProxies(c.proxies) {
 		if client == diag.GRPC && now.IsHTTPOnly() {
 			continue
@@ -188,6 +189,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 
 	key := destination(now)
 	if known := c.affected[key]; known != nil {
+		c.simulationsUsed++
 		known.count++
 		if known.result != nil {
 			known.result.Changes[0].Text = fmt.Sprintf("its clusters changed; the same applies to %d more", known.count-1)

@@ -27,6 +27,7 @@ type node struct {
 	label   string           // its path for people, which shows the match of a route without a name
 	parent  string           // the label of the node that contains it
 	tcp     *tcpv3.TcpProxy  // of a filter chain
+	outline *route.Outline   // of a filter chain with routes
 	later   []*routev3.Route // for a route, those after it
 	// corsFilter is the key of typed_per_filter_config that does the same as the field cors here, or "".
 	corsFilter string
@@ -41,7 +42,7 @@ func (ch *chain) node() node {
 	case ch.config == nil:
 		return node{Node: &ch.Node, at: ch.routes, alias: ch.alias, label: ch.alias, tcp: ch.tcp}
 	}
-	return node{Node: &ch.Node, Message: ch.config, at: ch.routes, alias: ch.alias, label: ch.alias, corsFilter: ch.corsFilter}
+	return node{Node: &ch.Node, Message: ch.config, outline: ch.Outline, at: ch.routes, alias: ch.alias, label: ch.alias, corsFilter: ch.corsFilter}
 }
 
 // route returns the message of a route, and nil for any other node.
@@ -54,9 +55,8 @@ func (n node) route() *routev3.Route {
 func (n node) children() (children []*node) {
 	switch m := n.Message.(type) {
 	case *routev3.RouteConfiguration:
-		hosts := n.Children[len(n.Children)-len(m.GetVirtualHosts()):]
 		for i, host := range m.GetVirtualHosts() {
-			child := &node{Node: hosts[i], Message: host, at: n.at.element("virtual_hosts", i)}
+			child := &node{Node: n.outline.Host(host), Message: host, at: n.at.element("virtual_hosts", i)}
 			if !mixesCORS(m, host, n.corsFilter) {
 				child.corsFilter = n.corsFilter
 			}
@@ -117,6 +117,8 @@ type chainComparison struct {
 	proxies proxyPair
 	// affected holds the unchanged routes whose traffic changes with their clusters, by destination.
 	affected map[string]*affectedRoutes
+	// simulationsUsed counts how often traffic was simulated, or was found in affected.
+	simulationsUsed int
 }
 
 // compareChains compares the filters and the routes of a chain. One of its versions may be nil.
@@ -142,6 +144,9 @@ func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName 
 	c.add(r)
 	if !was.Known || !now.Known {
 		return nil
+	}
+	if was.First != nil && now.First != nil {
+		return cc.compareSharedRoutes(was, now)
 	}
 	return cc.compare(was.node(), now.node())
 }
@@ -206,18 +211,37 @@ func (c *comparison) reroutedEffect() diff.Effect {
 
 // compare adds the differences of two nodes and of their children. One of them may be missing.
 func (c *chainComparison) compare(was, now node) error {
+	before, after := was.children(), now.children()
+	pairs := pairNodes(before, after)
+	if err := c.compareOwn(was, now, pairs, reordered(before, pairs)); err != nil {
+		return err
+	}
+
+	for _, p := range pairs {
+		if err := c.compare(*cmp.Or(p.Old, &node{}), *cmp.Or(p.New, &node{})); err != nil {
+			return err
+		}
+	}
+
+	_, isHost := now.Message.(*routev3.VirtualHost)
+	if isHost && was.Node != nil && !c.AssignmentsOnly {
+		return c.reroute(before, after, pairs)
+	}
+	return nil
+}
+
+// compareOwn adds the differences of two nodes, apart from those within their children.
+func (c *chainComparison) compareOwn(was, now node, children []nodePair, order []diff.Change) error {
 	either := now
 	if now.Node == nil {
 		either = was
 	}
 	r := either.newResult(was.at.file, now.at.file)
-	before, after := was.children(), now.children()
-	pairs := pairNodes(before, after)
 	rerouted := c.reroutedEffect()
 
 	switch {
 	case was.Node != nil && now.Node != nil:
-		if err := c.compareVersions(r, was, now, reordered(before, pairs)); err != nil {
+		if err := c.compareVersions(r, was, now, order); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	case either.Flow == nil:
@@ -239,18 +263,9 @@ func (c *chainComparison) compare(was, now node) error {
 	_, isHost := either.Message.(*routev3.VirtualHost)
 	both := was.Node != nil && now.Node != nil && !c.AssignmentsOnly
 	if both && either.Flow == nil && !isHost {
-		c.checkDomains(r, was, now, pairs)
+		c.checkDomains(r, was, now, children)
 	}
 	c.add(r)
-
-	for _, p := range pairs {
-		if err := c.compare(*cmp.Or(p.Old, &node{}), *cmp.Or(p.New, &node{})); err != nil {
-			return err
-		}
-	}
-	if both && isHost {
-		return c.reroute(before, after, pairs)
-	}
 	return nil
 }
 

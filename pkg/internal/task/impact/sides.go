@@ -221,11 +221,8 @@ func (s *side) ownFile(p *proxy) *workspace.File {
 	return f
 }
 
-func (p *proxy) splitRoutes() (splits []*simulate.Split) {
-	for _, flow := range route.NewTable(p.Chains()).Flows("") {
-		splits = append(splits, flow.Split(diag.Envoy, p.runtime, p.options))
-	}
-	return splits
+func (p *proxy) splitRoutes() []*simulate.Split {
+	return route.NewTable(p.Chains()).Splits(p.runtime, p.options)
 }
 
 // mayUse reports whether anything in a proxy, which may be nil, can send requests to a cluster.

@@ -1,0 +1,38 @@
+package route
+
+import (
+	"testing"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+func TestChainsShareByRoutesAndFilters(t *testing.T) {
+	t.Parallel()
+	const routes = `{virtual_hosts: [{name: v, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: a}}]}]}`
+	shared := decode(t, routes, &routev3.RouteConfiguration{})
+	other := decode(t, routes, &routev3.RouteConfiguration{})
+	abort := httpFilter("f", "fault.v3.HTTPFault", "abort: {percentage: {numerator: 50}}")
+	chainWith := func(name string, config *routev3.RouteConfiguration, filter string) *deployment.Chain {
+		manager := decode(t, "{rds: {}, stat_prefix: "+name+", http_filters: ["+filter+"]}", &hcmv3.HttpConnectionManager{})
+		return &deployment.Chain{Name: name, HTTP: manager, Config: config, Parts: []deployment.Part{{Message: config}}}
+	}
+	table := NewTable([]*deployment.Chain{
+		chainWith("a", shared, ""), chainWith("b", shared, abort), chainWith("c", other, ""), chainWith("d", shared, ""), chainWith("e", shared, abort),
+	})
+
+	firsts := grouping.Map(table.chains, func(c *chain) string { return c.representative().Name })
+	if diff := cmp.Diff([]string{"a", "b", "c", "a", "b"}, firsts); diff != "" {
+		t.Errorf("links (-want +got):\n%s", diff)
+	}
+
+	shares := grouping.Map(table.Splits(nil, &simulate.Options{}), func(s *simulate.Split) float64 { return s.Targets[0].Share })
+	if diff := cmp.Diff([]float64{1, 0.5, 1, 1, 0.5}, shares); diff != "" {
+		t.Errorf("shares (-want +got):\n%s", diff)
+	}
+}
