@@ -154,6 +154,14 @@ func (c *Context) nearestBootstrap() *eds.Bootstrap {
 	return c.Bootstrap
 }
 
+// lacksCDS keeps the answer of subscription.LacksCDS, which reads the whole bootstrap.
+func (c *Context) lacksCDS() bool {
+	if c.isCDSMissing == nil {
+		c.isCDSMissing = new(subscription.LacksCDS(c.nearestBootstrap()))
+	}
+	return *c.isCDSMissing
+}
+
 // showsStaticClusters reports whether the input has the proxy's bootstrap, and not just its node.
 func (c *Context) showsStaticClusters() bool {
 	b := c.nearestBootstrap()
@@ -191,7 +199,7 @@ const maxSuggestionCandidates = 500
 func (k configCheck) undefinedCluster(rule, name string, at diag.Path) diag.Problem {
 	p := problemf(rule, at, "cluster %q is not defined", name)
 	p.MissingCluster = name
-	if subscription.LacksCDS(k.c.nearestBootstrap()) {
+	if k.c.lacksCDS() {
 		p.Hint = subscription.AddCDS
 	}
 	if len(k.clusters) <= maxSuggestionCandidates {

@@ -30,7 +30,8 @@ type Context struct {
 	Deployment *deployment.Deployment
 	Clients    []diag.Client // those that the user selected; empty means Envoy
 
-	policies [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
+	policies     [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
+	isCDSMissing *bool                                // see lacksCDS
 }
 
 // Check reports what one rule, or one family of rules that share a walk, finds in a resource. It sets Rule, Path,

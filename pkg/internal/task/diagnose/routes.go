@@ -35,6 +35,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	w.routesKnown[p.Deployment] = len(flows) > 0 || showsRunningRoutes
 
 	shares := w.newRouteShares()
+	from := w.originOf(p)
 	for _, flow := range flows {
 		w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 		split := flow.Split(w.Client, runtime, o)
@@ -45,7 +46,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 			w.missingRoutes(p, flow)
 		}
 
-		from := w.originOf(p, flow)
+		from.flow = flow
 		if !w.narrowed() {
 			if split.Unavailable > 0 {
 				w.explainSplit(split, from)
@@ -76,10 +77,11 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	return w.examineCalls(p, found, o)
 }
 
-func (w *walk) originOf(p *workspace.Proxy, flow *route.Flow) origin {
+// originOf returns what the flows of a proxy have in common. It reads the whole bootstrap.
+func (w *walk) originOf(p *workspace.Proxy) origin {
 	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
 	return origin{
-		proxy: w.runningProxy(p.File), flow: flow, routed: true, chains: p.Chains(),
+		proxy: w.runningProxy(p.File), routed: true, chains: p.Chains(),
 		lacksBootstrap: !hasBootstrap && !p.IsTranslation(), lacksCDS: subscription.LacksCDS(p.Bootstrap),
 	}
 }
@@ -202,7 +204,8 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 		return nil
 	}
 
-	from := w.originOf(p, flow)
+	from := w.originOf(p)
+	from.flow = flow
 	shares := w.newRouteShares()
 	w.explainSplit(split, from)
 	w.explainAborts(split, from)
