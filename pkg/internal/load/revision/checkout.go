@@ -95,12 +95,18 @@ func (o *Options) isExcluded(path string) bool {
 
 // overlaps reports whether an absolute argument, which may be a glob, names a path, something inside it or a directory around it.
 func overlaps(arg, path string) bool {
+	if contains(arg, path) || contains(path, arg) {
+		return true
+	}
+
 	glob := filepath.ToSlash(arg)
-	return contains(arg, path) || contains(path, arg) || input.Match([]string{glob, glob + "/**"}, filepath.ToSlash(path))
+	isPlain := !strings.ContainsAny(glob, `*?[{\`)
+	return !isPlain && input.Match([]string{glob, glob + "/**"}, filepath.ToSlash(path))
 }
 
 // contains reports whether one absolute path is the other, or a directory around it.
 func contains(dir, path string) bool {
 	separator := string(filepath.Separator)
-	return strings.HasPrefix(path+separator, strings.TrimSuffix(dir, separator)+separator)
+	rest, hasPrefix := strings.CutPrefix(path, strings.TrimSuffix(dir, separator))
+	return hasPrefix && (rest == "" || strings.HasPrefix(rest, separator))
 }

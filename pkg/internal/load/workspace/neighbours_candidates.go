@@ -27,7 +27,7 @@ type candidateList struct {
 	links    []string // the symbolic links in the directories of those
 	notes    diag.Notes
 	seen     map[string]bool          // by focus.entry
-	added    map[string]bool          // by name, which is faster
+	added    map[string]bool          // by name, which is faster; includes the ignored files
 	listings map[string][]fs.DirEntry // by the name of the directory
 }
 
@@ -140,11 +140,14 @@ func (l *candidateList) mayBeConfig(name string) bool {
 }
 
 func (l *candidateList) add(name string) {
-	if l.added[name] || l.ignores(name) {
+	if l.added[name] {
+		return
+	}
+	l.added[name] = true
+	if l.ignores(name) {
 		return
 	}
 
-	l.added[name] = true
 	if l.mayBeConfig(name) && !l.seen[l.focus.entry(name)] {
 		l.seen[l.focus.entry(name)] = true
 		l.paths = append(l.paths, name)
