@@ -35,10 +35,21 @@ func (files editedFiles) assignments() (all []workspace.Assignment) {
 	return all
 }
 
+// surroundings are the files around the chosen ones. They are found and indexed once for an edit.
+type surroundings struct {
+	workspace.Neighbourhood
+	uses workspace.Uses // in those files and in the scope
+}
+
+func (r *Request) surroundingsOf(ctx context.Context, chosen []*input.File) surroundings {
+	nearby := r.Scope.Neighbours(ctx, chosen)
+	return surroundings{nearby, workspace.UsesIn(slices.Concat(r.Scope.Loaded, nearby.Files))}
+}
+
 // open reads the chosen files of an edit. If linked is set, their assignments are validated with the clusters that use
 // them in other files. The caller must unlock the result.
 func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (editedFiles, error) {
-	nearby := r.Scope.Neighbours(ctx, chosen)
+	nearby := r.surroundingsOf(ctx, chosen)
 	var files editedFiles
 	var opened []os.FileInfo
 	for _, in := range chosen {
@@ -66,7 +77,7 @@ func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (
 // OpenSingle reads the only file of the scope, without locking it.
 func (r *Request) OpenSingle(ctx context.Context) (*OpenFile, error) {
 	inputs := r.Scope.Inputs
-	return r.openOne(ctx, inputs[0], r.Scope.Neighbours(ctx, inputs), false, false)
+	return r.openOne(ctx, inputs[0], r.surroundingsOf(ctx, inputs), false, false)
 }
 
 // tolerateOldAPI takes --allow-invalid if a bootstrap uses the file, because the edit would then never reach that Envoy.
@@ -76,13 +87,13 @@ func (r *Request) tolerateOldAPI(t *OpenFile) {
 	}
 }
 
-func (r *Request) openOne(ctx context.Context, in *input.File, nearby workspace.Neighbourhood, linked, lock bool) (*OpenFile, error) {
+func (r *Request) openOne(ctx context.Context, in *input.File, nearby surroundings, linked, lock bool) (*OpenFile, error) {
 	s := r.Scope
 	if _, err := s.Workspace.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
 
-	ws, linkErr := s.Workspace.WithClustersFor(ctx, in.Name, slices.Concat(s.Loaded, nearby.Files))
+	ws := s.Workspace.WithClustersFor(in.Name, nearby.uses)
 	if s.IsSingle && in.Named { // one of them may have the cluster
 		others := slices.DeleteFunc(slices.Clone(nearby.Files), func(f *workspace.File) bool { return f.Name == in.Name })
 		warnOfUnparsed(r.Env, others)
@@ -90,9 +101,6 @@ func (r *Request) openOne(ctx context.Context, in *input.File, nearby workspace.
 
 	validating := s.Workspace
 	if linked {
-		if linkErr != nil {
-			return nil, linkErr
-		}
 		validating = ws
 	}
 	t, err := Open(ctx, r.Env, validating, in, lock)
@@ -105,7 +113,7 @@ func (r *Request) openOne(ctx context.Context, in *input.File, nearby workspace.
 	if linked {
 		t.HasNeighbours = ws != s.Workspace
 		t.contextNotes = append(s.ContextNotes(t.File), nearby.Notes...)
-	} else if linkErr == nil && ws != s.Workspace {
+	} else if ws != s.Workspace {
 		if t.linked, _ = rewrite.Read(ctx, ws, in); t.linked != nil { // it has just been read
 			t.linked.FillPlaceholders()
 		}

@@ -68,16 +68,13 @@ func TestNeighboursSupplyTheCluster(t *testing.T) {
 	if got, want := strings.Join(names, " "), "/envoy.yaml"; got != want {
 		t.Fatalf("got the neighbours %s, want %s", got, want)
 	}
-	with, err := ws.WithClustersFor(t.Context(), name, neighbours)
-	if err != nil {
-		t.Fatal(err)
-	}
+	with := ws.WithClustersFor(name, UsesIn(neighbours))
 	got, err := with.Assignments(t.Context(), []string{name})
 	if err != nil || len(got) != 1 || got[0].Cluster == nil || got[0].Cluster.Message.GetLbPolicy().String() != "RANDOM" || got[0].Bootstrap == nil {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	if same, err := ws.WithClustersFor(t.Context(), dir+"/xds/unrelated.yaml", neighbours); same != ws || err != nil {
-		t.Errorf("a file that nothing uses got clusters: %v", err)
+	if ws.WithClustersFor(dir+"/xds/unrelated.yaml", UsesIn(neighbours)) != ws {
+		t.Error("a file that nothing uses got clusters")
 	}
 }
 
@@ -101,10 +98,7 @@ func TestNeighboursSupplyTheBootstrap(t *testing.T) {
 	t.Parallel()
 	dir := writeTree(t, append(fileBased()[:2], "xds/cds.yaml", response("{"+clusterType+", name: web, load_assignment: {cluster_name: web}}"))...)
 	name, ws := dir+"/xds/cds.yaml", openWith(t, Config{})
-	with, err := ws.WithClustersFor(t.Context(), name, ws.Neighbours(t.Context(), name).Files)
-	if err != nil {
-		t.Fatal(err)
-	}
+	with := ws.WithClustersFor(name, UsesIn(ws.Neighbours(t.Context(), name).Files))
 	if got, err := with.Assignments(t.Context(), []string{name}); err != nil || len(got) != 1 || got[0].Bootstrap == nil {
 		t.Errorf("got %+v, %v", got, err)
 	}

@@ -15,13 +15,14 @@ import (
 
 // Scope is what the paths of an edit name.
 type Scope struct {
-	Workspace *workspace.Workspace
-	Paths     []string
-	IsSingle  bool // there is one path, which is a file
-	IsPreview bool // the edit is only simulated
-	Inputs    []*input.File
-	Loaded    []*workspace.File // in the order of Inputs; for a single file, see loadReferences
-	missing   diag.Notes        // name the CDS, LDS and RDS files that were not found
+	Workspace  *workspace.Workspace
+	Paths      []string
+	IsSingle   bool // there is one path, which is a file
+	IsPreview  bool // the edit is only simulated
+	Inputs     []*input.File
+	Loaded     []*workspace.File // in the order of Inputs; for a single file, see loadReferences
+	missing    diag.Notes        // name the CDS, LDS and RDS files that were not found
+	inputPaths map[string]bool   // see includes
 }
 
 // FindScope finds the files at the paths, of which there must be at least one.

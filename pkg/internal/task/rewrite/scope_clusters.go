@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -78,10 +79,17 @@ func (s *Scope) ContextNotes(f *File) (notes diag.Notes) {
 		if !f.HasNeighbours || r.Cluster == nil || !r.Cluster.FromFlag {
 			continue
 		}
-		isSource := func(in *input.File) bool { return workspace.AbsPath(in.Name) == workspace.AbsPath(r.Cluster.File) }
-		if !slices.ContainsFunc(s.Inputs, isSource) {
+		if !s.includes(r.Cluster.File) {
 			notes.Add(diag.Note{Code: "cluster-context", Text: workspace.ContextNote(r.Cluster.File)})
 		}
 	}
 	return notes
+}
+
+// includes reports whether a file is one of the inputs.
+func (s *Scope) includes(name string) bool {
+	if s.inputPaths == nil {
+		s.inputPaths = grouping.Set(fileNames(s.Inputs), workspace.AbsPath)
+	}
+	return s.inputPaths[workspace.AbsPath(name)]
 }
