@@ -131,6 +131,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	}
 	for _, measure := range []func() (int, error){
 		func() (int, error) { return footprint(ctx, w, o, programs) },
+		func() (int, error) { return growth(ctx, w, o, programs) },
 		func() (int, error) { return library(w, o, in) },
 		func() (int, error) { return live(ctx, w, o, programs) },
 		func() (int, error) { return million(ctx, w, o, programs) },
