@@ -259,7 +259,7 @@ func TestNeverReceived(t *testing.T) {
 	t.Parallel()
 	r := newRig(t).serve(eds).start()
 	fetched := edsctl(t, "fetch", "--admin", r.admin())
-	if fetched.want(t, 0, `never accepted an assignment for "web"`); strings.Contains(fetched.stderr, "eds-no-endpoints") {
+	if fetched.want(t, 0, `cluster "web" has no hosts`, "[assignment-not-held]"); strings.Contains(fetched.stderr, "eds-no-endpoints") {
 		t.Errorf("fetch reports an empty assignment:\n%s", fetched.stderr)
 	}
 	watch := start(t, exec.Command(edsctlPath(t), "watch", "--admin", r.admin()))

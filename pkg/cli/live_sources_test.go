@@ -171,8 +171,8 @@ func TestCSDSTableEndsWithAVerdict(t *testing.T) {
 	addr := serveClientStatus(t, `{"name": "a", "client_status": "ACKED", "xds_config": `+liveAssignment+`},
 		{"name": "bad", "client_status": "NACKED", "error_state": {"details": "no"}}`)
 	for arg, want := range map[string]string{
-		"a":               "The gRPC client has accepted 1 assignment, and reports no rejected update.\n",
-		"--fail-on=never": "The gRPC client has accepted 1 assignment, and reports 1 rejected update.\n",
+		"a":               "Checked 1 assignment: no problems found. gRPC accepts it.\n",
+		"--fail-on=never": "warning: the gRPC client rejected an update of cluster \"bad\" and has no valid version, so the calls that need it fail [resource-not-received]\n",
 	} {
 		if _, stderr, _ := runMain(t, "fetch", "csds://"+addr, arg, "-o", "table"); stderr != want {
 			t.Errorf("%s: got %q, want %q", arg, stderr, want)

@@ -232,6 +232,7 @@ func (a sourceAnswer) expectedFrom(source string, differences ...forcedDifferenc
 func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 	t.Parallel()
 	noRequests := forcedDifference{reason: "the library simulates clusters, not requests", sources: []string{"snapshot"}, lacks: routedShare}
+	ownWords := forcedDifference{reason: "a client says itself which clusters it lacks", sources: []string{"csds"}, lacks: "route-cluster-unknown"}
 	withheld := forcedDifference{reason: "one unrelated assignment is withheld", sources: []string{"partial"}, adds: "error resource-not-received in spare"}
 	for client, cases := range map[diag.Client][]agreementCase{diag.Envoy: envoyCases(), diag.GRPC: grpcCases()} {
 		for _, c := range cases {
@@ -254,7 +255,7 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 					answers["partial"] = answerOfCommands(t, client, partial, "--plaintext", patientWait)
 				}
 				for source, got := range answers {
-					if want, reasons := files.expectedFrom(source, noRequests, withheld, c.differs); got.String() != want.String() {
+					if want, reasons := files.expectedFrom(source, noRequests, withheld, ownWords, c.differs); got.String() != want.String() {
 						t.Errorf("%s answers:\n%s\nwant (allowing that %q):\n%s", source, got, reasons, want)
 					}
 				}

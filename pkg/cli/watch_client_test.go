@@ -240,7 +240,7 @@ func TestWatchCSDS(t *testing.T) {
 	}
 	want := []string{
 		"bad  1  1 endpoint; 100% no healthy upstream", "a  -  stalled: the client does not have it", "a  1  1 endpoint; 100% no healthy upstream",
-		"bad  -  removed: the client no longer has it", `a  -  error: InvalidArgument: the client rejected version "2": priority 0 missing`, "a  1  +10.0.0.1:80; 0% of the traffic moves; 100% no healthy upstream",
+		"bad  -  removed: the client no longer has it", `a  -  error: the gRPC client rejected version "2" of assignment "a", and keeps the previous version: priority 0 missing`, "a  1  +10.0.0.1:80; 0% of the traffic moves; 100% no healthy upstream",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || code != 0 {
 		t.Errorf("exit code %d, %s(-want +got):\n%s", code, stderr, diff)

@@ -67,7 +67,7 @@ func TestWhyOnAGRPCClientAndItsServer(t *testing.T) {
 	}{
 		"correct":           {held: base, sent: base},
 		"no virtual host":   {held: otherDomain.without("cds", "eds"), sent: otherDomain, want: "requests_fail no-route"},
-		"another authority": {held: otherDomain, sent: otherDomain, want: "warning no-route"},
+		"another authority": {held: otherDomain, sent: otherDomain, want: "requests_fail no-route"},
 		"socket listener":   {held: socket.without("rds", "cds", "eds"), sent: socket, want: "requests_fail no-listener"},
 		"old routes":        {held: base, sent: base.with("prefix: /", "prefix: /a"), want: "not_applied differs"},
 		"old cluster":       {held: base, sent: base.with("type: EDS", "lb_policy: RING_HASH, type: EDS"), want: "not_applied differs"},

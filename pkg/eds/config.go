@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -31,6 +32,8 @@ type Config struct {
 	// Inactive is set if the entry only carries a problem that a running proxy reports, such as a rejected listener. Message
 	// then gives at most the type.
 	Inactive bool
+	// Fact is behind the problem of an inactive entry, if that is about the state of a running client.
+	Fact *admindump.Fact
 }
 
 // Listener is a static or dynamic listener.

@@ -22,7 +22,7 @@ const (
 // findConfigs adds the listeners and route configurations that a file holds outside a bootstrap.
 func (r *reader) findConfigs() {
 	for _, doc := range r.file.Docs {
-		if len(listedConfigs(doc.Root)) > 0 {
+		if len(listedConfigs(doc.Root)) > 0 || slices.Contains(r.statuses, doc) {
 			continue // they were read with the clusters
 		}
 		f := configFinder{reader: r}

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
@@ -93,7 +94,8 @@ type File struct {
 	// Unread names the types of resources that such a server did not supply.
 	Unread diag.Notes
 
-	proxies []*runningProxy // whose admin pages the file has
+	proxies []*runningProxy  // whose admin pages the file has
+	client  *admindump.State // see AddClientState
 }
 
 // FollowedFile is an EDS file that a bootstrap names.
@@ -158,6 +160,7 @@ type reader struct {
 	marks *[]placeholder.Mark // see placeholders; nil until then
 
 	specNames map[document.Node]string // the name of each Kubernetes object, by its spec
+	statuses  []*document.Document     // see clientStatus
 
 	textResources []*textpb.Node // what its resources are
 	streamed      bool           // the response was saved from a gRPC stream

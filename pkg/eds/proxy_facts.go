@@ -38,11 +38,11 @@ func (p *runningProxy) isServed() bool {
 // mention is a place where a dump records the state of a resource.
 type mention struct{ field, name string }
 
-// State returns what the admin pages in the file say about their proxy, or nil if it has none. The problems of the file's
-// resources and configs have the same facts.
+// State returns what the admin pages in the file say about their proxy, or a gRPC process's status about that process. It is nil
+// for other files. The problems of the file's resources and configs have the same facts.
 func (f *File) State() *admindump.State {
 	if len(f.proxies) == 0 {
-		return nil
+		return f.client
 	}
 	if len(f.proxies) == 1 {
 		return f.proxies[0].state
@@ -137,7 +137,7 @@ func (f *File) inspect(p *runningProxy) {
 		default:
 			problem.Span = p.spanOf(fact)
 			fact.Line = problem.Span.Start.Line
-			f.addEntry(p, fact.Subject, problem)
+			f.addEntry(p, fact, problem)
 		}
 	}
 }
@@ -177,22 +177,28 @@ func (r *Resource) takeFact(fact *admindump.Fact, problem diag.Problem) diag.Spa
 }
 
 // addEntry adds a problem about a part of the configuration that the proxy does not use.
-func (f *File) addEntry(p *runningProxy, of admindump.Subject, problem diag.Problem) {
+func (f *File) addEntry(p *runningProxy, fact *admindump.Fact, problem diag.Problem) {
 	// In a list of entries, each counts as a proxy, and Envoy repeats a rejected listener in one without a name.
 	repeats := func(c *Config) bool { return c.Inactive && c.Entry.Problems[0].Message == problem.Message }
 	if len(f.proxies) > 1 && slices.ContainsFunc(f.Configs, repeats) {
 		return
 	}
-	c := ReportedConfig(f.Name, of.Name, problem)
-	c.Message = map[admindump.SubjectKind]proto.Message{
-		admindump.OfListener: &listenerv3.Listener{Name: of.Name},
-		admindump.OfRoutes:   &routev3.RouteConfiguration{},
-		admindump.OfCluster:  &clusterv3.Cluster{},
-	}[of.Kind]
+	c := f.factConfig(fact, problem)
 	f.Configs = append(f.Configs, c)
 	if problem.Rule != admindump.UpdateRejected {
 		p.entries = append(p.entries, c)
 	}
+}
+
+func (f *File) factConfig(fact *admindump.Fact, problem diag.Problem) *Config {
+	c := ReportedConfig(f.Name, fact.ResourceName(), problem)
+	c.Fact = fact
+	c.Message = map[admindump.SubjectKind]proto.Message{
+		admindump.OfListener: &listenerv3.Listener{Name: fact.Name},
+		admindump.OfRoutes:   &routev3.RouteConfiguration{},
+		admindump.OfCluster:  &clusterv3.Cluster{},
+	}[fact.Kind]
+	return c
 }
 
 // spanOf returns the name of a fact's subject in the entry that records the fact, if there is one.

@@ -195,6 +195,9 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 		return // a report of edsctl's own, from an earlier run in the same folder
 	}
 	r.noteLeniences(doc)
+	if r.opts.Shape == "" && r.kind == "" && r.clientStatus(root) {
+		return
+	}
 	if shape == ShapeList && r.opts.Shape == "" {
 		r.listedBootstrap(root)
 	}

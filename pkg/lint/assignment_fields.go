@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -34,6 +35,14 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 			Rule: "named-endpoints-ignored", Path: root.Field("named_endpoints"), Message: fmt.Sprintf("named_endpoints (%d) are not used by any client: list them in lb_endpoints", n),
 		})
 	}
+	if !coverage.OnlyGRPC(c.Clients) { // grpc-field-ignored says all that there is to say
+		envoyPolicyChecks(c, report)
+	}
+}
+
+// envoyPolicyChecks reports the effects of the fields of the policy that only Envoy reads.
+func envoyPolicyChecks(c *Context, report func(diag.Problem)) {
+	a, root := c.Resource.Assignment, diag.Path{}
 	policy := a.GetPolicy()
 	if f := policy.GetOverprovisioningFactor(); f.GetValue() > 0 && f.GetValue() < 100 && !oldapi.StopsGradualFailover(c.Resource) {
 		var envoy diag.Override

@@ -221,7 +221,14 @@ func (c *composite) send(t Target) error {
 
 // missing reports whether the client is known not to have the cluster.
 func (c *composite) missing(u *upstream) bool {
-	return u.resource == nil && c.set.Complete() && !c.mayBeElsewhere(u)
+	isUnlisted := c.set.Complete() && !c.mayBeElsewhere(u)
+	return u.resource == nil && (isUnlisted || c.clientLacks(u))
+}
+
+// clientLacks reports whether the clusters are those of a running client, which says that it cannot use this one.
+func (c *composite) clientLacks(u *upstream) bool {
+	client, ok := c.set.(interface{ ClientLacks(cluster string) bool })
+	return ok && client.ClientLacks(u.name)
 }
 
 func (c *composite) mayBeElsewhere(u *upstream) bool {

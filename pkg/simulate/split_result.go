@@ -72,7 +72,7 @@ func (c *composite) addCluster(u *upstream) error {
 		total.Unavailable = total.Share
 		reasons = append(reasons, "the cluster does not exist")
 		sample.Unavailable += requests
-		if total.Share > 0 {
+		if total.Share > 0 && !c.clientLacks(u) { // its state has a note with the reason
 			c.result.note("cluster-missing", "cluster %s does not exist, so requests to it fail", u.name)
 		}
 	case !c.hasAssignment(u):

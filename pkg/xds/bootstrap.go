@@ -46,6 +46,8 @@ type Bootstrap struct {
 	// Notes describe settings that could not be used.
 	Notes []string
 	GRPC  bool // it is a gRPC bootstrap
+	// HasListenerTemplate is set if a gRPC client asks for a listener under another name than that of its target.
+	HasListenerTemplate bool
 
 	// TLS and RawToken are the values for the Dial fields of the same names.
 	TLS      *tlsv3.CommonTlsContext
@@ -83,6 +85,7 @@ func ReadBootstrap(data []byte) (*Bootstrap, error) {
 	switch {
 	case root["xds_servers"] != nil:
 		err = b.readGRPC(root["xds_servers"])
+		b.readListenerTemplate(root)
 	case config.GetStaticResources() == nil && config.GetDynamicResources() == nil && b.Node == nil:
 		err = errors.New("not a bootstrap: expected node, static_resources, dynamic_resources or xds_servers")
 	default:

@@ -48,6 +48,15 @@ func (b *Bootstrap) readGRPC(xdsServers any) error {
 	return b.readChannelCreds(server.ChannelCreds)
 }
 
+func (b *Bootstrap) readListenerTemplate(root map[string]any) {
+	const field = "client_default_listener_resource_name_template"
+	template, _ := root[field].(string)
+	b.HasListenerTemplate = template != "" && template != "%s"
+	if b.HasListenerTemplate {
+		b.notef("edsctl does not apply the bootstrap's %s, and requests names as you give them", field)
+	}
+}
+
 // readChannelCreds uses the first supported entry.
 func (b *Bootstrap) readChannelCreds(creds []grpcCredentials) error {
 	for _, c := range creds {

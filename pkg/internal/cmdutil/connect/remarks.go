@@ -3,14 +3,11 @@ package connect
 import (
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -77,34 +74,5 @@ func (r *Remarks) Findings(v *validateview.Validation, failOn string) {
 	options.Verbose = r.Verbose > 0
 	if err := v.Write(r.Out, validateview.Formats()[0], options); err != nil {
 		r.Note(err.Error())
-	}
-}
-
-// ClientState reports what the assignments of a running client do not show.
-func (r *Remarks) ClientState(s *source.Snapshot) {
-	var updating, warming, neverReceived, removed []string
-	for _, name := range s.Warming {
-		if slices.ContainsFunc(s.Assignments, func(h source.Held) bool { return h.ClusterName() == name }) {
-			updating = append(updating, fmt.Sprintf("an update of cluster %q is warming, and the previous version serves its requests", name))
-		} else {
-			warming = append(warming, fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment, DNS response, health check or secret", name))
-		}
-	}
-	for _, name := range s.NeverReceived() {
-		neverReceived = append(neverReceived, fmt.Sprintf("Envoy has never accepted an assignment for %q, and shows an empty one in its place", name))
-	}
-	for _, held := range s.Assignments {
-		for _, address := range held.PendingRemoval() {
-			removed = append(removed, fmt.Sprintf("cluster %q: EDS has removed or replaced %s, but the old host takes traffic until it fails a health check (pending_dynamic_removal)", held.ClusterName(), address))
-		}
-	}
-	for _, similar := range [][]string{updating, warming, neverReceived, removed} {
-		if len(similar) > phrase.Few && r.Verbose == 0 {
-			similar = []string{fmt.Sprintf("%s; 'edsctl fetch -v' lists %d more like this", similar[0], len(similar)-1)}
-		}
-		r.notes(similar)
-	}
-	for _, rejected := range s.Rejections {
-		r.Note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, eventview.Reason(rejected.Reason)))
 	}
 }

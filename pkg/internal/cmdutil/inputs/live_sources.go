@@ -204,7 +204,8 @@ func (set *Set) read(ctx context.Context, say *connect.Remarks, in *Live) (err e
 		err = set.readServer(ctx, say, ref, in)
 	case source.Running:
 		err = set.readClient(ctx, say, in)
-		if err == nil && set.request.WantsState && len(in.Client.State().Facts) > 0 {
+		reportsFacts := set.request.WantsState || in.GRPC
+		if err == nil && reportsFacts && len(in.Client.State().Facts) > 0 {
 			return nil
 		}
 		if rest, ok := set.Connection.RESTFallback(&in.Ref, in.Client); ok && !set.request.HoldsServers {
@@ -301,13 +302,10 @@ func (set *Set) readClient(ctx context.Context, say *connect.Remarks, in *Live) 
 	if set.request.Focus != "" {
 		c.Focus = []string{set.request.Focus}
 	}
-	in.snapshot, err = c.ReadWithState(ctx)
+	in.snapshot, err = c.Read(ctx, source.AsFile)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if served := in.snapshot.Served; served != nil && set.request.WantsState {
-		served.Missing = nil // the client's state has the same facts, with their evidence
-	}
-	say.ClientState(in.snapshot)
+	say.KeptHosts(in.snapshot)
 	return c.MissingError(layout.OneLine(in.Name), in.snapshot.Missing(c.Names))
 }

@@ -1,8 +1,10 @@
 package diff
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -146,6 +148,9 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 	if err := errors.Join(r.suggestBase(errs[0]), errs[1]); err != nil {
 		return before, after, err
 	}
+	if err := cmp.Or(checkReceived(sides[0], true), checkReceived(sides[1], false)); err != nil {
+		return before, after, err
+	}
 	// One side may be empty in a new or abandoned deployment, but a comparison of nothing with nothing proves nothing.
 	if empty := [2]bool{r.isEmpty(sides[0]), r.isEmpty(sides[1])}; empty[0] && empty[1] || (empty[0] || empty[1]) && !r.reviews() {
 		err = inputs.NoneFound("diff", escape.Count(max(len(r.sides[0].Paths), len(r.sides[1].Paths)), "path"))
@@ -164,6 +169,21 @@ func (r *diffRun) suggestBase(err error) error {
 
 	const advice = "to compare the working tree with a git revision, run 'edsctl diff --base REV [PATH...]'"
 	return hint.With(err, append(slices.Clip(hint.Of(err)), advice)...)
+}
+
+// checkReceived refuses a gRPC client that holds nothing. As the new side, one that has stopped waiting is compared, and fails.
+func checkReceived(side impact.Side, isBaseline bool) error {
+	f := side.ClientStatus()
+	if f == nil || len(f.Listeners())+len(side.Assignments) > 0 {
+		return nil
+	}
+
+	for _, fact := range f.State().Facts {
+		if isBaseline || fact.Awaited {
+			return fmt.Errorf("%s: there is nothing to compare: %s", escape.Line(f.Name), fact.WithoutDetail())
+		}
+	}
+	return nil
 }
 
 // loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison

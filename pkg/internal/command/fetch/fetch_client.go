@@ -1,14 +1,15 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -16,8 +17,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -84,59 +87,74 @@ func cannotRecordError(label string, url *source.Ref) error {
 	return exit.UsageError(err)
 }
 
-// fromClient prints the assignments of a running client.
+// fromClient prints the assignments of a running client, and ends with its state.
 func (r *fetchRun) fromClient(ctx context.Context, c *source.Client) error {
-	if c.Kind == diag.GRPC && !r.printsDump() && (r.output == "table" || !r.FlagSet.Changed("output")) {
-		return r.printClientStatus(ctx, c)
-	}
-	snapshot, err := c.Read(ctx)
+	s, err := c.Read(ctx, source.ForFetch)
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
 
-	missing := c.MissingError("fetch", snapshot.Missing(c.Names))
-	if err := r.print(snapshot, missing); err != nil {
+	var missing error
+	if r.printsStatus(c) {
+		missing = c.MissingError("fetch", source.Undelivered(s.Clients, c.Names))
+		err = eventview.ClientConfigs(r.env.Stdout, s.Clients, s.Subjects, layout.Options{Color: console.UseColor(r.say.Cmd, r.env, r.env.Stdout)})
+	} else {
+		missing = c.MissingError("fetch", s.Missing(c.Names))
+		err = r.print(s, missing)
+	}
+	if err != nil {
 		return err
 	}
 
-	r.say.ClientState(snapshot)
+	faults := slices.DeleteFunc(slices.Clone(s.Facts()), func(f *admindump.Fact) bool { return !f.IsCurrentFault() })
+	notes := stateNotes(c, s)
+	isTable := r.printsTable(s, missing) || r.printsStatus(c) && missing == nil
+
+	r.say.KeptHosts(s)
+	findings := r.checkHeld(c, s, isTable, len(faults)+len(notes) > 0)
+	r.say.NotesAbout("", append(statsNotes(s), notes...))
+	r.say.Faults(faults, r.printsStatus(c))
+	return errors.Join(missing, cmp.Or(r.stateError(s, faults), findings))
+}
+
+// printsStatus reports whether the output is a table of all resource types of a gRPC process.
+func (r *fetchRun) printsStatus(c *source.Client) bool {
+	isTable := r.output == "table" || !r.FlagSet.Changed("output")
+	return c.Kind == diag.GRPC && isTable && !r.printsDump()
+}
+
+// checkHeld validates the assignments of a running client. If hasState is set, that takes the place of the verdict.
+func (r *fetchRun) checkHeld(c *source.Client, s *source.Snapshot, needsVerdict, hasState bool) error {
 	least := diag.Info
 	if c.Kind == diag.Envoy && r.verbose == 0 {
 		least = diag.Warning // Envoy rebuilds what it dumps, so advice about the form is useless
 	}
 	check := r.checker(r.env, &xds.Options{Dial: c.Dial, Client: c.Kind})
-	_ = check.Event(snapshot.Response()) // there is nobody to send a NACK to
-	return errors.Join(missing, r.report(r.say, check, least, r.printsTable(snapshot, missing)), r.rejectionError(snapshot))
+	_ = check.Event(s.Response()) // there is nobody to send a NACK to
+
+	v := validationOf(check)
+	v.Findings = slices.DeleteFunc(v.Findings, func(f diag.Finding) bool { return s.Explains(&f) })
+	isOverruled := r.printsStatus(c) && v.Count(diag.Error) > 0
+	if isOverruled { // the table has the client's own verdict, and not every client is grpc-go
+		for i := range v.Findings {
+			v.Findings[i].Severity = min(v.Findings[i].Severity, diag.Warning)
+		}
+		r.say.Note("this client has accepted the assignments, so their errors count as warnings")
+	}
+	if hasState || isOverruled {
+		v = validateview.WithoutEnding(v)
+	}
+	return r.reportOn(v, r.say, check, least, needsVerdict)
 }
 
-// printClientStatus prints a table of all resource types of a gRPC process.
-func (r *fetchRun) printClientStatus(ctx context.Context, c *source.Client) error {
-	configs, err := xds.ReadCSDS(ctx, c.Dial)
-	if err != nil {
-		return c.Explain(ctx, err)
-	}
-	if err := eventview.ClientConfigs(r.env.Stdout, configs, c.Names, layout.Options{Color: console.UseColor(r.say.Cmd, r.env, r.env.Stdout)}); err != nil {
-		return err
-	}
-
-	snapshot := source.FromCSDS(configs, c.Names)
-	console.PrintLine(r.env.Stderr, "%s", clientVerdict(snapshot))
-	return errors.Join(c.MissingError("fetch", source.Undelivered(configs, c.Names)), r.rejectionError(snapshot))
-}
-
-// clientVerdict words a gRPC process's own verdict. That of the validator could differ, because not every client is grpc-go.
-func clientVerdict(s *source.Snapshot) string {
-	rejected := "no rejected update"
-	if n := len(s.Rejections); n > 0 {
-		rejected = escape.Count(n, "rejected update")
-	}
-	return "The gRPC client has accepted " + escape.Count(len(s.Assignments), "assignment") + ", and reports " + rejected + "."
-}
-
-// rejectionError makes a NACK by the client count like a finding.
-func (o *fetchOptions) rejectionError(s *source.Snapshot) error {
-	if len(s.Rejections) > 0 && o.failOn != output.FailNever {
+// stateError makes a NACK by a gRPC client count like an error, and any other fault like a warning.
+func (o *fetchOptions) stateError(s *source.Snapshot, faults []*admindump.Fact) error {
+	switch {
+	case o.failOn == output.FailNever:
+	case len(s.NACKs()) > 0:
 		return exit.WithCode(exit.Findings, errors.New("fetch: the client has rejected an update"))
+	case len(faults) > 0 && o.failOn != diag.Error.String():
+		return exit.FindingsError()
 	}
 	return nil
 }

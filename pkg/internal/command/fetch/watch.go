@@ -140,8 +140,12 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 	w.SparesClient = o.Refresh == 0 || !o.FlagSet.Changed("refresh-delay")
 
 	isFirst := true
+	var notes watchNotes
 	poll := func(pollCtx context.Context) (*source.Snapshot, error) {
-		snapshot, err := c.Poll(pollCtx)
+		snapshot, err := c.Read(pollCtx, source.ForWatch)
+		if err == nil {
+			say.NotesAbout("", notes.fresh(c, snapshot))
+		}
 		if isFirst && err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) { // the watch's own error names only its limit
 			say.Note(c.Explain(ctx, err).Error())
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -54,6 +55,9 @@ func (m Missing) Problem() diag.Problem {
 	}
 	return p
 }
+
+// Config returns the entry of a file that carries the Problem.
+func (m Missing) Config(file string) *eds.Config { return reported(file, m.Type, m.Name, m.Problem()) }
 
 // Pick returns the resources with the given names, and the names that none of them has.
 func Pick(t Type, all []Resource, names []string) (picked []Resource, missing []Missing) {

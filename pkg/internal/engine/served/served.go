@@ -110,13 +110,10 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 	s.addJSONProblems(f)
 	s.addResponseProblems(f)
 	report := func(t Type, resource string, p diag.Problem) {
-		c := eds.ReportedConfig(name, resource, p)
-		c.Entry.Shape = eds.ShapeResponse // the source is not a running Envoy
-		c.Message = t.newMessage()
-		f.Configs = append(f.Configs, c)
+		f.Configs = append(f.Configs, reported(name, t, resource, p))
 	}
 	for _, m := range s.Missing {
-		report(m.Type, m.Name, m.Problem())
+		f.Configs = append(f.Configs, m.Config(name))
 	}
 	for _, cluster := range slices.Sorted(maps.Keys(s.Shadowed)) {
 		report(Clusters, cluster, s.Shadowed[cluster])
@@ -128,6 +125,14 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 		})
 	}
 	return f
+}
+
+// reported returns the entry of a file for a problem with a resource that the client cannot use.
+func reported(file string, t Type, resource string, p diag.Problem) *eds.Config {
+	c := eds.ReportedConfig(file, resource, p)
+	c.Entry.Shape = eds.ShapeResponse // the source is not a running Envoy
+	c.Message = t.newMessage()
+	return c
 }
 
 func (s *Set) addResponseProblems(f *eds.File) {

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 )
 
 func TestFirstReadingIsNotRepeated(t *testing.T) {
@@ -18,7 +20,7 @@ func TestFirstReadingIsNotRepeated(t *testing.T) {
 		}
 		_, _ = io.WriteString(w, pages[r.URL.Path])
 	})
-	if _, err := live.ReadWithState(t.Context()); err != nil {
+	if _, err := live.Read(t.Context(), source.AsFile); err != nil {
 		t.Fatal(err)
 	}
 	live.First = live.Reading()

@@ -75,10 +75,11 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 		if s == nil {
 			s = newSnapshot(c.Name, c.Names)
 			s.client, s.node, s.adsTransport = diag.GRPC, config.Node, xds.SotW
-			s.takeState(source.InspectCSDS())
+			s.takeState(admindump.InspectCSDS())
 			byNode[config.Node.GetId()] = s
 			out = append(out, s)
 		}
+		s.addFacts(admindump.InspectCSDS(source.ClientEntries(config.Resources, nil)).Facts)
 		for _, r := range config.Resources {
 			s.addClientResource(r)
 		}
@@ -95,7 +96,6 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 }
 
 func (s *snapshot) addClientResource(r xds.ClientResource) {
-	s.addFacts(source.InspectCSDS(r).Facts)
 	if _, isAssignment := eds.VersionOfURL(r.TypeURL); !isAssignment {
 		s.addClientRouting(r)
 		return

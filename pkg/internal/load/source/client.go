@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -33,7 +32,7 @@ type Client struct {
 	TLSAdvice string
 
 	narrow  admindump.Narrow // of the last reading
-	state   *admindump.State // as of ReadWithState
+	state   *admindump.State // likewise
 	reading *Reading         // likewise
 
 	wasRead   bool  // at least once, so a later 404 is only an outage
@@ -46,42 +45,8 @@ type Reading struct {
 	Taken time.Time
 }
 
-// Read returns what the client holds now. Explain makes its errors fit for people.
-func (c *Client) Read(ctx context.Context) (*Snapshot, error) { return c.read(ctx, false) }
-
-// Poll is Read for a watch. The snapshot of an Envoy always has a State.
-func (c *Client) Poll(ctx context.Context) (*Snapshot, error) { return c.read(ctx, true) }
-
 // PauseAfter returns how long to wait after a reading, so that polling takes at most a tenth of a client's time.
 func PauseAfter(reading time.Duration) time.Duration { return 9 * reading }
-
-func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
-	if c.Kind == diag.GRPC {
-		configs, err := xds.ReadCSDS(ctx, c.Dial)
-		return FromCSDS(configs, c.Names), err
-	}
-	admin, pages, err := c.readAdmin(ctx, !needsState)
-	if err != nil {
-		return nil, err
-	}
-	snapshot := FromAdmin(admin)
-	snapshot.Warming = admin.Warming
-	if len(c.Names) == 0 {
-		snapshot.Dump = admin.Dump
-	} else {
-		snapshot.Warming = slices.DeleteFunc(snapshot.Warming, func(cluster string) bool { return !c.asksFor(cluster, admin.Dump) })
-	}
-	if !needsState && !slices.ContainsFunc(snapshot.Assignments, Held.isEmptyEDS) {
-		return snapshot, nil
-	}
-	pages.Stats, err = c.stats(ctx)
-	if err != nil {
-		return nil, err
-	}
-	snapshot.State = admindump.Inspect(pages)
-	snapshot.markNeverReceived(snapshot.State)
-	return snapshot, nil
-}
 
 // readAdmin reads the config dump and the hosts of an Envoy.
 func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
@@ -93,7 +58,7 @@ func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Adm
 		return nil, nil, err
 	}
 	c.wasRead = true
-	pages.Narrowed = c.narrow.IsNarrowed()
+	pages.Narrowed, pages.Filtered = c.narrow.IsNarrowed(), c.narrow.IsFiltered()
 	return admin, pages, nil
 }
 
@@ -109,67 +74,13 @@ func (c *Client) continueReading(ctx context.Context) func(page string) ([]byte,
 	return c.narrow.Get
 }
 
-// asksFor reports whether the client's names include a cluster of a dump or its assignment.
-func (c *Client) asksFor(cluster string, dump *eds.File) bool {
-	return slices.Contains(c.Names, cluster) || slices.ContainsFunc(dump.Resources, func(r *eds.Resource) bool {
-		return r.Cluster != nil && r.Cluster.Message.GetName() == cluster && slices.Contains(c.Names, r.Name)
-	})
-}
-
-// stats returns nil if the admin interface refuses the page, which is optional.
-func (c *Client) stats(ctx context.Context) ([]byte, error) {
-	data, err := xds.GetAdmin(ctx, c.Dial, admindump.StatsPage)
-	if err != nil && !isRefusal(err) {
-		return nil, err
-	}
-	return data, nil
-}
-
-// ReadWithState is Read for commands that treat an Envoy like its saved pages. The snapshot's File also has the warming
-// clusters that were asked for, and what the statistics show.
-func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
-	if c.Kind == diag.GRPC {
-		configs, err := xds.ReadCSDS(ctx, c.Dial)
-		var resources []xds.ClientResource
-		for _, config := range configs {
-			resources = append(resources, config.Resources...)
-		}
-		c.state = InspectCSDS(resources...)
-		return FromCSDS(configs, c.Names), err
-	}
-
-	taken := time.Now()
-	admin, pages, err := c.readAdmin(ctx, false)
-	if err != nil {
-		return nil, err
-	}
-	pages.Stats, err = c.stats(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	admin.Dump.AddPages(nil, pages.Stats)
-	c.state = admindump.Inspect(pages)
-	if coversNames := !pages.Narrowed || len(c.Focus) == 0; coversNames {
-		c.reading = &Reading{pages, taken}
-	}
-
-	snapshot := FromAdmin(admin)
-	snapshot.Dump = admin.Dump
-	if len(c.Names) > 0 {
-		snapshot.narrowDump(c.Names)
-		c.state.ShowsListeners = false
-	}
-	return snapshot, nil
-}
-
-// State returns the facts that the last ReadWithState found, or none before it.
+// State returns the facts that the last Read found, or none before it.
 func (c *Client) State() *admindump.State { return cmp.Or(c.state, &admindump.State{}) }
 
 // Subjects returns the clusters and assignments that the last reading was about, or none if it was about all.
 func (c *Client) Subjects() []string { return c.narrow.Subjects() }
 
-// Reading returns the pages that ReadWithState has read, or nil if there are none or Focus has left out some hosts.
+// Reading returns the pages that were read AsFile, or nil if there are none or Focus has left out some hosts.
 func (c *Client) Reading() *Reading { return c.reading }
 
 // Pages returns an Envoy's admin pages with their clusters still encoded, so that a caller that reads many proxies can

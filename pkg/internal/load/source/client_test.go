@@ -24,7 +24,7 @@ func TestPagesAreFetchedOnce(t *testing.T) {
 	}))
 	defer server.Close()
 	c := &Client{Dial: xds.Dial{Target: server.Listener.Addr().String(), Plaintext: true}}
-	if _, err := c.ReadWithState(t.Context()); err != nil {
+	if _, err := c.Read(t.Context(), AsFile); err != nil {
 		t.Fatal(err)
 	}
 	if got := c.State(); got.CDSVersion != "7" || got.Find(admindump.Subject{}, admindump.Disconnected) == nil {

@@ -28,7 +28,7 @@ func TestOutageDoesNotMakeAnEnvoyARESTServer(t *testing.T) {
 	ref := Ref{Arg: server.URL}
 	dial := xds.Dial{Target: server.Listener.Addr().String(), Plaintext: true}
 	known, unknown := &Client{Dial: dial}, &Client{Dial: dial}
-	if _, err := known.Read(t.Context()); err != nil {
+	if _, err := known.Read(t.Context(), ForFetch); err != nil {
 		t.Fatal(err)
 	}
 

@@ -23,12 +23,16 @@ import (
 // Snapshot is what a control plane serves or a client holds at one time.
 type Snapshot struct {
 	Assignments []Held
-	Rejections  []Rejection // known for gRPC clients only
-	Warming     []string    // clusters of an Envoy that wait for their first assignment
 	// Dump, if set, is an Envoy's pages, combined like saved ones. The assignments are among its resources.
 	Dump *eds.File
-	// State, if set, is what an Envoy's pages say about its subscriptions.
+	// State is what a running client says about itself. It is nil for other sources.
 	State *admindump.State
+	// Subjects are the names under which the client reports on what was asked for. They are empty if that is everything.
+	Subjects []string
+	// StatsError says why State lacks what the statistics of an Envoy show.
+	StatsError error
+	// Clients are the xDS clients of a gRPC process, with their resources of all types.
+	Clients []xds.ClientConfig
 	// Served, if set, has the listeners, routes and clusters of a control plane or a gRPC client.
 	Served *served.Set
 	// Loading says how File decodes them.
@@ -55,9 +59,6 @@ type Held struct {
 	// shared are further clusters that use the same assignment.
 	shared []*clusterv3.Cluster
 }
-
-// Rejection is an update that a client has NACKed.
-type Rejection struct{ Name, Version, Reason string }
 
 // ClusterName returns the name of the assignment's cluster, or "" if it is unknown.
 func (h *Held) ClusterName() string {
@@ -92,11 +93,10 @@ func (h Held) isEmptyEDS() bool {
 
 // markNeverReceived finds the assignments that Envoy dumps as empty although it never got them. They count as not asked
 // for, so that they are neither validated nor shown as updates.
-func (s *Snapshot) markNeverReceived(state *admindump.State) {
+func (s *Snapshot) markNeverReceived() {
 	for i, held := range s.Assignments {
 		if held.isEmptyEDS() {
-			cluster := admindump.Subject{Kind: admindump.OfCluster, Name: held.ClusterName()}
-			s.Assignments[i].Asked = state.Find(cluster, admindump.NoAssignment) == nil
+			s.Assignments[i].Asked = s.State.Find(held.subject(), admindump.NoAssignment) == nil
 		}
 	}
 }
@@ -151,8 +151,8 @@ func FromAdmin(admin *xds.Admin) *Snapshot {
 	return s
 }
 
-// FromCSDS returns what the xDS clients of a gRPC process hold. names select by assignment or cluster; none selects all.
-func FromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
+// fromCSDS returns what the xDS clients of a gRPC process hold. names select by assignment or cluster; none selects all.
+func fromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
 	s := &Snapshot{}
 	seen := map[string]*eds.Resource{} // each channel has its own client, and most hold the same
 	if len(names) == 0 && len(configs) > 0 {
@@ -175,10 +175,6 @@ func FromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
 				continue
 			}
 
-			rejection := Rejection{r.Name, r.FailedVersion, cmp.Or(r.Error, "no reason given")}
-			if r.Status == "NACKED" && !slices.Contains(s.Rejections, rejection) {
-				s.Rejections = append(s.Rejections, rejection)
-			}
 			if other := seen[r.Name]; r.Resource != nil && (other == nil || !proto.Equal(other.Assignment, r.Resource.Assignment)) {
 				seen[r.Name] = r.Resource
 				proxy.attach(r.Resource)
@@ -205,18 +201,6 @@ func servedToClients(configs []xds.ClientConfig) *served.Set {
 	}
 	set := &served.Set{Listeners: held(served.Listeners), Routes: held(served.Routes), Clusters: held(served.Clusters)}
 	set.Missing = served.Unusable(set.Listeners)
-	known := served.Names(set.Clusters)
-	for _, c := range configs {
-		for _, r := range c.Resources {
-			if t := served.Type(r.TypeURL); r.Status == "DOES_NOT_EXIST" && !r.Held && t.Noun() != "" {
-				set.Missing = append(set.Missing, served.Missing{Type: t, Name: r.Name})
-				known = append(known, r.Name)
-			}
-		}
-	}
-	// The server may have a cluster that the client has rejected, still awaits or never asked for.
-	routed, areAll := set.TargetClusters()
-	set.AllClusters = areAll && !slices.ContainsFunc(routed, func(name string) bool { return !slices.Contains(known, name) })
 	return set
 }
 
@@ -269,7 +253,7 @@ func (s *Snapshot) Missing(names []string) []string {
 		if s.Find(name) != nil {
 			return true
 		}
-		if slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name }) {
+		if slices.ContainsFunc(s.NACKs(), func(f *admindump.Fact) bool { return f.IsAbout(name) }) {
 			return true
 		}
 		return s.Dump != nil && slices.ContainsFunc(s.Dump.Resources, func(r *eds.Resource) bool { return isWarming(r, name) })
@@ -299,6 +283,15 @@ func (s *Snapshot) narrowDump(names []string) {
 
 // File returns the snapshot as if it had been loaded from a file, with one resource for each cluster.
 func (s *Snapshot) File(name string) *eds.File {
+	f := s.resourceFile(name)
+	f.Unread = append(f.Unread, s.State.Notes(name)...)
+	if s.isGRPCClient() {
+		s.addClientState(f)
+	}
+	return f
+}
+
+func (s *Snapshot) resourceFile(name string) *eds.File {
 	if s.Served != nil {
 		return s.servedFile(name)
 	}

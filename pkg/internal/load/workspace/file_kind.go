@@ -11,6 +11,6 @@ func (f *File) IsDesiredState() bool {
 		return false
 	}
 
-	isFromProxy := f.Pages != nil || f.Log != nil
+	isFromProxy := f.Pages != nil || f.Log != nil || f.IsClientStatus()
 	return !isFromProxy && !f.IsTranslation() && !f.Unevaluated()
 }

@@ -116,6 +116,7 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 		f.Manifests = followedManifests(f.File)
 	}
 
+	f.completeClientStatus()
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
@@ -226,6 +227,7 @@ func linkRoots(files []*File) {
 	set := deployment.Link(roots...)
 	for _, f := range files {
 		f.Resources, f.Deployments = set.Resources(f.File), set
+		f.checkGRPCRouting()
 	}
 }
 

@@ -47,6 +47,9 @@ func (p *Proxy) failWithoutAssignments(file *File, split *simulate.Split) {
 		if _, isAssignment := c.Message.(*endpointv3.ClusterLoadAssignment); !isAssignment || !c.Inactive {
 			continue
 		}
+		if c.Fact != nil && !c.Fact.Unusable {
+			continue
+		}
 
 		remaining := split.Targets[:0]
 		for _, t := range split.Targets {

@@ -238,7 +238,7 @@ func (f *File) isWrittenConfig() bool {
 	}
 
 	listsHosts := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape.ListsHosts() })
-	isReported := f.Log != nil || isDump(f) || listsHosts
+	isReported := f.Log != nil || isDump(f) || f.IsClientStatus() || listsHosts
 	return !isReported
 }
 

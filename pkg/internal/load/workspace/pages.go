@@ -49,7 +49,7 @@ func isStats(name string, data []byte) bool {
 func (f *File) page() admindump.Page {
 	listsNoHosts := func(r *eds.Resource) bool { return !r.Shape.ListsHosts() || r.Unreadable }
 	switch {
-	case f.Referenced || f.Err != nil || f.Log != nil || f.sidecar != nil:
+	case f.Referenced || f.Err != nil || f.Log != nil || f.sidecar != nil, f.IsClientStatus():
 		return 0
 	case f.stats != nil:
 		return admindump.Statistics
@@ -114,6 +114,7 @@ func combine(dump, hosts, stats *File) {
 		hosts.Referenced = true
 	}
 	main.AddPages(listed, main.Pages.Stats.Data)
+	main.notes = append(main.notes, main.State().Notes(main.Name)...)
 	main.Skipped = main.Skipped && len(main.Resources) == 0
 	if stats != nil {
 		stats.Referenced = true

@@ -129,7 +129,7 @@ func (f *File) narrow(filter NameFilter) {
 	if len(filter.names) == 0 {
 		return
 	}
-	f.Configs = nil
+	f.Configs = f.factsAbout(filter.names)
 	f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
 		mayHaveAnyName := r.Name == "" && r.Unreadable
 		return !mayHaveAnyName && !filter.Selects(r)

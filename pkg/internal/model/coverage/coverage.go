@@ -83,6 +83,8 @@ type Subject struct {
 	OwnIsAboutCluster bool
 	Sibling           Sibling
 	IgnoredWeights    IgnoredWeights
+	// IsState is set if the entry only carries a fact about a running client.
+	IsState bool
 }
 
 // Decision is a verdict with the finding that decided it, if there is one.
@@ -153,6 +155,7 @@ func OfConfig(c *eds.Config) Subject {
 	case *clusterv3.Cluster: // one that is missing
 		s.Kind = Cluster
 	}
+	s.IsState = c.Fact != nil
 	return s
 }
 

@@ -1,6 +1,8 @@
 package deployment
 
 import (
+	"slices"
+
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -15,6 +17,7 @@ type Deployment struct {
 	routes    []eds.RouteConfig
 	retired   []eds.RouteConfig
 	dumped    bool
+	unusable  []string // see ClientLacks
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses int
 
@@ -32,10 +35,18 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	if r := d.clusters[cluster]; r != nil {
 		return r
 	}
+	if d.ClientLacks(cluster) {
+		return nil
+	}
 	if d.bootstrapIsComplete() {
 		return d.Bootstrap.Assignments[cluster] // a live source lists only the clusters that were asked for
 	}
 	return onlyNearest(d.set.clusters, cluster, d.set.locate(d.File))
+}
+
+// ClientLacks reports whether a running gRPC client says that it has no usable version of a cluster. d may be nil.
+func (d *Deployment) ClientLacks(cluster string) bool {
+	return d != nil && slices.Contains(d.unusable, cluster)
 }
 
 // BorrowStatic adds those static clusters of a bootstrap that the deployment lacks. Call it before any concurrent use.

@@ -165,6 +165,13 @@ func (s *Set) addFile(f *eds.File) {
 		}
 	}
 
+	for _, c := range f.Configs {
+		if c.Fact != nil && c.Fact.LacksCluster() {
+			d := s.deployment(c.Entry.Surroundings(), f.Name)
+			d.unusable = append(d.unusable, c.Fact.Name)
+		}
+	}
+
 	listsAllClusters := f.AllClusters && len(f.Resources) > 0
 	if isEmptyCDSResponse(f) || listsAllClusters {
 		s.deployment(f.Resources[0].Surroundings(), f.Name).cdsResponses++

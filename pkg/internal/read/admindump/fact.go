@@ -59,6 +59,7 @@ const (
 	pageStats    = "/stats"
 	pageDump     = "/config_dump"
 	pageClusters = "/clusters"
+	pageCSDS     = "CSDS"
 )
 
 // Fact is one thing that a proxy's pages show about its state.
@@ -70,8 +71,12 @@ type Fact struct {
 	File     string // that the proxy could not parse, by its path on the proxy's host
 	Evidence []Evidence
 	Why      *delivery.Explanation // if the pages show it
-	Unusable bool                  // a gRPC client has no valid version of the subject
 	Line     int                   // in the config dump, if the loader has found the subject there
+
+	// For a gRPC client:
+	Assignment string // set if the fact is about this assignment of the subject
+	Unusable   bool   // it has no version to go on with, so the calls that need the resource fail
+	Awaited    bool   // it has asked for the resource, and has not given up yet
 
 	// ServerIsReached is set for a subscription without a stream if another one has a stream to the same server.
 	ServerIsReached bool
@@ -152,7 +157,8 @@ type factKey struct {
 
 // State is what a proxy's own pages say about it, without a comparison. The zero value has no facts.
 type State struct {
-	Facts          []*Fact // at most one for each code and subject
+	Facts          []*Fact // at most one for each code and resource
+	IsGRPC         bool    // the facts come from the status of a gRPC process
 	Unchecked      []Check // for lack of evidence
 	Limit          string  // why checks were skipped, if there is one cause
 	ShowsListeners bool    // the pages list the listeners, even if there are none

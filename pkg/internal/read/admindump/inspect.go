@@ -22,6 +22,7 @@ type inspection struct {
 	// hidden is set if the proxy withholds statistics, as opposed to the user not having saved them.
 	hidden   bool
 	narrowed bool // see Pages
+	filtered bool // likewise
 }
 
 // Inspect finds what the pages of one Envoy say about it: whether it is connected, and whether it has received and accepted
@@ -33,10 +34,13 @@ func Inspect(p *Pages) *State {
 			RouteFiles: map[string]string{}, Polled: map[string][]Subject{}, servers: map[string]bool{},
 		},
 		dump: cmp.Or(p.Dump, &Dump{}), hosts: map[string]*adminv3.ClusterStatus{}, clusters: map[string]*cluster{},
-		serverOf: map[Subject]*server{}, narrowed: p.Narrowed,
+		serverOf: map[Subject]*server{}, narrowed: p.Narrowed, filtered: p.Filtered,
 	}
 	_ = json.Unmarshal(in.dump.Bootstrap, &in.boot) // without it, the checks that need it are skipped
 	in.hidden = in.boot.Stats.Matcher != nil && p.Stats != nil
+	if p.UsedOnly && !in.hidden {
+		in.stats.restoreZeros()
+	}
 	in.listeners = activeListeners(in.dump)
 	if p.Hosts != nil {
 		for _, status := range p.Hosts.GetClusterStatuses() {
@@ -106,7 +110,7 @@ func (in *inspection) startUp() {
 		in.Add(SomeListenersStopped, wholeProxy, statEvidence(global, ListenersStopped, ListenersActive)...)
 	}
 
-	if !in.dump.LDS.Present {
+	if !in.dump.LDS.Present || in.filtered {
 		in.warmingCount(allLDS, "listener_manager.total_listeners_warming")
 	}
 	if !in.warmingClusters() && !in.dump.CDS.Present && !in.warmingCount(allCDS, "cluster_manager.warming_clusters") {

@@ -20,14 +20,15 @@ const (
 // which takes seconds for all hosts of a large proxy. It is meant for one reading, which starts with DumpPage.
 type Narrow struct {
 	Names []string // of clusters or assignments; none stands for all
-	// OnlyClusters is set if the caller needs neither listeners and routes nor the state of the proxy.
+	// OnlyClusters is set if the caller needs neither listeners and routes nor the hosts of the control plane.
 	OnlyClusters bool
 	Request      func(page string) ([]byte, error)
 	// IsRefusal recognizes the errors after which the whole page is worth trying.
 	IsRefusal func(error) bool
 
-	needed  []string // the clusters and assignments that the names lead to, once a dump has shown them
-	pattern string   // matches what the last dump was narrowed to
+	needed   []string // the clusters and assignments that the names lead to, once a dump has shown them
+	pattern  string   // matches what the last dump was narrowed to
+	filtered bool     // that includes its settings
 }
 
 // Get returns a page. It is the whole page if a name is unknown, so that the caller can list the names that exist.
@@ -47,19 +48,22 @@ func (n *Narrow) Get(page string) (data []byte, err error) {
 // IsNarrowed reports whether the pages of the last reading lack the hosts of some clusters.
 func (n *Narrow) IsNarrowed() bool { return n.pattern != "" }
 
+// IsFiltered reports whether the last dump also lacks the other clusters, the listeners and the routes.
+func (n *Narrow) IsFiltered() bool { return n.filtered }
+
 // Subjects returns the names, with the clusters that they depend on as far as the last reading has shown these.
 func (n *Narrow) Subjects() []string { return slices.Concat(n.Names, n.needed) }
 
 // dump returns nil if the whole page is needed.
 func (n *Narrow) dump() ([]byte, error) {
-	n.pattern = ""
+	n.pattern, n.filtered = "", false
 	if pattern := anyOf(n.Names); n.OnlyClusters && pattern != "" {
 		data, err := n.Request(DumpPage + "&name_regex=" + pattern)
 		if err != nil {
 			return nil, err
 		}
 		if d, err := Split(data); err == nil && anyOf(n.neededIn(d)) == pattern && len(d.Endpoints) == len(d.Static)+len(d.Active) {
-			n.pattern = pattern
+			n.pattern, n.filtered = pattern, true
 			return data, nil
 		}
 	}

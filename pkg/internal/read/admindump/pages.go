@@ -13,6 +13,10 @@ type Pages struct {
 	Stats []byte
 	// Narrowed is set if the hosts of only some clusters were requested; see Narrow.
 	Narrowed bool
+	// Filtered is set if the dump also lacks the other clusters, the listeners and the routes.
+	Filtered bool
+	// UsedOnly is set if Stats is UsedStatsPage.
+	UsedOnly bool
 }
 
 // Read requests and parses the pages of a running Envoy, with statsPage unless that is empty. It returns the errors of get

@@ -37,7 +37,7 @@ func (in *inspection) findRoutesInUse() {
 // missingClusters finds the clusters that requests are sent to, but that the proxy does not have.
 func (in *inspection) missingClusters() {
 	// If CDS itself has failed, that is the cause to report.
-	if !in.dump.CDS.Present || in.Find(allCDS, NotReceived) != nil {
+	if !in.dump.CDS.Present || in.filtered || in.Find(allCDS, NotReceived) != nil {
 		return
 	}
 	subscribed := map[string]bool{}

@@ -23,16 +23,17 @@ const (
 
 // The codes of notes about a proxy's state that are not rules, because validation has nothing to say about them.
 const (
-	SomeDrained    = "listeners-stopped"
-	RuntimeChanged = "runtime-changed"
-	SecretMissing  = "secret-missing"
+	ListenersAbsent = "listeners-absent"
+	SomeDrained     = "listeners-stopped"
+	RuntimeChanged  = "runtime-changed"
+	SecretMissing   = "secret-missing"
 )
 
 // IsStateRule reports whether a rule or code is one of those above.
 func IsStateRule(rule string) bool {
 	return slices.Contains([]string{
 		AssignmentNotHeld, ClusterWarming, DumpWithoutEndpoints, ListenerWarming, PagesDisagree, RejectionsCounted, ResourceNotReceived,
-		ClusterNotHeld, ControlPlaneDisconnected, UpdateRejected, UpdateWarming, SomeDrained, RuntimeChanged, SecretMissing,
+		ClusterNotHeld, ControlPlaneDisconnected, UpdateRejected, UpdateWarming, ListenersAbsent, SomeDrained, RuntimeChanged, SecretMissing,
 	}, rule)
 }
 

@@ -23,6 +23,30 @@ var statNames = []string{
 // StatsPage requests the statistics that ParseStats keeps. It does not pass usedonly, which would hide those that are 0.
 var StatsPage = statsPage(statNames)
 
+// UsedStatsPage requests the statistics that have ever been written. A large proxy produces it much faster than a filtered page.
+const UsedStatsPage = "/stats?usedonly"
+
+// restoreZeros adds the statistics about connections that UsedStatsPage omits, wherever a related one shows that they exist.
+func (s Stats) restoreZeros() {
+	implied := map[string][]string{connectionsTried: {activeStreams, requestTimeouts}, updateAttempt: {updateFailure}}
+	for _, scopes := range s {
+		for _, scope := range scopes {
+			for shown, names := range implied {
+				scope.addZeros(shown, names)
+			}
+		}
+	}
+}
+
+func (s Scope) addZeros(beside string, names []string) {
+	prefix, isShown := strings.CutSuffix(s[beside].Name, beside)
+	for _, name := range names {
+		if isShown && s[name].Name == "" {
+			s[name] = Stat{prefix + name, "0"}
+		}
+	}
+}
+
 func statsPage(patterns []string) string {
 	return "/stats?filter=" + url.QueryEscape("("+strings.Join(patterns, "|")+")$")
 }

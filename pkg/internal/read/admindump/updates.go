@@ -79,7 +79,7 @@ func (in *inspection) wildcard(of Subject, source ConfigSource, scope Scope, sec
 		return
 	}
 
-	if section.Present {
+	if section.Present && !in.filtered {
 		in.Add(NotReceived, of, Evidence{pageDump, list, "no entries and no version_info"})
 	} else {
 		in.skip(CheckDelivery)

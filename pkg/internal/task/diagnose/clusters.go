@@ -132,6 +132,9 @@ func (w *walk) explainUnknownHosts(p *part) {
 		return
 	}
 
+	if w.isGRPCClient(p.proxy) && w.find(p.proxy, admindump.OfCluster, p.Name, rejected, notReceived) != nil { // that is why
+		return
+	}
 	if c := w.find(p.proxy, admindump.OfCluster, p.Name, notReceived); c != nil {
 		c.raise(p.failure())
 	}

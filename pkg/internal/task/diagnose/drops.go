@@ -50,9 +50,12 @@ func (w *walk) explainOverloadDrops(p *part) {
 	}
 	if total > 0 {
 		share := phrase.Percent(total / p.Share)
+		fix := "remove policy.drop_overloads from the assignment"
+		if w.Client == diag.Envoy {
+			fix += "; " + dropsNeedEndpointChange
+		}
 		w.add(p.cause(dropped, p.failureOf(total/p.Share), atCluster, fmt.Sprintf("the assignment of cluster %q drops %s of its requests", p.Name, share),
-			"remove policy.drop_overloads from the assignment; "+dropsNeedEndpointChange,
-			p.place(diag.Path{}.Field("policy").Field("drop_overloads"), "drop_overloads", share)))
+			fix, p.place(diag.Path{}.Field("policy").Field("drop_overloads"), "drop_overloads", share)))
 		return
 	}
 	configured := func(drop *endpointv3.ClusterLoadAssignment_Policy_DropOverload) bool {

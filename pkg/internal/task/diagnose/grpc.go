@@ -5,10 +5,9 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
 )
 
@@ -49,9 +48,9 @@ func describeResolverError(c *Cause, e *envoylog.Event) {
 	}
 }
 
-// examineTargets adds what only a running gRPC client shows about its listeners. It is called after their routes were followed.
+// examineTargets adds what only a running gRPC client shows about its listeners.
 func (w *walk) examineTargets(p *workspace.Proxy) {
-	if running := w.proxies[p.File]; running == nil || running.client != diag.GRPC {
+	if !w.isGRPCClient(p.File) {
 		return
 	}
 	for _, chain := range p.Chains() {
@@ -60,27 +59,28 @@ func (w *walk) examineTargets(p *workspace.Proxy) {
 			c.describeSocketListener(l.GetName())
 			w.add(c)
 		}
-		if host, known := route.TargetHost(chain); host != nil || !known || !w.holdsUnreachedCluster(p, chain) {
-			continue
-		}
-		if c := w.find(p.File, "", chain.Name, noRoute); c != nil && w.Request == nil {
-			c.Effect = Warning
-			c.Message += "; but the client holds the clusters of a virtual host, so it probably sets another authority"
-		}
 	}
 }
 
-// holdsUnreachedCluster reports whether a gRPC client has asked for a cluster of a chain's routes that no target leads to.
-// Such a client probably sets another authority, so its unmatched target is only a warning.
-func (w *walk) holdsUnreachedCluster(p *workspace.Proxy, chain *deployment.Chain) bool {
-	e := entrance{clusters: map[string]bool{}}
-	e.add(chain)
-	for name := range e.clusters {
-		if r := p.Assignment(name); r != nil && !w.reached[r] {
-			return true
-		}
+// describeUndelivered completes the cause for a resource that a gRPC client has asked for in vain.
+func (c *Cause) describeUndelivered(f *admindump.Fact) {
+	c.Message = f.Message
+	if f.Unusable {
+		c.Effect = Failing
 	}
-	return false
+
+	switch {
+	case f.MayBeUnconnected():
+		c.Fix = "check that the client can reach the server_uri of its bootstrap with its channel_creds; its log has the error of the connection"
+	case f.Assignment != "":
+		c.Fix = fmt.Sprintf("make the control plane serve this node an assignment whose cluster_name is %q", f.Assignment)
+	}
+}
+
+// isGRPCClient reports whether an input is a running gRPC client, whose facts say for themselves whether calls fail.
+func (d *diagnosis) isGRPCClient(file string) bool {
+	p := d.proxies[file]
+	return p != nil && p.client == diag.GRPC
 }
 
 func (c *Cause) describeSocketListener(name string) {

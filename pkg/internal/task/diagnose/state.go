@@ -43,7 +43,7 @@ func (p *proxy) fileOf(page string) string {
 func (d *diagnosis) readProxies() (err error) {
 	for _, f := range d.inv.Files {
 		live := d.Live[f.Name]
-		status := savedClientStatus(f)
+		status := d.savedClientStatus(f)
 		isProxy := live != nil || f.Pages != nil || status != nil
 		if f.Err != nil || !isProxy {
 			continue
@@ -88,6 +88,9 @@ func (d *diagnosis) readProxy(f *workspace.File, status *admindump.State) *proxy
 		p.State = *status
 		p.client = diag.GRPC
 		d.hasClientStatus = true
+		if slices.ContainsFunc(d.inv.Files, (*workspace.File).IsDesiredState) {
+			d.gap("whether "+f.Name+" agrees with the other inputs, because only a live gRPC client is compared", askGRPCClient)
+		}
 	case f.LoneStats() != nil:
 		p.State = *admindump.Inspect(&admindump.Pages{Stats: f.LoneStats()})
 	case p.live:
@@ -106,11 +109,13 @@ func (d *diagnosis) readProxy(f *workspace.File, status *admindump.State) *proxy
 }
 
 // savedClientStatus returns the state in the saved CSDS response of a gRPC process, or nil for any other file.
-func savedClientStatus(f *workspace.File) *admindump.State {
-	if !f.Named || len(f.Docs) != 1 {
+// One that was only found in a directory must not turn a diagnosis of Envoy into one of gRPC.
+func (d *diagnosis) savedClientStatus(f *workspace.File) *admindump.State {
+	isWanted := f.Named || d.Client == diag.GRPC
+	if !isWanted || !f.IsClientStatus() || d.Live[f.Name] != nil {
 		return nil
 	}
-	return source.SavedCSDS(f.Docs[0].Root)
+	return f.State()
 }
 
 // runningProxy returns the name of an input if it is a running proxy, and otherwise "".

@@ -208,7 +208,7 @@ func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
 	c.stage = atRejection
 	c.Fix = fixRejected
 	c.reason = f.Detail
-	c.Message = fmt.Sprintf("%s rejected %s: %s", clientNoun(p.client), f.Subject, f.Detail)
+	c.Message = fmt.Sprintf("%s rejected %s: %s", clientNoun(p.client), f.Resource(), f.Detail)
 	if f.Kind == admindump.OfListener && p.ShowsListeners && !p.hasListener(f.Name) {
 		c.Effect = Failing
 	}
@@ -270,14 +270,14 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
 	c.stage = atDelivery
 	c.Fix = fixNotServed
-	c.Message = clientNoun(p.client) + " has never received " + f.Subject.String()
+	c.Message = "the proxy has never received " + f.Subject.String()
 	why := p.explanationOf(f)
 
 	switch {
 	case f.Code == admindump.NoLEDSEndpoints:
 		c.Message = f.Message
-	case f.Why != nil && f.Why.Code == delivery.CodeNotServed:
-		c.Message = "the gRPC client lacks " + f.Subject.String()
+	case f.IsGRPC():
+		c.describeUndelivered(f)
 	case f.Why != nil && f.Why.Code == delivery.CodeNotResent:
 		c.Message = f.Subject.String() + " has no hosts"
 	case f.Kind == admindump.OfCluster:
@@ -293,13 +293,6 @@ func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
 		c.Fix = "make the control plane serve them to this node's id and cluster"
 	}
 
-	if f.Detail != "" {
-		c.Message += ": " + f.Detail
-	}
-	if f.Unusable {
-		c.Effect = Failing
-		c.Message += ", so the calls that need it fail"
-	}
 	if p.disconnection(f.Subject) != nil && !p.readsFile(f.Name) {
 		c.Fix = "restore the stream to the control plane"
 	}

@@ -18,18 +18,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // completeChanges gives each change of an assignment its effect and its place, and adds the rest, from remainingDifferences.
-func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Difference, p diff.Pair) []diff.Change {
+func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Difference, p diff.Pair, clients []diag.Client) []diff.Change {
 	out := make([]diff.Change, 0, len(changes))
 	detailed := false
 	for _, change := range changes {
 		if change.Kind != diff.Cluster || c.AssignmentsOnly {
-			change.Effect = assignmentEffect(&change, p)
+			change.Effect = assignmentEffect(&change, p, clients)
 			if change.Kind == diff.Metadata {
 				change.Summary = summarizeMark(hostload.HostAt(p.Old, change.OldPath), hostload.HostAt(p.New, change.NewPath))
 			}
@@ -123,7 +124,7 @@ func isEmptyLocality(m proto.Message) bool {
 	return ok && len(group.GetLbEndpoints()) == 0
 }
 
-func assignmentEffect(c *diff.Change, p diff.Pair) diff.Effect {
+func assignmentEffect(c *diff.Change, p diff.Pair, clients []diag.Client) diff.Effect {
 	computed := true
 	switch c.Kind {
 	case diff.Renamed: // a subscription asks for the name
@@ -131,7 +132,7 @@ func assignmentEffect(c *diff.Change, p diff.Pair) diff.Effect {
 	case diff.Cluster:
 		computed = balancingField(c.Field)
 	case diff.Policy:
-		computed = c.Field != "endpoint_stale_after"
+		computed = c.Field != "endpoint_stale_after" || coverage.OnlyGRPC(clients)
 	case diff.Metadata:
 		computed = eds.SameMetadata(otherMetadata(p.Old, c.OldPath), otherMetadata(p.New, c.NewPath))
 	case diff.Hostname, diff.Endpoint, diff.Locality:

@@ -195,7 +195,7 @@ func (c *comparison) listChanges(u *update) (*Result, error) {
 		}
 	}
 	shifted, err := aggregateChanges(u.Pair, u.clients(), u.before, u.after)
-	r.Changes = c.completeChanges(r.Changes, u.rest(), u.sent)
+	r.Changes = c.completeChanges(r.Changes, u.rest(), u.sent, u.clients())
 	for _, change := range shifted {
 		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(u.New)))
 	}

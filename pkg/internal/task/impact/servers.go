@@ -15,7 +15,15 @@ import (
 )
 
 // isServed reports whether a side is a control plane or a gRPC client. Neither has the resources of a bootstrap.
-func (s Side) isServed() bool { return s.Live.Scheme == source.XDS || s.Live.Scheme == source.CSDS }
+func (s Side) isServed() bool { return s.Live.Scheme == source.XDS || s.ClientStatus() != nil }
+
+// ClientStatus returns the side's only input if that is the status of a gRPC process, live or saved, and otherwise nil.
+func (s Side) ClientStatus() *workspace.File {
+	if len(s.Files) != 1 || !s.Files[0].IsClientStatus() {
+		return nil
+	}
+	return s.Files[0]
+}
 
 func (c *comparison) hasServedSide() bool { return c.was.isServed() || c.now.isServed() }
 
@@ -159,7 +167,8 @@ func (s *side) withoutUnasked(assignments []workspace.Assignment) []workspace.As
 
 // checkNotServed fails the gate for each resource that the new side's clients ask for in vain, unless the old side's did too.
 func (c *comparison) checkNotServed() error {
-	if !c.now.isServed() || len(c.was.Proxies()) == 0 {
+	isComparable := c.now.isServed() && len(c.was.Proxies()) > 0
+	if !isComparable && c.now.ClientStatus() == nil {
 		return nil
 	}
 	earlier := c.was.notReceived()

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -63,12 +64,14 @@ const (
 	CodeNoResponse Code = "no_response"
 	// Its first response after a reconnection removes all endpoints of an assignment, or all clusters.
 	CodeEmptied Code = "emptied"
-	// A watched Envoy has rejected an update. The event is `error`.
+	// A watched Envoy or gRPC client has rejected an update. The event is `error`.
 	CodeProxyRejected Code = "proxy_rejected"
 	// A watched Envoy has lost its stream to the server.
 	CodeProxyDisconnected Code = "proxy_disconnected"
 	// It has one again. The event is `connected`.
 	CodeProxyConnected Code = "proxy_connected"
+	// Something else is wrong with a watched Envoy or gRPC client: a resource is warming, missing or expired. The message names the rule.
+	CodeClientState Code = "client_state"
 )
 
 // Event is a change in what the client holds or in its connection, or a fault of the server.
@@ -181,7 +184,9 @@ func compare(before, after *version, o validate.Options) *Change {
 	if len(change.Changes) == 0 {
 		return change
 	}
-	change.Problems = lint.UpdateProblems(validate.Context(before.resource, o), validate.Context(after.resource, o))
+	if !coverage.OnlyGRPC(o.Clients) {
+		change.Problems = lint.UpdateProblems(validate.Context(before.resource, o), validate.Context(after.resource, o))
+	}
 	if before.traffic != nil && after.traffic != nil {
 		change.Moved = diff.MovedTraffic(before.traffic, after.traffic)
 	}

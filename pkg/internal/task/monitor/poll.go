@@ -2,12 +2,9 @@ package monitor
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
-
-	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -30,6 +27,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		reading := time.Since(start)
 
 		var events []*xds.Event
+		var missing []string
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -37,12 +35,12 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			w.Names = resolve(current, requested)
 			w.copies = furtherCopies(current, len(requested) > 0)
 			known := previous.NeverReceived()
-			missing := slices.DeleteFunc(current.NeverReceived(), func(name string) bool { return slices.Contains(known, name) })
+			missing = slices.DeleteFunc(current.NeverReceived(), func(name string) bool { return slices.Contains(known, name) })
 			if n == 1 {
 				missing = append(missing, current.Missing(requested)...)
 			}
 			events = append(events, since(previous, current))
-			previous = current
+			previous, w.reading = current, current
 			if len(missing) > 0 {
 				events = append(events, &xds.Event{Kind: xds.Stalled, Names: missing})
 			}
@@ -53,15 +51,18 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			events = append(events, &xds.Event{Kind: xds.Closed, Err: err, Retry: interval})
 		}
 
+		isDone := false
 		for _, ev := range events {
 			ev.Time, ev.Stream, ev.Method = time.Now(), n, w.Checker.Source
 			observe(ev)
-			if done, _ := w.Handle(ev); done {
-				return nil
-			}
+			done, _ := w.Handle(ev)
+			isDone = isDone || done
 		}
-		if err == nil && current.State != nil {
-			w.followState(current.State, time.Now())
+		if err == nil {
+			w.followState(current.Facts(), missing, time.Now())
+		}
+		if isDone {
+			return nil
 		}
 
 		pause := interval
@@ -134,11 +135,5 @@ func since(previous, s *source.Snapshot) *xds.Event {
 		ev.Resources[i].Passed, seen[held.Name] = seen[held.Name], true
 	}
 	ev.Removed = slices.Sorted(maps.Keys(gone))
-	for _, r := range s.Rejections {
-		if !slices.Contains(previous.Rejections, r) {
-			text := fmt.Sprintf("the client rejected version %q: %s", r.Version, r.Reason)
-			ev.Errors = append(ev.Errors, xds.NamedError{Name: r.Name, Code: codes.InvalidArgument, Message: text})
-		}
-	}
 	return ev
 }

@@ -9,42 +9,60 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-// proxyState is what the previous poll of an Envoy showed about its subscriptions.
+// proxyState is what the previous poll of a client showed about its subscriptions.
 type proxyState struct {
 	seen         bool
 	disconnected string                       // the message of that fact, or ""
 	rejections   map[admindump.Subject]uint64 // counted since the proxy started
-	recorded     map[admindump.Subject]string // the reasons of those that the dump records
+	recorded     map[string]bool              // the messages of those that the client records
+	faults       map[faultKey]bool            // the other things that are wrong
 	rising       map[admindump.Subject]int    // the number of polls in a row that counted more rejections
 }
 
-// followState reports the rejections and disconnections since the previous poll. Rejections that were counted before the
-// first one may be long past, so they are left out.
-func (w *Watcher) followState(state *admindump.State, now time.Time) {
+type faultKey struct {
+	admindump.Subject
+	code admindump.Code
+	rule string
+}
+
+// followState reports what has gone wrong since the previous poll. Rejections that were counted before the first one may be
+// long past, so they are left out. stalled are the names whose absence another event has reported.
+func (w *Watcher) followState(facts []*admindump.Fact, stalled []string, now time.Time) {
 	was := w.proxy
 	next := proxyState{
-		seen: true, rejections: map[admindump.Subject]uint64{}, recorded: map[admindump.Subject]string{}, rising: map[admindump.Subject]int{},
+		seen: true, rejections: map[admindump.Subject]uint64{}, recorded: map[string]bool{}, faults: map[faultKey]bool{},
+		rising: map[admindump.Subject]int{},
 	}
-	for _, f := range state.Facts {
-		switch f.Code {
-		case admindump.Disconnected, admindump.ConnectionPending:
-			if next.disconnected == "" {
-				next.disconnected = withExplanation(f)
+
+	var fresh []*admindump.Fact
+	for _, f := range facts {
+		switch {
+		case f.Rule() == admindump.ControlPlaneDisconnected:
+			next.disconnected = cmp.Or(next.disconnected, f.Explained())
+		case f.Code == admindump.Rejected:
+			next.recorded[f.Message] = true
+			if !was.recorded[f.Message] {
+				w.Emit(Event{Kind: Failed, Code: CodeProxyRejected, Time: now, Name: f.ResourceName(), Text: f.Message})
 			}
-		case admindump.Rejected:
-			next.recorded[f.Subject] = f.Detail
-			if was.recorded[f.Subject] != f.Detail {
-				w.Emit(Event{Kind: Failed, Code: CodeProxyRejected, Time: now, Name: f.Name, Text: f.Message})
-			}
-		case admindump.RejectionCounted, admindump.RejectedEarlier, admindump.FileUnparsable:
+		case f.IsCounted():
 			n, _ := strconv.ParseUint(f.Evidence[0].Value, 10, 64)
 			next.rejections[f.Subject] += n
+		case f.IsCurrentFault():
+			key := faultKey{f.Subject, f.Code, f.Rule()}
+			next.faults[key] = true
+			isStalled := f.Code == admindump.NoAssignment || slices.ContainsFunc(stalled, f.IsAbout)
+			if !was.faults[key] && !isStalled {
+				fresh = append(fresh, f)
+			}
 		}
 	}
+
+	w.reportFaults(fresh, now)
 	w.reportRejections(was, next, now)
 	switch {
 	case next.disconnected != "" && was.disconnected == "":
@@ -55,11 +73,23 @@ func (w *Watcher) followState(state *admindump.State, now time.Time) {
 	w.proxy = next
 }
 
-func withExplanation(f *admindump.Fact) string {
-	if f.Why == nil {
-		return f.Message
+// reportFaults emits a warning for each fact, or one for many of a kind.
+func (w *Watcher) reportFaults(faults []*admindump.Fact, now time.Time) {
+	emit := func(f *admindump.Fact, others string) {
+		text := fmt.Sprintf("%s [%s]%s", f.Explained(), f.Rule(), others)
+		w.Emit(Event{Kind: Warning, Code: CodeClientState, Time: now, Name: f.ResourceName(), Text: text})
 	}
-	return f.Message + "; " + f.Why.Message
+
+	for _, similar := range grouping.By(faults, (*admindump.Fact).Rule) {
+		if len(similar) > phrase.Few {
+			names := grouping.Map(similar[1:], (*admindump.Fact).ResourceName)
+			emit(similar[0], "; likewise for "+phrase.QuotedList(names, phrase.Many))
+			continue
+		}
+		for _, f := range similar {
+			emit(f, "")
+		}
+	}
 }
 
 // reportRejections reports the counters that have risen, and fills in next.rising. Envoy counts one response for every cluster

@@ -37,7 +37,7 @@ func TestFollowState(t *testing.T) {
 				text = ev.Text
 			}}
 			for i, page := range tt.polls {
-				w.followState(admindump.Inspect(&admindump.Pages{Stats: []byte(page)}), time.Unix(int64(i), 0))
+				w.followState(admindump.Inspect(&admindump.Pages{Stats: []byte(page)}).Facts, nil, time.Unix(int64(i), 0))
 			}
 			if strings.Join(got, " ") != tt.want || !strings.Contains(text, tt.text) {
 				t.Errorf("got %q with the text %q; want %q with %q", got, text, tt.want, tt.text)

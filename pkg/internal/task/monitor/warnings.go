@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -29,7 +30,7 @@ func (w *Watcher) collectWarnings(name, version string, r *eds.Resource, report 
 		return
 	}
 
-	findings := w.SelectWarnings(report)
+	findings := slices.DeleteFunc(w.SelectWarnings(report), w.reading.Explains)
 	for _, c := range w.held().users[name] {
 		if r.Cluster != nil && r.Cluster.Message != c.message { // fetch, too, checks every cluster that shares it
 			shared := *r

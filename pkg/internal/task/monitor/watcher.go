@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -41,6 +42,7 @@ type Watcher struct {
 	warnings warningLog
 	run      *run
 	proxy    proxyState
+	reading  *source.Snapshot           // the latest of a running client, or nil
 	copies   map[string][]*eds.Resource // of a running client: each assignment as its clusters after the first have it
 	seen     assertion.Scope            // every accepted version, so that Until can wait for an endpoint to be removed
 	updates  int
@@ -241,7 +243,7 @@ func (w *Watcher) remove(ev *xds.Event) {
 		text := "the server says that it does not exist"
 		if w.polled {
 			text = "the client no longer has it"
-		} else if w.holds(name) && !w.keepsNothing(name) {
+		} else if w.Checker.Client == diag.Envoy && w.holds(name) && !w.keepsNothing(name) {
 			text += "; Envoy keeps its endpoints"
 		}
 		// If its cluster is gone too, that has been reported, and there are no endpoints to keep.

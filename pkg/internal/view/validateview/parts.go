@@ -73,6 +73,9 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 		verdict, subject := r.Verdicts[client].Kind, r.Subjects[client]
 		neverLoaded := client == diag.Envoy && bootstraps[subject.Owner] != ""
 		isCounted := subject.Kind == coverage.Bootstrap || neverLoaded
+		if subject.IsState && verdict == diag.NotApplicable { // there is nothing to judge
+			continue
+		}
 		if verdict == diag.Accept || subject.Unselected || isCounted || v.repeatsCluster(r, client) {
 			continue
 		}

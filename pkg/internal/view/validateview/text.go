@@ -37,7 +37,7 @@ func validationText(w io.Writer, v *Validation, o layout.Options) error {
 	}
 	t.spellingLines(spellings)
 	t.verdicts(advice)
-	if !o.Quiet {
+	if !o.Quiet && !v.omitsEnding {
 		for _, text := range v.ending(omitted) {
 			t.Paragraph(layout.Paragraph{Text: text, Wrap: layout.WrapOnTerminal})
 		}

@@ -35,7 +35,15 @@ type Validation struct {
 	// Identities has, for each of Findings, what identifies it to GitLab. The edsctl command sets it; other programs leave it nil.
 	Identities []string
 
-	past *Past // nil unless the report is about the end of a recording
+	past        *Past // nil unless the report is about the end of a recording
+	omitsEnding bool
+}
+
+// WithoutEnding returns a validation whose text has only the findings, for a command that ends in another way.
+func WithoutEnding(v *Validation) *Validation {
+	short := *v
+	short.omitsEnding = true
+	return &short
 }
 
 func (v *Validation) repositoryPath(file string) string {

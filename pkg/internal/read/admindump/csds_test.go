@@ -1,4 +1,4 @@
-package source
+package admindump
 
 import (
 	"testing"
@@ -12,7 +12,7 @@ func FuzzSavedCSDS(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		docs, _ := document.Parse(data, document.Limits{})
 		for _, doc := range docs {
-			state := SavedCSDS(doc.Root)
+			state, _ := SavedCSDS(doc.Root)
 			if state == nil {
 				continue
 			}

@@ -1,0 +1,75 @@
+package fetch
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// stateNotes words the facts about an Envoy that may be intended or over. Those that are neither are warnings.
+func stateNotes(c *source.Client, s *source.Snapshot) (notes diag.Notes) {
+	var rejected []string
+	for _, f := range s.Facts() {
+		switch {
+		case f.IsCounted() && f.Kind == admindump.OfCluster:
+			rejected = append(rejected, "the assignment of "+f.String())
+		case f.IsCounted():
+			rejected = append(rejected, f.String())
+		case f.Code == admindump.SomeListenersStopped, f.Code == admindump.StreamsReset:
+			notes.Add(diag.Note{Code: f.Code.Names().Cause, Text: f.Explained()})
+		}
+	}
+
+	if len(rejected) > 0 {
+		notes.Add(diag.Notef(admindump.RejectionsCounted, "the proxy has rejected updates of %s since it started, and may hold an older version; run '%s'",
+			phrase.List(grouping.Distinct(rejected), phrase.Few), whyCommand(c)))
+	}
+	return append(notes, s.State.Notes("")...)
+}
+
+func whyCommand(c *source.Client) string {
+	address := source.RedactURL(c.Name)
+	if !strings.Contains(address, "://") {
+		address = string(source.Admin) + address
+	}
+	return flagset.ShellWords([]string{"edsctl", "why", address})
+}
+
+// statsNotes says what was skipped if an Envoy did not supply its statistics.
+func statsNotes(s *source.Snapshot) diag.Notes {
+	if s.StatsError == nil {
+		return nil
+	}
+
+	cause := "could not be read"
+	if errors.Is(s.StatsError, context.DeadlineExceeded) {
+		cause = "took too long"
+	}
+	return diag.Notes{diag.Notef("stats-unread", "the connection to the control plane and the progress of updates were not checked, because /stats %s", cause)}
+}
+
+// watchNotes keeps a note about a watched client from being repeated while it applies.
+type watchNotes struct {
+	hasReading bool
+	previous   diag.Notes
+}
+
+// fresh returns the notes that the previous reading did not have. Rejections after the first reading are events instead.
+func (n *watchNotes) fresh(c *source.Client, s *source.Snapshot) diag.Notes {
+	current := append(statsNotes(s), stateNotes(c, s)...)
+	fresh := slices.DeleteFunc(slices.Clone(current), func(note diag.Note) bool {
+		isEvent := n.hasReading && note.Code == admindump.RejectionsCounted
+		return isEvent || slices.Contains(n.previous, note)
+	})
+
+	n.hasReading, n.previous = true, current
+	return fresh
+}

@@ -1,0 +1,118 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// Purpose says what a reading of a client is for, which decides how much is asked of an Envoy.
+type Purpose int
+
+// The purposes.
+const (
+	// ForFetch asks for as little as possible, and does without the statistics if it can.
+	ForFetch Purpose = iota
+	// ForWatch needs the statistics.
+	ForWatch
+	// AsFile treats an Envoy like its saved pages. The snapshot's File also has the warming clusters that were asked for, and the
+	// facts as problems.
+	AsFile
+)
+
+// optionalStatsTimeout is how long a fetch waits for statistics that it can do without.
+const optionalStatsTimeout = 1500 * time.Millisecond
+
+// Read returns what the client holds now, with the facts about its state. Explain makes its errors fit for people.
+func (c *Client) Read(ctx context.Context, purpose Purpose) (snapshot *Snapshot, err error) {
+	if c.Kind == diag.GRPC {
+		snapshot, err = c.readGRPC(ctx)
+	} else {
+		snapshot, err = c.readEnvoy(ctx, purpose)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	c.state = snapshot.State
+	return snapshot, nil
+}
+
+func (c *Client) readGRPC(ctx context.Context) (*Snapshot, error) {
+	configs, err := xds.ReadCSDS(ctx, c.Dial)
+	if err != nil {
+		return nil, err
+	}
+
+	var clients [][]admindump.ClientEntry
+	var clusters []*eds.Resource
+	for _, config := range configs {
+		own := heldClusters(config.Resources)
+		clients = append(clients, ClientEntries(config.Resources, own))
+		clusters = append(clusters, own...)
+	}
+
+	s := fromCSDS(configs, c.Names)
+	s.Clients = configs
+	s.State = admindump.InspectCSDS(clients...)
+	s.Subjects = applied.Subjects(c.Names, clusters)
+	return s, nil
+}
+
+func (c *Client) readEnvoy(ctx context.Context, purpose Purpose) (*Snapshot, error) {
+	taken := time.Now()
+	admin, pages, err := c.readAdmin(ctx, purpose == ForFetch)
+	if err != nil {
+		return nil, err
+	}
+
+	s := FromAdmin(admin)
+	needsZeros := slices.ContainsFunc(s.Assignments, Held.isEmptyEDS) // only they show that an assignment never arrived
+	isOptional := purpose == ForFetch && !needsZeros
+	pages.UsedOnly = isOptional && len(c.Names) > 0
+	pages.Stats, s.StatsError = c.readStats(ctx, pages.UsedOnly, isOptional)
+	isTolerated := isRefusal(s.StatsError) || isOptional && !errors.Is(ctx.Err(), context.Canceled)
+	if s.StatsError != nil && !isTolerated {
+		return nil, s.StatsError
+	}
+
+	s.State = admindump.Inspect(pages)
+	s.Subjects = applied.Subjects(c.Names, admin.Dump.Resources)
+	if purpose == AsFile || len(c.Names) == 0 {
+		s.Dump = admin.Dump
+	}
+	if purpose != AsFile {
+		s.markNeverReceived()
+		return s, nil
+	}
+
+	s.Dump.AddPages(nil, pages.Stats)
+	if len(c.Names) > 0 {
+		s.narrowDump(c.Names)
+		s.State.ShowsListeners = false
+	}
+	if coversNames := !pages.Narrowed || len(c.Focus) == 0; coversNames {
+		c.reading = &Reading{pages, taken}
+	}
+	return s, nil
+}
+
+func (c *Client) readStats(ctx context.Context, usedOnly, isOptional bool) ([]byte, error) {
+	page := admindump.StatsPage
+	if usedOnly {
+		page = admindump.UsedStatsPage
+	}
+	if isOptional {
+		limited, cancel := context.WithTimeout(ctx, optionalStatsTimeout)
+		defer cancel()
+		ctx = limited
+	}
+	return xds.GetAdmin(ctx, c.Dial, page)
+}

@@ -1,0 +1,75 @@
+package workspace
+
+import (
+	"slices"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+)
+
+// IsClientStatus reports whether the file is the status of a gRPC process, live or saved.
+func (f *File) IsClientStatus() bool {
+	state := f.State()
+	return state != nil && state.IsGRPC
+}
+
+// completeClientStatus gives a saved status what a live one has: gRPC as its client, and a problem for each listener that it
+// holds but cannot use.
+func (f *File) completeClientStatus() {
+	if !f.IsClientStatus() {
+		return
+	}
+
+	if f.Profile.HasDefaultClient {
+		f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
+		f.Profile.HasDefaultClient = false
+	}
+	for _, l := range f.Listeners() {
+		if served.LacksAPIListener(l.Message) {
+			missing := served.Missing{Type: served.Listeners, Name: l.Message.GetName(), NotAPI: true}
+			f.Configs = append(f.Configs, missing.Config(f.Name))
+		}
+	}
+}
+
+// checkGRPCRouting has the API listeners and routes of a linked dump or snapshot validated, if gRPC is its only client.
+func (f *File) checkGRPCRouting() {
+	clients := f.Profile.Validation.Clients
+	if !coverage.OnlyGRPC(clients) {
+		return
+	}
+
+	for _, c := range f.Configs {
+		isCompletedByController := f.isManifest && !c.Entry.Embedded
+		if !c.Unchecked || isCompletedByController {
+			continue
+		}
+		switch m := c.Message.(type) {
+		case *listenerv3.Listener:
+			c.Unchecked = m.GetApiListener() == nil
+		case *routev3.RouteConfiguration:
+			c.Unchecked = !route.IsForGRPC(m, f.Deployments.OfConfig(c), clients)
+		}
+	}
+}
+
+// factsAbout returns the entries for those facts about a running client that concern some names. There are none if the client
+// knows none of the names, which is another error.
+func (f *File) factsAbout(names []string) []*eds.Config {
+	subjects := applied.Subjects(names, f.Resources)
+	entries := slices.DeleteFunc(slices.Clone(f.Configs), func(c *eds.Config) bool { return c.Fact == nil || !c.Fact.Concerns(subjects) })
+
+	isHeld := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return slices.ContainsFunc(names, r.HasName) })
+	isRequested := slices.ContainsFunc(entries, func(c *eds.Config) bool { return c.Fact.IsGRPC() })
+	if !isHeld && !isRequested {
+		return nil
+	}
+	return entries
+}

@@ -1,0 +1,147 @@
+package admindump
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+)
+
+// ClientEntry is what a gRPC client reports about one resource.
+type ClientEntry struct {
+	TypeURL, Name        string
+	Status               string // as in ClientResourceStatus
+	Error, FailedVersion string
+	Held                 bool   // the client has a valid version
+	Cluster              string // for an assignment, a cluster that is known to ask for it
+}
+
+func (e ClientEntry) typeName() string { return e.TypeURL[strings.LastIndex(e.TypeURL, ".")+1:] }
+
+func (e ClientEntry) isAssignment() bool { return e.typeName() == "ClusterLoadAssignment" }
+
+func (e ClientEntry) subject() Subject {
+	switch e.typeName() {
+	case "Listener":
+		return Subject{OfListener, e.Name}
+	case "RouteConfiguration":
+		return Subject{OfRoutes, e.Name}
+	case "ClusterLoadAssignment":
+		return clusterNamed(cmp.Or(e.Cluster, e.Name))
+	}
+	return clusterNamed(e.Name)
+}
+
+// InspectCSDS returns the facts that the xDS clients of a gRPC process report, and what such a report cannot show. If several
+// clients have the same fact, one whose calls fail stands for all.
+func InspectCSDS(clients ...[]ClientEntry) *State {
+	state := &State{IsGRPC: true, Unchecked: []Check{CheckConnection}, Limit: "CSDS does not report it", index: map[factKey]*Fact{}}
+	state.Link = Link{HasKeepalive: true, MessageLimit: GRPCMessageLimit}
+
+	var facts []*Fact
+	for _, entries := range clients {
+		isServing := slices.ContainsFunc(entries, func(e ClientEntry) bool { return e.isAssignment() && e.Held })
+		for _, e := range entries {
+			if fact := e.fact(isServing); fact != nil {
+				facts = append(facts, fact)
+			}
+		}
+	}
+
+	for _, same := range grouping.By(facts, func(f *Fact) Evidence { return f.Evidence[0] }) {
+		fact := same[max(0, slices.IndexFunc(same, func(f *Fact) bool { return f.Unusable }))]
+		state.Facts = append(state.Facts, fact)
+		state.index[factKey{fact.Code, fact.Subject}] = fact
+	}
+	slices.SortStableFunc(state.Facts, func(a, b *Fact) int { // clients keep their resources in maps
+		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Evidence[0].Name, b.Evidence[0].Name))
+	})
+	return state
+}
+
+// fact returns nil if nothing is wrong. A client that isServing keeps its previous routes until all that the new ones need has arrived.
+func (e ClientEntry) fact(isServing bool) *Fact {
+	f := &Fact{Code: NotReceived, Subject: e.subject()}
+	switch e.Status {
+	case "NACKED":
+		f.Code = Rejected
+		f.Detail = Reason(cmp.Or(e.Error, "no reason given"))
+	case "RECEIVED_ERROR":
+		f.Detail = Reason(e.Error)
+	case "REQUESTED":
+		f.Awaited = true
+	case "DOES_NOT_EXIST", "TIMEOUT":
+	default:
+		return nil
+	}
+
+	keepsRoutes := f.Awaited && isServing && f.Kind != OfListener
+	f.Unusable = !e.Held && !keepsRoutes
+	f.Evidence = []Evidence{{pageCSDS, entry(e.typeName(), e.Name) + ".client_status", e.Status}}
+	switch {
+	case e.isAssignment():
+		f.Assignment = e.Name
+	case f.Code == NotReceived && !f.MayBeUnconnected():
+		f.Why = delivery.NoResource(strings.ReplaceAll(string(f.Kind), "_", " "), e.Name)
+	}
+	f.Message = describeClientFact(f, e.FailedVersion)
+	return f
+}
+
+// IsGRPC reports whether a gRPC client has reported the fact.
+func (f *Fact) IsGRPC() bool { return len(f.Evidence) > 0 && f.Evidence[0].Page == pageCSDS }
+
+// MayBeUnconnected reports whether a gRPC client still awaits a listener. One that is connected gives up after 15 seconds.
+func (f *Fact) MayBeUnconnected() bool { return f.Awaited && f.Kind == OfListener }
+
+// LacksCluster reports whether a gRPC client has no usable version of a cluster itself.
+func (f *Fact) LacksCluster() bool { return f.Unusable && f.Kind == OfCluster && f.Assignment == "" }
+
+// Resource names what the fact is about, in a sentence.
+func (f *Fact) Resource() string {
+	if f.Assignment != "" {
+		return fmt.Sprintf("assignment %q", f.Assignment)
+	}
+	return f.String()
+}
+
+// WithoutDetail returns the message without the client's own text of the error.
+func (f *Fact) WithoutDetail() string { return strings.TrimSuffix(f.Message, ": "+f.Detail) }
+
+func describeClientFact(f *Fact, failedVersion string) string {
+	var text string
+	switch {
+	case f.Code == Rejected && failedVersion != "":
+		text = fmt.Sprintf("the gRPC client rejected version %q of %s", failedVersion, f.Resource())
+	case f.Code == Rejected:
+		text = "the gRPC client rejected an update of " + f.Resource()
+	case f.Awaited:
+		text = "the gRPC client is still waiting for " + f.Resource()
+	case f.Unusable:
+		text = "the gRPC client lacks " + f.Resource()
+	default:
+		text = "the gRPC client no longer gets " + f.Resource()
+	}
+
+	switch {
+	case f.Unusable && f.Code == Rejected:
+		text += " and has no valid version, so the calls that need it fail"
+	case f.Unusable:
+		text += ", so the calls that need it fail"
+	case f.Awaited:
+		text += ", and keeps its previous configuration until then"
+	default:
+		text += ", and keeps the previous version"
+	}
+
+	switch {
+	case f.MayBeUnconnected():
+		text += "; it may not be connected to its control plane"
+	case f.Detail != "":
+		text += ": " + f.Detail
+	}
+	return text
+}
