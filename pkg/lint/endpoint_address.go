@@ -83,7 +83,7 @@ func (w *walk) resolve(a *corev3.Address, path func() diag.Path) address {
 		// DNS clusters resolve names; other forms have rules of their own there.
 	case got.rule != "":
 		problem := diag.Problem{Rule: got.rule, Path: path().Field(got.field), Message: got.words, Hint: got.hint, Envoy: EnvoySays(got.says + resolverHint)}
-		if got.rule == "endpoint-not-ip" && !grpcCanDial(a.GetSocketAddress().GetAddress()) {
+		if got.rule == "endpoint-not-ip" && !canonical.IsHost(a.GetSocketAddress().GetAddress()) {
 			problem.GRPC.Effect = new(diag.Drop)
 		}
 		w.report(problem)
@@ -95,12 +95,6 @@ func (w *walk) resolve(a *corev3.Address, path func() diag.Path) address {
 		w.socketFields(s, path)
 	}
 	return got
-}
-
-// grpcCanDial reports whether an address that Envoy refuses is a host name, or an IP address with an unusual zone.
-func grpcCanDial(address string) bool {
-	_, err := netip.ParseAddr(address)
-	return err == nil || canonical.IsHostName(address)
 }
 
 // routable advises against addresses that nothing can connect to.

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
@@ -92,12 +93,13 @@ func hashKey(m *corev3.Metadata) string {
 }
 
 // grpcAddress writes an address as gRPC does: everything but a socket address is ":0". What cannot be dialled is not
-// reachable whatever the user says: port 0, a port above 65535, no host, a name under .invalid (RFC 6761).
+// reachable whatever the user says: port 0, a port above 65535, no valid host, a name under .invalid (RFC 6761).
 func grpcAddress(a *corev3.Address, reachable bool) grpc.Address {
 	s := a.GetSocketAddress()
 	port := s.GetPortValue()
 	text := net.JoinHostPort(s.GetAddress(), strconv.FormatUint(uint64(port), 10))
-	dialled := s.GetAddress() != "" && port > 0 && port <= 65535 && !strings.HasSuffix(s.GetAddress(), ".invalid")
+	mayBeHost := canonical.IsHost(s.GetAddress()) || eds.HasPlaceholder(s.GetAddress())
+	dialled := mayBeHost && port > 0 && port <= 65535 && !strings.HasSuffix(s.GetAddress(), ".invalid")
 	return grpc.Address{Text: text, Reachable: reachable && dialled}
 }
 

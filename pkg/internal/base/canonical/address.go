@@ -66,3 +66,9 @@ var hostName = regexp.MustCompile(`^([\w.-]+\.|[\w-]*)[A-Za-z][\w-]*\.?$`)
 
 // IsHostName reports whether an address without its port looks like a host name.
 func IsHostName(text string) bool { return hostName.MatchString(text) }
+
+// IsHost reports whether an address without its port is an IP address or looks like a host name.
+func IsHost(text string) bool {
+	_, err := netip.ParseAddr(text)
+	return err == nil || IsHostName(text)
+}
