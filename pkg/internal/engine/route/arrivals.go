@@ -30,14 +30,15 @@ type Arrivals struct {
 // ArrivalsAt finds the requests to a cluster in o.Clusters, if that is a deployment. o may be nil.
 func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arrivals {
 	all := selectionsFor(r, client, o)
-	if !all.IsComplete {
+	if slices.ContainsFunc(all.Routes, Selection.FilterMayChooseSubset) {
 		return Arrivals{List: []Arrival{nil}, Unfollowed: namesOfMatching(all.Routes)}
 	}
 
 	routes := withoutShadowed(all.Routes)
 	arriving := slices.DeleteFunc(grouping.Map(routes, all.withFractions), Selection.isIdle)
 	withMirrors := slices.Concat(arriving, all.mirrors())
-	if len(routes) == 0 || slices.ContainsFunc(routes, lacksMatch) {
+	mayLackMetadata := !all.IsComplete || slices.ContainsFunc(routes, lacksMatch)
+	if len(routes) == 0 || mayLackMetadata {
 		return Arrivals{List: withoutMetadataFirst(withMirrors), Unfollowed: namesOfMatching(routes)}
 	}
 

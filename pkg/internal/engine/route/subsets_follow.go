@@ -43,10 +43,7 @@ func (a Arrival) simulate(r *eds.Resource, client diag.Client, o *simulate.Optio
 func (all Arrivals) notesOn(followed Arrival) (notes diag.Notes) {
 	if len(followed) > 0 {
 		notes = append(notes, followed[0].notes...)
-	} else if len(all.Unfollowed) > 0 { // the result says that it is for requests without metadata, and a route sends those
-		return nil
 	}
-
 	if names := all.routesBeside(followed); len(names) > 0 {
 		notes = append(notes, noteLeftOut(names))
 	}

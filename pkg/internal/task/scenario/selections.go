@@ -109,6 +109,6 @@ func (o *Outcome) noteOtherArrivals(subjects []Subject) {
 		if subjects[i].Arrivals.FirstIsArbitrary {
 			limits = "every limit and assertion"
 		}
-		r.AddNotes(diag.Notef("subsets-checked", "%s also holds for the routes that select other subsets", limits))
+		r.AddNotes(diag.Notef("subsets-checked", "%s also holds for the routes that these shares leave out", limits))
 	}
 }
