@@ -16,7 +16,7 @@ var (
 	envoySyntax = regexp.MustCompile(`(?m)(^|[\s{,"'])(static_resources|staticResources|dynamic_resources|[acl]ds_config|[acl]dsConfig|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
 		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
 	// routingType matches the declared type of a listener or route configuration.
-	routingType = regexp.MustCompile(`@type["':\s]*[\w.]*/envoy\.[\w.]+\.(Listener|RouteConfiguration)\b`)
+	routingType = regexp.MustCompile(`(?m)^[^#\n]*@type["':\s]*[\w.]*/envoy\.[\w.]+\.(Listener|RouteConfiguration)\b`)
 	// assignmentStart matches a text whose first key is the name of an assignment.
 	assignmentStart = regexp.MustCompile(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
 )

@@ -65,7 +65,7 @@ func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
 	}
 	if len(forBoth) > 0 {
 		const format = "the assignments in %s are judged for Envoy too, because they have neither a route nor locality weights; " +
-			"to choose one client, set client under overrides in .edsctl.yaml"
+			"to choose one client, add an entry such as {paths: [FILE], flags: {client: envoy}} under overrides in .edsctl.yaml"
 		notes.Add(diag.Notef(codeEnvoyToo, format, list(forBoth)))
 	}
 	if len(unused) > 0 {

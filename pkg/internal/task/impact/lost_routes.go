@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -19,7 +21,7 @@ func (c *comparison) losesRoutes(was, now *chain) bool {
 	if was.config == nil || now.config != nil {
 		return false
 	}
-	if was.rds == nil || !proto.Equal(was.rds, now.rds) {
+	if was.rds == nil || !asksAlike(was.rds, now.rds) {
 		return false
 	}
 	if c.losesPathTo(was) {
@@ -28,6 +30,14 @@ func (c *comparison) losesRoutes(was, now *chain) bool {
 
 	name := was.config.GetName()
 	return c.now.countRouteConfigs(name) < c.was.countRouteConfigs(name)
+}
+
+// asksAlike reports whether two versions of rds ask the same source for the same name, whatever their timeouts.
+func asksAlike(a, b *hcmv3.Rds) bool {
+	sourceOf := func(rds *hcmv3.Rds) *corev3.ConfigSource {
+		return &corev3.ConfigSource{ConfigSourceSpecifier: rds.GetConfigSource().GetConfigSourceSpecifier()}
+	}
+	return a.GetRouteConfigName() == b.GetRouteConfigName() && proto.Equal(sourceOf(a), sourceOf(b))
 }
 
 // losesPathTo reports whether the path to a chain's routes no longer leads to a file, which has a reason of its own.
