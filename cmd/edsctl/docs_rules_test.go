@@ -78,27 +78,27 @@ func ruleIndex(t *testing.T) string {
 	var b strings.Builder
 	b.WriteString(rulesIntro)
 	for _, r := range lint.Rules() {
-		forEnvoy, _, _ := strings.Cut(severityOf(t, &r), ";")
+		forEnvoy, _, _ := strings.Cut(ruleProperty(t, &r, "severity"), ";")
 		fmt.Fprintf(&b, "| [`%s`](%s.md) | %s | %s |\n", r.ID, r.ID, forEnvoy, r.Summary)
 	}
 	return b.String()
 }
 
-// severityOf returns a rule's severity in the words of `edsctl rules ID`.
-func severityOf(t *testing.T, r *lint.Rule) string {
+// ruleProperty returns a property of a rule in the words of `edsctl rules ID`.
+func ruleProperty(t *testing.T, r *lint.Rule, name string) string {
 	t.Helper()
 	var explained strings.Builder
 	if err := render.RuleExplanations(&explained, []lint.Rule{*r}); err != nil {
 		t.Fatal(err)
 	}
-	return regexp.MustCompile(`(?m)^  severity +(.*)`).FindStringSubmatch(explained.String())[1]
+	return regexp.MustCompile(`(?m)^  ` + name + ` +(.*)`).FindStringSubmatch(explained.String())[1]
 }
 
 func rulePage(t *testing.T, r *lint.Rule) string {
 	t.Helper()
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n> %s\n\n", r.ID, r.Summary)
-	fmt.Fprintf(&b, "Severity: %s. Needs: %s.", severityOf(t, r), render.NeedsInWords(r.Needs))
+	fmt.Fprintf(&b, "Severity: %s. Needs: %s.", ruleProperty(t, r, "severity"), ruleProperty(t, r, "needs"))
 	if r.Since != "" {
 		fmt.Fprintf(&b, " Since: Envoy %s.", r.Since)
 	}

@@ -206,6 +206,8 @@ func flagError(cmd *cobra.Command, err error) error {
 	switch {
 	case !cmd.HasParent() && cmd.Flags().NArg() > 0: // the flag is unknown because the command is
 		return unknownCommand(cmd, cmd.Flags().Args())
+	case errors.As(err, &missing) && missing.GetSpecifiedShortnames() == "f" && cmd.Flags().Lookup("format") != nil: // a file or a format
+		return refuseFlag(cmd, hint.With(errors.New("-f: unknown flag"), "to choose an output format, use --format"), nil)
 	case errors.As(err, &missing):
 		name := missing.GetSpecifiedName()
 		if len(name) == 1 && missing.GetSpecifiedShortnames() != "" {

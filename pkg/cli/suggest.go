@@ -62,6 +62,9 @@ const maxTypoEdits = 2
 
 // suggestFlag returns the hint for a flag that the command does not have, if there is one.
 func suggestFlag(cmd *cobra.Command, name string) []string {
+	if name == "file" || name == "input" { // files are arguments, as the usage shows; --source file and --input-format mean something else
+		return nil
+	}
 	if spelling := formatSpelling(cmd, name); spelling != "" {
 		return flagset.SuggestAny("", []string{spelling})
 	}

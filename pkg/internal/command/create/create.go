@@ -256,18 +256,16 @@ func (o *createOptions) report(env *console.Process, c *gathered, assignment *en
 		}
 	}
 	if failed && !o.allowInvalid {
-		advice := o.refusalHints(refusedAddresses(assignment, findings))
+		advice := o.refusalHints(c, refusedAddresses(assignment, findings))
 		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), advice...))
 	}
 	return nil
 }
 
 // refusalHints returns the advice for a result with errors. Some of its addresses may have been refused.
-func (o *createOptions) refusalHints(addresses []string) []string {
-	for _, address := range addresses {
-		if hints := fileHints(address); hints != nil {
-			return hints
-		}
+func (o *createOptions) refusalHints(c *gathered, addresses []string) []string {
+	if c.fileAsHost != "" && slices.Contains(addresses, c.fileAsHost) {
+		return []string{fileHint(c.fileAsHost)}
 	}
 
 	const override = "use --allow-invalid to write it anyway"

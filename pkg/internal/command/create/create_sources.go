@@ -2,6 +2,7 @@ package create
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -24,6 +25,8 @@ type gathered struct {
 	origins map[*endpointv3.LbEndpoint]string // FILE:LINE of the endpoints that come from tables
 	// described are the hosts of the command line and of tables, whose settings wait until their surroundings are known.
 	described []*hostlist.Host
+	// fileAsHost is a host of the command line that is also the name of a file. That matters only if the host is refused.
+	fileAsHost string
 }
 
 // readHosts returns the hosts of the command line: the arguments after the name, and then those of --endpoint.
@@ -38,6 +41,9 @@ func (o *createOptions) readHosts(args []string) ([]*hostlist.Host, error) {
 	var hosts []*hostlist.Host
 	for _, arg := range args[1:] {
 		host, err := parseHost(arg)
+		if errors.Is(err, hostlist.ErrAddressForm) && !isFile(arg) {
+			return nil, exit.WithUsage(err)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -50,12 +56,12 @@ func (o *createOptions) readHosts(args []string) ([]*hostlist.Host, error) {
 func (o *createOptions) gatherHosts(c *gathered, given []*hostlist.Host) error {
 	if o.Slice.Port != "" {
 		if err := (&hostlist.List{Hosts: given}).FillPort(o.Slice.Port); err != nil {
-			return err
+			return hint.With(err, c.portHint())
 		}
 	}
 	hosts, err := rewrite.WithSharedPort(given)
 	if err != nil {
-		return hint.With(err, "write it as HOST:PORT, or give --port")
+		return hint.With(err, c.portHint())
 	}
 	for _, h := range hosts {
 		c.addHost(h)
@@ -71,8 +77,9 @@ func (c *gathered) addHost(h *hostlist.Host) {
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
 func (o *createOptions) gather(cmd *cobra.Command, env *console.Process, args []string, hosts []*hostlist.Host) (*gathered, error) {
 	c := &gathered{
-		Creation: author.Creation{Drops: o.drops, LocalityWeights: o.weights},
-		origins:  map[*endpointv3.LbEndpoint]string{},
+		Creation:   author.Creation{Drops: o.drops, LocalityWeights: o.weights},
+		origins:    map[*endpointv3.LbEndpoint]string{},
+		fileAsHost: findFile(hosts),
 	}
 	if len(args) > 0 {
 		c.Name = args[0]
@@ -82,7 +89,7 @@ func (o *createOptions) gather(cmd *cobra.Command, env *console.Process, args []
 	}
 
 	if err := o.gatherHosts(c, hosts); err != nil {
-		return nil, exit.UsageError(fmt.Errorf("create: %w", explainMissingPort(err, hosts)))
+		return nil, exit.UsageError(fmt.Errorf("create: %w", err))
 	}
 	for _, name := range o.tables {
 		if err := o.gatherList(cmd, env, c, name); err != nil {

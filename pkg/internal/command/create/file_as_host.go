@@ -9,33 +9,40 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
-// fileHints returns the advice for a refused host that is really a file or standard input, and none for any other.
-func fileHints(host string) []string {
-	info, err := os.Stat(host)
-	isFile := err == nil && !info.IsDir()
-	if !isFile && host != "-" {
-		return nil
-	}
+// isFile reports whether a word that was given as a host names a file or standard input.
+func isFile(word string) bool {
+	info, err := os.Stat(word)
+	return word == "-" || err == nil && !info.IsDir()
+}
 
+func fileHint(name string) string {
 	const advice = "to read a list of hosts, use --csv %[1]s; for Kubernetes EndpointSlices, use --endpoint-slice %[1]s"
-	return []string{fmt.Sprintf(advice, flagset.ShellQuoted(host))}
+	return fmt.Sprintf(advice, flagset.ShellQuoted(name))
 }
 
 // parseHost reads a HOST argument or a value of --endpoint.
 func parseHost(spec string) (*hostlist.Host, error) {
 	host, err := hostlist.ParseSpec(spec)
-	if err != nil {
-		return nil, hint.With(err, fileHints(spec)...)
+	if err != nil && isFile(spec) {
+		return nil, hint.With(err, fileHint(spec))
 	}
-	return host, nil
+	return host, err
 }
 
-// explainMissingPort replaces the advice about ports if a host that lacks one is a file.
-func explainMissingPort(err error, hosts []*hostlist.Host) error {
+// findFile returns the first host that was typed without a port and names a file, or "".
+func findFile(hosts []*hostlist.Host) string {
 	for _, h := range hosts {
-		if hints := fileHints(h.Socket().GetAddress()); h.NeedsPort && hints != nil {
-			return hint.With(err, hints...)
+		if address := h.Socket().GetAddress(); h.NeedsPort && isFile(address) {
+			return address
 		}
 	}
-	return err
+	return ""
+}
+
+// portHint returns the advice for a host of the command line that gets no port.
+func (c *gathered) portHint() string {
+	if c.fileAsHost != "" {
+		return fileHint(c.fileAsHost)
+	}
+	return "write it as HOST:PORT, or give --port NUMBER"
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
 type editOptions struct {
@@ -78,6 +79,7 @@ errors, the editor reopens and shows them.`,
   edsctl edit eds.yaml move zone=b priority=1 --dry-run
   edsctl edit eds.yaml sync hosts.csv
   edsctl edit eds.yaml set-drop throttle=10%
+  edsctl edit eds.yaml set-policy overprovisioning_factor=100
   edsctl edit envoy.yaml shift cluster=canary 5%
   edsctl edit envoy.yaml`,
 		GroupID: flagset.GroupAuthor,
@@ -145,9 +147,18 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, editing.ErrUnknownVerb) && editing.IsVerb(args[0]):
-		err = hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(verb[0]) + " " + args[0] + " ..."})...)
+		err = verbFirstError(args[0], verb[0])
 	}
 	return exit.WithUsage(err)
+}
+
+// verbFirstError is the error for a command line that begins with a verb. The next word may be the file.
+func verbFirstError(verb, next string) error {
+	err := fmt.Errorf("no file given before %q", verb)
+	if _, statErr := os.Stat(next); statErr != nil {
+		return err
+	}
+	return hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(next) + " " + verb + " ..."})...)
 }
 
 func editVerbsHelp() string {
@@ -176,7 +187,10 @@ func runEdit(cmd *cobra.Command, env *console.Process, o *editOptions, args []st
 	defer console.ExitSoon(ctx, env)() // there is no editor to wait for
 
 	err = r.Run(ctx, verb, func(edits []*editing.Planned) error { return writeEdits(ctx, r, edits) })
-	if exit.CodeOf(err) == exit.Usage && o.verb.IsMisarranged(verb[0], verb[1:]) {
+	if exit.CodeOf(err) != exit.Usage {
+		return err
+	}
+	if errors.Is(err, hostlist.ErrAddressForm) || o.verb.IsReversed(verb[0], verb[1:]) {
 		return exit.WithUsage(err)
 	}
 	return err

@@ -35,9 +35,9 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
   edsctl schema response -o eds.schema.json`,
 		GroupID:   flagset.GroupAuthor,
 		ValidArgs: flagset.Completions(shapes),
-		Args: flagset.CheckArgs(func(cmd *cobra.Command, args []string) error {
-			if err := cobra.MaximumNArgs(1)(cmd, args); err != nil {
-				return exit.WithUsage(err)
+		Args: flagset.CheckArgs(func(_ *cobra.Command, args []string) error {
+			if len(args) > 1 {
+				return exit.WithUsage(fmt.Errorf("takes one shape, but got %q as well", args[1]))
 			}
 			if len(args) == 1 {
 				if _, err := flagset.OneOf(strings.ToLower(args[0]), shapes); err != nil {

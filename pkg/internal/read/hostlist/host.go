@@ -1,6 +1,7 @@
 package hostlist
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -37,6 +38,9 @@ func Keys() []string {
 	return []string{"weight", "health", "hostname", "region", "zone", "sub_zone", "locality", "priority", "locality_weight", "metadata.NAMESPACE.KEY"}
 }
 
+// ErrAddressForm is the error for a word that is no address at all, as opposed to one with a wrong part.
+var ErrAddressForm = errors.New("must have the form HOST:PORT, [IPv6]:PORT or unix:PATH")
+
 // NewHost returns a host for HOST:PORT, [IPv6]:PORT or unix:PATH.
 func NewHost(address string) (*Host, error) {
 	parsed, err := ParseAddress(address)
@@ -54,7 +58,7 @@ func ParseAddress(text string) (*corev3.Address, error) {
 	}
 	host, portText, err := net.SplitHostPort(text)
 	if err != nil || host == "" {
-		return nil, fmt.Errorf("address %q must have the form HOST:PORT, [IPv6]:PORT or unix:PATH", text)
+		return nil, fmt.Errorf("address %q %w", text, ErrAddressForm)
 	}
 	port, err := ParsePort(portText)
 	if err != nil {

@@ -90,7 +90,7 @@ func ruleGrid(r *lint.Rule) layout.Grid {
 	g := layout.Grid{Header: []string{"property", "value"}, HideHeader: true, Indent: "  ", Overflow: layout.WrapLastColumn}
 	add := func(property, value string) { g.Rows = append(g.Rows, layout.TextCells(property, value)) }
 	add("severity", severityInWords(r))
-	add("needs", NeedsInWords(r.Needs))
+	add("needs", needsOf(r))
 	if r.Since != "" {
 		add("since", "Envoy "+r.Since)
 	}
@@ -98,12 +98,24 @@ func ruleGrid(r *lint.Rule) layout.Grid {
 	return g
 }
 
+// needsOf singles out the rules about a bootstrap's own settings. The registry's "bootstrap", which JSON has released,
+// stands for any configuration beyond one cluster.
+func needsOf(r *lint.Rule) string {
+	switch r.ID {
+	case "cluster-shadowed", "drop-overload-limit-invalid",
+		"internal-address-needs-extension", "leds-over-sotw-ads", "local-cluster-priority", "local-cluster-unknown",
+		"node-id-missing", "secret-unknown":
+		return "the bootstrap"
+	}
+	return NeedsInWords(r.Needs)
+}
+
 // NeedsInWords is the least context with which a rule can speak.
 func NeedsInWords(needs string) string {
 	words := map[string]string{
 		"cla":       "the assignment",
 		"cluster":   "the cluster around the assignment",
-		"bootstrap": "the configuration that it checks (clusters, listeners, routes or a bootstrap)",
+		"bootstrap": "the clusters, listeners or routes, from a bootstrap or another source",
 		"source":    "how the assignment arrives (--source), and under which name",
 		"istio":     "Kubernetes and Istio objects, with --workload",
 		"update":    "two versions of the assignment (diff, edit, serve, watch, replay)",
