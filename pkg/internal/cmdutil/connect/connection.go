@@ -44,6 +44,8 @@ type connection struct {
 	hasDefaultNode bool   // nothing has given it an id
 	security       security
 	hasFallenBack  bool // to plaintext
+
+	hasListenerTemplate bool
 }
 
 // Resolver returns the resolver for a command's arguments.
@@ -87,6 +89,7 @@ func (c Connector) Subscription(
 	s.TLSAdvice = conn.security.advice()
 	s.LacksAdminPages = server.lacksAdminPages
 	s.HasDefaultNode = conn.hasDefaultNode
+	s.HasListenerTemplate = conn.hasListenerTemplate
 	s.ProxyCommand = c.proxyCommand(conn, names)
 	s.IsFirstAttempt = server.found != nil
 	s.GivesUpOnNames = server.found != nil && !c.WaitsForServer && !c.FlagSet.Changed("timeout")
@@ -195,7 +198,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	}
 	return &connection{
 		Options: o, server: server, notes: b.Notes, open: open, envoyBootstrap: file.EnvoyText,
-		hasDefaultNode: hasDefaultNode, security: sec, hasFallenBack: hasFallenBack,
+		hasDefaultNode: hasDefaultNode, security: sec, hasFallenBack: hasFallenBack, hasListenerTemplate: b.HasListenerTemplate,
 	}, nil
 }
 

@@ -19,7 +19,7 @@ import (
 func (r *fetchRun) explain(a *answer) error {
 	r.noteGaps(a)
 	if a.failure == nil {
-		warnOfNonTargets(r.env, a.Fetched)
+		warnOfNonTargets(r.env, a.server, a.Fetched)
 	}
 
 	var missing error

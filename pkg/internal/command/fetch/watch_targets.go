@@ -21,7 +21,7 @@ func (o *watchOptions) resolveTargets(ctx context.Context, env *console.Process,
 		}
 
 		if !f.HasTargets {
-			warnOfNonTargets(env, f)
+			warnOfNonTargets(env, sub, f)
 			return out.unusableTarget == nil
 		}
 
@@ -42,8 +42,12 @@ func (o *watchOptions) resolveTargets(ctx context.Context, env *console.Process,
 }
 
 // warnOfNonTargets keeps the verdict on an assignment from passing for that on a target of the same name.
-func warnOfNonTargets(env *console.Process, f *source.Fetched) {
+func warnOfNonTargets(env *console.Process, server *source.Server, f *source.Fetched) {
 	for _, m := range f.NotTargets {
+		if server.HasListenerTemplate {
+			console.PrintLine(env.Stderr, "note: %q is taken as an assignment, and is not checked as a target", m.Name)
+			continue
+		}
 		console.PrintLine(env.Stderr, "warning: %q is taken as an assignment, and gRPC cannot dial it: %s", m.Name, m.Problem().Message)
 	}
 }

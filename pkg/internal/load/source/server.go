@@ -51,10 +51,12 @@ type Server struct {
 	// The remaining fields apply to Fetch only.
 
 	// Focus is the name of an assignment or a cluster. It is requested as an assignment if the server sends no clusters.
-	Focus       string
-	Targets     []string // the listeners that a gRPC client asks for
-	IsGRPCNode  bool     // the node is known to be a gRPC client, so Names are first tried as Targets
-	SkipRouting bool     // listeners and routes are not requested
+	Focus      string
+	Targets    []string // the listeners that a gRPC client asks for
+	IsGRPCNode bool     // the node is known to be a gRPC client, so Names are first tried as Targets
+	// HasListenerTemplate is set if the client's listeners are not named like its targets, so the lack of one proves nothing.
+	HasListenerTemplate bool
+	SkipRouting         bool // listeners and routes are not requested
 	// IsRunning is set if the client is a running proxy, whose state shows what it has waited for in vain.
 	IsRunning bool
 	// SkipClusters keeps the clusters from being requested for the sake of a missing name.

@@ -80,6 +80,11 @@ func (s *Server) silences(f *Fetched) (silences []xds.Silence) {
 
 // silenceError returns one error for each group of names with the same cause. what begins their texts.
 func (s *Server) silenceError(what string, f *Fetched, silences []xds.Silence, timeout time.Duration) error {
+	if s.HasListenerTemplate && len(f.NotTargets) > 0 {
+		err := Unanswered("%s: cannot look up %s as a target without the bootstrap's listener template", what, silentSubjects(silences))
+		return hint.With(err, "read the client itself with csds://HOST:PORT, or give the listener's full name if that does not begin with xdstp:")
+	}
+
 	hasFindings := s.ReportsMissing && f.Served != nil && silences[0].Name != ""
 	if hasFindings && !s.isSilent(f.Tracker) {
 		return Unanswered("%s: no answer for %s within %s", what, silentSubjects(silences), timeout)
