@@ -34,7 +34,8 @@ var plantedFacts = map[string][]string{
 // reported is a code in the output of a command, with a text that names its subject.
 type reported struct{ code, about string }
 
-// TestCommandsAgreeOnFacts gives every saved proxy in testdata to validate, status and why.
+// TestCommandsAgreeOnFacts gives every saved proxy in testdata to validate, status and why. It also has fetch and watch read
+// the proxies with planted facts, and all five commands read a gRPC client.
 func TestCommandsAgreeOnFacts(t *testing.T) {
 	t.Parallel()
 	proxies := savedProxies(t)
@@ -43,6 +44,9 @@ func TestCommandsAgreeOnFacts(t *testing.T) {
 			t.Errorf("the proxy %s was not found", name)
 		}
 	}
+	t.Run("fetch and watch", checkLiveEnvoys)
+	t.Run("gRPC", checkGRPCClients)
+
 	var refused atomic.Int64
 	t.Cleanup(func() {
 		if n := int(refused.Load()); n > len(proxies)/4 {

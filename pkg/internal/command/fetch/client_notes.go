@@ -16,11 +16,11 @@ import (
 
 // stateNotes words the facts about an Envoy that may be intended or over. Those that are neither are warnings.
 func stateNotes(c *source.Client, s *source.Snapshot) (notes diag.Notes) {
-	var rejected []string
+	var rejected, clusters []string
 	for _, f := range s.Facts() {
 		switch {
 		case f.IsCounted() && f.Kind == admindump.OfCluster:
-			rejected = append(rejected, "the assignment of "+f.String())
+			clusters = append(clusters, f.Name)
 		case f.IsCounted():
 			rejected = append(rejected, f.String())
 		case f.Code == admindump.SomeListenersStopped, f.Code == admindump.StreamsReset:
@@ -28,8 +28,11 @@ func stateNotes(c *source.Client, s *source.Snapshot) (notes diag.Notes) {
 		}
 	}
 
+	if len(clusters) > 0 {
+		rejected = slices.Insert(rejected, 0, "the endpoints of "+phrase.QuotedList(grouping.Distinct(clusters), phrase.Few))
+	}
 	if len(rejected) > 0 {
-		notes.Add(diag.Notef(admindump.RejectionsCounted, "the proxy has rejected updates of %s since it started, and may hold an older version; run '%s'",
+		notes.Add(diag.Notef(admindump.RejectionsCounted, "since it started, the proxy has rejected updates of %s, and may still hold an older version; run '%s'",
 			phrase.List(grouping.Distinct(rejected), phrase.Few), whyCommand(c)))
 	}
 	return append(notes, s.State.Notes("")...)

@@ -95,7 +95,7 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	split := flow.Split(client, route.Runtime(p.Bootstrap, o), o)
 	if note, warming := p.warming(flow); warming {
 		split = unavailable(split, note)
-	} else if client == diag.Envoy {
+	} else {
 		p.failWithoutResources(flow, split)
 	}
 	p.explainUntraced(split)

@@ -103,7 +103,8 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	d.gapForLogs(in.ws.UnreadLogs(ctx, in.args))
 	for _, f := range inv.Files {
 		if f.Log == nil {
-			d.addNotes(f.Limitations()...)
+			isCause := func(n diag.Note) bool { return n.Code == admindump.ListenersAbsent }
+			d.addNotes(slices.DeleteFunc(slices.Clone(f.Limitations()), isCause)...)
 		}
 	}
 	d.addNotes(inv.Mesh.Notes...)

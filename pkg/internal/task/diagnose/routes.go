@@ -92,10 +92,10 @@ func (w *walk) missingRoutes(p *workspace.Proxy, flow *route.Flow) {
 	if name == "" {
 		return
 	}
-	if c := w.find(w.runningProxy(p.File), admindump.OfRoutes, name, rejected, notReceived); c != nil {
-		c.raise(Failing)
-	} else {
+	if c := w.find(w.runningProxy(p.File), admindump.OfRoutes, name, rejected, notReceived); c == nil {
 		w.gap(fmt.Sprintf("route configuration %q, which is not in the input", name), saveDump)
+	} else if !w.isGRPCClient(p.File) {
+		c.raise(Failing)
 	}
 }
 
@@ -255,6 +255,8 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 			add(noRoute, Warning, n.Text+" if a call matches it", "if the route matches one of your gRPC methods, give it a cluster")
 		case n.Code == "no-route" && split.Route.VirtualHost != "" && w.Client == diag.GRPC:
 			add(noRoute, Failing, n.Text, "give the virtual host a route that matches /PACKAGE.SERVICE/METHOD and forwards to a cluster")
+		case n.Code == "no-route" && w.Client == diag.GRPC && w.Request == nil:
+			add(noRoute, Failing, n.Text, "add the target, with its port, to the domains of a virtual host; if the channel sets another authority, pass that as --route AUTHORITY/")
 		case n.Code == "no-route":
 			add(noRoute, Failing, n.Text, "add the host, with its port if the client sends one, to the domains of a virtual host, and give that a route for the path")
 		case n.Code == "invalid-header":

@@ -55,7 +55,7 @@ func (w *Watcher) followState(facts []*admindump.Fact, stalled []string, now tim
 		case f.IsCurrentFault():
 			key := faultKey{f.Subject, f.Code, f.Rule()}
 			next.faults[key] = true
-			isStalled := f.Code == admindump.NoAssignment || slices.ContainsFunc(stalled, f.IsAbout)
+			isStalled := f.Code == admindump.NoAssignment || f.IsGRPC() && slices.ContainsFunc(stalled, f.IsAbout)
 			if !was.faults[key] && !isStalled {
 				fresh = append(fresh, f)
 			}
