@@ -104,8 +104,7 @@ func (f *Flags) foundNote(conn *connection, s *source.Server, p source.Protocol,
 	if s.Focus != "" {
 		words = append(words, "--name", s.Focus)
 	}
-	client := flagset.TypedFlags(f.FlagSet, "service", "as", "bootstrap", "node-id", "node-cluster", "node-locality", "node-metadata")
-	return "found a control plane; this is the same as " + flagset.ShellWords(append(words, client...))
+	return "found a control plane; this is the same as " + flagset.ShellWords(append(words, f.clientFlags()...))
 }
 
 // sameServer returns the arguments that reach some assignments of a server, or all, without a search for TLS.
@@ -132,4 +131,14 @@ func (c *connection) serverWords() []string {
 		return []string{ref.Arg}
 	}
 	return []string{"--server", c.Dial.Target}
+}
+
+// ServerFlags returns the typed flags that ask the same control plane as the same client.
+func (f *Flags) ServerFlags() []string {
+	protocol := flagset.TypedFlags(f.FlagSet, "server", "plaintext", "transport", "transport-version", "resource-version")
+	return slices.Concat(f.AccessFlags(), protocol, f.clientFlags())
+}
+
+func (f *Flags) clientFlags() []string {
+	return flagset.TypedFlags(f.FlagSet, "service", "as", "bootstrap", "node-id", "node-cluster", "node-locality", "node-metadata")
 }

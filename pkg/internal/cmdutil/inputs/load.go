@@ -81,11 +81,13 @@ func Named(cmd *cobra.Command, all []workspace.Assignment, name string, args []s
 	if name == "" {
 		return all, nil
 	}
+
+	filter := workspace.FilterByName([]string{name}, nil)
 	var names []string
 	var out []workspace.Assignment
 	for _, r := range all {
 		names = append(names, workspace.NamesOf(r.Resource)...)
-		if r.HasName(name) {
+		if filter.IsNamed(r.Resource) {
 			out = append(out, r)
 		}
 	}

@@ -15,7 +15,9 @@ func addAccessFlags(gaps []diagnose.Gap, set *inputs.Set) {
 	addresses := map[string]bool{}
 	for name, in := range set.Live {
 		addresses[name] = true
-		addresses[source.WithoutNames(in.Arg, in.Names)] = true
+		if in.Kind == source.Running {
+			addresses[source.WithoutNames(in.Arg, in.Names)] = true
+		}
 	}
 
 	isLive := func(word string) bool { return addresses[strings.Trim(word, "'")] }

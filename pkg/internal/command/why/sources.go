@@ -66,6 +66,9 @@ func unreadRoutes(set *inputs.Set) (gaps []diagnose.Gap) {
 		if len(in.Names) == 1 {
 			words = append(words, "--name", in.Names[0])
 		}
+		if in.Kind == source.ControlPlane {
+			words = append(words, set.Connection.ServerFlags()...)
+		}
 		gaps = append(gaps, diagnose.Gap{What: "routes and filters, because the address ends in a name", Command: flagset.ShellWords(words)})
 	}
 	return gaps

@@ -14,6 +14,9 @@ import (
 // comparedAssignments leaves out the assignments that were not asked for, and those that the other side cannot have.
 func comparedAssignments(before, after Side, name string) (was, now []workspace.Assignment, notes diag.Notes) {
 	was, now = selectedAssignments(before, after, name), selectedAssignments(after, before, name)
+	if losesNamedClusters(before, after, name) { // an assignment that stays behind must not hide that
+		now = nil
+	}
 	dropLookedUpClusters(before.Live, was, now)
 	dropLookedUpClusters(after.Live, now, was)
 
@@ -58,6 +61,21 @@ func selectedAssignments(side, other Side, name string) []workspace.Assignment {
 		return selected
 	}
 	return keep(selected, name)
+}
+
+// losesNamedClusters reports whether a change keeps listeners, routes or a bootstrap, and removes every cluster that a name selects.
+func losesNamedClusters(before, after Side, name string) bool {
+	hasConfigs := slices.ContainsFunc(after.Files, func(f *workspace.File) bool { return len(f.Configs) > 0 })
+	areWhole := before.Whole && after.Whole
+	if name == "" || !areWhole || !hasConfigs {
+		return false
+	}
+
+	filter := workspace.FilterByName([]string{name}, nil)
+	hasCluster := func(s Side) bool {
+		return slices.ContainsFunc(workspace.ResourcesOf(s.Files), func(r *eds.Resource) bool { return r.Cluster != nil && filter.IsNamed(r) })
+	}
+	return hasCluster(before) && !hasCluster(after)
 }
 
 // hasOnlyAssignments reports whether the side says nothing about clusters, listeners or routes.

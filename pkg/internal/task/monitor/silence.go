@@ -47,6 +47,10 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 
 	w.setTimer(timerKey{CodeUnknownName, ""}, timer{from: ev.Time, due: ev.Time.Add(unknownNameAfter), exact: true, fire: func(out Event) {
 		r.areNamesOverdue = true
+		if len(w.NamedClusters()) > 0 { // the next run reports the other names
+			return
+		}
+
 		known := w.knownNames()
 		others := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(w.Names, name) })
 		for _, name := range r.tracker.Names() {
