@@ -19,7 +19,7 @@ func TestDiffHostileSides(t *testing.T) {
 	tests := []struct{ name, got, want string }{
 		{
 			"admin", fmt.Sprintf("%d %s", code, missing),
-			"4 /no\\x1b[31m body: Envoy has no active cluster for \"no\\x1b[31m\\nbody\"\n",
+			"4 /no\\x1b[31m body: Envoy has no active cluster for \"no\\x1b[31m\\nbody\"\nhint: available names: a\n",
 		},
 	}
 	for _, tt := range tests {

@@ -100,6 +100,20 @@ func serveAdmin(t *testing.T, polls []adminPoll) (addr string, times func() []ti
 	}
 }
 
+func TestNameAfterTheAddressOfAProxy(t *testing.T) {
+	t.Parallel()
+	address, _ := serveAdmin(t, []adminPoll{{
+		held:     []*endpointv3.ClusterLoadAssignment{withEndpoints("shop/web/http", 1, 1)},
+		clusters: map[string]string{"shop/web/http": "orders"},
+	}})
+
+	expectRun(t, 0, "routes and filters.*edsctl why "+address+" --name shop/web/http", "why", address+"/shop/web/http", "--observe=0")
+	expectRun(t, 0, "1 proxy", "status", address+"/shop/web/http")
+	for _, command := range []string{"fetch", "validate", "simulate", "why"} {
+		expectRun(t, exit.Unanswered, "names that contain it: shop/web/http", command, "admin://"+address+"/web")
+	}
+}
+
 func TestWatchAdmin(t *testing.T) {
 	t.Parallel()
 	type held = []*endpointv3.ClusterLoadAssignment
@@ -129,7 +143,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("b", 1, 1), withEndpoints("a", 2, 1)}},
 			},
 			want: []string{
-				"a  -  1 endpoint", "b  -  stalled: the client does not have it", "a  -  removed: the client no longer has it", "b  -  1 endpoint",
+				"a  -  1 endpoint", "b  -  stalled: the client does not have it; did you mean 'a'?", "a  -  removed: the client no longer has it", "b  -  1 endpoint",
 				"a  -  2 endpoints",
 			},
 		},
@@ -140,6 +154,14 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("service", 2, 1)}, clusters: map[string]string{"service": "cluster"}},
 			},
 			want: []string{"service  -  1 endpoint", "service  -  +10.0.0.1:80; 50% of the traffic moves"},
+		},
+		{
+			name: "until, by the name of a cluster and of another's assignment", args: []string{"mail", "--until", "size(endpoints) >= 2"},
+			polls: []adminPoll{
+				{held: held{withEndpoints("mail", 2, 1), withEndpoints("eds", 1, 1)}, clusters: map[string]string{"mail": "relay", "eds": "mail"}},
+				{held: held{withEndpoints("mail", 2, 1), withEndpoints("eds", 2, 1)}, clusters: map[string]string{"mail": "relay", "eds": "mail"}},
+			},
+			want: []string{"mail  -  2 endpoints", "eds  -  1 endpoint", "eds  -  +10.0.0.1:80; 50% of the traffic moves"},
 		},
 		{
 			name: "until, of all that come by EDS", args: []string{"--until", "size(endpoints) >= 2"},

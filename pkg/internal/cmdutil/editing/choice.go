@@ -9,7 +9,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -22,11 +21,8 @@ func FindScope(ctx context.Context, ws *workspace.Workspace, paths []string) (*r
 	return scope, explainChoice(err)
 }
 
-// explainChoice gives an error in the choice of files, assignments or routes its hints and exit code.
+// explainChoice gives an error in the choice of files, assignments or routes its exit code.
 func explainChoice(err error) error {
-	if unknown, ok := errors.AsType[*rewrite.UnknownNameError](err); ok {
-		return suggest.NoSuchName(unknown.Name, unknown.Known)
-	}
 	if _, ok := errors.AsType[*rewrite.ChoiceError](err); ok {
 		return exit.UsageError(err)
 	}

@@ -307,5 +307,5 @@ func (set *Set) readClient(ctx context.Context, say *connect.Remarks, in *Live) 
 		return c.Explain(ctx, err)
 	}
 	say.KeptHosts(in.snapshot)
-	return c.MissingError(layout.OneLine(in.Name), in.snapshot.Missing(c.Names))
+	return c.MissingError(layout.OneLine(in.Name), in.snapshot, in.snapshot.Missing(c.Names))
 }

@@ -96,10 +96,10 @@ func (r *fetchRun) fromClient(ctx context.Context, c *source.Client) error {
 
 	var missing error
 	if r.printsStatus(c) {
-		missing = c.MissingError("fetch", source.Undelivered(s.Clients, c.Names))
+		missing = c.MissingError("fetch", s, source.Undelivered(s.Clients, c.Names))
 		err = eventview.ClientConfigs(r.env.Stdout, s.Clients, s.Subjects, layout.Options{Color: console.UseColor(r.say.Cmd, r.env, r.env.Stdout)})
 	} else {
-		missing = c.MissingError("fetch", s.Missing(c.Names))
+		missing = c.MissingError("fetch", s, s.Missing(c.Names))
 		err = r.print(s, missing)
 	}
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -117,13 +118,15 @@ func (c *Client) Counters(ctx context.Context, statsPage string) ([]byte, *hosts
 	return stats, hosts, err
 }
 
-// MissingError is the error for names that the client does not have, or nil if there are none. what begins its text.
-func (c *Client) MissingError(what string, names []string) error {
-	switch {
-	case len(names) == 0:
+// MissingError is the error for names that a reading of the client lacks, or nil if there are none. what begins its text.
+func (c *Client) MissingError(what string, s *Snapshot, names []string) error {
+	if len(names) == 0 {
 		return nil
-	case c.Kind == diag.GRPC:
-		return Unanswered("%s: the gRPC client has no assignment for %s", what, phrase.QuotedList(names, phrase.Many))
 	}
-	return Unanswered("%s: Envoy has no active cluster for %s", what, phrase.QuotedList(names, phrase.Many))
+
+	lack := "Envoy has no active cluster"
+	if c.Kind == diag.GRPC {
+		lack = "the gRPC client has no assignment"
+	}
+	return hint.With(Unanswered("%s: %s for %s", what, lack, phrase.QuotedList(names, phrase.Many)), s.Suggest(names...)...)
 }

@@ -70,8 +70,8 @@ func (s *Snapshot) Explains(finding *diag.Finding) bool {
 	case admindump.UpdateWarming, admindump.ControlPlaneDisconnected:
 		return slices.ContainsFunc(s.Facts(), func(f *admindump.Fact) bool { return f.Rule() == finding.Rule })
 	case "eds-no-endpoints":
-		held := s.Find(finding.Resource)
-		return held != nil && s.State.Find(held.subject(), admindump.Expired) != nil
+		i := slices.IndexFunc(s.Assignments, func(h Held) bool { return h.Name == finding.Resource })
+		return i >= 0 && s.State.Find(s.Assignments[i].subject(), admindump.Expired) != nil
 	}
 	return false
 }

@@ -63,6 +63,7 @@ func (c *Client) readGRPC(ctx context.Context) (*Snapshot, error) {
 	s.Clients = configs
 	s.State = admindump.InspectCSDS(clients...)
 	s.Subjects = applied.Subjects(c.Names, clusters)
+	s.learnNames(clusters)
 	return s, nil
 }
 
@@ -85,6 +86,7 @@ func (c *Client) readEnvoy(ctx context.Context, purpose Purpose) (*Snapshot, err
 
 	s.State = admindump.Inspect(pages)
 	s.Subjects = applied.Subjects(c.Names, admin.Dump.Resources)
+	s.learnNames(admin.Dump.Resources)
 	if purpose == AsFile || len(c.Names) == 0 {
 		s.Dump = admin.Dump
 	}

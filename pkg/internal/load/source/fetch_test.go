@@ -149,7 +149,7 @@ func TestListenersAreReadBesideSlowAssignments(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	fetched, err := s.Fetch(ctx, func(*xds.Event) error { return nil })
-	if err != nil || fetched.Find("web") == nil || fetched.Unread[served.Listeners] == "" {
+	if err != nil || fetched.Resolve("web") == nil || fetched.Unread[served.Listeners] == "" {
 		t.Errorf("got %v, %d assignments and the unread types %v; want web and no listeners", err, len(fetched.Assignments), fetched.Unread)
 	}
 }

@@ -72,7 +72,7 @@ func TestFirstAttemptWaitsLittle(t *testing.T) {
 				if took := time.Since(start); took > tt.limit {
 					t.Errorf("took %s, want at most %s", took, tt.limit)
 				}
-				if fetched.Find("web") == nil && !slices.Equal(fetched.Absent["wbe"].Others, []string{"web"}) {
+				if fetched.Resolve("web") == nil && !slices.Equal(fetched.Absent["wbe"].Others, []string{"web"}) {
 					t.Errorf("web was neither fetched nor suggested: %v", err)
 				}
 			})

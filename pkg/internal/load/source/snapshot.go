@@ -15,6 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -41,6 +43,8 @@ type Snapshot struct {
 	Unread map[served.Type]string
 	// ClusterRequest says why assignments of a control plane may lack their clusters.
 	ClusterRequest ClusterRequest
+
+	knownNames []string // of all that a client holds, whichever were asked for
 
 	hasNoClusters bool // a server has answered the request for all clusters with none
 	// allClusters is the CDS response that came with named assignments, for which Served is not set.
@@ -219,21 +223,34 @@ func Undelivered(configs []xds.ClientConfig, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] && !lacking[name] })
 }
 
-// Find returns the assignment with a name, or else that of the cluster with that name.
-func (s *Snapshot) Find(name string) *Held {
-	i := slices.IndexFunc(s.Assignments, func(h Held) bool { return h.Name == name })
-	if i < 0 {
-		i = slices.IndexFunc(s.Assignments, func(h Held) bool { return h.ClusterName() == name })
+// Resolve returns the names of the assignments that a name selects.
+func (s *Snapshot) Resolve(name string) (assignments []string) {
+	for _, h := range s.Assignments {
+		if h.Name == name || h.ClusterName() == name {
+			assignments = append(assignments, h.Name)
+		}
 	}
-	if i < 0 {
-		return nil
+	return grouping.Distinct(assignments)
+}
+
+// Suggest returns hints for those of the names that a client does not know at all.
+func (s *Snapshot) Suggest(names ...string) (hints []string) {
+	for _, name := range without(names, s.knownNames) {
+		hints = append(hints, suggest.Hints(name, s.knownNames)...)
 	}
-	return &s.Assignments[i]
+	return grouping.Distinct(hints)
+}
+
+// learnNames records the names of a client's clusters and assignments.
+func (s *Snapshot) learnNames(resources []*eds.Resource) {
+	for _, r := range resources {
+		s.knownNames = append(s.knownNames, r.Name, r.ClusterName())
+	}
 }
 
 // isWarming reports whether a resource is a warming cluster with this name, or one that asks for an assignment with it.
 func isWarming(r *eds.Resource, name string) bool {
-	return r.Kind() == eds.KindWarming && (r.Name == name || r.Cluster.Message.GetName() == name)
+	return r.Kind() == eds.KindWarming && r.HasName(name)
 }
 
 // IsEmpty reports whether the snapshot has no assignment, no other served resource, no warming cluster and no rejected or
@@ -250,7 +267,7 @@ func (s *Snapshot) IsEmpty() bool {
 // Missing returns the names that are neither held, rejected nor warming in Dump.
 func (s *Snapshot) Missing(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		if s.Find(name) != nil {
+		if len(s.Resolve(name)) > 0 {
 			return true
 		}
 		if slices.ContainsFunc(s.NACKs(), func(f *admindump.Fact) bool { return f.IsAbout(name) }) {

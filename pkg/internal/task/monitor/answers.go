@@ -73,7 +73,8 @@ func (w *Watcher) rejectOverADS(ev *xds.Event) {
 // timeOut ends the wait for an assignment.
 func (w *Watcher) timeOut(ev *xds.Event, name string) {
 	if w.polled {
-		w.emitEach(ev, Stalled, []string{name}, "the client does not have it")
+		clauses := append([]string{"the client does not have it"}, w.reading.Suggest(name)...)
+		w.emitEach(ev, Stalled, []string{name}, strings.Join(clauses, "; "))
 		return
 	}
 

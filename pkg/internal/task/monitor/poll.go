@@ -96,10 +96,11 @@ func (w *Watcher) pauseAfter(ctx context.Context, reading, interval time.Duratio
 func resolve(s *source.Snapshot, requested []string) []string {
 	var names []string
 	for _, name := range requested {
-		if held := s.Find(name); held != nil {
-			name = held.Name
+		if selected := s.Resolve(name); len(selected) > 0 {
+			names = append(names, selected...)
+		} else {
+			names = append(names, name)
 		}
-		names = append(names, name)
 	}
 	for _, held := range s.Assignments {
 		if len(requested) == 0 && !held.Inline {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -136,13 +137,9 @@ func (s *Scope) withAssignment(name string) []*input.File {
 
 // noAssignmentError is the error if no assignment has a name, which may be empty.
 func (s *Scope) noAssignmentError(name string) error {
-	var names []string
-	for _, r := range s.assignments() {
-		names = append(names, r.Name)
-	}
-
+	names := workspace.NamesOf(s.assignments()...)
 	if len(names) > 0 && name != "" {
-		return &UnknownNameError{Name: name, Known: names}
+		return suggest.NoSuchName(name, names)
 	}
 	return ErrNoAssignment
 }
