@@ -79,7 +79,6 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 			byNode[config.Node.GetId()] = s
 			out = append(out, s)
 		}
-		s.addFacts(admindump.InspectCSDS(source.ClientEntries(config.Resources, nil)).Facts)
 		for _, r := range config.Resources {
 			s.addClientResource(r)
 		}
@@ -96,6 +95,7 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 }
 
 func (s *snapshot) addClientResource(r xds.ClientResource) {
+	s.addFacts(admindump.InspectCSDS(source.ClientEntries([]xds.ClientResource{r}, nil)).Facts)
 	if _, isAssignment := eds.VersionOfURL(r.TypeURL); !isAssignment {
 		s.addClientRouting(r)
 		return

@@ -34,7 +34,7 @@ func TestOutageDoesNotMakeAnEnvoyARESTServer(t *testing.T) {
 
 	isDown.Store(true)
 	for client, want := range map[*Client]bool{known: false, unknown: true} {
-		_, err := client.Read(t.Context())
+		_, err := client.Read(t.Context(), ForFetch)
 		if got := ref.MayBeRESTServer(client); got != want {
 			t.Errorf("after %v, MayBeRESTServer = %t, want %t", err, got, want)
 		}
