@@ -77,7 +77,7 @@ func sharedRoutes(n int) string {
 
 func chainsWithSharedRoutes(n, hosts int) map[string]string {
 	const chain = `{filter_chain_match: {server_names: [site-#.example]}, filters: [{name: http, typed_config: {` + httpFields + `,
-    stat_prefix: site-#, rds: {route_config_name: all, config_source: {path_config_source: {path: rds.yaml}}}}}]}`
+    stat_prefix: site-#, rds: {route_config_name: all, config_source: {path_config_source: {path: ./rds.yaml}}}}}]}`
 
 	files := proxyWithChains(numberedList(n, chain), hosts)
 	files["rds.yaml"] = sharedRoutes(n)

@@ -44,8 +44,8 @@ func linkChains(chains []*chain) {
 // representative returns the chain that does the work which depends only on c's routes and HTTP filters.
 func (c *chain) representative() *chain { return cmp.Or(c.first, c) }
 
-// Splits returns Envoy's split of each flow. A chain with the routes and HTTP filters of an earlier one repeats that chain's
-// splits, so the shares are its own, but the names and notes are not.
+// Splits returns Envoy's split of each flow. Read only their Targets and Untraced, because a chain with the routes and HTTP
+// filters of an earlier one gets that chain's splits, with its names and notes.
 func (t *Table) Splits(runtime map[string]*structpb.Value, o *simulate.Options) []*simulate.Split {
 	var all []*simulate.Split
 	byChain := map[*chain][]*simulate.Split{}

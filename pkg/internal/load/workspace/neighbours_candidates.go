@@ -27,16 +27,16 @@ type candidateList struct {
 	links    []string // the symbolic links in the directories of those
 	notes    diag.Notes
 	seen     map[string]bool          // by focus.entry
-	added    map[string]bool          // by name, which is faster; includes the ignored files
+	tried    map[string]bool          // by name, which is faster
 	listings map[string][]fs.DirEntry // by the name of the directory
 }
 
 // listCandidates lists the files near and above those of the search, and the files that git lists in their work trees.
 func (s *search) listCandidates(ctx context.Context, inputs []string) *candidateList {
-	l := &candidateList{search: s, seen: map[string]bool{}, added: map[string]bool{}, listings: map[string][]fs.DirEntry{}}
+	l := &candidateList{search: s, seen: map[string]bool{}, tried: map[string]bool{}, listings: map[string][]fs.DirEntry{}}
 	for _, name := range slices.Concat(inputs, s.names) {
-		if !l.added[name] {
-			l.added[name] = true
+		if !l.tried[name] {
+			l.tried[name] = true
 			l.seen[s.focus.entry(name)] = true
 		}
 	}
@@ -140,10 +140,10 @@ func (l *candidateList) mayBeConfig(name string) bool {
 }
 
 func (l *candidateList) add(name string) {
-	if l.added[name] {
+	if l.tried[name] {
 		return
 	}
-	l.added[name] = true
+	l.tried[name] = true
 	if l.ignores(name) {
 		return
 	}

@@ -210,6 +210,9 @@ func (c *comparison) reroutedEffect() diff.Effect {
 }
 
 // compare adds the differences of two nodes and of their children. One of them may be missing.
+//
+// Chains that share their routes skip a virtual host for which the first added nothing. A check that depends on more of the
+// listener than its HTTP filters, or that changes an earlier result, must therefore count in activity.
 func (c *chainComparison) compare(was, now node) error {
 	before, after := was.children(), now.children()
 	pairs := pairNodes(before, after)

@@ -15,7 +15,7 @@ const sharingListener = `
         typed_config:
           "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
           stat_prefix: %[1]s
-          rds: {route_config_name: all, config_source: {path_config_source: {path: rds.yaml}}}
+          rds: {route_config_name: all, config_source: {path_config_source: {path: ./rds.yaml}}}
           http_filters:
           - name: fault
             typed_config:
@@ -83,5 +83,28 @@ func TestEachListenerCountsTheSharedRoutesOfARemovedCluster(t *testing.T) {
 b > shop > r: its clusters changed; the same applies to 1 more`
 	if strings.Join(got, "\n") != want {
 		t.Errorf("got %q, want:\n%s", got, want)
+	}
+}
+
+func TestSharedRoutesAreSimulatedForEachListener(t *testing.T) {
+	t.Parallel()
+	bootstrap, listeners, _ := strings.Cut(listenersAborting(0, 0)["envoy.yaml"], "  listeners:")
+	const listenerType = `"@type": type.googleapis.com/envoy.config.listener.v3.Listener`
+	before := files{
+		"envoy.yaml": bootstrap + "dynamic_resources: {lds_config: {path_config_source: {path: ./lds.yaml}}}\n",
+		"lds.yaml":   "resources:" + strings.ReplaceAll(listeners, "address:", listenerType+"\n    address:"),
+		"rds.yaml":   strings.Replace(sharedRDS, "timeout: 9s", "metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}", 1),
+	}
+	// The route to the subset is simulated because a cluster changes. Its traffic differs only in the rejected listener.
+	after := before.edited(group("", "2"), group("", "3"), "stat_prefix: b", `stat_prefix: ""`)
+
+	var got []string
+	for _, r := range compareFiles(t, before, after).Results {
+		if !r.Same() && r.Changes[0].Field == "clusters" {
+			got = append(got, r.Name)
+		}
+	}
+	if want := "b > blog > r"; strings.Join(got, ", ") != want {
+		t.Errorf("got the routes %q, want %q", got, want)
 	}
 }

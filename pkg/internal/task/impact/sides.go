@@ -48,7 +48,7 @@ type proxy struct {
 	runtime  map[string]*structpb.Value
 	clusters []*eds.Resource
 	changed  bool                     // one of its assignments or clusters differs
-	splits   func() []*simulate.Split // Envoy's, one for each route
+	splits   func() []*simulate.Split // Envoy's, one for each route; only Targets and Untraced are valid
 	texts    func() map[string]bool   // see mentionedTexts
 	// lacksFactors is true for the changed clusters whose hosts have no load factors.
 	lacksFactors map[string]bool
