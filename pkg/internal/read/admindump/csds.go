@@ -68,7 +68,7 @@ func (e ClientEntry) fact(isServing bool) *Fact {
 	switch e.Status {
 	case "NACKED":
 		f.Code = Rejected
-		f.Detail = Reason(cmp.Or(e.Error, "no reason given"))
+		f.Detail = clientReason(cmp.Or(e.Error, "no reason given"))
 	case "RECEIVED_ERROR":
 		f.Detail = Reason(e.Error)
 	case "REQUESTED":
@@ -89,6 +89,17 @@ func (e ClientEntry) fact(isServing bool) *Fact {
 	}
 	f.Message = describeClientFact(f, e.FailedVersion)
 	return f
+}
+
+// clientReason is Reason for gRPC, which quotes the configuration first and says afterwards what is wrong with it.
+func clientReason(details string) string {
+	start := Reason(details)
+	end := strings.LastIndex(details, "}")
+	cause := strings.TrimLeft(details[end+1:], ":, \n")
+	if end < 0 || cause == "" || !strings.HasSuffix(start, "...") {
+		return start
+	}
+	return start + " " + Reason(cause)
 }
 
 // IsGRPC reports whether a gRPC client has reported the fact.

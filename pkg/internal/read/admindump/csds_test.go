@@ -24,3 +24,16 @@ func FuzzSavedCSDS(f *testing.F) {
 		}
 	})
 }
+
+func TestClientReasonKeepsTheCause(t *testing.T) {
+	t.Parallel()
+	for details, want := range map[string]string{
+		`route match:{prefix:"/"} header:{value:"CANARY"}: filter "cors" is unknown`: `route ... filter "cors" is unknown`,
+		`invalid route match:{prefix:"}: CANARY"}`:                                   "invalid route ...",
+		"priority 0 is missing":                                                      "priority 0 is missing",
+	} {
+		if got := clientReason(details); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
