@@ -54,7 +54,10 @@ func Hints(name string, known []string) []string {
 	return []string{"available names: " + phrase.Names(names)}
 }
 
-// NoSuchName is the error of a --name that selects nothing.
+// NoSuchName is the error of a --name that selects no assignment.
 func NoSuchName(name string, known []string) error {
+	if slices.Contains(known, name) {
+		return fmt.Errorf("--name: the input has no assignment for cluster %q", name)
+	}
 	return hint.With(fmt.Errorf("--name: no assignment or cluster is named %q", name), Hints(name, known)...)
 }

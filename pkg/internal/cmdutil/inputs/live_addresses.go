@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -27,7 +30,7 @@ func (set *Set) readBareAddresses(bare []*source.Source, known []string) {
 	// The first may be the proxy that has the others as endpoints.
 	for _, group := range [][]*source.Source{bare[:1], bare[1:]} {
 		if len(group) > 0 && len(known) > 0 {
-			assignments := set.readableAssignments(known)
+			assignments := withOtherClusters(set.readableAssignments(known))
 			for _, s := range group {
 				if err := endpointAsSource(set.cmd, s, assignments); err != nil {
 					s.Err = err
@@ -75,6 +78,19 @@ func assignmentsIn(ctx context.Context, config workspace.Config, names []string)
 		return nil
 	}
 	assignments, _ := ws.Assignments(ctx, names)
+	return assignments
+}
+
+// withOtherClusters adds all that was read from running proxies, since a name in the address leaves out their other clusters.
+func withOtherClusters(assignments []workspace.Assignment) []workspace.Assignment {
+	for _, b := range grouping.Distinct(grouping.Map(assignments, func(a workspace.Assignment) *eds.Bootstrap { return a.Dumped })) {
+		if b == nil {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(b.Assignments)) {
+			assignments = append(assignments, workspace.Assignment{Resource: b.Assignments[name]})
+		}
+	}
 	return assignments
 }
 

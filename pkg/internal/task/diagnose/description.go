@@ -50,8 +50,8 @@ type heldCluster struct {
 }
 
 func (h heldCluster) isNamed(name string) bool {
-	if r := h.proxy.resource(h.name); r != nil && r.Name == name {
-		return true
+	if r := h.proxy.resource(h.name); r != nil {
+		return r.HasName(name)
 	}
 	return h.name == name
 }

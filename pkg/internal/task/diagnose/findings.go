@@ -188,6 +188,7 @@ func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
 	isFatal := f.Clients[d.Client].Effect >= diag.Reject
 	inDumpedBootstrap := len(f.Path) > 0 && f.Path[0].Name == "bootstrap"
 	inBootstrap := inDumpedBootstrap || r.Source == eds.FromBootstrap
+	isAboutSettings := r.Cluster != nil && len(f.Path) > 0 && f.Path[0].Name == "cluster"
 	routingWorks := d.Request == nil || d.path.routed
 	switch {
 	case isFatal && inBootstrap && d.Client == diag.Envoy:
@@ -196,6 +197,9 @@ func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
 	case isFatal && d.affectsNamedSibling(f):
 		c.Message = withName(c.Subject, c.Message) + fmt.Sprintf("; that affects %q, which is in the same response", d.Name)
 	case plays(f.Rule, looksLikeHosts) && r.Cluster != nil: // the unused assignment may have any name
+		c.kind = admindump.OfCluster
+		c.Subject = r.Cluster.Name
+	case d.Name != "" && isAboutSettings && !d.examined[r.Cluster.Name]: // it may share the assignment of the named cluster
 		c.kind = admindump.OfCluster
 		c.Subject = r.Cluster.Name
 	case r.Kind == "" && r.Name != "":

@@ -4,9 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -14,8 +12,8 @@ import (
 // comparedAssignments leaves out the assignments that were not asked for, and those that the other side cannot have.
 func comparedAssignments(before, after Side, name string) (was, now []workspace.Assignment, notes diag.Notes) {
 	was, now = selectedAssignments(before, after, name), selectedAssignments(after, before, name)
-	if losesNamedClusters(before, after, name) { // an assignment that stays behind must not hide that
-		now = nil
+	if name != "" || len(before.Live.Names)+len(after.Live.Names) > 0 {
+		was, now = onePerCluster(was, now), onePerCluster(now, was)
 	}
 	dropLookedUpClusters(before.Live, was, now)
 	dropLookedUpClusters(after.Live, now, was)
@@ -24,66 +22,6 @@ func comparedAssignments(before, after Side, name string) (was, now []workspace.
 	was, notes = dropStatic(was, now, before.isServed(), after.isServed())
 	now, more := dropStatic(now, was, after.isServed(), before.isServed())
 	return was, now, append(notes, more...)
-}
-
-// CheckName fails if a name is given, and selects nothing on either side.
-func CheckName(before, after Side, name string) error {
-	if name == "" {
-		return nil
-	}
-	if len(selectedAssignments(before, after, name))+len(selectedAssignments(after, before, name)) > 0 {
-		return nil
-	}
-
-	var known []string
-	for _, a := range slices.Concat(before.Assignments, after.Assignments) {
-		known = append(known, workspace.NamesOf(a.Resource)...)
-	}
-	return suggest.NoSuchName(name, known)
-}
-
-// selectedAssignments narrows a side to the names in the other's address, if it has any of them, and then to name, if that is set.
-func selectedAssignments(side, other Side, name string) []workspace.Assignment {
-	files := side.Files
-	if side.hasOnlyAssignments() { // any other side that lacks a named cluster has lost it
-		files = other.Files
-	}
-	keep := func(all []workspace.Assignment, names ...string) []workspace.Assignment {
-		filter := workspace.FilterByName(names, files)
-		return slices.DeleteFunc(slices.Clone(all), func(a workspace.Assignment) bool { return !filter.Selects(a.Resource) })
-	}
-
-	selected := keep(side.Assignments, other.Live.Names...)
-	if len(selected) == 0 {
-		selected = side.Assignments
-	}
-	if name == "" {
-		return selected
-	}
-	return keep(selected, name)
-}
-
-// losesNamedClusters reports whether a change keeps listeners, routes or a bootstrap, and removes every cluster that a name selects.
-func losesNamedClusters(before, after Side, name string) bool {
-	hasConfigs := slices.ContainsFunc(after.Files, func(f *workspace.File) bool { return len(f.Configs) > 0 })
-	areWhole := before.Whole && after.Whole
-	if name == "" || !areWhole || !hasConfigs {
-		return false
-	}
-
-	filter := workspace.FilterByName([]string{name}, nil)
-	hasCluster := func(s Side) bool {
-		return slices.ContainsFunc(workspace.ResourcesOf(s.Files), func(r *eds.Resource) bool { return r.Cluster != nil && filter.IsNamed(r) })
-	}
-	return hasCluster(before) && !hasCluster(after)
-}
-
-// hasOnlyAssignments reports whether the side says nothing about clusters, listeners or routes.
-func (s Side) hasOnlyAssignments() bool {
-	isAboutClusters := func(r *eds.Resource) bool { return workspace.ShowsCluster(r) || r.Shape == eds.ShapeCDS }
-	return !slices.ContainsFunc(s.Files, func(f *workspace.File) bool {
-		return f.AllClusters || len(f.Configs) > 0 || slices.ContainsFunc(f.Resources, isAboutClusters)
-	})
 }
 
 // dropOrphans leaves out the assignments that a server still has although it has stopped sending their clusters, because no

@@ -1,0 +1,110 @@
+package impact
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// CheckName fails if a name is given, and there is nothing to compare for it.
+func CheckName(before, after Side, name string) error {
+	if name == "" {
+		return nil
+	}
+
+	was, now := selectedAssignments(before, after, name), selectedAssignments(after, before, name)
+	if clusters := before.namedClusters(name); len(was) == 0 && slices.ContainsFunc(clusters, isDumpedWithoutEndpoints) {
+		err := fmt.Errorf("--name: %s does not show the endpoints of %q, so they cannot be compared", clusters[0].File, name)
+		return hint.With(err, "save /config_dump?include_eds")
+	}
+	if len(was)+len(now) > 0 {
+		return nil
+	}
+	return suggest.NoSuchName(name, workspace.NamesOf(workspace.ResourcesOf(slices.Concat(before.Files, after.Files))...))
+}
+
+func isDumpedWithoutEndpoints(r *eds.Resource) bool {
+	return slices.ContainsFunc(r.ProxyState(), func(p diag.Problem) bool { return p.Rule == admindump.DumpWithoutEndpoints })
+}
+
+// selectedAssignments narrows a side to the names in the other's address, if it has any of them, and then to name, if that is set.
+func selectedAssignments(side, other Side, name string) []workspace.Assignment {
+	selected := side.Assignments
+	if names := other.Live.Names; len(names) > 0 {
+		if named := keepNamed(selected, side, other, names...); len(named) > 0 {
+			selected = named
+		}
+	}
+	if name == "" {
+		return selected
+	}
+	return keepNamed(selected, side, other, name)
+}
+
+// keepNamed returns those of a side's assignments that the names select.
+func keepNamed(all []workspace.Assignment, side, other Side, names ...string) []workspace.Assignment {
+	files, counterparts := side.Files, other.namedClusters(names...)
+	switch {
+	case side.hasOnlyAssignments():
+		files = other.Files
+	case side.hasAllClusters(other) && len(counterparts) > 0 && len(side.namedClusters(names...)) == 0:
+		// The clusters are gone or have another service_name. An assignment that stays behind must not hide that.
+		clusters := grouping.Set(counterparts, (*eds.Resource).ClusterName)
+		return slices.DeleteFunc(slices.Clone(all), func(a workspace.Assignment) bool { return a.Cluster == nil || !clusters[a.ClusterName()] })
+	}
+
+	filter := workspace.FilterByName(names, files)
+	return slices.DeleteFunc(slices.Clone(all), func(a workspace.Assignment) bool { return !filter.Selects(a.Resource) })
+}
+
+// onePerCluster repeats an assignment without a cluster for each further cluster that shares it on the other side.
+func onePerCluster(side, other []workspace.Assignment) []workspace.Assignment {
+	unpaired := map[string]int{}
+	for _, b := range other {
+		if workspace.ShowsCluster(b.Resource) && !lacksEDS(b.Resource) {
+			unpaired[b.Name]++
+		}
+	}
+	for _, a := range side {
+		unpaired[a.Name]--
+	}
+
+	out := slices.Clone(side)
+	for _, a := range side {
+		for ; !workspace.ShowsCluster(a.Resource) && unpaired[a.Name] > 0; unpaired[a.Name]-- {
+			a.Resource = new(*a.Resource)
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// namedClusters returns the resources whose clusters have one of the names, or ask for one.
+func (s Side) namedClusters(names ...string) []*eds.Resource {
+	filter := workspace.FilterByName(names, nil)
+	return slices.DeleteFunc(workspace.ResourcesOf(s.Files), func(r *eds.Resource) bool { return !workspace.ShowsCluster(r) || !filter.IsNamed(r) })
+}
+
+// hasAllClusters reports whether a cluster that only the other side has does not exist on this one.
+func (s Side) hasAllClusters(other Side) bool {
+	if s.Whole && other.Whole {
+		return true
+	}
+	return slices.ContainsFunc(s.Deployments, func(d *deployment.Deployment) bool { return d.Bootstrap != nil && d.Complete() })
+}
+
+// hasOnlyAssignments reports whether the side says nothing about clusters, listeners or routes.
+func (s Side) hasOnlyAssignments() bool {
+	isAboutClusters := func(r *eds.Resource) bool { return workspace.ShowsCluster(r) || r.Shape == eds.ShapeCDS }
+	return !slices.ContainsFunc(s.Files, func(f *workspace.File) bool {
+		return f.AllClusters || len(f.Configs) > 0 || slices.ContainsFunc(f.Resources, isAboutClusters)
+	})
+}
