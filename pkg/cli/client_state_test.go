@@ -197,6 +197,9 @@ func TestClientThatHoldsNothing(t *testing.T) {
 		if screen, code := screenOf(t, "diff", client, good, "--gate", "harm"); code != exit.Failure || !strings.Contains(screen, `"shop"`) {
 			t.Errorf("diff %s exits %d:\n%s", client, code, screen)
 		}
+		if screen, code := screenOf(t, "validate", client, "--name", "web"); code != exit.Findings || !strings.Contains(screen, "server_uri") {
+			t.Errorf("validate %s exits %d:\n%s", client, code, screen)
+		}
 		if screen, code := screenOf(t, "why", client); code != exit.Findings || !strings.Contains(screen, "server_uri") {
 			t.Errorf("why %s exits %d:\n%s", client, code, screen)
 		}
@@ -308,5 +311,24 @@ func TestListenerTemplateIsNotTheServersFault(t *testing.T) {
 	}
 	if screen, code = screenOf(t, "fetch", "client/shop", "--bootstrap", bootstrap); code != exit.OK || !strings.Contains(screen, "192.0.2.1") {
 		t.Errorf("the listener's name: exit code %d:\n%s", code, screen)
+	}
+}
+
+func TestDiffSaysOnceWhatAClientLacks(t *testing.T) {
+	t.Parallel()
+	_, good := liveAndSaved(t, statusListener+workingCluster("web")+workingCluster("next"))
+	_, bad := liveAndSaved(t, statusListener+workingCluster("web")+statusEntry(askedCluster, "next", "DOES_NOT_EXIST"))
+	if screen, _ := screenOf(t, "diff", good, bad); strings.Count(screen, "the gRPC client lacks") != 1 {
+		t.Errorf("got:\n%s", screen)
+	}
+}
+
+func TestCallWithAnotherAuthority(t *testing.T) {
+	t.Parallel()
+	_, saved := liveAndSaved(t, strings.Replace(statusListener, "[shop]", "[www]", 1)+workingCluster("web")+workingCluster("next"))
+	for flag, want := range map[string]int{"--route=www/a.B/C": exit.OK, "--route=/a.B/C": exit.Findings, "--routes": exit.Findings} {
+		if screen, code := screenOf(t, "simulate", saved, flag, "--max-failed", "1%"); code != want {
+			t.Errorf("%s: exit code %d:\n%s", flag, code, screen)
+		}
 	}
 }

@@ -31,12 +31,7 @@ func (r *reader) clientStatus(root document.Node) bool {
 func (f *File) AddClientState(state *admindump.State) {
 	f.client = state
 	for _, fact := range state.Facts {
-		problem := diag.Problem{Rule: fact.Rule(), Message: fact.Message}
-		if fact.Why != nil && !fact.Awaited {
-			problem.Hint = fact.Why.Fix
-		}
-
-		c := f.factConfig(fact, problem)
+		c := f.factConfig(fact, diag.Problem{Rule: fact.Rule(), Message: fact.Message, Hint: fact.Remedy()})
 		c.Entry.Shape = ShapeResponse // the source is not a running Envoy
 		if fact.Assignment != "" {
 			c.Message = &endpointv3.ClusterLoadAssignment{}

@@ -307,5 +307,10 @@ func (set *Set) readClient(ctx context.Context, say *connect.Remarks, in *Live) 
 		return c.Explain(ctx, err)
 	}
 	say.KeptHosts(in.snapshot)
-	return c.MissingError(layout.OneLine(in.Name), in.snapshot, in.snapshot.Missing(c.Names))
+
+	missing := in.snapshot.Missing(c.Names)
+	if len(missing) > 0 { // there will be no report, and the state may be the reason
+		say.Faults(in.snapshot.Faults(), false)
+	}
+	return c.MissingError(layout.OneLine(in.Name), in.snapshot, missing)
 }

@@ -106,12 +106,15 @@ func (r *fetchRun) fromClient(ctx context.Context, c *source.Client) error {
 		return err
 	}
 
-	faults := slices.DeleteFunc(slices.Clone(s.Facts()), func(f *admindump.Fact) bool { return !f.IsCurrentFault() })
+	faults := s.Faults()
 	notes := stateNotes(c, s)
-	isTable := r.printsTable(s, missing) || r.printsStatus(c) && missing == nil
+	needsVerdict := r.printsTable(s, missing)
+	if r.printsStatus(c) {
+		needsVerdict = len(s.Assignments) > 0
+	}
 
 	r.say.KeptHosts(s)
-	findings := r.checkHeld(c, s, isTable, len(faults)+len(notes) > 0)
+	findings := r.checkHeld(c, s, needsVerdict, len(faults)+len(notes) > 0)
 	r.say.NotesAbout("", append(statsNotes(s), notes...))
 	r.say.Faults(faults, r.printsStatus(c))
 	return errors.Join(missing, cmp.Or(r.stateError(s, faults), findings))
@@ -134,6 +137,10 @@ func (r *fetchRun) checkHeld(c *source.Client, s *source.Snapshot, needsVerdict,
 
 	v := validationOf(check)
 	v.Findings = slices.DeleteFunc(v.Findings, func(f diag.Finding) bool { return s.Explains(&f) })
+	if c.Kind == diag.GRPC {
+		v.Coverage.UncheckedGRPC = []string{"its routes", "its connection"}
+	}
+
 	isOverruled := r.printsStatus(c) && v.Count(diag.Error) > 0
 	if isOverruled { // the table has the client's own verdict, and not every client is grpc-go
 		for i := range v.Findings {

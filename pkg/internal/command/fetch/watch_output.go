@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -68,6 +69,9 @@ func (o *watchOutput) write(ev monitor.Event) {
 	line := &eventview.WatchLine{
 		Event: string(ev.Kind), Code: string(ev.Code), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
 		InDoubt: ev.InDoubt, KeepsNothing: ev.KeepsNothing,
+	}
+	if ev.Code == monitor.CodeUnknownName && o.server != nil && o.server.HasListenerTemplate {
+		line.Text = fmt.Sprintf("cannot look up %q as a target without the bootstrap's listener template; watch the client itself with csds://HOST:PORT", ev.Name)
 	}
 	if ev.Rejected {
 		line.Refused = o.watcher.Checker.Client.String()

@@ -53,6 +53,11 @@ func (s *Snapshot) Facts() []*admindump.Fact {
 	return slices.DeleteFunc(slices.Clone(s.State.Facts), func(f *admindump.Fact) bool { return !f.Concerns(s.Subjects) })
 }
 
+// Faults returns those of the Facts that are wrong now.
+func (s *Snapshot) Faults() []*admindump.Fact {
+	return slices.DeleteFunc(slices.Clone(s.Facts()), func(f *admindump.Fact) bool { return !f.IsCurrentFault() })
+}
+
 func (s *Snapshot) isGRPCClient() bool { return s.State != nil && s.State.IsGRPC }
 
 // NACKs returns the facts about the updates that a gRPC client has rejected.

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
 // IsClientStatus reports whether the file is the status of a gRPC process, live or saved.
@@ -61,14 +62,14 @@ func (f *File) checkGRPCRouting() {
 }
 
 // factsAbout returns the entries for those facts about a running client that concern some names. There are none if the client
-// knows none of the names, which is another error.
+// has none of the names and no fact says why, because a misspelt name must remain an error.
 func (f *File) factsAbout(names []string) []*eds.Config {
 	subjects := applied.Subjects(names, f.Resources)
 	entries := slices.DeleteFunc(slices.Clone(f.Configs), func(c *eds.Config) bool { return c.Fact == nil || !c.Fact.Concerns(subjects) })
 
 	isHeld := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return slices.ContainsFunc(names, r.HasName) })
-	isRequested := slices.ContainsFunc(entries, func(c *eds.Config) bool { return c.Fact.IsGRPC() })
-	if !isHeld && !isRequested {
+	isExplained := slices.ContainsFunc(entries, func(c *eds.Config) bool { return c.Fact.IsGRPC() || c.Fact.Code == admindump.NotReceived })
+	if !isHeld && !isExplained {
 		return nil
 	}
 	return entries

@@ -156,6 +156,9 @@ func (inv *Inventory) noteConfigs(f *File) {
 	for _, c := range f.Configs {
 		inv.noteProblems(c.Entry, "config-path-not-found")
 		for _, p := range c.Entry.ProxyState() {
+			if c.Fact != nil {
+				p.Hint = "" // so that it is merged with the same note of a route
+			}
 			inv.Notes = append(inv.Notes, problemNote(c.Entry, p))
 		}
 	}

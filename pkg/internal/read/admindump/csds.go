@@ -3,6 +3,7 @@ package admindump
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -42,9 +43,13 @@ func InspectCSDS(clients ...[]ClientEntry) *State {
 	state.Link = Link{HasKeepalive: true, MessageLimit: GRPCMessageLimit}
 
 	var facts []*Fact
+	isHeld := map[SubjectKind]bool{}
 	for _, entries := range clients {
 		isServing := slices.ContainsFunc(entries, func(e ClientEntry) bool { return e.isAssignment() && e.Held })
 		for _, e := range entries {
+			if e.Held {
+				isHeld[e.subject().Kind] = true
+			}
 			if fact := e.fact(isServing); fact != nil {
 				facts = append(facts, fact)
 			}
@@ -53,6 +58,7 @@ func InspectCSDS(clients ...[]ClientEntry) *State {
 
 	for _, same := range grouping.By(facts, func(f *Fact) Evidence { return f.Evidence[0] }) {
 		fact := same[max(0, slices.IndexFunc(same, func(f *Fact) bool { return f.Unusable }))]
+		fact.stopsAllCalls = fact.Unusable && fact.Kind != OfCluster && !isHeld[fact.Kind]
 		state.Facts = append(state.Facts, fact)
 		state.index[factKey{fact.Code, fact.Subject}] = fact
 	}
@@ -91,15 +97,23 @@ func (e ClientEntry) fact(isServing bool) *Fact {
 	return f
 }
 
+// quotedResource is quotedMessage for gRPC, whose errors also have braces around a locality, as in {region="r", zone="a"}.
+var quotedResource = regexp.MustCompile(`\n|\S*(goo\.gle/debug|\[type\.googleapis\.com/|\w:\{|&\{|\{[ "]|\w: ")`)
+
 // clientReason is Reason for gRPC, which quotes the configuration first and says afterwards what is wrong with it.
 func clientReason(details string) string {
-	start := Reason(details)
-	end := strings.LastIndex(details, "}")
-	cause := strings.TrimLeft(details[end+1:], ":, \n")
-	if end < 0 || cause == "" || !strings.HasSuffix(start, "...") {
-		return start
+	details = strings.TrimSpace(details)
+	quotation := quotedResource.FindStringIndex(details)
+	if quotation == nil {
+		return shortLine(details)
 	}
-	return start + " " + Reason(cause)
+
+	text := details[:quotation[0]] + " ..."
+	end := strings.LastIndex(details, "}")
+	if cause := strings.TrimLeft(details[end+1:], ":, \n"); end > quotation[0] && cause != "" {
+		text += " " + Reason(cause)
+	}
+	return shortLine(text)
 }
 
 // IsGRPC reports whether a gRPC client has reported the fact.
@@ -117,6 +131,19 @@ func (f *Fact) Resource() string {
 		return fmt.Sprintf("assignment %q", f.Assignment)
 	}
 	return f.String()
+}
+
+// Remedy says how to supply a resource that a gRPC client has not received. It is empty for other facts.
+func (f *Fact) Remedy() string {
+	switch {
+	case !f.IsGRPC() || f.Code != NotReceived:
+		return ""
+	case f.MayBeUnconnected():
+		return "check that the client can reach the server_uri of its bootstrap with its channel_creds; its log has the error of the connection"
+	case f.Assignment != "":
+		return fmt.Sprintf("make the control plane serve this node an assignment whose cluster_name is %q", f.Assignment)
+	}
+	return f.Why.Fix
 }
 
 // WithoutDetail returns the message without the client's own text of the error.

@@ -30,7 +30,8 @@ func TestClientReasonKeepsTheCause(t *testing.T) {
 	for details, want := range map[string]string{
 		`route match:{prefix:"/"} header:{value:"CANARY"}: filter "cors" is unknown`: `route ... filter "cors" is unknown`,
 		`invalid route match:{prefix:"}: CANARY"}`:                                   "invalid route ...",
-		"priority 0 is missing":                                                      "priority 0 is missing",
+		`duplicate locality {region="r", zone="a"} with the same priority`:           `duplicate locality {region="r", zone="a"} with the same priority`,
+		"priority 0 is missing": "priority 0 is missing",
 	} {
 		if got := clientReason(details); got != want {
 			t.Errorf("got %q, want %q", got, want)

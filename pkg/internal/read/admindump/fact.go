@@ -77,6 +77,8 @@ type Fact struct {
 	Assignment string // set if the fact is about this assignment of the subject
 	Unusable   bool   // it has no version to go on with, so the calls that need the resource fail
 	Awaited    bool   // it has asked for the resource, and has not given up yet
+	// stopsAllCalls is set for an unusable listener or route configuration if the process has no other.
+	stopsAllCalls bool
 
 	// ServerIsReached is set for a subscription without a stream if another one has a stream to the same server.
 	ServerIsReached bool

@@ -40,10 +40,10 @@ func (f *Fact) IsAbout(name string) bool {
 func (f *Fact) ResourceName() string { return cmp.Or(f.Assignment, f.Name) }
 
 // Concerns reports whether the fact belongs in a report on some clusters and assignments: it is about one of them, about CDS or
-// about the connection, or no request can reach them for lack of a listener.
+// about the connection, or no request can reach them for lack of a listener or its routes.
 func (f *Fact) Concerns(names []string) bool {
 	switch {
-	case f.Subject == allCDS, f.Code == NoListeners:
+	case f.Subject == allCDS, f.Code == NoListeners, f.stopsAllCalls:
 		return true
 	case f.Subject == wholeProxy:
 		return slices.Contains([]Code{Disconnected, ConnectionPending, StreamsReset}, f.Code)

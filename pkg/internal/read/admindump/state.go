@@ -57,6 +57,10 @@ func Reason(details string) string {
 	} else if m := quotedMessage.FindStringIndex(details); m != nil && strings.TrimSpace(details[m[0]:]) != "" {
 		details = details[:strings.LastIndexAny(details[:m[0]+1], " \n")+1] + "..."
 	}
+	return shortLine(details)
+}
+
+func shortLine(details string) string {
 	details = strings.Join(strings.Fields(details), " ")
 	if len(details) > maxReason {
 		details = strings.ToValidUTF8(details[:maxReason], "") + "..."

@@ -88,3 +88,15 @@ func FuzzParseStats(f *testing.F) {
 		}
 	})
 }
+
+func TestUsedStatisticsShowAPendingConnection(t *testing.T) {
+	t.Parallel()
+	const stats = "control_plane.connected_state: 1\ncluster.xds-grpc.upstream_cx_total: 1\ncluster.xds-grpc.upstream_rq_pending_active: 1\n"
+	for bootstrap, want := range map[string]bool{"": true, `"stats_config": {"stats_matcher": {}},`: false} {
+		dump := &Dump{Bootstrap: []byte(`{` + bootstrap + `"dynamic_resources": {"ads_config": {"grpc_services": [{"envoy_grpc": {"cluster_name": "xds-grpc"}}]}}}`)}
+		state := Inspect(&Pages{Dump: dump, Stats: []byte(stats), UsedOnly: true})
+		if got := state.Find(wholeProxy, ConnectionPending) != nil; got != want {
+			t.Errorf("%q: got %v, want %v", bootstrap, got, want)
+		}
+	}
+}

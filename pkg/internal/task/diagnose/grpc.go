@@ -64,16 +64,9 @@ func (w *walk) examineTargets(p *workspace.Proxy) {
 
 // describeUndelivered completes the cause for a resource that a gRPC client has asked for in vain.
 func (c *Cause) describeUndelivered(f *admindump.Fact) {
-	c.Message = f.Message
+	c.Message, c.Fix = f.Message, f.Remedy()
 	if f.Unusable {
 		c.Effect = Failing
-	}
-
-	switch {
-	case f.MayBeUnconnected():
-		c.Fix = "check that the client can reach the server_uri of its bootstrap with its channel_creds; its log has the error of the connection"
-	case f.Assignment != "":
-		c.Fix = fmt.Sprintf("make the control plane serve this node an assignment whose cluster_name is %q", f.Assignment)
 	}
 }
 

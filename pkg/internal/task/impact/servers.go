@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
@@ -180,6 +181,7 @@ func (c *comparison) checkNotServed() error {
 		r := newResult(entry.Name, "", entry.File, change)
 		r.fail(reasonFailures, change, "%s", change.Text)
 		c.add(r)
+		c.report.Notes = slices.DeleteFunc(c.report.Notes, func(n diag.Note) bool { return n.File == entry.File && n.Text == change.Text })
 	}
 	return nil
 }
