@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -37,7 +38,7 @@ func TestWhyRepeatsAccessFlagsOnlyForTheSameSource(t *testing.T) {
 		{"edsctl why k8s://shop/web xds://SERVER:PORT", false, " --context prod"},
 		{"edsctl why admin://ADMIN", false, ""},
 	} {
-		set := &inputs.Set{Live: map[string]*inputs.Live{"k8s://shop/web": {}}}
+		set := &inputs.Set{Live: map[string]*inputs.Live{"k8s://shop/web": {Source: &source.Source{}}}}
 		set.Connection.Flags = &connect.Flags{FlagSet: flags}
 		set.Connection.BesideControlPlane = tt.besideControlPlane
 
