@@ -46,16 +46,12 @@ func (c *xdsCheck) checker(env *console.Process, o *xds.Options) *monitor.Checke
 	return check
 }
 
-// report prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
-// for those that reach --fail-on.
-func (c *xdsCheck) report(say *connect.Remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
-	return c.reportOn(validationOf(check), say, check, least, needsVerdict)
-}
-
 func validationOf(check *monitor.Checker) *validateview.Validation {
 	return &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients, Coverage: check.Coverage()}
 }
 
+// reportOn prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
+// for those that reach --fail-on.
 func (c *xdsCheck) reportOn(v *validateview.Validation, say *connect.Remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
 	failed := output.FailOn(v, c.failOn)
 	if reason := check.Rejection(); reason != nil && c.failOn != output.FailNever {
