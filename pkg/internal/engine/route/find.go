@@ -48,6 +48,14 @@ func (f *Flow) FilterMayChooseSubset() bool { return fieldclass.MayChooseSubset(
 // IsMonitoring reports whether the flow leads to the proxy's own readiness, statistics or admin pages.
 func (f *Flow) IsMonitoring() bool { return deployment.IsMonitoring(f.chain.HTTP) }
 
+// MatchesDomain reports whether the flow is a request for which the routes have a virtual host.
+func (f *Flow) MatchesDomain(client diag.Client) bool {
+	if f.request == nil || f.chain.Config == nil {
+		return false
+	}
+	return findHost(f.chain.Config, f.chain.receive(*f.request, client), client) != nil
+}
+
 // Matched returns the route behind a match in one of the flow's splits, or nil if Envoy answers before it chooses a route.
 func (f *Flow) Matched(m simulate.RouteMatch, client diag.Client) *routev3.Route {
 	host := f.host

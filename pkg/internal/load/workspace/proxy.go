@@ -99,9 +99,6 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 		p.failWithoutResources(flow, split)
 	}
 	p.explainUntraced(split)
-	if rejection != nil && rejection.Rule == "grpc-target-unmatched" && split.Route.VirtualHost != "" {
-		rejection = nil // the request has another authority than the target
-	}
 	if rejection != nil && (undecoded || !o.Force) {
 		split.Verdict = &rejection.Verdict
 	}

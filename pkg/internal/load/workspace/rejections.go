@@ -82,30 +82,35 @@ func (p *Proxy) Rejects(flow *route.Flow, client diag.Client) bool {
 func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *coverage.Decision, undecoded bool) {
 	for _, s := range p.sectionsOf(flow) {
 		if !decode.HasFatal(s.problems()) {
-			if verdict := s.rejection(client, false); verdict != nil {
+			if verdict := s.rejection(flow, client, false); verdict != nil {
 				return verdict, false
 			}
 			continue
 		}
 		unknown := &coverage.Decision{Verdict: diag.Verdict{Kind: diag.Unknown, Message: AbsentError(s.entry).Error()}}
-		return cmp.Or(s.rejection(diag.Envoy, true), unknown), true // only Envoy has a verdict on text
+		return cmp.Or(s.rejection(flow, diag.Envoy, true), unknown), true // only Envoy has a verdict on text
 	}
 	return nil, false
 }
 
-// rejection returns the verdict of a client that rejects the section, or nil.
-func (s section) rejection(client diag.Client, undecoded bool) *coverage.Decision {
+// rejection returns the verdict of a client that rejects the section for a flow, or nil.
+func (s section) rejection(flow *route.Flow, client diag.Client, undecoded bool) *coverage.Decision {
 	report, i := s.file.Report(), s.file.indexOf(s.entry)
 	if i < 0 || report.Resources[i].Verdicts[client].Kind != diag.Rejected {
 		return nil
 	}
+
+	applies := func(f *diag.Finding) bool {
+		hasOtherAuthority := f.Rule == "grpc-target-unmatched" && flow.MatchesDomain(client)
+		return s.contains(f.Path) && !hasOtherAuthority
+	}
 	whole := obstacle.Verdicts(&report.Resources[i])[client]
-	if s.contains(whole.Cause.Path) {
+	if applies(whole.Cause) {
 		return &whole
 	}
-	// The client stops at an error elsewhere in the bootstrap, and this listener may have one of its own.
+	// The client stops at an error that does not concern the flow, and its listener may have another one.
 	for j, f := range report.Findings {
-		if f.ResourceIndex == i && f.Clients[client].Effect >= diag.Reject && s.contains(f.Path) {
+		if f.ResourceIndex == i && f.Clients[client].Effect >= diag.Reject && applies(&f) {
 			return new(coverage.Rejection(&report.Findings[j], client))
 		}
 	}
