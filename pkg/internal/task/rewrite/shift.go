@@ -95,13 +95,14 @@ func (s *Shift) simulators(users []*workspace.Assignment, clients []diag.Client)
 			s.Unfollowed = append(s.Unfollowed, arrivals.Unfollowed...)
 			s.HasFraction = s.HasFraction || arrivals.List[0].HasFraction()
 
-			all = append(all, simulatorFor(a.Resource, client, options))
+			run := arrivals.Follow(arrivals.List[0])
+			all = append(all, simulatorFor(run, a.Resource, client, options))
 			if !simulate.LocalityModeUnknown(a.Resource, client, options) {
 				modes = append(modes, "")
 				continue
 			}
 
-			all = append(all, simulatorFor(a.Resource, client, options.WithLocalityWeights()))
+			all = append(all, simulatorFor(run, a.Resource, client, options.WithLocalityWeights()))
 			modes = append(modes, DefaultMode, WeightedMode)
 		}
 	}
@@ -177,9 +178,7 @@ func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, s
 	return &UnreachableError{Reason: reason, DependsOnMode: true}
 }
 
-func simulatorFor(r *eds.Resource, client diag.Client, options *simulate.Options) simulator {
-	arrivals := route.ArrivalsAt(r, client, options)
-	run := arrivals.Follow(arrivals.List[0])
+func simulatorFor(run route.ClusterSimulator, r *eds.Resource, client diag.Client, options *simulate.Options) simulator {
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
 		return run(withAssignment(r, cla), client, options)
 	}
