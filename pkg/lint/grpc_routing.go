@@ -22,7 +22,9 @@ func (k configCheck) grpcManager(m *hcmv3.HttpConnectionManager, at diag.Path) {
 	case m.GetRouteConfig() != nil:
 		k.grpcRoutes(m.GetRouteConfig(), at.Field("route_config"))
 		for i, host := range m.GetRouteConfig().GetVirtualHosts() {
-			k.shadowedRoutes(host, at.Field("route_config.virtual_hosts").Index(i), diag.GRPC)
+			at := at.Field("route_config.virtual_hosts").Index(i)
+			k.shadowedRoutes(host, at, diag.GRPC)
+			k.grpcClusters(host, at)
 		}
 	case m.GetRds() == nil:
 		k.report(problemf(ruleGRPCRouting, at, "the API listener needs rds or route_config for gRPC"))
@@ -36,6 +38,21 @@ func (k configCheck) grpcManager(m *hcmv3.HttpConnectionManager, at diag.Path) {
 // isGRPCResource reports whether gRPC gets a route configuration by RDS.
 func (k configCheck) isGRPCResource(config *routev3.RouteConfiguration, at diag.Path) bool {
 	return len(at) == 0 && route.IsForGRPC(config, k.c.Deployment, k.c.Clients)
+}
+
+// grpcClusters reports the undefined clusters to which the inline routes of an API listener send calls.
+func (k configCheck) grpcClusters(host *routev3.VirtualHost, at diag.Path) {
+	for i, entry := range host.GetRoutes() {
+		r := routeCheck{configCheck: k, route: entry}
+		at := at.Field("routes").Index(i).Field("route")
+
+		r.cluster(entry.GetRoute().GetCluster(), "cluster", at.Field("cluster"))
+		for j, c := range entry.GetRoute().GetWeightedClusters().GetClusters() {
+			if c.GetWeight().GetValue() > 0 {
+				r.cluster(c.GetName(), "weighted cluster", at.Field("weighted_clusters.clusters").Index(j).Field("name"))
+			}
+		}
+	}
 }
 
 // grpcRDS checks a route configuration that is a resource of its own.

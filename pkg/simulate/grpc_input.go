@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
@@ -98,7 +99,7 @@ func grpcAddress(a *corev3.Address, reachable bool) grpc.Address {
 	s := a.GetSocketAddress()
 	port := s.GetPortValue()
 	text := net.JoinHostPort(s.GetAddress(), strconv.FormatUint(uint64(port), 10))
-	mayBeHost := canonical.IsHost(s.GetAddress()) || eds.HasPlaceholder(s.GetAddress())
+	mayBeHost := canonical.IsHost(s.GetAddress()) || len(placeholder.FindInTemplate([]byte(s.GetAddress()))) > 0
 	dialled := mayBeHost && port > 0 && port <= 65535 && !strings.HasSuffix(s.GetAddress(), ".invalid")
 	return grpc.Address{Text: text, Reachable: reachable && dialled}
 }
