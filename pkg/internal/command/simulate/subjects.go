@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -83,20 +84,42 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 	if err := whatif.ResolveNodeLocality(l.shared, in); err != nil {
 		return nil, nil, err
 	}
+
+	shared := l.shared
+	mayHaveRoutes := !l.inputs.OnlyFiles || slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes)
+	if !mayHaveRoutes {
+		shared = withoutRouteAdvice(*shared)
+	}
 	if len(in) > 1 && l.rps > 0 {
-		const text = "each cluster is assumed to receive the whole --rps; to divide it as a route does, use --route"
+		text := "each cluster is assumed to receive the whole --rps"
+		if mayHaveRoutes {
+			text += "; to divide it as a route does, use --route"
+		}
 		l.gaps.AddNotes(diag.Note{Code: "rps-per-cluster", Text: text})
 	}
 
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
-			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.OptionsFor(&in[i], l.shared)))
+			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.OptionsFor(&in[i], shared)))
 			s.Obstacle = in[i].Obstacle()
 			subjects = append(subjects, s)
 		}
 	}
 	return subjects, in, nil
+}
+
+// withoutRouteAdvice returns the options for files on which --route and --routes fail.
+func withoutRouteAdvice(o simulate.Options) *simulate.Options {
+	o.Advice = maps.Clone(o.Advice)
+	delete(o.Advice, diag.NeedsRoute)
+	if o.Advice[diag.NeedsMetadata] != "" {
+		o.Advice[diag.NeedsMetadata] += ", or name the directory with its routes"
+	}
+	if o.Advice[diag.NeedsAllRoutes] != "" {
+		o.Advice[diag.NeedsAllRoutes] += ", and name the directory with the routes"
+	}
+	return &o
 }
 
 // withDocumentedOverride gives as-documented in a file's override the full meaning that the flag has in simulate.
