@@ -184,20 +184,27 @@ func (r repository) write(t *testing.T, dir string) {
 	}
 }
 
+// enterCheckout changes to a new checkout, which has one version of a repository in HEAD and another in its working tree.
+func enterCheckout(t *testing.T, before, after repository) {
+	t.Helper()
+	dir := t.TempDir()
+	t.Chdir(dir)
+	before.write(t, dir)
+	for _, command := range []string{"init", "add -A", "-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -m old", "rm -r ."} {
+		if out, err := exec.CommandContext(t.Context(), "git", strings.Fields(command)...).CombinedOutput(); err != nil {
+			t.Fatalf("git %s: %v: %s", command, err, out)
+		}
+	}
+	after.write(t, dir)
+}
+
 // gateVerdict compares two versions of a repository, as directories or as a revision and the working tree.
 func gateVerdict(t *testing.T, before, after repository, withGit bool) string {
 	t.Helper()
 	dir := t.TempDir()
 	args := []string{filepath.Join(dir, "old"), filepath.Join(dir, "new")}
 	if withGit {
-		t.Chdir(dir)
-		before.write(t, dir)
-		for _, command := range []string{"init", "add -A", "-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -m old", "rm -r ."} {
-			if out, err := exec.CommandContext(t.Context(), "git", strings.Fields(command)...).CombinedOutput(); err != nil {
-				t.Fatalf("git %s: %v: %s", command, err, out)
-			}
-		}
-		after.write(t, dir)
+		enterCheckout(t, before, after)
 		args = []string{"--base", "HEAD"}
 	} else {
 		before.write(t, args[0])

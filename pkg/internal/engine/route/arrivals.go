@@ -35,7 +35,7 @@ func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arriva
 	}
 
 	routes := withoutShadowed(all.Routes)
-	arriving := slices.DeleteFunc(grouping.Map(routes, all.withFractions), Selection.isIdle)
+	arriving := all.arriving(routes)
 	withMirrors := slices.Concat(arriving, all.mirrors())
 	mayLackMetadata := !all.IsComplete || slices.ContainsFunc(routes, lacksMatch)
 	if len(routes) == 0 || mayLackMetadata {
@@ -52,6 +52,11 @@ func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arriva
 		return Arrivals{List: distinct(withMirrors), FirstIsArbitrary: true}
 	}
 	return Arrivals{List: withoutMetadataFirst(withMirrors)}
+}
+
+// arriving returns how the cluster gets the requests of some routes, and leaves out those of which it gets none.
+func (all Selections) arriving(routes []Selection) []Selection {
+	return slices.DeleteFunc(grouping.Map(routes, all.withFractions), Selection.isIdle)
 }
 
 // selectionsFor is empty if routes have no say in the subset, or the input does not show which hosts are in it.

@@ -61,6 +61,9 @@ func (s Selection) isIdle() bool { return len(s.Subsets) == 0 }
 
 func lacksMatch(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[0].Match) == 0 }
 
+// HasMatch reports whether any of the requests have metadata.
+func (s Selection) HasMatch() bool { return !lacksMatch(s) }
+
 // label follows the word "route".
 func (s Selection) label() string {
 	switch s.kind {

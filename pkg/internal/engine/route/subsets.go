@@ -98,6 +98,20 @@ func (all Selections) AlwaysSelect() bool {
 	return all.IsComplete && len(all.Routes) > 0 && !slices.ContainsFunc(all.Routes, lacksMatch)
 }
 
+// AreKnown reports whether the input says how requests reach the cluster: it has a route or mirror to it, or all routes of its proxy.
+func (all Selections) AreKnown() bool {
+	if len(all.Matches) > 0 || len(all.allMirrors()) > 0 {
+		return true
+	}
+	return all.IsComplete && slices.ContainsFunc(all.users, func(d *deployment.Deployment) bool { return len(d.Chains()) > 0 })
+}
+
+// IsIdle reports whether the routes are known, and none of them gives the cluster a request or a copy.
+func (all Selections) IsIdle() bool {
+	getsRequests := func(s Selection) bool { return !all.withFractions(s).isIdle() }
+	return all.AreKnown() && !slices.ContainsFunc(all.Routes, getsRequests) && len(all.allMirrors()) == 0
+}
+
 // FilterChoosesAll reports whether every request to the cluster passes a filter that can set its subset.
 func (all Selections) FilterChoosesAll() bool {
 	isUnfiltered := func(s Selection) bool { return !s.FilterMayChooseSubset() }
@@ -141,6 +155,10 @@ func (all Selections) withFractions(s Selection) Selection {
 
 // mirrors returns the selections of the routes that copy requests to the cluster, unless a filter may set their metadata.
 func (all Selections) mirrors() []Selection {
+	return slices.DeleteFunc(all.allMirrors(), Selection.FilterMayChooseSubset)
+}
+
+func (all Selections) allMirrors() []Selection {
 	var senders []deployment.Sender
 	for _, d := range all.users {
 		for _, mirror := range d.Mirrors(all.cluster) {
@@ -150,7 +168,7 @@ func (all Selections) mirrors() []Selection {
 			}
 		}
 	}
-	return slices.DeleteFunc(selectionsOf(senders, mirrored, all.runtime), Selection.FilterMayChooseSubset)
+	return selectionsOf(senders, mirrored, all.runtime)
 }
 
 func flowOf(s deployment.Sender) *Flow {

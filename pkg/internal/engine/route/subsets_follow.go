@@ -19,7 +19,7 @@ func (all Arrivals) Follow(arrival Arrival) ClusterSimulator {
 	followed := all.counterpart(arrival)
 	notes := all.notesOn(followed)
 	return func(r *eds.Resource, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
-		result, err := followed.simulate(r, client, o)
+		result, err := followed.Simulate(r, client, o)
 		if err == nil && result.Subset != nil {
 			result.AddNotes(notes...)
 		}
@@ -27,7 +27,8 @@ func (all Arrivals) Follow(arrival Arrival) ClusterSimulator {
 	}
 }
 
-func (a Arrival) simulate(r *eds.Resource, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
+// Simulate is the ClusterSimulator for these requests.
+func (a Arrival) Simulate(r *eds.Resource, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
 	if len(a) == 0 {
 		return simulate.FromResource(r, client, o)
 	}

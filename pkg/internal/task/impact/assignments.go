@@ -83,6 +83,7 @@ func (c *comparison) compareAssignments() error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
+		u.result = r
 		if c.add(r); r.Same() {
 			c.report.Results = append(c.report.Results, r) // for its notes, and to count it
 			continue
@@ -180,7 +181,10 @@ type update struct {
 	// The comparison of the pair sets the rest.
 	proxies       proxyPair // either may be nil
 	before, after *simulate.Options
+	result        *Result
+	routes        *subsetRoutes
 	subsets       subsetUse
+	isApplied     bool // Envoy has shares for both versions, and changes to the new one
 	inPlace       bool // Envoy accepts the new version and applies it to its existing hosts
 }
 
@@ -220,24 +224,34 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 		r.markNotComputed()
 	}
 	isKept := slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && t.Kept })
-	u.inPlace = !isKept && (u.Old.Shows() & u.New.Shows()).Has(eds.ShowsPolicy) && r.updatedInPlace(u.Pair)
+	u.inPlace = !isKept && u.showsPolicy() && r.updatedInPlace(u.Pair)
 	if u.inPlace {
 		findings := validate.Update(u.sent.Old, u.sent.New, u.was.Validation, u.now.Validation)
 		r.Findings = u.now.RelevantUpdateFindings(findings)
 	}
-	if c.comparesAll() && includesEnvoy(u.clients()) {
+
+	u.isApplied = !isKept && slices.ContainsFunc(r.Traffic, envoyAcceptsBoth)
+	u.routes = c.subsetRoutesOf(u)
+	if c.comparesAll() && u.routes != nil {
 		u.subsets = c.subsetUseOf(u)
 		r.applySubsets(u.subsets)
-		if selectionsOf(u.now, u.New, u.after).FilterChoosesAll() {
+		if !u.routes.areLent && u.routes.now.FilterChoosesAll() {
 			r.doubtSubsets(func(*diff.Traffic) bool { return lacksOnlySubset(u.New) })
 		}
 	}
 	return c.judgeHosts(r, u)
 }
 
+func envoyAcceptsBoth(t diff.Traffic) bool {
+	return t.Client == diag.Envoy.String() && t.OldVerdict == string(diag.Accept) && t.NewVerdict == string(diag.Accept)
+}
+
+// showsPolicy reports whether both versions show their drops and the labels of their hosts.
+func (u *update) showsPolicy() bool { return (u.Old.Shows() & u.New.Shows()).Has(eds.ShowsPolicy) }
+
 // judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
 func (c *comparison) judgeHosts(r *Result, u *update) error {
-	groups, err := hostGroups(r, u.routed, u.lastingSubsets(), u.before, u.after)
+	groups, err := hostGroups(r, u)
 	if err != nil {
 		return err
 	}

@@ -85,6 +85,7 @@ type circumstances struct {
 	destinations string     // see destinationChange
 	// reviewedShift is set if a shift of any size needs review instead of failing.
 	reviewedShift *shiftReview
+	subsetHarm    *subsetHarm // see checkSubsets
 	// doubt is set if the result rests on a guess, and so cannot fail the gate. It completes the words "check that".
 	doubt string
 	wording
@@ -152,6 +153,9 @@ func (r *Result) judge(p Policy) (largest float64, reasons []Reason) {
 		moved, own := r.judgeTraffic(&r.settledTraffic()[i], p)
 		largest = max(largest, moved)
 		reasons = append(reasons, own...)
+	}
+	if r.subsetHarm != nil { // it comes after the traffic, whose reason is kept if both have the same approval
+		reasons = append(reasons, r.subsetReason(*r.subsetHarm, p.MaxShift))
 	}
 	for i, change := range r.Changes {
 		if needsReview(change) && !r.explained {

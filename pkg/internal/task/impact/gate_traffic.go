@@ -123,9 +123,13 @@ func (r *Result) clientClause(t *diff.Traffic) string {
 	return r.whenSettled()
 }
 
+func (r *Result) moreFailuresReason(f hostload.Failures, clause string) Reason {
+	message := fmt.Sprintf("more requests of %s %s%s: %s", theSubject, f.Fate(), clause, f.Figures())
+	return newReason(reasonFailures, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
+}
+
 func (r *Result) failureReason(h trafficHarm) Reason {
-	message := fmt.Sprintf("more requests of %s %s%s: %s", theSubject, h.failures.Fate(), r.clientClause(h.traffic), h.failures.Figures())
-	failing := newReason(reasonFailures, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
+	failing := r.moreFailuresReason(h.failures, r.clientClause(h.traffic))
 	failing.Display.Text = r.unmatched
 
 	if check := r.failureChecks[clientOf(h.traffic)]; check != "" {

@@ -11,6 +11,7 @@
 //     error, or new requests to one, also need review. The old error must be in the same cluster, unless a route is simulated.
 //  4. It reports the errors (error_reasons.go): an old one is set aside, a doubtful one needs review, and a new one fails.
 //  5. It asks for a review of each change that it could not compare (uncompared.go).
+//  6. It judges the requests to a cluster's subsets that no compared route has shown (subset_losses.go).
 //
 // An error is a finding for which a client rejects something. An obstacle is an error outside the simulated resource that keeps
 // Envoy from loading it, such as a missing node.
@@ -28,6 +29,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -138,6 +140,7 @@ type comparison struct {
 	errors          errorTable
 	unlinked        *unlinkedPaths
 	compared        ledger
+	comparedFlows   map[route.FlowID]bool // the routes of the new side whose own comparison shows what their requests lose
 	clustersChanged bool
 	rejections      map[reportedError]bool // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
@@ -154,7 +157,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
-		sharedRoutes: map[firstChains]*sharedRoutes{},
+		sharedRoutes: map[firstChains]*sharedRoutes{}, comparedFlows: map[route.FlowID]bool{},
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.lastLines = map[fileLine]int{}
@@ -178,7 +181,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	case o.AssignmentsOnly:
 		steps = []func() error{c.compareAssignments, c.compareProxies}
 	}
-	for _, step := range steps {
+	for _, step := range append(steps, c.checkSubsets) {
 		if err := step(); err != nil {
 			return nil, err
 		}

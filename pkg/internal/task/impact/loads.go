@@ -58,33 +58,44 @@ type hostGroup struct {
 	subset  string
 	traffic *diff.Traffic
 	options *simulate.Options // of the new version
+	isLent  bool              // only the old side has its routes, so it has no bearing on what counts as a shift
 }
 
 // hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
 // select.
-func hostGroups(r *Result, p diff.Pair, subsets map[string]map[string]any, before, after *simulate.Options) ([]hostGroup, error) {
+func hostGroups(r *Result, u *update) ([]hostGroup, error) {
 	var groups []hostGroup
 	for i := range r.Traffic {
-		groups = append(groups, hostGroup{traffic: &r.Traffic[i], options: after})
+		groups = append(groups, hostGroup{traffic: &r.Traffic[i], options: u.after})
 	}
+
+	subsets := u.lastingSubsets()
 	for _, name := range slices.Sorted(maps.Keys(subsets)) {
-		oldOptions, options := *before, *after
-		oldOptions.MetadataMatch = subsets[name]
-		options.MetadataMatch = subsets[name]
-		was, oldErr := simulate.FromResource(p.Old, diag.Envoy, &oldOptions)
-		now, err := simulate.FromResource(p.New, diag.Envoy, &options)
-		if err := errors.Join(oldErr, err); err != nil {
+		was, now, err := simulateSubset(u.routed, subsets[name], u.before, u.after)
+		if err != nil {
 			return nil, err
 		}
 		t := &diff.Traffic{Client: diag.Envoy.String(), NewVerdict: now.Verdict, Before: was, After: now}
-		groups = append(groups, hostGroup{name, t, &options})
+		groups = append(groups, hostGroup{name, t, withMatch(*u.after, subsets[name]), u.routes.areLent})
 	}
 	return groups, nil
 }
 
+// simulateSubset simulates Envoy's requests with some metadata in both versions.
+func simulateSubset(p diff.Pair, match map[string]any, before, after *simulate.Options) (was, now *simulate.Result, _ error) {
+	was, oldErr := simulate.FromResource(p.Old, diag.Envoy, withMatch(*before, match))
+	now, err := simulate.FromResource(p.New, diag.Envoy, withMatch(*after, match))
+	return was, now, errors.Join(oldErr, err)
+}
+
+func withMatch(o simulate.Options, match map[string]any) *simulate.Options {
+	o.MetadataMatch = match
+	return &o
+}
+
 // addLoads records the highest load factor of the groups, and reports whether factors describe every move within them.
 func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
-	complete = len(groups) > 0
+	complete = slices.ContainsFunc(groups, func(g hostGroup) bool { return !g.isLent })
 	var highest *HostLoad
 	for _, g := range groups {
 		var byDefault, busyByDefault hostload.Load // that mode comes first
@@ -105,11 +116,11 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 
 			load, ok := c.highestLoad(t.Before, t.After)
 			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
-				complete = false
+				complete = complete && g.isLent
 				continue
 			}
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
-				complete = false // requests start or stop falling back to the hosts of other subsets
+				complete = complete && g.isLent // requests start or stop falling back to the hosts of other subsets
 			}
 			highest = raise(highest, load, byDefault)
 			byDefault = load

@@ -15,12 +15,13 @@ import (
 const (
 	// FAIL if more than `--max-shift` of a route's or cluster's traffic moves. REVIEW without that flag, or if a new,
 	// narrower route sends some requests of another route elsewhere. Advisory REVIEW if only the shares under load
-	// exceed the limit.
+	// exceed the limit. REVIEW if a subset that only the old side routes to starts or stops falling back.
 	reasonShift = "shift"
 	// FAIL if a host's load factor is above `--max-load`. Without that flag, an advisory REVIEW if it is above 2 and no
 	// shift is reported. Advisory REVIEW if only the shares under load exceed the limit.
 	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
+	// REVIEW if that depends on which subset they select, and the input does not show it.
 	reasonFailures = "failures"
 	// FAIL if a client newly rejects the configuration. REVIEW if an old error affects the change.
 	reasonRejected = "rejected"

@@ -179,6 +179,9 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 		if err := c.addTraffic(r, was, now); err != nil {
 			return err
 		}
+		if len(r.Traffic) > 0 {
+			c.comparedFlows[now.Flow.ID()] = true
+		}
 	}
 
 	r.Changes = append(r.Changes, settings...)
@@ -214,6 +217,10 @@ func (c *comparison) reroutedEffect() diff.Effect {
 // Chains that share their routes skip a virtual host for which the first added nothing. A check that depends on more of the
 // listener than its HTTP filters, or that changes an earlier result, must therefore count in activity.
 func (c *chainComparison) compare(was, now node) error {
+	if now.Node != nil && now.Flow != nil && !c.AssignmentsOnly {
+		c.comparedFlows[now.Flow.ID()] = true
+	}
+
 	before, after := was.children(), now.children()
 	pairs := pairNodes(before, after)
 	if err := c.compareOwn(was, now, pairs, reordered(before, pairs)); err != nil {

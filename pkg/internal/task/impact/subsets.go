@@ -26,12 +26,26 @@ const (
 	subsetsUnknown                  // none has, so a filter or a route outside the input selects them
 )
 
-// selectionsOf returns the subsets that routes select in an assignment's cluster. r is the version with that cluster.
-func selectionsOf(a *workspace.Assignment, r *eds.Resource, o *simulate.Options) route.Selections {
-	if !r.HasSubsets() {
-		return route.Selections{}
+// subsetRoutes are the routes to a cluster that has subsets in either version.
+type subsetRoutes struct {
+	was, now route.Selections
+	areLent  bool // the new side has none, so the old ones apply
+}
+
+// subsetRoutesOf returns nil if routes have no say in which hosts Envoy uses.
+func (c *comparison) subsetRoutesOf(u *update) *subsetRoutes {
+	hasSubsets := u.routed.Old.HasSubsets() || u.routed.New.HasSubsets()
+	if !hasSubsets || !includesEnvoy(u.clients()) {
+		return nil
 	}
-	return route.SelectedSubsets(a.Deployment, clusterOf(r).GetName(), o)
+
+	was := route.SelectedSubsets(u.was.Deployment, clusterOf(u.routed.Old).GetName(), u.before)
+	now := route.SelectedSubsets(u.now.Deployment, clusterOf(u.routed.New).GetName(), u.after)
+	reportsRemovedRoutes := c.whole() && c.comparesAll()
+	if was.AreKnown() && !now.AreKnown() && !reportsRemovedRoutes {
+		return &subsetRoutes{was: was, now: was, areLent: true}
+	}
+	return &subsetRoutes{was: was, now: now}
 }
 
 // subsetUseOf also counts the matches with a weight of 0, because they show that routes choose the subsets.
@@ -40,7 +54,7 @@ func (c *comparison) subsetUseOf(u *update) subsetUse {
 		return noSubsets
 	}
 
-	selections := selectionsOf(u.was, u.Old, u.before)
+	selections := u.routes.was
 	cluster := clusterOf(u.Old).GetName()
 	compared := 0
 	for _, p := range c.was.proxiesUsing(u.was, cluster) {
@@ -60,12 +74,15 @@ func (c *comparison) subsetUseOf(u *update) subsetUse {
 
 // lastingSubsets returns the metadata with which the routes of both sides send requests.
 func (u *update) lastingSubsets() hostload.Subsets {
-	if u.subsets == noSubsets || u.subsets == subsetsUnknown {
+	if u.subsets == noSubsets || u.subsets == subsetsUnknown || !u.routed.New.HasSubsets() {
+		return nil
+	}
+	if u.routes.areLent && !u.showsPolicy() {
 		return nil
 	}
 
-	before := subsetsIn(selectionsOf(u.was, u.routed.Old, u.before))
-	subsets := subsetsIn(selectionsOf(u.now, u.routed.New, u.after))
+	before := subsetsIn(u.routes.was)
+	subsets := subsetsIn(u.routes.now)
 	maps.DeleteFunc(subsets, func(name string, _ map[string]any) bool { return name == "" || before[name] == nil })
 	return subsets
 }
@@ -100,11 +117,15 @@ func (r *Result) doubtSubsets(isSubsetsFault func(*diff.Traffic) bool) {
 			continue
 		}
 
-		onlyLacksHosts := t.Unavailable.Delta > 0 && t.Dropped.Delta <= 0
-		if onlyLacksHosts && isSubsetsFault(t) {
-			r.failureChecks[diag.Envoy] = "a filter chooses another subset"
+		if onlyLacksHosts(t.Before, t.After) && isSubsetsFault(t) {
+			r.failureChecks[diag.Envoy] = checkFilter
 		}
 	}
+}
+
+// onlyLacksHosts reports whether more requests find no host, while no more are dropped.
+func onlyLacksHosts(before, after *simulate.Result) bool {
+	return after.Unavailable > before.Unavailable+negligible && after.Dropped <= before.Dropped+negligible
 }
 
 // lacksOnlySubset reports whether a cluster, which may be nil, has hosts that could serve if requests selected them.

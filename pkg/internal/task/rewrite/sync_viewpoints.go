@@ -1,16 +1,13 @@
 package rewrite
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"slices"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -78,7 +75,7 @@ func (f *File) viewpoints(settings Settings, users []*workspace.Assignment) (all
 // subsetsInUse returns a viewpoint for each subset that a route selects, or for all of them if the routes do not tell.
 func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoint) {
 	subsets, routes, isComplete := v.subsetsOfRoutes(proxies)
-	labelled := v.labelledSubsets()
+	labelled := hostload.LabelledSubsets(v.user.Cluster.Message, hostload.HostsOf(v.user.Resource), v.options.EnvoyVersion)
 	if !isComplete {
 		maps.Copy(subsets, labelled)
 	}
@@ -125,44 +122,4 @@ func (v viewpoint) subsetsOfRoutes(proxies []*deployment.Deployment) (subsets ho
 		}
 	}
 	return subsets, routes, isComplete && len(routes) > 0
-}
-
-// labelledSubsets returns the requests without metadata and each subset that has endpoints, except for the subsets of
-// single hosts, which come and go.
-func (v viewpoint) labelledSubsets() hostload.Subsets {
-	subsets := hostload.Subsets{"": nil}
-	policy := eds.EnvoyPolicy(v.user.Cluster.Message, cmp.Or(v.options.EnvoyVersion, eds.NewestEnvoy))
-	for config := &policy; config != nil; config = config.Child {
-		if config.Subset == nil {
-			continue
-		}
-		for _, s := range config.Subset.Selectors {
-			if s.SingleHostPerSubset {
-				continue
-			}
-			seen := map[*corev3.Metadata]bool{} // hosts share equal metadata
-			for _, group := range v.user.Assignment.GetEndpoints() {
-				for _, e := range group.GetLbEndpoints() {
-					if !seen[e.GetMetadata()] {
-						seen[e.GetMetadata()] = true
-						subsets.Add(subsetOf(e, s.Keys))
-					}
-				}
-			}
-		}
-	}
-	return subsets
-}
-
-// subsetOf returns an endpoint's values for the keys of a subset selector, or nil if it lacks one.
-func subsetOf(e *endpointv3.LbEndpoint, keys []string) map[string]any {
-	match := map[string]any{}
-	for _, key := range keys {
-		value := label{subsetNamespace, key}.valueIn(e)
-		if value == nil {
-			return nil
-		}
-		match[key] = value.AsInterface()
-	}
-	return match
 }

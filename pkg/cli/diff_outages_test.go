@@ -1,0 +1,179 @@
+package cli
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+)
+
+const outageBootstrap = `
+node: {id: edge-1, cluster: edge}
+static_resources:
+  listeners:
+  - name: in
+    address: {socket_address: {address: 127.0.0.1, port_value: 8000}}
+    filter_chains:
+    - filters:
+      - name: http
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          stat_prefix: in
+          http_filters: [%s {name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}]
+          route_config:
+            virtual_hosts: [{name: all, domains: ["*"], routes: [{match: {prefix: /}, route: {%s}}]}]
+  clusters:
+  - name: web
+    type: EDS
+    eds_cluster_config: {eds_config: {path_config_source: {path: ./eds.yaml}}}
+    %s
+`
+
+const spareCluster = `
+  - name: spare
+    load_assignment:
+      cluster_name: spare
+      endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 198.51.100.1, port_value: 80}}}}]}]
+`
+
+const (
+	matchV1 = "metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}"
+	matchV2 = "metadata_match: {filter_metadata: {envoy.lb: {version: v2}}}"
+
+	toWeb     = "cluster: web"
+	toV1      = "cluster: web, " + matchV1
+	toV2      = "cluster: web, " + matchV2
+	toBoth    = "weighted_clusters: {clusters: [{name: web, weight: 3, " + matchV1 + "}, {name: web, weight: 1, " + matchV2 + "}]}"
+	toSpare   = "weighted_clusters: {clusters: [{name: spare, weight: 1}, {name: web, weight: 0, " + matchV2 + "}]}"
+	mirrorsV2 = "cluster: spare, request_mirror_policies: [{cluster: web}], " + matchV2
+
+	noFallback  = "lb_subset_config: {subset_selectors: [{keys: [version]}]}"
+	anyEndpoint = "lb_subset_config: {subset_selectors: [{keys: [version]}], fallback_policy: ANY_ENDPOINT}"
+	defaultV1   = "lb_subset_config: {subset_selectors: [{keys: [version]}], fallback_policy: DEFAULT_SUBSET, default_subset: {version: v1}}"
+
+	luaFilter = `{name: lua, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua}},`
+)
+
+// subsetSite is a proxy with one route, and the settings of its cluster "web".
+type subsetSite struct{ route, cluster, filter string }
+
+// withHosts returns the files of the site, with a host for each of the versions.
+func (s subsetSite) withHosts(versions string) repository {
+	const host = `
+    - endpoint: {address: {socket_address: {address: 192.0.2.%d, port_value: 80}}}
+      metadata: {filter_metadata: {envoy.lb: {version: %s}}}`
+	var hosts strings.Builder
+	for i, version := range strings.Fields(versions) {
+		fmt.Fprintf(&hosts, host, i+1, version)
+	}
+
+	const assignment = `
+resources:
+- "@type": type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
+  cluster_name: web
+  endpoints:
+  - lb_endpoints:`
+	bootstrap := fmt.Sprintf(outageBootstrap, s.filter, s.route, s.cluster)
+	if strings.Contains(s.route, "spare") {
+		bootstrap += spareCluster
+	}
+	return repository{"envoy.yaml": bootstrap, "eds.yaml": assignment + hosts.String()}
+}
+
+// enterSides changes to a directory with old, new, and lone, which has only the new assignment.
+func enterSides(t *testing.T, before, after repository) {
+	t.Helper()
+	dir := t.TempDir()
+	before.write(t, filepath.Join(dir, "old"))
+	after.write(t, filepath.Join(dir, "new"))
+	repository{"eds.yaml": after["eds.yaml"]}.write(t, filepath.Join(dir, "lone"))
+	t.Chdir(dir)
+}
+
+func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
+	sites := map[string]subsetSite{
+		"plain":          {route: toWeb},
+		"no fallback":    {route: toBoth, cluster: noFallback},
+		"any endpoint":   {route: toBoth, cluster: anyEndpoint},
+		"default subset": {route: toV2, cluster: defaultV1},
+		"mirror":         {route: mirrorsV2, cluster: noFallback},
+		"filter":         {route: toWeb, cluster: noFallback, filter: luaFilter},
+	}
+	changes := []struct {
+		name, hosts string
+		code        int
+		verdict     string
+	}{
+		{"no hosts", "", exit.Findings, "^FAIL.* --accept failures:"},
+		{"added host", "v1 v2 v2", exit.OK, "^(PASS|REVIEW)"},
+	}
+
+	for name, site := range sites {
+		for _, change := range changes {
+			t.Run(name+"/"+change.name, func(t *testing.T) {
+				ask := func(forms ...string) {
+					for _, form := range forms {
+						for _, narrowing := range []string{"", " --name web", " --scope assignments"} {
+							expectRun(t, change.code, change.verdict, strings.Fields("diff --gate harm "+form+narrowing)...)
+						}
+					}
+				}
+				before, after := site.withHosts("v1 v2"), site.withHosts(change.hosts)
+
+				enterSides(t, before, after)
+				ask("old new", "old/envoy.yaml new/envoy.yaml", "old/eds.yaml new/eds.yaml", "old lone/eds.yaml")
+
+				if _, err := exec.LookPath("git"); err == nil {
+					enterCheckout(t, before, after)
+					ask("--base HEAD", "--base HEAD eds.yaml")
+				}
+			})
+		}
+	}
+}
+
+func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
+	const lone, named = "old lone/eds.yaml --gate strict", "old new --name web --gate strict"
+	split := subsetSite{route: toBoth, cluster: noFallback}
+	stable := subsetSite{route: toV1, cluster: noFallback}
+	fallsBack := subsetSite{route: toBoth, cluster: defaultV1}
+	idle := subsetSite{route: toSpare, cluster: noFallback}
+	mirrored := subsetSite{route: mirrorsV2, cluster: noFallback}
+	filtered := subsetSite{route: toBoth, cluster: noFallback, filter: luaFilter}
+	unrouted := subsetSite{route: toWeb, cluster: noFallback, filter: luaFilter}
+
+	dropping := unrouted.withHosts("v1 v2 v2")
+	dropping["eds.yaml"] += "\n  policy: {drop_overloads: [{category: shed, drop_percentage: {numerator: 10}}]}"
+
+	for name, tt := range map[string]struct {
+		before, after repository
+		args          string
+		code          int
+		want          string
+	}{
+		"emptied":               {split.withHosts("v1 v2"), split.withHosts("v1"), lone, 1, `^FAIL.* 0% -> 25%, on route in > all > routes\[0\]`},
+		"approved":              {split.withHosts("v1 v2"), split.withHosts("v1"), lone + " --accept failures:web", 0, "^PASS"},
+		"approved by its route": {split.withHosts("v1 v2"), split.withHosts("v1"), "old new --gate harm --accept failures:in/*", 0, "approved"},
+		"empty already":         {split.withHosts("v1"), split.withHosts("v1 v1"), lone, 0, "^PASS"},
+		"retired":               {split.withHosts("v1 v2"), stable.withHosts("v1"), named, 0, "^PASS"},
+		"mislabelled canary":    {stable.withHosts("v1"), split.withHosts("v1 V2"), named, 1, "^FAIL.* 0% -> 25%"},
+		"idle":                  {idle.withHosts("v1 v2"), idle.withHosts(""), named, 0, "^PASS"},
+		"mirrored":              {mirrored.withHosts("v1 v2"), mirrored.withHosts("v1"), "old new --gate harm", 1, `^FAIL.*\(mirrored\)`},
+		"behind a filter":       {filtered.withHosts("v1 v2"), filtered.withHosts("v1"), lone, 1, "^REVIEW.* unless a filter"},
+		"no known route":        {unrouted.withHosts("v1 v2"), unrouted.withHosts("v1"), named, 1, "^REVIEW.* if they select version=v2"},
+		"drops":                 {unrouted.withHosts("v1 v2"), dropping, named, 1, "^FAIL.* dropped: 0% -> 10%"},
+		"load":                  {split.withHosts("v1 v2 v2"), split.withHosts("v1 v2"), lone + " --max-load 1.5", 1, "^FAIL.* --accept load:web"},
+		"starts falling back":   {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), lone, 1, "^REVIEW.* version=v2 now fall back"},
+		"stops falling back":    {fallsBack.withHosts("v1"), fallsBack.withHosts("v1 v2"), lone, 1, "^REVIEW.* version=v2 no longer fall back"},
+		"fallback over a limit": {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), "old lone/eds.yaml --max-shift 24%", 1, "^REVIEW"},
+		"fallback within it":    {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), "old lone/eds.yaml --max-shift 25%", 0, "^REVIEW"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			enterSides(t, tt.before, tt.after)
+			expectRun(t, tt.code, tt.want, strings.Fields("diff "+tt.args)...)
+		})
+	}
+}

@@ -1,0 +1,63 @@
+package route
+
+import (
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+)
+
+// FlowID identifies a route or TCP proxy within one version of the input.
+type FlowID struct {
+	file, name string
+	index      int // names need not be unique
+}
+
+// ID is the same however the flow was found.
+func (f *Flow) ID() FlowID { return FlowID{f.chain.Parts[0].File, f.Name, f.index} }
+
+// ArrivalChange is the same requests to a cluster in two versions of the input.
+type ArrivalChange struct{ Before, After Arrival }
+
+// ChangesSince returns the distinct ways in which routes and mirrors send requests to the cluster, each with the way in which
+// the old routes sent them. It leaves out the routes in skip, but not their mirrors.
+func (all Selections) ChangesSince(old Selections, skip map[FlowID]bool) []ArrivalChange {
+	isSkipped := func(s Selection) bool { return skip[s.ID()] }
+	current := slices.Concat(slices.DeleteFunc(all.arriving(withoutShadowed(all.Routes)), isSkipped), all.allMirrors())
+	if len(current) == 0 {
+		return nil
+	}
+
+	earlier := map[requestKey][]Selection{} // several, if proxies share the cluster
+	for _, s := range slices.Concat(old.arriving(withoutShadowed(old.Routes)), old.allMirrors()) {
+		key := s.requests()
+		earlier[key] = append(earlier[key], s)
+	}
+	before := func(s Selection) Selection {
+		was := earlier[s.requests()]
+		if len(was) == 0 || slices.ContainsFunc(was, s.dividesLike) {
+			return s
+		}
+		return was[0]
+	}
+
+	type likeness struct {
+		before, after string
+		isFiltered    bool
+	}
+	groups := grouping.By(current, func(s Selection) likeness { return likeness{before(s).key(), s.key(), s.FilterMayChooseSubset()} })
+	return grouping.Map(groups, func(alike []Selection) ArrivalChange { return ArrivalChange{Arrival{before(alike[0])}, alike} })
+}
+
+// requestKey is equal for the versions of a route that take the same requests, wherever they stand in the virtual host.
+type requestKey struct {
+	chain, domains, match string
+	isMirror              bool
+}
+
+func (s Selection) requests() requestKey {
+	match, _ := proto.MarshalOptions{Deterministic: true}.Marshal(s.route().GetMatch()) // it was decoded, so it can be encoded
+	return requestKey{s.chain.Name, strings.Join(s.host.GetDomains(), " "), string(match), s.kind == mirrored}
+}

@@ -1,0 +1,225 @@
+package impact
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// checkSubsets is the last step of every comparison. The shares of a cluster with subsets are those of requests without
+// metadata, so it judges the other requests, unless a compared route has shown what happens to them.
+func (c *comparison) checkSubsets() error {
+	for _, u := range c.updates {
+		if u.routes == nil || !u.isApplied {
+			continue
+		}
+		if len(u.after.MetadataMatch) > 0 { // the user has said which requests to judge
+			continue
+		}
+
+		var err error
+		u.result.subsetHarm, err = c.worstSubsetHarm(u)
+		if err != nil {
+			return fmt.Errorf("%s: %w", u.result.Name, err)
+		}
+	}
+	return nil
+}
+
+// worstSubsetHarm returns the first harm of the most serious kind, or nil.
+func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
+	routes := u.routes.now
+	if routes.IsIdle() {
+		return nil, nil
+	}
+	harms, err := u.routeHarms(c.comparedFlows)
+	if err != nil {
+		return nil, err
+	}
+
+	showsSubsets := func(s route.Selection) bool { return s.HasMatch() && c.comparedFlows[s.ID()] }
+	if u.routes.areLent || !slices.ContainsFunc(routes.Routes, showsSubsets) {
+		pooled, err := u.poolHarms()
+		if err != nil {
+			return nil, err
+		}
+		harms = append(harms, pooled...)
+	}
+
+	knowsSelections := routes.IsComplete && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
+	if !c.comparesAll() && !knowsSelections {
+		emptied, err := u.emptiedSubsetHarms()
+		if err != nil {
+			return nil, err
+		}
+		harms = append(harms, emptied...)
+	}
+
+	if len(harms) == 0 {
+		return nil, nil
+	}
+	return new(slices.MinFunc(harms, bySeriousness)), nil
+}
+
+// routeHarms judges the requests of the routes and mirrors that were not compared. It stops at the first that certainly fail.
+func (u *update) routeHarms(compared map[route.FlowID]bool) (harms []subsetHarm, _ error) {
+	if !u.showsPolicy() {
+		return nil, nil
+	}
+	if u.routes.areLent {
+		compared = nil
+	}
+
+	for _, change := range u.routes.now.ChangesSince(u.routes.was, compared) {
+		before, oldErr := change.Before.Simulate(u.routed.Old, diag.Envoy, hostload.WithoutValidation(u.before))
+		after, err := change.After.Simulate(u.routed.New, diag.Envoy, hostload.WithoutValidation(u.after))
+		if err := errors.Join(oldErr, err); err != nil {
+			return nil, err
+		}
+
+		harm, isHarmed := u.harmTo(change.After[0], before, after)
+		if !isHarmed {
+			continue
+		}
+		arrival, isReachable := change.After.Reachable()
+		if !isReachable {
+			continue
+		}
+
+		harm.route = arrival.Route()
+		harms = append(harms, harm)
+		if harm.kind == routeFails {
+			break
+		}
+	}
+	return harms, nil
+}
+
+// harmTo compares the results for the requests of one route.
+func (u *update) harmTo(s route.Selection, before, after *simulate.Result) (_ subsetHarm, found bool) {
+	if failures := hostload.CompareFailures(before, after); failures.Rise() {
+		if s.FilterMayChooseSubset() && onlyLacksHosts(before, after) && lacksOnlySubset(u.New) {
+			return subsetHarm{kind: routeMayFail, failures: failures}, true
+		}
+		return subsetHarm{kind: routeFails, failures: failures}, true
+	}
+
+	hasReview := u.subsets == routesNearby // of each change
+	if !u.routes.areLent || hasReview {
+		return subsetHarm{}, false
+	}
+	return changedFallback(s.Subsets, before.Subset, after.Subset)
+}
+
+// changedFallback finds the selected subsets whose requests are served in both versions, but by their own hosts in only one.
+func changedFallback(selected []route.Subset, before, after *simulate.Subset) (harm subsetHarm, found bool) {
+	was, now := subsetParts(before), subsetParts(after)
+	if len(was) != len(selected) || len(now) != len(selected) {
+		return harm, false
+	}
+
+	for i, subset := range selected {
+		isServed := was[i].Hosts > 0 && now[i].Hosts > 0
+		if !isServed || keysUsed(was[i]) == keysUsed(now[i]) {
+			continue
+		}
+
+		harm.kind = startsFallingBack
+		if keysUsed(now[i]) > keysUsed(was[i]) {
+			harm.kind = stopsFallingBack
+		}
+		harm.subset = route.SubsetName(subset.Match)
+		harm.moved += subset.Share
+	}
+	return harm, harm.moved > 0
+}
+
+// keysUsed counts the keys of a request's metadata that choose its hosts. A fallback uses fewer of them, or none.
+func keysUsed(s simulate.Subset) int {
+	if s.Kind != "subset" {
+		return 0
+	}
+	return len(s.Match)
+}
+
+func subsetParts(s *simulate.Subset) []simulate.Subset {
+	switch {
+	case s == nil:
+		return nil
+	case len(s.Parts) > 0:
+		return s.Parts
+	}
+	return []simulate.Subset{*s}
+}
+
+// poolHarms finds what requests lose whichever subset they select: all hosts, or a larger share to drops.
+func (u *update) poolHarms() ([]subsetHarm, error) {
+	before, after, err := u.simulateMatch(diff.Pair{Old: asOnePool(u.routed.Old), New: asOnePool(u.routed.New)}, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	failures := hostload.CompareFailures(before, after)
+	losesAll := failures.After > 1-negligible
+	dropsMore := u.showsPolicy() && after.Dropped > before.Dropped+negligible
+	if failures.Rise() && (losesAll || dropsMore) {
+		return []subsetHarm{{kind: poolFails, failures: failures}}, nil
+	}
+	return nil, nil
+}
+
+// asOnePool returns a copy of an assignment whose cluster balances requests over all of its hosts.
+func asOnePool(r *eds.Resource) *eds.Resource {
+	message := proto.CloneOf(r.Cluster.Message)
+	message.LbSubsetConfig = nil
+	message.LoadBalancingPolicy = nil
+	message.LbPolicy = clusterv3.Cluster_ROUND_ROBIN
+	message.LbConfig = nil
+
+	pool := *r
+	pool.Cluster = new(*r.Cluster)
+	pool.Cluster.Message = message
+	return &pool
+}
+
+// emptiedSubsetHarms finds the first subset that loses its last host in service, and whose requests would then fail.
+func (u *update) emptiedSubsetHarms() ([]subsetHarm, error) {
+	if !u.showsPolicy() {
+		return nil, nil
+	}
+	inService := func(r *eds.Resource) hostload.Subsets {
+		isDown := func(h hostload.Host) bool { return hostload.IsDown(h.GetHealthStatus().String()) }
+		return hostload.LabelledSubsets(clusterOf(r), slices.DeleteFunc(hostload.HostsOf(r), isDown), u.after.EnvoyVersion)
+	}
+
+	was, now := inService(u.routed.Old), inService(u.routed.New)
+	for _, name := range slices.Sorted(maps.Keys(was)) {
+		if _, remains := now[name]; remains {
+			continue
+		}
+		before, after, err := u.simulateMatch(u.routed, was[name])
+		if err != nil {
+			return nil, err
+		}
+		if failures := hostload.CompareFailures(before, after); failures.Rise() {
+			return []subsetHarm{{kind: subsetEmptied, failures: failures, subset: name}}, nil
+		}
+	}
+	return nil, nil
+}
+
+// simulateMatch simulates Envoy's requests with some metadata, for two versions that it accepts.
+func (u *update) simulateMatch(p diff.Pair, match map[string]any) (before, after *simulate.Result, _ error) {
+	return simulateSubset(p, match, hostload.WithoutValidation(u.before), hostload.WithoutValidation(u.after))
+}
