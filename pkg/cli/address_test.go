@@ -349,12 +349,25 @@ func TestServerIsAskedForTheServiceName(t *testing.T) {
 func TestSilenceNamesTheNodeFirst(t *testing.T) {
 	t.Parallel()
 	base := shopResources(socketListener)
-	const silent = `accepted the stream, but sent nothing for the node "other"`
 	address := base.atAddress(t, ordinaryADS)
 	for _, arg := range []string{address, address + "/web"} {
 		expectEventually(t, `note: no answer yet for the node "other"`, "fetch", arg, "--node-id=other", "--timeout=50s")
 	}
-	expectRun(t, exit.Failure, silent+".*--node-id", "fetch", base.atAddress(t, onlyEDS), "--node-id=other")
+}
+
+func TestServerWithoutCDSAsksForANameFirst(t *testing.T) {
+	t.Parallel()
+	address := shopResources(socketListener).atAddress(t, onlyEDS)
+	const want = `^(note: no answer yet from \S+ )?edsctl: .* the node "other" nothing without a name hint: .*--name NAME.*--node-id`
+	expectRun(t, exit.Failure, want, "fetch", address, "--node-id=other")
+}
+
+func TestGRPCPortIsNotQuoted(t *testing.T) {
+	t.Parallel()
+	screen, code := screenOf(t, "why", shopResources(socketListener).atAddress(t, ordinaryADS))
+	if code != exit.Failure || strings.Contains(screen, `\x00`) {
+		t.Errorf("exit code %d:\n%s", code, screen)
+	}
 }
 
 func TestFetchAndWatchTakeAGRPCTarget(t *testing.T) {

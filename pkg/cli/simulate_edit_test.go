@@ -118,3 +118,71 @@ func checkPreview(t *testing.T, rnd *rand.Rand, verb string) {
 		t.Errorf("after %q:\ngot  %v\nwant %v", edit, preview.Results, edited.Results)
 	}
 }
+
+func TestWhatIfsEqualTheirEdits(t *testing.T) {
+	t.Parallel()
+	file := saveIn(t, t.TempDir(), "eds.yaml", `
+cluster_name: web
+endpoints:
+- locality: {zone: a}
+  load_balancing_weight: 3
+  lb_endpoints:
+  - endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}
+  - endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}
+- locality: {zone: b}
+  load_balancing_weight: 1
+  lb_endpoints:
+  - endpoint: {address: {socket_address: {address: 192.0.2.3, port_value: 80}}}
+`)
+
+	type answer struct {
+		Notes   []string
+		Results []struct {
+			Dropped   float64
+			Endpoints []struct{ Share float64 }
+		}
+	}
+	ask := func(flags ...string) (a answer) {
+		stdout := expectRun(t, 0, "", append([]string{"simulate", file, "--locality-weighted", "-o", "json"}, flags...)...)
+		if err := json.Unmarshal([]byte(stdout), &a); err != nil {
+			t.Fatal(err)
+		}
+		a.Notes = slices.DeleteFunc(a.Notes, func(note string) bool { return !strings.Contains(note, "only drop_overloads changes") })
+		a.Notes = append([]string{}, a.Notes...)
+		return a
+	}
+
+	for _, tt := range []struct {
+		flag, edit string
+		notes      int
+	}{
+		{"--set-drop=throttle=50", "set-drop throttle=50", 1},
+		{"--set-weight=192.0.2.1=1", "set-weight 192.0.2.1 1", 1},
+		{"--set-weight=192.0.2.1=4", "set-weight 192.0.2.1 4", 0},
+		{"--set-locality-weight=zone=b=2", "set-weight zone=b 2 --locality", 0},
+		{"--set-health=192.0.2.1=DEGRADED", "set-health 192.0.2.1 DEGRADED", 0},
+		{"--fail=192.0.2.1", "set-health 192.0.2.1 UNHEALTHY", 0},
+		{"--overprovisioning-factor=100", "set-policy overprovisioning_factor=100", 0},
+	} {
+		want := ask("--set-drop=throttle=50", tt.flag)
+		if len(want.Notes) != tt.notes || want.Results[0].Dropped != 0.5 {
+			t.Errorf("%s: want a drop of 50%% and %d notes about it, got %v", tt.flag, tt.notes, want)
+		}
+
+		for _, flags := range [][]string{
+			{"--set-drop=throttle=50", "--edit", tt.edit},
+			{"--edit=set-drop throttle=50", tt.flag},
+			{"--edit=set-drop throttle=50", "--edit", tt.edit},
+		} {
+			if got := ask(flags...); !reflect.DeepEqual(got, want) {
+				t.Errorf("%q: got %v, want %v", flags, got, want)
+			}
+		}
+	}
+
+	for flag, notes := range map[string]int{"--unreachable=192.0.2.1": 1, "--as-documented": 0, "--set-drop=throttle=none": 0} {
+		if got := ask("--edit=set-drop throttle=50", flag).Notes; len(got) != notes {
+			t.Errorf("%s: got %q, want %d notes", flag, got, notes)
+		}
+	}
+}

@@ -105,7 +105,7 @@ func claimIn(text string) string {
 
 func TestClaimsAreShortAndTablesFit(t *testing.T) {
 	t.Parallel()
-	names := regexp.MustCompile(`(zone=)?` + longZone + `\w|\[[\w:]+\]:8080`)
+	names := regexp.MustCompile(`(zone=)?` + longZone + `\w|\[[\w:]+\]:8080|without locality weights`)
 	header := regexp.MustCompile(`\A(Failures, worst first.*\n)?(endpoint|failure)  `)
 
 	tables := 0

@@ -120,7 +120,12 @@ func registered(name string, config *anypb.Any, messages []string) *refusal {
 	if slices.Contains(messages, typ) || typ == "xds.type.v3.TypedStruct" || typ == "udpa.type.v1.TypedStruct" {
 		return nil
 	}
-	return &refusal{diag.Path{}.Field("typed_config"), fmt.Sprintf("Envoy has no such extension %q", name),
+
+	message := fmt.Sprintf("extension %q has a typed_config of type %q, which Envoy cannot use here", name, typ)
+	if typ == "" {
+		message = fmt.Sprintf("extension %q needs a typed_config with its \"@type\": Envoy finds extensions by type, not by name", name)
+	}
+	return &refusal{diag.Path{}.Field("typed_config"), message,
 		fmt.Sprintf("Didn't find a registered implementation for '%s' with type URL: '%s'", name, typ)}
 }
 

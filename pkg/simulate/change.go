@@ -28,6 +28,19 @@ type changedResource struct {
 	notes  diag.Notes // on changes that do less than they say
 }
 
+// Apply returns a resource with the Changes, Drops and OverprovisioningFactor in its assignment, and leaves r as it is.
+// A change that selects no endpoint changes nothing.
+func (o *Options) Apply(r *eds.Resource) *eds.Resource {
+	if WithoutEndpoints(r) {
+		return r
+	}
+
+	tolerant := *o
+	tolerant.Optional = true
+	changed, _ := applyChanges(r, &tolerant) // its only error is for a change without endpoints
+	return changed.Resource
+}
+
 // applyChanges returns the resource with the what-ifs in it, itself when there are none. The resource that was passed in
 // stays as it is.
 func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {

@@ -106,7 +106,7 @@ func (e *Planned) review(ctx context.Context, allowInvalid bool, refused string)
 	}
 	t.PrintFindings(t.Env.Stderr, findings, e.Data)
 	if _, tolerable := t.Review(e.File, true); !tolerable {
-		return exit.WithCode(exit.Findings, fmt.Errorf("%s: %s because the edit adds errors", t.Name, refused))
+		return exit.WithCode(exit.Findings, fmt.Errorf("%s: %s because the change adds errors", t.Name, refused))
 	}
 	hints := []string{"the file already had these errors; to edit it anyway, use --allow-invalid"}
 	if slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // Preview is a verb with its arguments and flags, which another command applies in memory.
@@ -149,7 +150,9 @@ func previewNotes(e *Planned) (notes diag.Notes) {
 	}
 
 	for _, u := range e.Target.Unapplied(e.File) {
-		notes = append(notes, diag.Notef(u.Rule, "in a running Envoy, %s", u.Message))
+		if u.Rule != lint.DropAloneRule { // a later edit or a what-if may change an endpoint too
+			notes = append(notes, diag.Notef(u.Rule, "in a running Envoy, %s", u.Message))
+		}
 	}
 	return notes
 }

@@ -81,7 +81,7 @@ func (r *simulateRun) loadEdited(set *inputs.Set) (loadedSubjects, error) {
 	if err != nil {
 		return before, fmt.Errorf("before the edit: %w", err)
 	}
-	if len(before.subjects) != len(after.subjects) {
+	if len(before.subjects) != len(after.subjects) || len(before.all) != len(after.all) {
 		return after, errors.New("--edit: the edit changes which clusters or routes can be read, so they cannot be compared")
 	}
 
@@ -89,6 +89,7 @@ func (r *simulateRun) loadEdited(set *inputs.Set) (loadedSubjects, error) {
 		after.subjects[i].Unedited = &before.subjects[i]
 	}
 	after.involved = slices.Concat(after.involved, before.involved)
+	after.unedited = before.all
 	after.edits = effects
 	return after, nil
 }
@@ -163,8 +164,8 @@ func (r *simulateRun) openForEdit(set *inputs.Set) (*workspace.Workspace, error)
 
 func editAsTyped(text string) string { return "--edit " + flagset.ShellQuoted(text) }
 
-// editNotes returns the notes of the edits, and one that names the changed clusters that no result has.
-func (l loadedSubjects) editNotes(results []*simulate.Result) diag.Notes {
+// shownNames returns the clusters and assignments that the results have.
+func (l loadedSubjects) shownNames(results []*simulate.Result) map[string]bool {
 	isShown := map[string]bool{}
 	for _, r := range results {
 		isShown[r.Name] = true
@@ -177,7 +178,12 @@ func (l loadedSubjects) editNotes(results []*simulate.Result) diag.Notes {
 			isShown[a.Name] = true
 		}
 	}
+	return isShown
+}
 
+// editNotes returns the notes of the edits, and one that names the changed clusters that no result has.
+func (l loadedSubjects) editNotes(results []*simulate.Result) diag.Notes {
+	isShown := l.shownNames(results)
 	hidden := slices.Compact(slices.Sorted(slices.Values(l.edits.changed)))
 	hidden = slices.DeleteFunc(hidden, func(name string) bool { return isShown[name] })
 	if len(hidden) == 0 {

@@ -28,7 +28,7 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 	result := *loaded.result
 	result.Failure = outcome.Failure
 	result.IsQuiet = len(outcome.Violations) > 0 // they are printed in any case
-	notes := outcome.InputNotes(loaded.gaps.Notes, loaded.editNotes(outcome.Results))
+	notes := outcome.InputNotes(loaded.gaps.Notes, append(r.dropNotes(loaded, outcome.Results), loaded.editNotes(outcome.Results)...))
 
 	write := r.writeResults
 	if r.sweep != "" {

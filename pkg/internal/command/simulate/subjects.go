@@ -18,6 +18,7 @@ type loadedSubjects struct {
 	subjects []scenario.Subject
 	involved []workspace.Assignment
 	all      []workspace.Assignment // including those that --name leaves out
+	unedited []workspace.Assignment // all, as the files have them; nil without edits
 	edits    editEffects
 	gaps     inputs.Gaps
 	result   *output.Outcome // has the inputs that were not read

@@ -51,6 +51,8 @@ func (l *subjectLoader) loadSidecarFleets(paths []string) ([]scenario.Subject, [
 		return nil, nil, hint.With(exit.Usagef("--fleet: the renderings are several environments"), "pass the --render commands of one")
 	}
 
+	l.all = append(l.all, inv.Assignments...)
+
 	var views []fleet.View
 	var replicas []fleet.Caller
 	known := fleet.Localities{}

@@ -10,14 +10,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-// Describe returns a sentence such as "192.0.2.41 gets 5.7 times the load of its neighbours (16.67% -> 94.34%)".
+// Describe returns a sentence such as "192.0.2.41 gets 2.0 times its load (25% -> 50%)". An arrow joins only the host's own shares.
 func (l Load) Describe(limit float64) string {
-	what := "its load"
+	usual, after := phrase.Share(l.Usual), phrase.Share(l.After)
+	comparison := fmt.Sprintf("its load (%s -> %s)", usual, after)
 	if l.Before < l.Usual*(1-negligible) {
-		what = "the load of its neighbours"
+		comparison = fmt.Sprintf("the former load of its neighbours (%s against %s)", after, usual)
 	}
-	return fmt.Sprintf("%s gets %s times %s (%s -> %s)",
-		cmp.Or(l.name, l.Address), l.FactorText(limit), what, phrase.Share(l.Usual), phrase.Share(l.After))
+	return fmt.Sprintf("%s gets %s times %s", cmp.Or(l.name, l.Address), l.FactorText(limit), comparison)
 }
 
 // FactorText returns the factor with one decimal, or with as many as it takes to show on which side of a limit it is.

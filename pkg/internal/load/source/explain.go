@@ -190,6 +190,9 @@ func explained(target string, failed *xds.StreamError, cause string, hints []str
 	if status := connfail.HTTPStatus(failed.Text); status != 0 { // gRPC quotes the whole error page
 		text = cmp.Or(http.StatusText(status), text)
 	}
+	if strings.Contains(failed.Text, `malformed HTTP response "\x`) { // Go quotes the bytes of another protocol
+		text = "malformed HTTP response"
+	}
 	if cause != "" {
 		text = fmt.Sprintf("%s (%s)", cause, text)
 	}

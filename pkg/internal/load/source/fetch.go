@@ -273,7 +273,7 @@ func (f *fetch) dropUnrequested() {
 // reportSilence says in due time what is being waited for, unless its result is called first.
 func (f *fetch) reportSilence() (cancel func()) {
 	s := f.server
-	note := s.silenceNote(f.Tracker)
+	causes := s.causesOf(f.Tracker)
 	done := make(chan struct{})
 	timer := time.AfterFunc(silenceAfter, func() {
 		defer close(done)
@@ -282,7 +282,7 @@ func (f *fetch) reportSilence() (cancel func()) {
 		case !s.WasAsked():
 			f.onWait("still waiting for a connection to " + s.Dial.Target)
 		case !s.hasAnswered.Load() && !isAwaited:
-			f.onWait(note)
+			f.onWait(s.silenceNote(causes))
 		case s.OnSilence == nil, f.hasNotedName.Load():
 		case len(names) > 0:
 			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))

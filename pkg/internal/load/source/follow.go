@@ -146,6 +146,9 @@ func (c *clusterSearch) isLastingRefusal(ev *xds.Event) bool {
 // replaceRefused takes the result of a refused request for clusters, and returns that of one for assignments.
 func (c *clusterSearch) replaceRefused(ctx context.Context, o xds.Options, tracker *xds.Tracker, refusal error) (*xds.Tracker, error) {
 	s := c.server
+	s.mayNeedName.Store(s.Focus == "" && !namesAssignments(o.Subscriptions))
+	defer s.mayNeedName.Store(false) // the server may lack only this protocol
+
 	b := c.askForAssignments(ctx, ctx, o, lastChance)
 	defer b.stop()
 
@@ -258,7 +261,7 @@ func (c *clusterSearch) askForAssignments(ctx, waiting context.Context, o xds.Op
 	}
 
 	switch {
-	case !l.Clusters.Assumed && len(l.Names(l.Assignments)) > 0:
+	case namesAssignments(l):
 		return request(patience, l.Assignments...)
 	case c.server.Focus == "":
 		return request(patience, subscription.Assume(""))
@@ -277,6 +280,11 @@ func (c *clusterSearch) askForAssignments(ctx, waiting context.Context, o xds.Op
 	}
 	all.stop()
 	return named
+}
+
+// namesAssignments reports whether a bootstrap says which assignments to request.
+func namesAssignments(l *subscription.List) bool {
+	return !l.Clusters.Assumed && len(l.Names(l.Assignments)) > 0
 }
 
 // sleep waits for the given time, but leaves half of what ctx has left for the next step. It returns false if ctx ends first.

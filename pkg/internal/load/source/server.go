@@ -74,6 +74,7 @@ type Server struct {
 
 	unrequested []string // the clusters that the routes of a bootstrap without CDS need
 	hasAnswered atomic.Bool
+	mayNeedName atomic.Bool // it has refused CDS, and is being asked for all its assignments
 	contact     connfail.Contact
 }
 

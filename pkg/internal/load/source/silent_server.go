@@ -53,8 +53,8 @@ func (s *Server) Asker() delivery.Asker {
 }
 
 // silenceNote is the short line for a server that has not answered yet. The causes are left to the error.
-func (s *Server) silenceNote(t *xds.Tracker) string {
-	if !slices.ContainsFunc(s.causesOf(t), delivery.Cause.IsAboutNode) {
+func (s *Server) silenceNote(causes []delivery.Cause) string {
+	if s.mayNeedName.Load() || !slices.ContainsFunc(causes, delivery.Cause.IsAboutNode) {
 		return "no answer yet from " + s.Dial.Target
 	}
 
@@ -173,6 +173,9 @@ func (s *Server) IgnoredRequest(f *Fetched) diag.Notes {
 }
 
 func (s *Server) silentNode() string {
+	if s.mayNeedName.Load() {
+		return fmt.Sprintf("%s does not list its clusters, and sent the node %q nothing without a name", s.Dial.Target, s.Node.GetId())
+	}
 	return fmt.Sprintf("%s accepted the stream, but sent nothing for the node %q", s.Dial.Target, s.Node.GetId())
 }
 
@@ -182,7 +185,11 @@ func (s *Server) nothingServed(clusters *xds.Tracker, b *standby) error {
 	nodeHint := s.withProxyCommand(delivery.RefusedNode)
 	switch names := b.list.Names(b.list.Assignments); {
 	case !b.isEmpty():
-		causes := append(s.causesOf(clusters), delivery.Cause{Kind: delivery.OnlyByName})
+		byName := []delivery.Cause{{Kind: delivery.OnlyByName}}
+		causes := slices.Concat(s.causesOf(clusters), byName)
+		if s.mayNeedName.Load() {
+			causes = slices.Concat(byName, causes)
+		}
 		return hint.With(errors.New(s.silentNode()), s.silenceHints(causes, s.Asker())...)
 	case len(names) > 0:
 		return hint.With(Unanswered("%s has no assignment named %s for the node %q", target, phrase.QuotedList(names, phrase.Few), node), nodeHint)

@@ -224,8 +224,9 @@ func (d *diagnosis) affectsNamedSibling(f *diag.Finding) bool {
 }
 
 func (d *diagnosis) describeFinding(f *diag.Finding, effect Effect) Cause {
+	fix := d.fixFor(f)
 	c := Cause{
-		Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: f.Message, Fix: d.fixFor(f), stage: atSetting,
+		Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: withoutAdvice(f.Message, fix), Fix: fix, stage: atSetting,
 		Evidence: []Evidence{{File: f.File, Line: f.Span.Start.Line}},
 	}
 	if !f.Span.IsKnown() {
@@ -238,7 +239,7 @@ func (d *diagnosis) describeFinding(f *diag.Finding, effect Effect) Cause {
 		if len(d.proxies) > 0 && outcome.Effect == diag.Reject { // the file may never have been deployed
 			verb = "would reject"
 		}
-		c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, f.Message)
+		c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, c.Message)
 		c.verdict = true
 	}
 	return c

@@ -27,6 +27,19 @@ func (d *diagnosis) fixFor(f *diag.Finding) string {
 	return cmp.Or(whole, f.Hint, fittingFix(f))
 }
 
+// withoutAdvice returns the message of a finding without its last clauses, if the fix repeats them.
+func withoutAdvice(message, fix string) string {
+	fix = strings.ReplaceAll(fix, "`", "")
+	for i := range message {
+		rest, endsClause := strings.CutPrefix(message[i:], ": ")
+		isSentence := endsClause && strings.Count(rest, " ") > 1 // and not only a value
+		if isSentence && strings.Contains(fix, rest) {
+			return message[:i]
+		}
+	}
+	return message
+}
+
 // fittingFix returns the advice of a finding's rule, unless that may be for another of the rule's mistakes.
 func fittingFix(f *diag.Finding) string {
 	if !plays(f.Rule, coversSeveral) {

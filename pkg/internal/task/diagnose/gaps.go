@@ -77,7 +77,7 @@ func (d *diagnosis) addGeneralGaps() {
 		return
 	}
 
-	d.pointToIgnoredWeights()
+	d.ignoredWeights = d.findIgnoredWeights()
 	if len(d.filters) > 0 {
 		d.gap("whether these filters refuse or reroute requests: "+phrase.List(slices.Sorted(maps.Keys(d.filters)), phrase.Many), "")
 	}

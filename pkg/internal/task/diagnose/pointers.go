@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
@@ -104,10 +105,12 @@ func idleHosts(r *eds.Resource) (idle []string) {
 	return idle
 }
 
-// pointToIgnoredWeights names the warnings of validate about weights that a running proxy does not follow. They are causes only
+// weightWarning is a warning of validate about the weights of a cluster.
+type weightWarning struct{ cluster, rule string }
+
+// findIgnoredWeights returns the warnings of validate about weights that a running proxy does not follow. They are causes only
 // if the question is about their cluster, because control planes send many such weights. Istio always does.
-func (d *diagnosis) pointToIgnoredWeights() {
-	var clusters, rules []string
+func (d *diagnosis) findIgnoredWeights() (warnings []weightWarning) {
 	for i := range d.findings.Findings {
 		f := &d.findings.Findings[i]
 		r := d.findings.assignments[resourceKey{f.File, f.Resource}]
@@ -116,14 +119,27 @@ func (d *diagnosis) pointToIgnoredWeights() {
 			continue
 		}
 		if name := r.ClusterName(); d.examined[name] && meshService(name) == "" {
-			clusters = union(clusters, []string{name})
-			rules = union(rules, []string{f.Rule})
+			warnings = append(warnings, weightWarning{name, f.Rule})
+		}
+	}
+	return warnings
+}
+
+// pointToIgnoredWeights adds a note for those warnings, unless another source has made them causes.
+func (r *Report) pointToIgnoredWeights() {
+	isShown := grouping.Set(r.Causes, func(c *Cause) weightWarning { return weightWarning{c.Subject, string(c.Code)} })
+
+	var clusters, rules []string
+	for _, w := range r.ignoredWeights {
+		if !isShown[w] {
+			clusters = union(clusters, []string{w.cluster})
+			rules = union(rules, []string{w.rule})
 		}
 	}
 
 	if len(clusters) > 0 {
-		d.note("ignored-weights", "validate warns that the weights in %s do not give the split that they ask for [%s]; ask why with --name %s",
-			nameClusters(clusters), strings.Join(rules, ", "), clusters[0])
+		const text = "validate warns that the weights in %s do not give the split that they ask for [%s]; ask why with --name %s"
+		r.insertNote(len(r.Notes), diag.Notef("ignored-weights", text, nameClusters(clusters), strings.Join(rules, ", "), clusters[0]))
 	}
 }
 

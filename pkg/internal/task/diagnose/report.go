@@ -20,7 +20,8 @@ type Report struct {
 	Cluster *Description `json:"-"` // may be nil
 
 	notes           diag.Notes // behind Notes
-	hasClientStatus bool       // an input is the saved status of a gRPC process
+	ignoredWeights  []weightWarning
+	hasClientStatus bool // an input is the saved status of a gRPC process
 }
 
 // TypedNotes returns the note behind each entry of Notes.

@@ -46,6 +46,7 @@ func runWithServers(ctx context.Context, config workspace.Config, in *inputs, q 
 			report.addServed(s, own.Causes)
 		}
 	}
+	report.pointToIgnoredWeights()
 	return report, err
 }
 

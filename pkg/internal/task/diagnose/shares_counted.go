@@ -17,8 +17,11 @@ type countedShares struct {
 	*part
 	period *period
 	total  int64
-	counts []hostCounts
-	rows   map[string]observation.Endpoint // by address
+	// refusals counts the failed connections by address, and allRefusals is their sum.
+	refusals    map[string]int64
+	allRefusals int64
+	counts      []hostCounts
+	rows        map[string]observation.Endpoint // by address
 }
 
 // countShares returns nil if no host of the cluster has counted a request.
@@ -34,11 +37,13 @@ func (w *walk) countShares(p *part) *countedShares {
 }
 
 func (p *part) countSharesIn(span *period) *countedShares {
-	c := &countedShares{part: p, period: span, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}}
+	c := &countedShares{part: p, period: span, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}, refusals: map[string]int64{}}
 	requests := map[string]uint64{}
 	for _, h := range c.counts {
 		requests[h.address] += uint64(h.of(hostRequests))
 		c.total += h.of(hostRequests)
+		c.refusals[h.address] += h.of(hostRefusals)
+		c.allRefusals += h.of(hostRefusals)
 	}
 	if c.total == 0 {
 		return nil
@@ -81,7 +86,10 @@ func (c *countedShares) describe(addresses []string) string {
 	return text
 }
 
-const connectionsStay = "long-lived connections stay where they were opened"
+const (
+	connectionsStay = "long-lived connections stay where they were opened"
+	countPresent    = "pass the proxy's admin address, to count only its present traffic"
+)
 
 // explainDifference adds what can explain a count that differs from the prediction by more than sampling error.
 func (c *countedShares) explainDifference(x explanation, h host) explanation {
@@ -109,6 +117,15 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	if row.Observed > row.Predicted {
 		direction, culprit = "higher", "another host"
 	}
+	if c.isDueToRefusals(row) {
+		x.because += fmt.Sprintf("; the count is %s because connections to %s failed, and those attempts are not counted", direction, culprit)
+		x.fix = "check the address, port and TLS settings of the failing host, and that it is listening"
+		if c.period.kind == lifetime { // the host may have recovered
+			x.fix = countPresent
+		}
+		return x
+	}
+
 	var reasons, fixes []string
 	add := func(applies bool, reason, fix string) {
 		if applies {
@@ -125,13 +142,19 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	add(c.Policy == "ring_hash" || c.Policy == "maglev", "a hot key sends many requests to one host", "hash on a value that varies more")
 	add(c.resource.Cluster == nil, "the cluster has another policy, such as least_request with a slow host or a hash with a hot key",
 		"pass the proxy's config dump too")
-	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time",
-		"pass the proxy's admin address, to count only its present traffic")
+	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time", countPresent)
 	add(len(reasons) == 0, "hosts, their health or their weights changed meanwhile, or requests were retried", "count again")
 
 	x.because += fmt.Sprintf("; the count may be %s because %s", direction, strings.Join(reasons, ", or because "))
 	x.fix = fixes[0]
 	return x
+}
+
+// isDueToRefusals reports whether failed connections explain at least half of the gap between a count and its prediction.
+func (c *countedShares) isDueToRefusals(row observation.Endpoint) bool {
+	attempts := row.Observed*float64(c.total) + float64(c.refusals[row.Address])
+	picked := attempts / float64(c.total+c.allRefusals)
+	return (picked-row.Observed)/(row.Predicted-row.Observed) >= 0.5
 }
 
 // unit names what the shares of the cluster count.

@@ -54,10 +54,14 @@ type ResultContext struct {
 	Obstacle       *diag.Finding // see Subject.Obstacle
 	Substitute     *Substitute   // may be nil
 	// FailUndetected is the share of requests that fail until the client learns of a what-if's failure. It is computed only
-	// for Plan.MaxFailed, or if a note IsAboutUnnoticedFailure.
+	// for Plan.MaxFailed, if a note IsAboutUnnoticedFailure, or for people if the cluster is unknown.
 	FailUndetected float64
+	// FailUndetectedIfWeighted is the same with locality weights. It is nil unless the cluster may or may not use them.
+	FailUndetectedIfWeighted *float64
+	SetsLocalityMode         bool // a flag says whether it does
 
 	FalseAssertions  []string
+	AssertionsHold   bool // without any reservation
 	ExceedsMaxFailed bool
 	// ExceedsAsSimulated is set if MaxFailed is exceeded even without any of the ranked failures.
 	ExceedsAsSimulated bool
@@ -137,6 +141,7 @@ func IsAboutUnnoticedFailure(n diag.Note) bool {
 func contextOf(s *Subject) (c ResultContext) {
 	c.FailsHosts = slices.ContainsFunc(s.Options.Changes, func(change simulate.Change) bool { return change.Kind == simulate.Fail })
 	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
+	c.SetsLocalityMode = s.Options.LocalityWeighted != nil
 	c.usual = s.usual
 	if len(s.Arrivals.List) > 1 {
 		c.route = s.followed.Route()

@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
 // judge sets Violations, Warnings, Failure and Unmatched.
 func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
-	o.noteCheckedMode() // first, because assertions may read the notes
+	o.noteCheckedMode(subjects) // first, because assertions may read the notes
 
 	scope := o.scope()
 	for i, r := range o.Results {
@@ -42,8 +43,20 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 		o.Unmatched = o.unmatchedIn(scope)
 		o.notePartialFailures(subjects)
 		o.noteOtherArrivals(subjects)
+		o.confirmAssertions()
 	}
 	return nil
+}
+
+// confirmAssertions sets ResultContext.AssertionsHold in a run that passes. Assertions do not see the ranked failures.
+func (o *Outcome) confirmAssertions() {
+	isUnmatched := func(a *assertion.Assertion) bool { return len(o.Unmatched[a]) > 0 }
+	if len(o.Warnings) > 0 || o.plan.Failures != "" || slices.ContainsFunc(o.plan.Assertions, isUnmatched) {
+		return
+	}
+	for i, r := range o.Results {
+		o.contexts[i].AssertionsHold = hasShares(r)
+	}
 }
 
 func (p *Plan) hasLimits() bool { return len(p.Assertions) > 0 || p.Capacity > 0 || p.MaxFailed != nil }

@@ -28,13 +28,13 @@ func Loads(r *simulate.Result) map[string]float64 {
 	return shares
 }
 
-// Overloaded returns the addresses of the hosts that are above the capacity, if the result has one.
-func Overloaded(r *simulate.Result) map[string]bool {
-	if r.Capacity == nil {
+// Overloaded returns the addresses of the hosts that are above a capacity, which may be nil.
+func Overloaded(r *simulate.Result, capacity *simulate.Capacity) map[string]bool {
+	if capacity == nil {
 		return nil
 	}
 
-	m, overloaded := meterFor(r, r.Capacity.RPS), map[string]bool{}
+	m, overloaded := meterFor(r, capacity.RPS), map[string]bool{}
 	for address, share := range Loads(r) {
 		if m.isOverloaded(share * r.RPS) {
 			overloaded[address] = true

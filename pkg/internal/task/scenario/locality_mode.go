@@ -10,17 +10,26 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// noteCheckedMode says which of the two locality modes of a result the checks apply to.
-func (o *Outcome) noteCheckedMode() {
-	for _, r := range o.Results {
+// noteCheckedMode says which of the two locality modes of a result the failures and the checks apply to.
+func (o *Outcome) noteCheckedMode(subjects []Subject) {
+	hasSeveralLocalities := func(p simulate.Priority) bool { return len(p.Localities) > 1 }
+	for i, r := range o.Results {
+		s := subjects[i]
+		// Even equal weights make a difference once an endpoint fails.
+		mayDiffer := r.LocalityWeighted != nil || slices.ContainsFunc(r.Priorities, hasSeveralLocalities)
+
 		switch {
-		case r.LocalityWeighted == nil:
-		case o.plan.hasLimits():
+		case !s.lacksLocalityMode(r, s.Options):
+		case o.plan.Failures != "" && mayDiffer:
+			r.AddNotes(unweightedFailuresNote())
+		case o.plan.hasLimits() && r.LocalityWeighted != nil:
 			r.AddNotes(exitCodeNote())
-		case o.plan.Failures != "":
-			r.AddNotes(uncheckedFailuresNote())
 		}
 	}
+}
+
+func unweightedFailuresNote() diag.Note {
+	return diag.Note{Code: "checked-mode", Text: "Envoy's figures ignore locality weights; add --locality-weighted to use them"}
 }
 
 func exitCodeNote() diag.Note {

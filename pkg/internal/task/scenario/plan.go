@@ -299,18 +299,32 @@ func isUnselected(o *simulate.Options, r *simulate.Result) bool {
 	return len(o.Changes) > 0
 }
 
-// measureUndetected sets ResultContext.FailUndetected if it is needed.
+// measureUndetected sets ResultContext.FailUndetected and FailUndetectedIfWeighted if they are needed.
 func (p *Plan) measureUndetected(s *Subject, result *simulate.Result, resultContext *ResultContext) error {
-	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), IsAboutUnnoticedFailure) {
+	lacksCluster := result.Cluster == nil && result.Route == nil
+	isShown := p.ForPeople && lacksCluster
+	if p.MaxFailed == nil && !isShown && !slices.ContainsFunc(result.TypedNotes(), IsAboutUnnoticedFailure) {
 		return nil
 	}
+
 	failed, err := failUnreported(s, result)
+	if err != nil {
+		return err
+	}
 	resultContext.FailUndetected = failed
 	if p.MaxFailed != nil && result.Outcome != nil && failed > result.Outcome.Failed+tolerance {
 		note := diag.Notef("max-failed", "if the failure is not reported, %s of requests fail", phrase.Percent(failed))
 		note.Routine = true // people get it as a fact
 		result.AddNotes(note)
 	}
+
+	if !isShown || !s.lacksLocalityMode(result, s.Options) {
+		return nil
+	}
+	weighted := *s
+	weighted.Options = s.Options.WithLocalityWeights()
+	failedIfWeighted, err := failUnreported(&weighted, result)
+	resultContext.FailUndetectedIfWeighted = &failedIfWeighted
 	return err
 }
 

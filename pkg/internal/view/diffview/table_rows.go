@@ -54,17 +54,29 @@ func shiftRows(t *diff.Traffic) (rows []shiftRow) {
 	for _, c := range t.Clusters {
 		add(destinationShift, "cluster "+c.Name, c.Shift)
 	}
-	for _, p := range t.Priorities {
-		add(priorityShift, report.PriorityName(p.Priority), p.Shift)
+	if mayHaveEndpoint(t, func(e simulate.Endpoint) bool { return e.Priority > 0 }) {
+		for _, p := range t.Priorities {
+			add(priorityShift, report.PriorityName(p.Priority), p.Shift)
+		}
 	}
-	for _, l := range t.Localities {
-		add(localityShift, report.LocalityName(l.Priority, l.LocalityID), l.Shift)
+	if mayHaveEndpoint(t, func(e simulate.Endpoint) bool { return e.Locality != simulate.LocalityID{} }) {
+		for _, l := range t.Localities {
+			add(localityShift, report.LocalityName(l.Priority, l.LocalityID), l.Shift)
+		}
 	}
 	rows = slices.Grow(rows, len(t.Endpoints))
 	for _, e := range t.Endpoints {
 		rows = append(rows, shiftRow{kind: hostShift, name: e.Address, Shift: e.Shift, busy: e.UnderLoad()})
 	}
 	return rows
+}
+
+// mayHaveEndpoint reports whether either version has a matching endpoint. Traffic that was read from JSON does not list them.
+func mayHaveEndpoint(t *diff.Traffic, matches func(simulate.Endpoint) bool) bool {
+	if t.Before == nil || t.After == nil {
+		return true
+	}
+	return slices.ContainsFunc(t.Before.Endpoints, matches) || slices.ContainsFunc(t.After.Endpoints, matches)
 }
 
 // rowsOfBothModes has a row for everything that moves in either locality mode. It fails if the modes cannot share a table.

@@ -45,7 +45,9 @@ const (
 type RowEnd struct {
 	Remark   string
 	Optional bool // the remark is left out if it does not fit; otherwise it goes below the row
-	Bar      float64
+	// AllOrNone marks optional remarks that are left out together, because the lack of one would read as its opposite.
+	AllOrNone bool
+	Bar       float64
 }
 
 type Cell struct {

@@ -68,6 +68,7 @@ func (t *TextWriter) gridWithNamesAbove(g Grid) {
 		}
 	}
 	spare := room - widths[0] - columnGap
+	omitsAll := slices.ContainsFunc(g.Ends, func(end RowEnd) bool { return end.AllOrNone && textwrap.Width(end.Remark) > spare })
 
 	table := t.table(&g, widths)
 	table.writeHeader()
@@ -84,6 +85,9 @@ func (t *TextWriter) gridWithNamesAbove(g Grid) {
 		var end RowEnd
 		if g.Ends != nil {
 			end = g.Ends[i]
+		}
+		if end.AllOrNone && omitsAll {
+			end.Remark = ""
 		}
 		t.rowWithEnd(table.aligned(cells), end, spare, name.Depth)
 	}

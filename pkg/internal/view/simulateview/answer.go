@@ -94,6 +94,14 @@ func (a *answer) isWhatIf() bool {
 	return len(a.question.WhatIfs) > 0 || a.before != nil || len(a.Failures) > 0
 }
 
+// weightedBefore returns the result before the what-ifs if a missing cluster uses locality weights, or nil if that makes no difference.
+func (a *answer) weightedBefore() *simulate.Result {
+	if a.before == nil || a.context.SetsLocalityMode {
+		return nil
+	}
+	return a.before.LocalityWeighted
+}
+
 func (a *answer) isEdited() bool { return len(a.question.Edits) > 0 }
 
 func (a *answer) asksForLoad() bool { return a.isWhatIf() || a.RPS > 0 }

@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// maxClaimWidth bounds a claim, apart from its names.
+// maxClaimWidth bounds a claim, apart from its names and its weighting.
 const maxClaimWidth = 80
 
 // verb has the forms for the present state and for a what-if.
@@ -54,16 +54,31 @@ func (a *answer) countsDrops() bool {
 // claimText words the claim about the shares. ending names the client or weighting for which it holds, and may be empty.
 func (a *answer) claimText(ending string) string {
 	c := a.claim
-	ending = layout.JoinNonEmpty(" ", layout.Labelled("without", c.failure), ending)
-	if before, isKnown := a.measureIn(a.before); isKnown && ending == "" {
+	room := maxClaimWidth + len(c.name) + len(c.failure)
+	if ending == withoutLocalityWeights {
+		room += len(ending)
+	}
+
+	ending = layout.JoinNonEmpty(" ", ending, ifFails(c.failure))
+	before, isKnown := a.measureIn(a.before)
+	own, weighted := a.earlierFigures()
+	if isKnown && ending == "" && own == weighted {
 		ending = a.was(c, before)
 	}
 
 	text := layout.JoinNonEmpty(" ", a.statement(a.RPS > 0), ending)
-	if len(text)-len(c.name)-len(c.failure) > maxClaimWidth { // the table has the rate too
+	if len(text) > room { // the table has the rate too
 		return layout.JoinNonEmpty(" ", a.statement(false), ending)
 	}
 	return text
+}
+
+// ifFails is empty without a failure.
+func ifFails(failure string) string {
+	if failure == "" {
+		return ""
+	}
+	return "if " + failure + " fails"
 }
 
 func (a *answer) statement(withRate bool) string {

@@ -46,24 +46,53 @@ func (s subject) contrast() (ending string, versus []string) {
 		}
 	}
 
-	weightsMatter := lead.LocalityWeighted != nil || lead.context.BreaksIfWeighted
-	if !weightsMatter || lead.claim.kind > busiestLoad {
-		return ending, versus
-	}
-	share, isKnown := lead.measureIn(lead.LocalityWeighted)
-	if isKnown {
-		figure, differs := lead.otherFigure(lead.claim, share)
-		if !differs {
-			return ending, versus
-		}
+	figure, weightsMatter := lead.contrastWithWeights()
+	if figure != "" {
 		versus = append(versus, figure+" "+withLocalityWeights)
 	}
-	return cmp.Or(ending, "by default"), versus
+	if weightsMatter {
+		return cmp.Or(ending, withoutLocalityWeights), versus
+	}
+
+	if own, weighted := lead.earlierFigures(); own != weighted && len(versus) == 0 {
+		versus = append(versus, own+" before "+weightedAside(weighted))
+	}
+	return ending, versus
 }
 
+// contrastWithWeights reports whether the claim may not hold with locality weights, and gives its figure then if that is known.
+func (a *answer) contrastWithWeights() (figure string, mayDiffer bool) {
+	weightsMatter := a.LocalityWeighted != nil || a.context.BreaksIfWeighted
+	if !weightsMatter || a.claim.kind > busiestLoad {
+		return "", false
+	}
+
+	share, isKnown := a.measureIn(a.LocalityWeighted)
+	if !isKnown {
+		return "", true
+	}
+	if figure, differs := a.otherFigure(a.claim, share); differs {
+		return figure, true
+	}
+	return "", false
+}
+
+// earlierFigures words the claim's figure before the what-ifs for each weighting. They are equal unless both are known and differ.
+func (a *answer) earlierFigures() (own, weighted string) {
+	share, isKnown := a.measureIn(a.weightedBefore())
+	if !isKnown {
+		return "", ""
+	}
+	ownShare, _ := a.measureIn(a.before)
+	return a.figureText(claim{kind: a.claim.kind, share: ownShare}), a.figureText(claim{kind: a.claim.kind, share: share})
+}
+
+func weightedAside(figure string) string { return "(" + figure + " with locality weights)" }
+
 const (
-	withLocalityWeights  = "if the cluster uses locality weights"
-	untilMarkedUnhealthy = "until the endpoints are marked unhealthy"
+	withLocalityWeights    = "if the cluster uses locality weights"
+	withoutLocalityWeights = "without locality weights"
+	untilMarkedUnhealthy   = "until the endpoints are marked unhealthy"
 )
 
 // contrastWith is empty if the claim holds for another client too.
@@ -120,7 +149,7 @@ func (a *answer) unstatedLosses(stated claim) (items []string) {
 	}
 
 	if len(a.Failures) > 0 {
-		add(lossesAfter(&a.Failures[0]), "without "+a.Failures[0].Name)
+		add(lossesAfter(&a.Failures[0]), ifFails(a.Failures[0].Name))
 		add(losses(a.Result), "already")
 	} else if !a.retriesAll() {
 		add(losses(a.Result), "")
@@ -132,10 +161,30 @@ func (a *answer) unstatedLosses(stated claim) (items []string) {
 	if share := a.untilDetected(); share > 0 && stated.kind != failUntilDetected {
 		items = append(items, a.atLeast(claim{kind: failUntilDetected})+phrase.Share(share)+" "+detectionPeriod(a.Result))
 	}
-	if c := a.untilMarked(); c.share > 0 {
-		items = append(items, layout.JoinNonEmpty(" ", phrase.Share(c.share), layout.Labelled("without", c.failure), untilMarkedUnhealthy))
+	if text := a.untilMarkedText(); text != "" {
+		items = append(items, text)
 	}
 	return items
+}
+
+// untilMarkedText is empty if marking the failed endpoints unhealthy reduces no loss.
+func (a *answer) untilMarkedText() string {
+	c := a.untilMarked()
+	if c.failure != "" {
+		return phrase.Share(c.share) + " " + ifFails(c.failure) + ", " + untilMarkedUnhealthy
+	}
+
+	weighted := *cmp.Or(a.context.FailUndetectedIfWeighted, &a.context.FailUndetected)
+	isRelievedIfWeighted := weighted > failedShare(cmp.Or(a.LocalityWeighted, a.Result))+report.RoundingError
+	if c.share == 0 && !isRelievedIfWeighted {
+		return ""
+	}
+
+	figure := phrase.Share(withoutDrops(a.Result, a.context.FailUndetected))
+	if other := phrase.Share(withoutDrops(a.Result, weighted)); other != figure {
+		figure += " " + weightedAside(other)
+	}
+	return figure + " " + untilMarkedUnhealthy
 }
 
 // covers reports whether a claim, together with "versus", gives the figure of a loss.
@@ -257,9 +306,10 @@ func (s subject) busiest() []string {
 		case peak.share == 0:
 			return nil
 		case peak.failure != "":
-			ending = "without " + peak.failure
+			ending = ifFails(peak.failure)
 		case weighted != nil && !isSameShare(busiestShare(weighted), peak.share):
-			ending = "by default"
+			ending = withoutLocalityWeights
+		case a.weightedBefore() != nil && !isSameShare(busiestShare(a.weightedBefore()), busiestShare(a.before)):
 		case a.before != nil:
 			ending = a.was(peak, busiestShare(a.before))
 		}
@@ -274,6 +324,10 @@ func (s subject) limits() []string {
 	if len(limits) == 0 {
 		limits = slices.Clone(lead.question.Assertions)
 	}
+	if lead.context.AssertionsHold && lead.refusal == nil {
+		limits = grouping.Map(limits, func(assertion string) string { return assertion + " (holds)" })
+	}
+
 	add := func(text string, kind claimKind, isBroken func(*answer) bool) {
 		if lead.claim.kind != kind && slices.ContainsFunc(s, isBroken) {
 			text += " (exceeded)"

@@ -45,7 +45,7 @@ func failureGrid(m layout.Medium, r *simulate.Result) layout.Grid {
 		if f.Overloaded == 0 {
 			return layout.RowEnd{}
 		}
-		return layout.RowEnd{Remark: fmt.Sprintf("%d %s", f.Overloaded, overCapacityRemark)}
+		return layout.RowEnd{Remark: fmt.Sprintf("%d %s", f.Overloaded, overCapacityRemark), AllOrNone: true}
 	})
 	return g
 }

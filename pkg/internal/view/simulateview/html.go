@@ -84,9 +84,6 @@ func (a *answer) section() htmlreport.Section {
 		return s
 	}
 	for i, c := range table {
-		if c.isBefore && i > 0 { // a button is not read beside its neighbours
-			c.title += ", " + table[i+1].title
-		}
 		if i != table.mainIndex() {
 			s.Frames = append(s.Frames, a.frame(c))
 		}
@@ -99,7 +96,12 @@ func (a *answer) section() htmlreport.Section {
 
 // frame shows one column of the shares. It names its state if the headline may give the figures of another one.
 func (a *answer) frame(c column) htmlreport.Frame {
-	f := resultFrame(capitalized(c.title), c.result)
+	label := c.title
+	if label == shareTitle && a.LocalityWeighted != nil {
+		label = withoutLocalityWeights
+	}
+
+	f := resultFrame(capitalized(label), c.result)
 	switch {
 	case c.isBefore:
 		f.When = "before the what-ifs"

@@ -4,26 +4,40 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 const overCapacityRemark = "over capacity"
 
-// hostReason says why a host gets no requests, that they fail, or that it gets too many. It names the columns if they differ.
+// overloadRemark is about the last column, beside which it stands. If only an earlier one is over capacity, it says which.
+func (t shareTable) overloadRemark(key endpointKey) string {
+	for i, c := range slices.Backward(t) {
+		switch e := c.endpoints[key]; {
+		case e == nil || !c.overloaded[e.Address]:
+		case i == len(t)-1:
+			return overCapacityRemark
+		case c.client != "" && !slices.ContainsFunc(t, func(other column) bool { return other.isWeighted }):
+			return overCapacityRemark + " with " + c.client
+		default:
+			return overCapacityRemark + " at " + phrase.Rate(e.Share*c.result.RPS)
+		}
+	}
+	return ""
+}
+
+// hostReason says why a host gets no requests, or that they fail. It names the columns if they differ.
 func (t shareTable) hostReason(key endpointKey) (text string, differs bool) {
 	var reasons, named []string
 	for _, c := range t {
 		reason := ""
 		if e := c.endpoints[key]; e != nil {
-			if c.overloaded[e.Address] {
-				return overCapacityRemark, false
-			}
 			reason = hostReason(c.result, e)
 		}
 		reasons = append(reasons, reason)
 		if reason != "" {
-			named = append(named, c.title+": "+reason)
+			named = append(named, c.alternativeName()+": "+reason)
 		}
 	}
 	if len(slices.Compact(reasons)) == 1 {

@@ -41,7 +41,7 @@ func (t shareTable) labelBlocks(m layout.Medium) layout.Blocks {
 	add := layout.ColumnsOf(&g, rows)
 	add("label", (*shareRow).nameCell)
 	add("endpoints", func(row *shareRow) layout.Cell { return layout.CountCell(row.members) })
-	t.addShareColumns(add)
+	t.addShareColumns(m, add)
 	t.addRateColumns(add)
 	return layout.Blocks{layout.Gap{}, g}
 }

@@ -73,7 +73,8 @@ func (a *answer) measureIn(r *simulate.Result) (share float64, isKnown bool) {
 	case requestsFail:
 		isKnown = r.Outcome != nil || r.Route == nil // a route may retry
 	case weightedShare:
-		if r == a.before && a.isEdited() {
+		isBefore := r == a.before || r == a.weightedBefore()
+		if isBefore && a.isEdited() {
 			return shareAt(r, a.firstWeighted().Unedited), true
 		}
 		isKnown = len(r.Endpoints) == len(a.Endpoints)

@@ -131,9 +131,11 @@ func plotColors() []drawing.Color {
 
 func colorOf(name string, i int) drawing.Color {
 	switch name {
-	case "unavailable":
+	case toUnhealthyPart:
+		return drawing.ColorFromHex("#7b1113")
+	case noEndpointPart:
 		return drawing.ColorFromHex("#d62728")
-	case "dropped":
+	case droppedPart:
 		return drawing.ColorFromHex("#7f7f7f")
 	}
 	colors := plotColors()

@@ -74,8 +74,27 @@ type series struct {
 	values []float64
 }
 
-// seriesOf are the lines of a sweep: the share of each priority, and what is dropped or finds no endpoint when that
-// occurs.
+// The losses of a sweep, which have the same colour in every chart.
+const (
+	droppedPart     = "dropped"
+	noEndpointPart  = "no endpoint"
+	toUnhealthyPart = "to unhealthy" // these requests are also in the shares of the priorities
+)
+
+// sweepParts each get a line and a column, unless they are always zero.
+var sweepParts = [...]struct {
+	name      string
+	isFailure bool
+	share     func(*simulate.SweepPoint) float64
+}{
+	{droppedPart, false, func(p *simulate.SweepPoint) float64 { return p.Dropped }},
+	{noEndpointPart, true, func(p *simulate.SweepPoint) float64 { return p.Unavailable }},
+	{toUnhealthyPart, true, func(p *simulate.SweepPoint) float64 { return p.ToUnhealthy }},
+	{"local reply", false, func(p *simulate.SweepPoint) float64 { return p.LocalReply }},
+	{"untraced", false, func(p *simulate.SweepPoint) float64 { return p.Untraced }},
+}
+
+// seriesOf are the lines of a sweep: the share of each priority, and the sweepParts.
 func seriesOf(s *simulate.Sweep) []series {
 	var out []series
 	add := func(name string, always bool, value func(*simulate.SweepPoint) float64) {
@@ -93,10 +112,9 @@ func seriesOf(s *simulate.Sweep) []series {
 	for i := range s.Priorities {
 		add(layout.Printable(levelName(s, i)), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
 	}
-	add("unavailable", false, func(at *simulate.SweepPoint) float64 { return at.Unavailable })
-	add("dropped", false, func(at *simulate.SweepPoint) float64 { return at.Dropped })
-	add("local reply", false, func(at *simulate.SweepPoint) float64 { return at.LocalReply })
-	add("untraced", false, func(at *simulate.SweepPoint) float64 { return at.Untraced })
+	for _, part := range sweepParts {
+		add(part.name, false, part.share)
+	}
 	return out
 }
 
@@ -183,8 +201,11 @@ func textChart(s *simulate.Sweep, color bool) layout.Verbatim {
 		var used []asciigraph.AnsiColor
 		for i, name := range names {
 			c := colors[i%len(colors)]
-			if name == "unavailable" {
+			switch name {
+			case noEndpointPart:
 				c = asciigraph.Red
+			case toUnhealthyPart:
+				c = asciigraph.DarkOrange
 			}
 			used = append(used, c)
 		}
@@ -197,9 +218,11 @@ func textChart(s *simulate.Sweep, color bool) layout.Verbatim {
 	for i, name := range names {
 		mark := marks[i%len(marks)]
 		switch name {
-		case "unavailable":
+		case toUnhealthyPart:
+			mark = "u"
+		case noEndpointPart:
 			mark = "x"
-		case "dropped":
+		case droppedPart:
 			mark = "d"
 		}
 		sets = append(sets, asciigraph.CreateCharSet(mark))
@@ -231,15 +254,12 @@ func sweepGrid(s *simulate.Sweep) layout.Grid {
 	for i := range s.Priorities {
 		column(levelName(s, i), func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.Shares[i]) })
 	}
-	column("dropped", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.Dropped) })
-	column("no endpoint", func(p *simulate.SweepPoint) layout.Cell {
-		return layout.ShareCell(p.Unavailable).AlertIf(p.Unavailable > 0)
-	})
-	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.LocalReply > 0 }) {
-		column("local reply", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.LocalReply) })
-	}
-	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.Untraced > 0 }) {
-		column("untraced", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(p.Untraced) })
+	for _, part := range sweepParts {
+		if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return part.share(&p) > 0 }) {
+			column(part.name, func(p *simulate.SweepPoint) layout.Cell {
+				return layout.ShareCell(part.share(p)).AlertIf(part.isFailure && part.share(p) > 0)
+			})
+		}
 	}
 	if !slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.CrossZone == nil }) {
 		column("cross-zone", func(p *simulate.SweepPoint) layout.Cell { return layout.ShareCell(*p.CrossZone) })

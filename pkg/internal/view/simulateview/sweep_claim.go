@@ -83,7 +83,12 @@ func stepName(failed, selected int) string {
 	if failed == 0 {
 		return "before the first step"
 	}
-	return fmt.Sprintf("without %d of %s", failed, escape.Count(selected, "endpoint"))
+
+	endpoints := fmt.Sprintf("%d of %s", failed, escape.Count(selected, "endpoint"))
+	if failed == 1 {
+		return ifFails(endpoints)
+	}
+	return "if " + endpoints + " fail"
 }
 
 // headlinedSweep is a sweep with what a report says about it first.

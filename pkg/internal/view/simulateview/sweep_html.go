@@ -65,7 +65,8 @@ func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 			Flow:    sweepFlow(s.Name, p),
 			Figures: []htmlreport.Figure{
 				ShareFigure("To the selected endpoints", p.Selection, ""), lossFigure("Dropped", p.Dropped, ""),
-				lossFigure("Unavailable", p.Unavailable, ""), ShareFigure("Busiest endpoint", p.MaxEndpoint, ""),
+				lossFigure("Unavailable", p.Unavailable, ""), lossFigure("To unhealthy endpoints", p.ToUnhealthy, ""),
+				ShareFigure("Busiest endpoint", p.MaxEndpoint, ""),
 			},
 		}
 		if p.CrossZone != nil {
@@ -83,10 +84,11 @@ func sweepChart(s *simulate.Sweep) *htmlreport.Chart {
 	}
 	for i, line := range seriesOf(s) {
 		tone := htmlreport.Series(i)
-		switch line.name {
-		case "unavailable":
+		isRedTaken := slices.ContainsFunc(chart.Lines, func(l htmlreport.Line) bool { return l.Tone == htmlreport.Bad })
+		switch {
+		case line.name == noEndpointPart, line.name == toUnhealthyPart && !isRedTaken:
 			tone = htmlreport.Bad
-		case "dropped":
+		case line.name == droppedPart:
 			tone = htmlreport.Warning
 		}
 		chart.Lines = append(chart.Lines, htmlreport.Line{Name: line.name, Tone: tone, Values: line.values})

@@ -6,98 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
-	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
-	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
-
-// shareTable has a column for each alternative: clients, before and after, and the modes of a missing cluster.
-type shareTable []column
-
-type column struct {
-	title        string
-	result       *simulate.Result
-	isBefore     bool
-	precedesEdit bool
-	keys         []endpointKey // for each endpoint of the result
-	endpoints    map[endpointKey]*simulate.Endpoint
-	levels       map[level]*simulate.Priority
-	overloaded   map[string]bool // by address
-}
-
-func newColumn(title string, r *simulate.Result, keys []endpointKey) column {
-	c := column{
-		title: title, result: r, keys: keys, overloaded: scenario.Overloaded(r),
-		endpoints: make(map[endpointKey]*simulate.Endpoint, len(keys)), levels: map[level]*simulate.Priority{},
-	}
-	for i, key := range keys {
-		c.endpoints[key] = &r.Endpoints[i]
-	}
-	for i := range r.Priorities {
-		p := &r.Priorities[i]
-		c.levels[level{p.Cluster, p.Priority}] = p
-	}
-	return c
-}
-
-// alternative is the traffic for one client and weighting. before may be nil.
-type alternative struct {
-	title         string
-	before, after *simulate.Result
-}
-
-func (a alternative) columnBefore(isEdited bool) column {
-	c := newColumn("before", a.before, keysBefore(a.before, a.after, isEdited))
-	c.isBefore, c.precedesEdit = true, isEdited
-	return c
-}
-
-// alternatives returns those of the subject's clients that have shares. Without the cluster, Envoy may have two.
-func (s subject) alternatives() (all []alternative) {
-	for _, a := range s.withShares() {
-		own := alternative{report.ClientTitle(a.Client), a.before, a.Result}
-		weighted := alternative{own.title + " weighted", a.before, cmp.Or(a.LocalityWeighted, a.Result)}
-		if len(s) == 1 {
-			own.title, weighted.title = "by default", "locality-weighted"
-		}
-		isModeUnknown := slices.ContainsFunc(a.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsLocalityMode })
-		if a.before != nil && isModeUnknown {
-			weighted.before = cmp.Or(a.before.LocalityWeighted, a.before)
-		}
-
-		all = append(all, own)
-		if weighted.before != own.before || weighted.after != own.after {
-			all = append(all, weighted)
-		}
-	}
-	return all
-}
-
-// newShareTable returns nil if none of the answers has shares. A column "before" holds for the alternatives up to the next one.
-func newShareTable(s subject) (t shareTable) {
-	all := s.alternatives()
-	if len(s) == 1 && len(all) == 1 {
-		all[0].title = "after"
-		if all[0].before == nil {
-			all[0].title = "share"
-		}
-	}
-
-	var shown *simulate.Result
-	for _, each := range all {
-		if each.before != nil && (shown == nil || !shown.SameShares(each.before)) {
-			shown = each.before
-			t = append(t, each.columnBefore(s[0].isEdited()))
-		}
-		t = append(t, newColumn(each.title, each.after, keysOf(each.after)))
-	}
-	return t
-}
 
 // showsRates reports whether rates take the place of the shares, because there is no room for both.
 func (t shareTable) showsRates() bool { return len(t.described()) > 1 && t.main().result.RPS > 0 }
@@ -141,7 +55,7 @@ func (t shareTable) blocks(showAll bool) layout.Blocks {
 	if slices.ContainsFunc(rows, func(row shareRow) bool { return row.weight != "" }) {
 		add("weight", func(row *shareRow) layout.Cell { return layout.FigureCell(row.weight) })
 	}
-	t.addShareColumns(add)
+	t.addShareColumns(layout.InText, add)
 	t.addRateColumns(add)
 	t.addSampleColumns(add)
 	if summarized {
@@ -149,7 +63,7 @@ func (t shareTable) blocks(showAll bool) layout.Blocks {
 	}
 	hasReasons := slices.ContainsFunc(rows, func(row shareRow) bool { return row.reason != "" })
 	for i, row := range rows {
-		g.Ends[i] = layout.RowEnd{Remark: row.reason, Optional: row.isMinor}
+		g.Ends[i] = layout.RowEnd{Remark: row.reason, Optional: row.isMinor, AllOrNone: row.isOverloaded}
 		if len(t) == 1 && onlyShares(t[0].result) && !hasReasons && !summarized {
 			g.Ends[i].Bar = row.figures[0].share
 		}
@@ -161,14 +75,26 @@ const connectionsTitle = "Shares of new connections"
 
 type addColumn = func(title string, cell func(*shareRow) layout.Cell)
 
-func (t shareTable) addShareColumns(add addColumn) {
+func (t shareTable) addShareColumns(m layout.Medium, add addColumn) {
 	rps := 0.0
 	if t.showsRates() {
 		rps = t.main().result.RPS
 	}
 
 	for i, c := range t {
-		add(c.title, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].share, rps) })
+		cell := func(row *shareRow) layout.Cell { return c.cell(row.figures[i].share, rps) }
+		isJoined := c.isWeighted && c.client == "" && m != layout.InHTML // HTML keeps its columns sortable
+		switch {
+		case isJoined && c.isBefore:
+			continue
+		case isJoined && t[i-1].isBefore:
+			add(weightedTitle, func(row *shareRow) layout.Cell { return arrowCell(t[i-1].cell(row.figures[i-1].share, rps), cell(row)) })
+		case rps > 0 && c.title == shareTitle:
+			add("rate", cell)
+		default:
+			add(c.title, cell)
+		}
+
 		if busyshare.Visible(c.result) {
 			add(BusyTitle, func(row *shareRow) layout.Cell { return c.cell(row.figures[i].busy, rps) })
 		}
@@ -181,6 +107,15 @@ func (t shareTable) addShareColumns(add addColumn) {
 			return layout.ChangeCell(visibleChange(row.figures[0].share, row.figures[1].share))
 		})
 	}
+}
+
+// arrowCell shows a figure before and after in one cell.
+func arrowCell(before, after layout.Cell) layout.Cell {
+	if before.Text == after.Text {
+		after.Text = "stays " + after.Text
+		return after
+	}
+	return layout.FigureCell(before.Text + " -> " + after.Text)
 }
 
 // addRateColumns adds the columns of --rps.
@@ -211,7 +146,7 @@ func (t shareTable) addSampleColumns(add addColumn) {
 		}
 
 		title := "sampled"
-		if len(t.described()) > 1 {
+		if c.client != "" && len(t.described()) > 1 {
 			title += " " + c.title
 		}
 		add(title, func(row *shareRow) layout.Cell { return layout.FigureCell(row.sampled(i)) })

@@ -16,6 +16,7 @@ type shareRow struct {
 	name, health, weight string
 	reason               string
 	isMinor              bool               // the reason holds for only some columns
+	isOverloaded         bool               // the reason says so
 	figures              []figures          // by column
 	endpoint             *simulate.Endpoint // of the first described column that has it; nil unless the row is for a host
 	isLevel              bool               // a cluster, a priority or a locality
@@ -86,7 +87,11 @@ func (t shareTable) hostRows() []shareRow {
 func (t shareTable) hostRow(e listedEndpoint, described shareTable) shareRow {
 	row := shareRow{name: e.Address, health: e.Health, weight: e.weightText(), endpoint: e.Endpoint, figures: make([]figures, len(t))}
 	reason, differs := described.hostReason(e.key)
-	row.reason, row.isMinor = e.remark(reason), differs
+	overload := described.overloadRemark(e.key)
+	row.reason = e.remark(cmp.Or(overload, reason))
+	row.isOverloaded = overload != ""
+	row.isMinor = differs && !row.isOverloaded
+
 	for i, c := range t {
 		if own := c.endpoints[e.key]; own != nil {
 			row.figures[i] = figuresOf(own)

@@ -57,9 +57,9 @@ func Write(w io.Writer, format string, r *diagnose.Report, o layout.Options) err
 	p.traffic(r.Traffic)
 	if cluster := clusterDescription(r, o.ShowsEverything()); len(own) > 0 {
 		p.Add(cluster)
-		p.summary(r, len(own))
+		p.summary(r, own)
 	} else { // the summary is then the answer
-		p.summary(r, 0)
+		p.summary(r, nil)
 		p.Add(cluster)
 	}
 	if len(parts) > 0 && !o.ShowAll {
@@ -67,7 +67,7 @@ func Write(w io.Writer, format string, r *diagnose.Report, o layout.Options) err
 	}
 	p.caveats(r)
 
-	if len(own) > 0 {
+	if len(own) > 0 && own[0].Effect != diagnose.Warning {
 		p.Add(layout.Closing(func() layout.Paragraph {
 			return layout.Paragraph{Text: append(layout.Plain("The first cause again: "), causeHeadline(own[0])...), Hang: 4, Wrap: layout.WrapOnTerminal}
 		}))
@@ -182,7 +182,7 @@ func (p *whyPage) traffic(rows []*diagnose.Traffic) {
 	p.Add(g, layout.Gap{})
 }
 
-func (p *whyPage) summary(r *diagnose.Report, causes int) {
+func (p *whyPage) summary(r *diagnose.Report, causes []*diagnose.Cause) {
 	var checked []string
 	for _, count := range []struct {
 		n    int
@@ -200,13 +200,23 @@ func (p *whyPage) summary(r *diagnose.Report, causes int) {
 	case n > 1:
 		checked = append(checked, fmt.Sprintf("the state of %d proxies", n))
 	}
-	found := escape.Count(causes, "cause")
-	if causes == 0 {
-		found = "no cause"
-	}
 	list := "the input"
 	if last := len(checked) - 1; last >= 0 {
 		list = layout.JoinNonEmpty(" and ", strings.Join(checked[:last], ", "), checked[last])
 	}
-	p.prose("", layout.Plain(found+" found after checking "+list))
+	p.prose("", layout.Plain(countCauses(causes)+" found after checking "+list))
+}
+
+// countCauses returns a text such as "1 cause and 2 warnings".
+func countCauses(all []*diagnose.Cause) string {
+	warnings, causes := layout.Partition(all, func(c *diagnose.Cause) bool { return c.Effect == diagnose.Warning })
+
+	var counts []string
+	if len(causes) > 0 {
+		counts = append(counts, escape.Count(len(causes), "cause"))
+	}
+	if len(warnings) > 0 {
+		counts = append(counts, escape.Count(len(warnings), "warning"))
+	}
+	return cmp.Or(strings.Join(counts, " and "), "no cause")
 }
