@@ -177,3 +177,22 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 		})
 	}
 }
+
+func TestMirrorsOfAClusterReplaceThoseOfItsRoutes(t *testing.T) {
+	const ownMirror = `    typed_extension_protocol_options:
+      envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
+        "@type": type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions
+        explicit_http_config: {http_protocol_options: {}}
+        request_mirror_policies: [{cluster: web}]
+`
+	site := subsetSite{route: "cluster: spare, request_mirror_policies: [{cluster: spare}], " + matchV2, cluster: noFallback}
+	before, after := site.withHosts("v1 v2"), site.withHosts("v1")
+	before["envoy.yaml"] += ownMirror
+	after["envoy.yaml"] += ownMirror
+	enterSides(t, before, after)
+
+	if screen := expectRun(t, exit.OK, "mirrored to web", "simulate", "old", "--route", "/"); strings.Contains(screen, "mirrored to spare") {
+		t.Errorf("the route's mirror still applies:\n%s", screen)
+	}
+	expectRun(t, exit.Findings, `^FAIL.*\(mirrored\)`, "diff", "old", "new", "--gate", "harm")
+}

@@ -46,6 +46,8 @@ func TestCommandsAgreeOnFacts(t *testing.T) {
 	}
 	t.Run("fetch and watch", checkLiveEnvoys)
 	t.Run("gRPC", checkGRPCClients)
+	t.Run("with a name", checkNamedReadings)
+	t.Run("UNKNOWN listener", checkUnknownListener)
 
 	var refused atomic.Int64
 	t.Cleanup(func() {

@@ -38,6 +38,8 @@ type ClientResource struct {
 	Held                 bool          // the client has a valid version
 	Resource             *eds.Resource // an assignment; nil for others and when the client has none
 	Any                  *anypb.Any    // the resource of any type; nil when the client has none
+	// ConfigStatus, such as "SYNCED", is set only if a control plane reports on its clients.
+	ConfigStatus string
 }
 
 // ReadCSDS asks a gRPC process for the state of all resources of all its xDS clients. Assignments come with their clusters.
@@ -129,6 +131,9 @@ func clientResource(entry *statusv3.ClientConfig_GenericXdsConfig) (ClientResour
 		TypeURL: entry.GetTypeUrl(), Name: entry.GetName(), Version: entry.GetVersionInfo(), Status: entry.GetClientStatus().String(),
 		Error: entry.GetErrorState().GetDetails(), FailedVersion: entry.GetErrorState().GetVersionInfo(),
 		Held: entry.GetXdsConfig() != nil || entry.GetVersionInfo() != "", Any: entry.GetXdsConfig(),
+	}
+	if status := entry.GetConfigStatus(); status != statusv3.ConfigStatus_UNKNOWN {
+		r.ConfigStatus = status.String()
 	}
 	if entry.GetLastUpdated() != nil {
 		r.LastUpdated = entry.GetLastUpdated().AsTime()

@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-// stateNotes words the facts about an Envoy that may be intended or over. Those that are neither are warnings.
+// stateNotes words the facts about an Envoy that may be intended or over, and the faults beside the names. Other faults are warnings.
 func stateNotes(c *source.Client, s *source.Snapshot) (notes diag.Notes) {
 	var rejected, clusters []string
 	for _, f := range s.Facts() {
@@ -23,9 +23,12 @@ func stateNotes(c *source.Client, s *source.Snapshot) (notes diag.Notes) {
 			clusters = append(clusters, f.Name)
 		case f.IsCounted():
 			rejected = append(rejected, f.String())
-		case f.Code == admindump.SomeListenersStopped, f.Code == admindump.StreamsReset:
+		case f.Code == admindump.StreamsReset:
 			notes.Add(diag.Note{Code: f.Code.Names().Cause, Text: f.Explained()})
 		}
+	}
+	if f := s.State.Find(admindump.Subject{}, admindump.SomeListenersStopped); f != nil { // whichever names were given
+		notes.Add(diag.Note{Code: admindump.SomeDrained, Text: f.Message})
 	}
 
 	if len(clusters) > 0 {
@@ -35,7 +38,7 @@ func stateNotes(c *source.Client, s *source.Snapshot) (notes diag.Notes) {
 		notes.Add(diag.Notef(admindump.RejectionsCounted, "since it started, the proxy has rejected updates of %s, and may still hold an older version; run '%s'",
 			phrase.List(grouping.Distinct(rejected), phrase.Few), whyCommand(c)))
 	}
-	return append(notes, s.State.Notes("")...)
+	return slices.Concat(notes, s.State.Notes(""), admindump.NotesOnLeftOut("", s.LeftOutFacts()))
 }
 
 func whyCommand(c *source.Client) string {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -250,10 +251,27 @@ func SubsetCriteria(matches ...*corev3.Metadata) map[string]any {
 
 // noteExtraRequests mentions load that a route causes beyond the first attempt of each request.
 func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
-	for _, mirror := range deployment.MirrorPolicies(s.chain.Config, s.host, action) {
-		s.note("request_mirror_policies", "requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
+	for _, cluster := range s.clustersOf(action) {
+		for _, mirror := range deployment.MirrorPolicies(s.chain.Config, s.host, action, envoyapi.HTTPOptions(s.definition(cluster))) {
+			s.note("request_mirror_policies", "requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
+		}
 	}
 	if deployment.RetriesOtherPriorities(s.host, action) {
 		s.note("retry_priority", "the shares are those of first attempts; retry_priority sends retries to other priorities")
 	}
+}
+
+// clustersOf returns the clusters to which a route gives a weight. The name of one that is chosen at run time is empty.
+func (s *splitter) clustersOf(action *routev3.RouteAction) (names []string) {
+	config := action.GetWeightedClusters()
+	if config == nil {
+		return []string{action.GetCluster()}
+	}
+
+	for _, c := range config.GetClusters() {
+		if weight, _ := runtimeWeight(config, c, s.runtime); weight > 0 {
+			names = append(names, c.GetName())
+		}
+	}
+	return names
 }

@@ -34,6 +34,7 @@ func ClientEntries(resources []xds.ClientResource, clusters []*eds.Resource) []a
 	return grouping.Map(resources, func(r xds.ClientResource) admindump.ClientEntry {
 		e := admindump.ClientEntry{
 			TypeURL: r.TypeURL, Name: r.Name, Status: r.Status, Error: r.Error, FailedVersion: r.FailedVersion, Held: r.Held, Cluster: users[r.Name],
+			ConfigStatus: r.ConfigStatus,
 		}
 		if r.Resource != nil {
 			e.Cluster = r.Resource.ClusterName()
@@ -51,6 +52,28 @@ func (s *Snapshot) Facts() []*admindump.Fact {
 		return s.State.Facts
 	}
 	return slices.DeleteFunc(slices.Clone(s.State.Facts), func(f *admindump.Fact) bool { return !f.Concerns(s.Subjects) })
+}
+
+// LeftOutFacts returns the facts that Facts does not.
+func (s *Snapshot) LeftOutFacts() []*admindump.Fact {
+	if s.State == nil || len(s.Subjects) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.State.Facts), func(f *admindump.Fact) bool { return f.Concerns(s.Subjects) })
+}
+
+// factsMissingFrom returns those of the LeftOutFacts for which the snapshot's file has no problem.
+func (s *Snapshot) factsMissingFrom(file *eds.File) []*admindump.Fact {
+	return slices.DeleteFunc(s.LeftOutFacts(), func(f *admindump.Fact) bool {
+		return slices.ContainsFunc(file.Configs, func(c *eds.Config) bool {
+			return c.Fact != nil && c.Fact.Code == f.Code && c.Fact.Subject == f.Subject
+		})
+	})
+}
+
+// HidesRejections reports whether an Envoy keeps no count of the rejected updates of one of the assignments.
+func (s *Snapshot) HidesRejections() bool {
+	return slices.ContainsFunc(s.Assignments, func(h Held) bool { return s.State.HidesRejections(h.ClusterName()) })
 }
 
 // Faults returns those of the Facts that are wrong now.

@@ -301,7 +301,7 @@ func (s *Snapshot) narrowDump(names []string) {
 // File returns the snapshot as if it had been loaded from a file, with one resource for each cluster.
 func (s *Snapshot) File(name string) *eds.File {
 	f := s.resourceFile(name)
-	f.Unread = append(f.Unread, s.State.Notes(name)...)
+	f.Unread = slices.Concat(f.Unread, s.State.Notes(name), admindump.NotesOnLeftOut(name, s.factsMissingFrom(f)))
 	if s.isGRPCClient() {
 		s.addClientState(f)
 	}

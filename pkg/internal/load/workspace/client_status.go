@@ -61,16 +61,25 @@ func (f *File) checkGRPCRouting() {
 	}
 }
 
-// factsAbout returns the entries for those facts about a running client that concern some names. There are none if the client
-// has none of the names and no fact says why, because a misspelt name must remain an error.
-func (f *File) factsAbout(names []string) []*eds.Config {
+// factsAbout returns the entries for those facts about a running client that concern some names, and notes on the others. There
+// are none if the client has none of the names and no fact says why, because a misspelt name must remain an error.
+func (f *File) factsAbout(names []string) (entries []*eds.Config, _ diag.Notes) {
 	subjects := applied.Subjects(names, f.Resources)
-	entries := slices.DeleteFunc(slices.Clone(f.Configs), func(c *eds.Config) bool { return c.Fact == nil || !c.Fact.Concerns(subjects) })
+	var leftOut []*admindump.Fact
+	for _, c := range f.Configs {
+		switch {
+		case c.Fact == nil:
+		case c.Fact.Concerns(subjects):
+			entries = append(entries, c)
+		default:
+			leftOut = append(leftOut, c.Fact)
+		}
+	}
 
 	isHeld := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return slices.ContainsFunc(names, r.HasName) })
 	isExplained := slices.ContainsFunc(entries, func(c *eds.Config) bool { return c.Fact.IsGRPC() || c.Fact.Code == admindump.NotReceived })
 	if !isHeld && !isExplained {
-		return nil
+		return nil, nil
 	}
-	return entries
+	return entries, admindump.NotesOnLeftOut(f.Name, leftOut)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -38,7 +39,11 @@ type Validation struct {
 }
 
 // Coverage counts what was checked, and names what was not.
-func (v *Validation) Coverage() coverage.Summary { return coverage.Summarize(v.inputs) }
+func (v *Validation) Coverage() coverage.Summary {
+	summary := coverage.Summarize(v.inputs)
+	summary.HasStateNotes = slices.ContainsFunc(v.Notes, admindump.EndsAllClear)
+	return summary
+}
 
 // Validate checks the files that the arguments name. The error joins the failures to read a file; the result covers the rest.
 // If names are given, only those assignments or clusters are checked, and any unreadable text that might contain them.
@@ -129,7 +134,10 @@ func (f *File) narrow(filter NameFilter) {
 	if len(filter.names) == 0 {
 		return
 	}
-	f.Configs = f.factsAbout(filter.names)
+
+	facts, notes := f.factsAbout(filter.names)
+	f.Configs = facts
+	f.notes = slices.Concat(f.notes, notes)
 	f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
 		mayHaveAnyName := r.Name == "" && r.Unreadable
 		return !mayHaveAnyName && !filter.Selects(r)

@@ -168,6 +168,8 @@ type Summary struct {
 	UncheckedGRPC []string
 	// HasSocketListeners is set if some listeners are not for gRPC clients, so that gRPC has no verdict on them.
 	HasSocketListeners bool
+	// HasStateNotes is set if a note, and no finding, says that a running client may not serve requests.
+	HasStateNotes bool
 }
 
 // Input is a linked file that was validated.

@@ -2,6 +2,9 @@ package deployment
 
 import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // Mirror is a route that also sends copies of its requests to another cluster. The copies have the route's metadata_match.
@@ -14,18 +17,25 @@ type Mirror struct {
 func (d *Deployment) Mirrors(cluster string) []Mirror { return d.allMirrors()[cluster] }
 
 func (d *Deployment) allMirrors() map[string][]Mirror {
-	d.routing.indexMirrors.Do(func() { d.routing.mirrors = mirrorsByCluster(d.Chains()) })
+	d.routing.indexMirrors.Do(func() { d.routing.mirrors = d.mirrorsByCluster() })
 	return d.routing.mirrors
 }
 
-func mirrorsByCluster(chains []*Chain) map[string][]Mirror {
+func (d *Deployment) mirrorsByCluster() map[string][]Mirror {
+	options := map[string]*httpv3.HttpProtocolOptions{}
+	for name := range d.allSenders() {
+		if r := d.Assignment(name); r != nil && r.Cluster != nil {
+			options[name] = envoyapi.HTTPOptions(r.Cluster.Message)
+		}
+	}
+
 	all := map[string][]Mirror{}
-	for _, c := range chains {
+	for _, c := range d.Chains() {
 		for _, s := range c.senders() {
 			if s.Route == nil || s.Cluster == "" {
 				continue
 			}
-			for _, policy := range MirrorPolicies(c.Config, s.Host, s.Route.GetRoute()) {
+			for _, policy := range MirrorPolicies(c.Config, s.Host, s.Route.GetRoute(), options[s.Cluster]) {
 				all[policy.GetCluster()] = append(all[policy.GetCluster()], Mirror{s, policy})
 			}
 		}
@@ -33,8 +43,14 @@ func mirrorsByCluster(chains []*Chain) map[string][]Mirror {
 	return all
 }
 
-// MirrorPolicies returns the mirrors of a route. Only the most specific level that has any applies.
-func MirrorPolicies(config *routev3.RouteConfiguration, host *routev3.VirtualHost, action *routev3.RouteAction) []*routev3.RouteAction_RequestMirrorPolicy {
+// MirrorPolicies returns the mirrors of a route to a cluster, whose options may be nil. Only the most specific level that has
+// any applies, and the cluster is the most specific.
+func MirrorPolicies(
+	config *routev3.RouteConfiguration, host *routev3.VirtualHost, action *routev3.RouteAction, cluster *httpv3.HttpProtocolOptions,
+) []*routev3.RouteAction_RequestMirrorPolicy {
+	if policies := cluster.GetRequestMirrorPolicies(); len(policies) > 0 {
+		return policies
+	}
 	if policies := action.GetRequestMirrorPolicies(); len(policies) > 0 {
 		return policies
 	}

@@ -15,6 +15,7 @@ import (
 type ClientEntry struct {
 	TypeURL, Name        string
 	Status               string // as in ClientResourceStatus
+	ConfigStatus         string // only a control plane sets it
 	Error, FailedVersion string
 	Held                 bool   // the client has a valid version
 	Cluster              string // for an assignment, a cluster that is known to ask for it
@@ -23,6 +24,18 @@ type ClientEntry struct {
 func (e ClientEntry) typeName() string { return e.TypeURL[strings.LastIndex(e.TypeURL, ".")+1:] }
 
 func (e ClientEntry) isAssignment() bool { return e.typeName() == "ClusterLoadAssignment" }
+
+// effectiveStatus takes UNKNOWN without a version for REQUESTED. grpc-java reports that while it cannot reach its control plane.
+func (e ClientEntry) effectiveStatus() string {
+	isOfClient := e.Name != "" && cmp.Or(e.ConfigStatus, unknownStatus) == unknownStatus
+	if isOfClient && !e.Held && cmp.Or(e.Status, unknownStatus) == unknownStatus {
+		return "REQUESTED"
+	}
+	return e.Status
+}
+
+// unknownStatus is the zero value of both statuses, which JSON leaves out.
+const unknownStatus = "UNKNOWN"
 
 func (e ClientEntry) subject() Subject {
 	switch e.typeName() {
@@ -71,7 +84,7 @@ func InspectCSDS(clients ...[]ClientEntry) *State {
 // fact returns nil if nothing is wrong. A client that isServing keeps its previous routes until all that the new ones need has arrived.
 func (e ClientEntry) fact(isServing bool) *Fact {
 	f := &Fact{Code: NotReceived, Subject: e.subject()}
-	switch e.Status {
+	switch e.effectiveStatus() {
 	case "NACKED":
 		f.Code = Rejected
 		f.Detail = clientReason(cmp.Or(e.Error, "no reason given"))
@@ -86,7 +99,7 @@ func (e ClientEntry) fact(isServing bool) *Fact {
 
 	keepsRoutes := f.Awaited && isServing && f.Kind != OfListener
 	f.Unusable = !e.Held && !keepsRoutes
-	f.Evidence = []Evidence{{pageCSDS, entry(e.typeName(), e.Name) + ".client_status", e.Status}}
+	f.Evidence = []Evidence{{pageCSDS, entry(e.typeName(), e.Name) + ".client_status", cmp.Or(e.Status, unknownStatus)}}
 	switch {
 	case e.isAssignment():
 		f.Assignment = e.Name

@@ -25,8 +25,8 @@ func SavedCSDS(root document.Node) (state *State, held []document.Node) {
 		all = append(all, entries...)
 	}
 
-	// istiod reports on Envoys in the same form, but without a client_status.
-	hasStatus := func(e ClientEntry) bool { return adminv3.ClientResourceStatus_value[e.Status] > 0 }
+	// istiod reports on Envoys in the same form, but with a config_status instead.
+	hasStatus := func(e ClientEntry) bool { return adminv3.ClientResourceStatus_value[e.effectiveStatus()] > 0 }
 	if !slices.ContainsFunc(slices.Concat(clients...), hasStatus) {
 		return nil, nil
 	}
@@ -47,7 +47,8 @@ func savedEntries(nodes []document.Node) []ClientEntry {
 		name, failure := envoyjson.TextOf(n, "name"), envoyjson.Child(n, "error_state")
 		return ClientEntry{
 			TypeURL: envoyjson.TextOf(n, "type_url"), Name: name, Status: envoyjson.TextOf(n, "client_status"), Cluster: users[name],
-			Error: envoyjson.TextOf(failure, "details"), FailedVersion: envoyjson.TextOf(failure, "version_info"),
+			ConfigStatus: envoyjson.TextOf(n, "config_status"),
+			Error:        envoyjson.TextOf(failure, "details"), FailedVersion: envoyjson.TextOf(failure, "version_info"),
 			Held: envoyjson.IsMapping(envoyjson.Child(n, "xds_config")) || envoyjson.TextOf(n, "version_info") != "",
 		}
 	})

@@ -38,6 +38,9 @@ func (in *inspection) describe(f *Fact) string {
 	case SomeListenersStopped:
 		return "the proxy has stopped some of its listeners after /drain_listeners, and its pages do not show which"
 	case NotReceived:
+		if f.Kind == OfRoutes && in.filtered && !in.routesInUse[f.Name] {
+			return fmt.Sprintf("the proxy has never accepted %s, so requests fail if a listener still uses it", f.Subject)
+		}
 		return describeNotReceived(f.Subject)
 	case NoAssignment:
 		if in.ClusterStats(f.Name)[updateSuccess].Count() > 0 {
@@ -47,7 +50,7 @@ func (in *inspection) describe(f *Fact) string {
 	case NoLEDSEndpoints:
 		return fmt.Sprintf("%s has never accepted the endpoints that it requested through LEDS", f.Subject)
 	case Expired:
-		return fmt.Sprintf("%s has no hosts, and its assignment has expired through endpoint_stale_after (assignment_stale is %s)",
+		return fmt.Sprintf("%s has no hosts, and its assignment has expired at least once through endpoint_stale_after (assignment_stale is %s)",
 			f.Subject, f.Evidence[0].Value)
 	case WarmingCluster:
 		return fmt.Sprintf("%s is warming, so requests to it fail: it waits for %s", f.Subject, in.clusters[f.Name].awaited())

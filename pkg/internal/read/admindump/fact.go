@@ -179,6 +179,7 @@ type State struct {
 	routesInUse   map[string]bool // by the active listeners
 	stats         Stats
 	statNames     map[string]string // of the clusters that have another name in statistics
+	uncounted     map[string]bool   // the clusters whose update counters a stats_matcher hides
 	servers       map[string]bool   // the clusters of management servers
 	index         map[factKey]*Fact
 }
@@ -260,6 +261,9 @@ func (s *State) StatName(cluster string) string { return cmp.Or(s.statNames[clus
 func (s *State) IsRetired(routeConfig string) bool {
 	return s != nil && s.knowsRouteUse && !s.routesInUse[routeConfig]
 }
+
+// HidesRejections reports whether a stats_matcher hides the rejected updates of a cluster's assignment.
+func (s *State) HidesRejections(cluster string) bool { return s.uncounted[cluster] }
 
 // IsControlPlane reports whether the proxy gets configuration through a cluster.
 func (s *State) IsControlPlane(cluster string) bool { return s.servers[cluster] }

@@ -23,6 +23,7 @@ type inspection struct {
 	hidden   bool
 	narrowed bool // see Pages
 	filtered bool // likewise
+	usedOnly bool // likewise
 }
 
 // Inspect finds what the pages of one Envoy say about it: whether it is connected, and whether it has received and accepted
@@ -31,10 +32,10 @@ func Inspect(p *Pages) *State {
 	in := &inspection{
 		State: &State{
 			stats: ParseStats(p.Stats, membershipTotal), statNames: map[string]string{}, RouteVersions: map[string]string{},
-			RouteFiles: map[string]string{}, Polled: map[string][]Subject{}, servers: map[string]bool{},
+			RouteFiles: map[string]string{}, Polled: map[string][]Subject{}, servers: map[string]bool{}, uncounted: map[string]bool{},
 		},
 		dump: cmp.Or(p.Dump, &Dump{}), hosts: map[string]*adminv3.ClusterStatus{}, clusters: map[string]*cluster{},
-		serverOf: map[Subject]*server{}, narrowed: p.Narrowed, filtered: p.Filtered,
+		serverOf: map[Subject]*server{}, narrowed: p.Narrowed, filtered: p.Filtered, usedOnly: p.UsedOnly,
 	}
 	_ = json.Unmarshal(in.dump.Bootstrap, &in.boot) // without it, the checks that need it are skipped
 	in.hidden = in.boot.Stats.Matcher != nil && p.Stats != nil
@@ -95,7 +96,7 @@ func (in *inspection) limit(p *Pages) string {
 
 // startUp looks for a proxy, clusters or listeners that are not in service.
 func (in *inspection) startUp() {
-	const state, started, preInitializing = "server.state", "listener_manager.workers_started", 2
+	const state, started, preInitializing = "server.state", workersStarted, 2
 	global := in.stats.Of(GlobalScope)
 	// server.state is 0 until the first flush of the statistics, and lags behind by up to one flush.
 	stateSaysStarting := global[started].Name == "" && global[state].Count() >= preInitializing
@@ -111,9 +112,9 @@ func (in *inspection) startUp() {
 	}
 
 	if !in.dump.LDS.Present || in.filtered {
-		in.warmingCount(allLDS, "listener_manager.total_listeners_warming")
+		in.warmingCount(allLDS, listenersWarming)
 	}
-	if !in.warmingClusters() && !in.dump.CDS.Present && !in.warmingCount(allCDS, "cluster_manager.warming_clusters") {
+	if !in.warmingClusters() && !in.dump.CDS.Present && !in.warmingCount(allCDS, clustersWarming) {
 		in.skip(CheckWarming)
 	}
 }

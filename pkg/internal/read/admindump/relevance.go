@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // Rule returns the rule under which validate reports the fact, or "". For a gRPC client, that is an error only if calls fail.
@@ -50,6 +52,32 @@ func (f *Fact) Concerns(names []string) bool {
 	}
 	return slices.ContainsFunc(names, f.IsAbout)
 }
+
+// NotesOnLeftOut takes the facts that a report on some names leaves out. A name hides only those about other clusters, so it
+// returns a note for each other kind of fault that applies now. A note has no counter, and so stays the same while its fault lasts.
+func NotesOnLeftOut(file string, facts []*Fact) (notes diag.Notes) {
+	faults := slices.DeleteFunc(slices.Clone(facts), func(f *Fact) bool { return f.Kind == OfCluster || !f.IsCurrentFault() })
+
+	type kind struct {
+		code       Code
+		of         SubjectKind
+		isUnusable bool
+	}
+	for _, same := range grouping.By(faults, func(f *Fact) kind { return kind{f.Code, f.Kind, f.Unusable} }) {
+		text := same[0].WithoutDetail() // that may quote secrets
+		if others := grouping.Distinct(grouping.Map(same, (*Fact).ResourceName))[1:]; len(others) > 0 {
+			text += "; likewise for " + phrase.QuotedList(others, phrase.Few)
+		}
+		if same[0].Detail != "" {
+			text += "; leave out the name to see the reason"
+		}
+		notes.Add(diag.Note{Code: FaultBesideName, File: file, Text: text})
+	}
+	return notes
+}
+
+// EndsAllClear reports whether a note says that a client may not serve requests, although no finding does.
+func EndsAllClear(n diag.Note) bool { return n.Code == FaultBesideName || n.Code == ListenersAbsent }
 
 // Explained returns the message with the reason, if the pages of an Envoy show one.
 func (f *Fact) Explained() string {

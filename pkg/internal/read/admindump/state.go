@@ -23,6 +23,7 @@ const (
 
 // The codes of notes about a proxy's state that are not rules, because validation has nothing to say about them.
 const (
+	FaultBesideName = "other-fault"
 	ListenersAbsent = "listeners-absent"
 	SomeDrained     = "listeners-stopped"
 	RuntimeChanged  = "runtime-changed"

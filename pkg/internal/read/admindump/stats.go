@@ -9,13 +9,19 @@ import (
 	"strings"
 )
 
+const (
+	workersStarted   = "listener_manager.workers_started"
+	listenersWarming = "listener_manager.total_listeners_warming"
+	clustersWarming  = "cluster_manager.warming_clusters"
+)
+
 // statNames are the statistics that ParseStats keeps, without their scope.
 var statNames = []string{
 	updateAttempt, "update_success", "update_rejected", "update_failure", "update_empty", "update_time", "init_fetch_timeout", "version_text",
 	"control_plane.connected_state", "assignment_stale", "assignment_use_cached", "warming_state", "outlier_detection.ejections_active",
 	"upstream_rq_active", "upstream_rq_pending_active", "upstream_cx_active", "upstream_cx_connect_fail",
 	"upstream_rq_pending_overflow", "upstream_rq_active_overflow",
-	"server.state", "listener_manager.workers_started", "listener_manager.total_listeners_warming", "cluster_manager.warming_clusters",
+	"server.state", workersStarted, listenersWarming, clustersWarming,
 	AdminOverrides, MaintenanceRefused, ListenersStopped, ListenersActive, restartEpoch, closedByServer, goAways, requestTimeouts, uptime,
 	connectionsTried, connectionsHTTP1, handshakes, handshakeErrors, untrustedIssuers, wrongNames, answered, answeredOK,
 }
@@ -26,7 +32,7 @@ var StatsPage = statsPage(statNames)
 // UsedStatsPage requests the statistics that have ever been written. A large proxy produces it much faster than a filtered page.
 const UsedStatsPage = "/stats?usedonly"
 
-// restoreZeros adds the statistics about connections that UsedStatsPage omits, wherever a related one shows that they exist.
+// restoreZeros adds the statistics about connections and listeners that UsedStatsPage omits, wherever a related one shows that they exist.
 func (s Stats) restoreZeros() {
 	implied := map[string][]string{connectionsTried: {activeStreams, requestTimeouts}, updateAttempt: {updateFailure}}
 	for _, scopes := range s {
@@ -36,6 +42,16 @@ func (s Stats) restoreZeros() {
 			}
 		}
 	}
+
+	for _, kind := range []ScopeKind{LDSScope, RouteScope, SecretScope, FilterScope} {
+		for _, scope := range s[kind] {
+			scope.addZeros(updateAttempt, []string{updateSuccess})
+		}
+	}
+
+	global := s.Of(GlobalScope)
+	global.addZeros(clustersWarming, []string{workersStarted}) // Envoy writes that gauge with its first cluster
+	global.addZeros(workersStarted, []string{ListenersActive})
 }
 
 func (s Scope) addZeros(beside string, names []string) {

@@ -196,7 +196,7 @@ func (in *inspection) routeUpdates() {
 	}
 
 	shown := false
-	for name, scope := range in.stats[RouteScope] {
+	for name, scope := range in.currentRouteScopes() {
 		if in.subscription(Subject{OfRoutes, name}, scope, sources[name].FilePath()) {
 			shown = true
 		}
@@ -263,6 +263,9 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 	if neverUpdated(leds) {
 		in.Add(NoLEDSEndpoints, of, statEvidence(leds, updateSuccess, fetchTimeout)...)
 	}
+
+	mayBeZero := in.usedOnly && scope[updateAttempt].Name != ""
+	in.uncounted[c.Name] = in.hidden && scope[updateRejected].Name == "" && !mayBeZero
 
 	mayHaveBrokenFile := !c.defined && scope[updateFailure].Count() > 0
 	if scope[updateRejected].Name == "" || mayHaveBrokenFile {

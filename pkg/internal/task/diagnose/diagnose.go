@@ -103,7 +103,7 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	d.gapForLogs(in.ws.UnreadLogs(ctx, in.args))
 	for _, f := range inv.Files {
 		if f.Log == nil {
-			isCause := func(n diag.Note) bool { return n.Code == admindump.ListenersAbsent }
+			isCause := func(n diag.Note) bool { return admindump.EndsAllClear(n) && !f.IsClientStatus() } // a status has only the named facts
 			d.addNotes(slices.DeleteFunc(slices.Clone(f.Limitations()), isCause)...)
 		}
 	}

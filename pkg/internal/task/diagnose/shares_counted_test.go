@@ -24,3 +24,15 @@ func TestCountedShares(t *testing.T) {
 	}
 	runScenarios(t, scenarios)
 }
+
+func TestRefusalsExplainACount(t *testing.T) {
+	slow := rig{settings: "lb_policy: LEAST_REQUEST"}
+	served := good.times(500).plus(goodAtSecond.times(100))
+	withRefusals := func(n int) counters { return served.plus(count("2: cx_connect_fail=1").times(n)) }
+
+	runScenarios(t, []scenario{
+		slow.lifetime("most of the gap", withRefusals(160), "share even-share web | connections to this host failed | !slow").aboutHost("192.0.2.2"),
+		slow.lifetime("its neighbour", withRefusals(160), "share even-share web | connections to another host failed | !slow").aboutHost("192.0.2.1"),
+		slow.lifetime("less than half", withRefusals(140), "share even-share web | this host is slow").aboutHost("192.0.2.2"),
+	})
+}

@@ -184,7 +184,7 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 		d.describeNotReceived(p, &c, f)
 	case expired:
 		c.stage = atDelivery
-		c.Message = f.Subject.String() + " has no hosts, because its assignment was not renewed within endpoint_stale_after"
+		c.Message = f.Subject.String() + " has no hosts, and its assignment has expired at least once, because it was not renewed within endpoint_stale_after"
 		c.Fix = "make the control plane resend the assignment more often than endpoint_stale_after, or remove that setting"
 	case initializing:
 		c.stage = atWarming

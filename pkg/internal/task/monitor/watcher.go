@@ -390,6 +390,9 @@ func (w *Watcher) untilHolds() bool {
 // Unmet explains why Until does not hold, or returns nil.
 func (w *Watcher) Unmet() error {
 	if len(w.subscriptions()) == 0 {
+		if w.reading != nil && len(w.reading.Assignments) > 0 {
+			return errors.New("a wait without names is for the clusters that use EDS, and the proxy has none")
+		}
 		return errors.New("no assignments were received")
 	}
 	for _, name := range w.subscriptions() {
