@@ -68,8 +68,8 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 	if spelling := formatSpelling(cmd, name); spelling != "" {
 		return flagset.SuggestAny("", []string{spelling})
 	}
-	if cmd.Flags().Lookup("set-"+name) != nil {
-		return flagset.SuggestAny("--set-", []string{name})
+	if other := withOtherPrefix(cmd, name); other != "" {
+		return flagset.SuggestAny("--", []string{other})
 	}
 	if advice := suggestPreview(cmd, name); advice != "" {
 		return []string{advice}
@@ -100,6 +100,17 @@ func suggestFlag(cmd *cobra.Command, name string) []string {
 		return near
 	}
 	return flagset.SuggestAny("", longer)
+}
+
+// withOtherPrefix returns the flag that differs from a name only by "set-" or "to-", or "".
+func withOtherPrefix(cmd *cobra.Command, name string) string {
+	stem := strings.TrimPrefix(strings.TrimPrefix(name, "set-"), "to-")
+	for _, prefix := range []string{"set-", "to-", ""} {
+		if f := cmd.Flags().Lookup(prefix + stem); f != nil && !f.Hidden {
+			return f.Name
+		}
+	}
+	return ""
 }
 
 // flagsThatTake returns each flag that has a word among its values, together with that value.

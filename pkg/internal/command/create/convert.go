@@ -50,9 +50,9 @@ Fields that the target does not support are errors (exit code 1) unless you pass
 in a note. An input file is never replaced by an output that holds less.
 A result that Envoy would reject gets a warning, but is still written.
 --to-api-version v3 also puts named endpoints in place.`,
-		Example: `  edsctl convert --to-format json eds.yaml
+		Example: `  edsctl convert eds.yaml --to-format json
+  edsctl convert old.yaml --to-api-version v3 --drop-unsupported
   edsctl convert --to-shape response --to-format pb -o eds.pb clusters/
-  edsctl convert --to-api-version v3 --drop-unsupported old.yaml
   edsctl convert --split out/ response.pb`,
 		GroupID: flagset.GroupAuthor,
 		Args:    flagset.AtLeastOne("path"),

@@ -71,8 +71,9 @@ it or in the same repository loads it. Any other file that -o replaces keeps
 its shape.
 
 If the result has errors, nothing is written and the exit code is 1.`,
-		Example: `  edsctl create backend 10.0.0.1:80 10.0.0.2:80,weight=2
-  edsctl create web --csv ips.txt --port 80 --to-shape response -o eds.yaml
+		Example: `  edsctl create web --csv hosts.csv --to-shape response -o eds.yaml
+  edsctl create backend 10.0.0.1:80 10.0.0.2:80,weight=2
+  edsctl create web --csv ips.txt --port 80
   edsctl create backend --endpoint 10.0.0.1:80,zone=a,locality_weight=80 \
     --endpoint 10.0.1.1:80,zone=b,locality_weight=20
   edsctl create backend --csv endpoints.csv --to-shape bootstrap -o envoy.yaml

@@ -66,8 +66,9 @@ verdict instead: FAIL for known harm, REVIEW for a change that could matter and
 that edsctl cannot judge, and otherwise PASS. --gate harm exits 1 only for FAIL.
 Add --max-load 2 to pass drains and replacements, and to fail a change that more
 than doubles the load of a host.`,
-		Example: `  edsctl diff old.yaml new.yaml
+		Example: `  edsctl diff old.yaml new.yaml --max-shift 10%
   edsctl diff --base origin/main --gate harm --max-load 2
+  edsctl diff eds.yaml 127.0.0.1:18000/web
   edsctl diff --base HEAD --output markdown deploy
   edsctl diff 127.0.0.1:9901/web 127.0.0.1:18000/web`,
 		GroupID: flagset.GroupCheck,

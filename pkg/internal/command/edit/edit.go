@@ -65,9 +65,11 @@ replace takes the same steps.
 
 Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
 errors, the editor reopens and shows them.`,
-		Example: `  edsctl edit eds.yaml drain 192.0.2.7:8080 192.0.2.8:8080
+		Example: `  edsctl edit eds.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
+  edsctl edit eds.yaml set-weight zone=b 3 --locality --dry-run
+  edsctl edit eds.yaml set-drop throttle=10%
+  edsctl edit eds.yaml drain 192.0.2.7:8080 192.0.2.8:8080
   edsctl edit eds.yaml undrain zone=a
-  edsctl edit eds.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
   edsctl edit eds.yaml remove 192.0.2.7:8080
   edsctl edit eds.yaml replace 192.0.2.7 192.0.2.9
   jq -r '.[]' ips.json | edsctl edit eds.yaml sync - --cluster envoy.yaml
@@ -78,7 +80,6 @@ errors, the editor reopens and shows them.`,
   edsctl edit deploy/ shift zone=b 10%
   edsctl edit eds.yaml move zone=b priority=1 --dry-run
   edsctl edit eds.yaml sync hosts.csv
-  edsctl edit eds.yaml set-drop throttle=10%
   edsctl edit eds.yaml set-policy overprovisioning_factor=100
   edsctl edit envoy.yaml shift cluster=canary 5%
   edsctl edit envoy.yaml`,

@@ -49,9 +49,11 @@ for simulate or diff. --with-listeners saves the listeners and routes as well.
 
 The assignments are validated, and findings go to standard error. If a name
 gets no response within --timeout, fetch prints the likely cause and exits 4.`,
-		Example: `  edsctl fetch 127.0.0.1:18000 -o table
+		Example: `  edsctl fetch 127.0.0.1:18000 web --node-id edge-1 --node-locality eu/a
+  edsctl fetch HOST:PORT --cacert ca.pem --cert client.pem --key client.key
+  edsctl fetch --bootstrap envoy.yaml --transport delta -v
+  edsctl fetch 127.0.0.1:18000 -o table
   edsctl fetch 127.0.0.1:18000/backend --with-clusters -o backend.yaml
-  edsctl fetch --bootstrap envoy.yaml
   edsctl fetch istiod.istio-system:15010 --plaintext --as istio-sidecar -o table
   edsctl fetch csds://127.0.0.1:50051`,
 		GroupID: flagset.GroupLive,

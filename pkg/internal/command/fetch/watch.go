@@ -50,9 +50,10 @@ Ctrl-C, --for, --max-updates and --until end the watch with exit code 0.
 To gate a rollout, watch the proxy's admin port with --until and --timeout,
 which exits 4. Begin the script with trap 'exit 130' INT, so Ctrl-C stops it.
 SIGTERM exits 130 if the condition of --until does not hold yet.`,
-		Example: `  edsctl watch 127.0.0.1:18000
-  edsctl watch --bootstrap envoy.yaml -o json | jq .
-  edsctl watch 127.0.0.1:9901/backend --timeout 60s --until 'healthy("all") >= 3'`,
+		Example: `  edsctl watch 127.0.0.1:18000 web --for 30s -o json
+  edsctl watch 127.0.0.1:9901 web --until 'healthy("zone=a") > 0' --timeout 60s
+  edsctl watch --bootstrap envoy.yaml --record incident.rec
+  edsctl watch 127.0.0.1:18000`,
 		GroupID: flagset.GroupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}

@@ -74,8 +74,9 @@ state before those failures, unless it uses the list of them:
 
 Exits 1 if the client rejects an assignment, an assertion is false, or --capacity
 or --max-failed is exceeded.`,
-		Example: `  edsctl simulate --fail zone=b --assert 'share("zone=a") <= 0.5' envoy.yaml
-  edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
+		Example: `  edsctl simulate eds.yaml
+  edsctl simulate eds.yaml --fail zone=a=50% --assert 'share("zone=b") < 0.7'
+  edsctl simulate eds.yaml --failures zone --rps 900 --capacity 900
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
   edsctl simulate --edit 'remove 192.0.2.1' --failures zone envoy.yaml
   edsctl simulate --fail zone=a=50% --set-drop throttle=25% envoy.yaml

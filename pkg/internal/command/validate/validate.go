@@ -67,9 +67,10 @@ a file, a directory, a glob or "-" for standard input. The default is the curren
 assignments are paired with their clusters.
 
 Each finding has a line and column and says what the client will do. Exits 1 if there are findings at or above --fail-on.`,
-		Example: `  edsctl validate envoy.yaml
+		Example: `  edsctl validate deploy/ --fail-on warning
+  edsctl validate deploy/ --rule duplicate-endpoint=off
+  edsctl validate deploy/ -o text -o junit=report.xml
   edsctl validate --write-baseline baseline.json deploy/
-  edsctl validate --output text --output sarif=edsctl.sarif deploy/
   edsctl validate 127.0.0.1:18000
   kubectl get configmap envoy -o yaml | edsctl validate -
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'`,

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -74,6 +77,7 @@ get a 5xx, a reset or a refusal, and they are too many to be chance.
 Exits 1 if requests fail or configuration is not being applied, even if that is
 only possible.`,
 		Example: `  edsctl why 127.0.0.1:9901
+  edsctl why 127.0.0.1:9901 --endpoint 192.0.2.2
   edsctl why 127.0.0.1:9901 xds://127.0.0.1:18000
   edsctl why k8s://shop/web-7d9f --route cart.shop:8080/
   edsctl why dump.json clusters.txt --endpoint 192.0.2.9:8080
@@ -168,6 +172,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 
 func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.Names, r.question)
+	err = suggestEndpoint(err)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):
 		return exit.UsageError(err)
@@ -190,6 +195,21 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 		return whyview.Write(w, format, report, options)
 	}
 	return r.outcome.WriteReports(ctx, env, r.outputs, write, r.render)
+}
+
+// suggestEndpoint adds a hint to the error of each missing file whose name is an IP address.
+func suggestEndpoint(err error) error {
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+
+	return errors.Join(grouping.Map(exit.Leaves(err), func(leaf error) error {
+		name, _, _ := strings.Cut(leaf.Error(), ": ")
+		if _, notIP := netip.ParseAddr(name); notIP != nil || !errors.Is(leaf, fs.ErrNotExist) {
+			return leaf
+		}
+		return hint.With(leaf, "to ask about an endpoint, use --endpoint "+name, "to read a running Envoy, add the port of its admin interface")
+	})...)
 }
 
 // nameEvidence adds the template and the object to the evidence in renderings.

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
 // stateColumns are the folded names of the columns whose states are certainly those of the host.
@@ -149,7 +150,8 @@ func (h *header) resolveUnknown(rows []row) error {
 }
 
 func ignoredColumn(name string) diag.Note {
-	return diag.Notef("ignored-column", "ignored unknown column %q", name)
+	label := hostfield.Label{Namespace: hostfield.SubsetNamespace, Key: name}.Field().Name
+	return diag.Notef("ignored-column", "ignored unknown column %q; to make it a label, name it %s", name, label)
 }
 
 // worstState returns the highest rank among the states of a row, or -1.

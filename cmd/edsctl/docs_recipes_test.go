@@ -1,0 +1,127 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mattn/go-shellwords"
+
+	"github.com/edsctl/edsctl/pkg/cli"
+)
+
+func textOf(t *testing.T, name string) string {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join("../..", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func TestReadmeShowsItsAssignment(t *testing.T) {
+	const file = "testdata/example/shop/eds.yaml"
+	if !strings.Contains(textOf(t, "README.md"), "```yaml\n"+textOf(t, file)+"```\n") {
+		t.Errorf("no block of the README equals %s", file)
+	}
+}
+
+// recipeListener completes the bootstrap of testdata/example/shop, for --route.
+const recipeListener = `  listeners:
+  - name: http
+    address: {socket_address: {address: 127.0.0.1, port_value: 8000}}
+    filter_chains:
+    - filters:
+      - name: http
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          stat_prefix: http
+          http_filters: [{name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}]
+          route_config:
+            virtual_hosts: [{name: shop, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: checkout}}]}]
+`
+
+const recipeBootstrap = `
+node: {id: edge-1, cluster: edge}
+dynamic_resources:
+  ads_config: {api_type: GRPC, grpc_services: [{google_grpc: {target_uri: "127.0.0.1:18000", stat_prefix: xds}}]}
+  cds_config: {ads: {}}
+`
+
+// newRecipeShell returns a shell in a new directory, with the files and the server that a line of the README needs.
+func newRecipeShell(t *testing.T, bin, line string) *exampleShell {
+	t.Helper()
+	shell := &exampleShell{t: t, dir: t.TempDir(), bin: bin, servers: map[string]string{}}
+	if err := os.CopyFS(filepath.Join(shell.dir, "deploy"), os.DirFS("../../testdata/example/shop")); err != nil {
+		t.Fatal(err)
+	}
+
+	assignment := textOf(t, "testdata/example/shop/eds.yaml")
+	files := map[string]string{
+		"eds.yaml":   assignment,
+		"old.yaml":   assignment,
+		"new.yaml":   strings.Replace(assignment, "192.0.2.3", "192.0.2.4", 1),
+		"envoy.yaml": textOf(t, "testdata/example/shop/envoy.yaml") + recipeListener,
+		"hosts.csv":  textOf(t, "testdata/example/hosts.csv"),
+	}
+	if strings.Contains(line, "HOST:PORT") || strings.Contains(line, "--bootstrap") {
+		shell.serve("edsctl serve deploy")
+		files["envoy.yaml"] = shell.withActualAddresses(recipeBootstrap)
+	}
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(shell.dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return shell
+}
+
+// TestReadmeRecipes runs the commands that the README shows without their output. Each must succeed on the README's assignment.
+func TestReadmeRecipes(t *testing.T) {
+	lines := regexp.MustCompile(`(?m)^edsctl .*`).FindAllString(strings.Join(shellBlocks(textOf(t, "README.md")), ""), -1)
+	if len(lines) < 29 {
+		t.Fatalf("found only %d commands", len(lines))
+	}
+
+	bin := edsctlOnPath(t)
+	needsMore := []string{"--base", "--cacert", "ADMIN:PORT"} // a checkout, certificates or an Envoy
+	runnable := strings.NewReplacer("HOST:PORT", "127.0.0.1:18000", "--for 30s", "--for 30s --max-updates 1")
+	for _, line := range lines {
+		line, _, _ = strings.Cut(line, "  #")
+		t.Run(strings.Fields(line)[1], func(t *testing.T) {
+			t.Parallel()
+			if slices.ContainsFunc(needsMore, func(word string) bool { return strings.Contains(line, word) }) {
+				checkFlagsParse(t, line)
+				return
+			}
+
+			shell := newRecipeShell(t, bin, line)
+			if out, err := shell.command(shell.withActualAddresses(runnable.Replace(line))).CombinedOutput(); err != nil {
+				t.Errorf("%s: %v\n%s", line, err, out)
+			}
+		})
+	}
+}
+
+func shellBlocks(page string) []string {
+	return regexp.MustCompile("(?s)```sh\n.*?```\n").FindAllString(page, -1)
+}
+
+func checkFlagsParse(t *testing.T, line string) {
+	t.Helper()
+	words, err := shellwords.Parse(line)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	cmd, args, err := cli.NewRoot(&cli.Env{}).Find(words[1:])
+	if err == nil {
+		err = cmd.ParseFlags(args)
+	}
+	if err != nil {
+		t.Errorf("%s: %v", line, err)
+	}
+}
