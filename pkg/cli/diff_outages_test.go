@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -38,6 +39,20 @@ const spareCluster = `
       cluster_name: spare
       endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 198.51.100.1, port_value: 80}}}}]}]
 `
+
+const aggregateCluster = `
+  - name: front
+    lb_policy: CLUSTER_PROVIDED
+    cluster_type:
+      name: envoy.clusters.aggregate
+      typed_config: {"@type": type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig, clusters: [%s]}
+`
+
+const tcpProxyToV2 = `tcp_proxy.v3.TcpProxy
+          stat_prefix: in
+          cluster: web
+          ` + matchV2 + `
+  clusters:`
 
 const (
 	matchV1 = "metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}"
@@ -148,6 +163,19 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 	dropping := unrouted.withHosts("v1 v2 v2")
 	dropping["eds.yaml"] += "\n  policy: {drop_overloads: [{category: shed, drop_percentage: {numerator: 10}}]}"
 
+	otherPath := split.withHosts("v1 V2")
+	otherPath["envoy.yaml"] = strings.Replace(otherPath["envoy.yaml"], "prefix: /", "prefix: ''", 1)
+
+	behind := func(members, hosts string) repository {
+		files := subsetSite{route: "cluster: front, " + matchV2, cluster: noFallback}.withHosts(hosts)
+		files["envoy.yaml"] += spareCluster + fmt.Sprintf(aggregateCluster, members)
+		return files
+	}
+	overTCP := func(files repository) repository {
+		bootstrap := regexp.MustCompile(`(?s)http_connection_manager.*\n  clusters:`).ReplaceAllString(files["envoy.yaml"], tcpProxyToV2)
+		return repository{"envoy.yaml": bootstrap, "eds.yaml": files["eds.yaml"]}
+	}
+
 	for name, tt := range map[string]struct {
 		before, after repository
 		args          string
@@ -160,6 +188,13 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 		"empty already":         {split.withHosts("v1"), split.withHosts("v1 v1"), lone, 0, "^PASS"},
 		"retired":               {split.withHosts("v1 v2"), stable.withHosts("v1"), named, 0, "^PASS"},
 		"mislabelled canary":    {stable.withHosts("v1"), split.withHosts("v1 V2"), named, 1, "^FAIL.* 0% -> 25%"},
+		"new route":             {stable.withHosts("v1"), otherPath, named, 1, "^FAIL.* 0% -> 25%"},
+		"first member":          {behind("web, spare", "v1 v2"), behind("web, spare", "v1"), named, 1, "^FAIL.* 0% -> 100%"},
+		"standby member":        {behind("spare, web", "v1 v2"), behind("spare, web", "v1"), named, 0, "^PASS"},
+		"member fails over":     {behind("web, spare", "v1 v2"), behind("web, spare", ""), named, 1, "^REVIEW.* other members"},
+		"only member":           {behind("web", "v1 v2"), behind("web", ""), named, 1, "^FAIL"},
+		"TCP":                   {overTCP(split.withHosts("v1 v2")), overTCP(split.withHosts("v1")), lone, 1, "^FAIL"},
+		"TCP ignores drops":     {overTCP(split.withHosts("v1 v2")), overTCP(dropping), lone, 0, "^PASS"},
 		"idle":                  {idle.withHosts("v1 v2"), idle.withHosts(""), named, 0, "^PASS"},
 		"mirrored":              {mirrored.withHosts("v1 v2"), mirrored.withHosts("v1"), "old new --gate harm", 1, `^FAIL.*\(mirrored\)`},
 		"behind a filter":       {filtered.withHosts("v1 v2"), filtered.withHosts("v1"), lone, 1, "^REVIEW.* unless a filter"},

@@ -15,7 +15,8 @@ import (
 // Selection is how one route or TCP proxy divides its requests to a cluster.
 type Selection struct {
 	*Flow
-	Subsets []Subset // in the route's order
+	Subsets   []Subset // in the route's order
+	Aggregate string   // the aggregate cluster through which the route reaches the cluster, if it does not name it
 
 	division string // equal for selections that divide their requests alike
 	kind     selectionKind
@@ -63,6 +64,9 @@ func lacksMatch(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[
 
 // HasMatch reports whether any of the requests have metadata.
 func (s Selection) HasMatch() bool { return !lacksMatch(s) }
+
+// IsTCP reports whether a TCP proxy sends them.
+func (s Selection) IsTCP() bool { return s.chain.TCP != nil }
 
 // label follows the word "route".
 func (s Selection) label() string {

@@ -60,7 +60,7 @@ func SelectedSubsets(d *deployment.Deployment, cluster string, o *simulate.Optio
 		users:   users,
 		runtime: Runtime(users[0].Bootstrap, o),
 	}
-	all.Routes = selectionsOf(senders, ownRequests, all.runtime)
+	all.Routes = all.selectionsOf(senders, ownRequests)
 
 	mayLackRoutes := slices.ContainsFunc(users, (*deployment.Deployment).MayLackSenders)
 	all.IsComplete = !mayLackRoutes && !slices.ContainsFunc(all.Routes, Selection.FilterMayChooseSubset)
@@ -68,15 +68,20 @@ func SelectedSubsets(d *deployment.Deployment, cluster string, o *simulate.Optio
 }
 
 // selectionsOf returns a selection for each route that has a sender with a weight.
-func selectionsOf(senders []deployment.Sender, kind selectionKind, runtime map[string]*structpb.Value) (selections []Selection) {
+func (all Selections) selectionsOf(senders []deployment.Sender, kind selectionKind) (selections []Selection) {
 	type origin struct {
 		chain *deployment.Chain
 		route *routev3.Route
 	}
-	partOf := func(s deployment.Sender) Subset { return Subset{matchOf(s), float64(weightOf(s, runtime))} }
+	partOf := func(s deployment.Sender) Subset { return Subset{matchOf(s), float64(weightOf(s, all.runtime))} }
 
 	for _, ofRoute := range grouping.By(senders, func(s deployment.Sender) origin { return origin{s.Chain, s.Route} }) {
-		selections = append(selections, newSelection(flowOf(ofRoute[0]), kind, grouping.Map(ofRoute, partOf)))
+		selection := newSelection(flowOf(ofRoute[0]), kind, grouping.Map(ofRoute, partOf))
+		isDirect := kind == mirrored || slices.ContainsFunc(ofRoute, func(s deployment.Sender) bool { return s.Cluster == all.cluster })
+		if !isDirect {
+			selection.Aggregate = ofRoute[0].Cluster
+		}
+		selections = append(selections, selection)
 	}
 	return slices.DeleteFunc(selections, Selection.isIdle)
 }
@@ -100,11 +105,18 @@ func (all Selections) AlwaysSelect() bool {
 
 // AreKnown reports whether the input says how requests reach the cluster: it has a route or mirror to it, or all routes of its proxy.
 func (all Selections) AreKnown() bool {
-	if len(all.Matches) > 0 || len(all.allMirrors()) > 0 {
-		return true
-	}
-	return all.IsComplete && slices.ContainsFunc(all.users, func(d *deployment.Deployment) bool { return len(d.Chains()) > 0 })
+	isMirrored := func(d *deployment.Deployment) bool { return len(d.Mirrors(all.cluster)) > 0 }
+	return len(all.Matches) > 0 || slices.ContainsFunc(all.users, isMirrored) || all.HasAllRoutes()
 }
+
+// HasAllRoutes reports whether the input has routes, and lacks none that could lead to the cluster.
+func (all Selections) HasAllRoutes() bool {
+	hasGaps := func(d *deployment.Deployment) bool { return d.MayLackSenders() && !d.HasAllSenders() }
+	return slices.ContainsFunc(all.users, (*deployment.Deployment).HasAllSenders) && !slices.ContainsFunc(all.users, hasGaps)
+}
+
+// Clusters returns those of the cluster's proxy, including the ones that the input was not narrowed to.
+func (all Selections) Clusters() simulate.ClusterSet { return all.users[0] }
 
 // IsIdle reports whether the routes are known, and none of them gives the cluster a request or a copy.
 func (all Selections) IsIdle() bool {
@@ -149,6 +161,7 @@ func (all Selections) withFractions(s Selection) Selection {
 	if wide.dividesLike(s) {
 		return s
 	}
+	wide.Aggregate = s.Aggregate
 	wide.notes = slices.DeleteFunc(split.TypedNotes, func(n diag.Note) bool { return n.Needs != diag.NeedsRuntime && n.Code != "shared-number" })
 	return wide
 }
@@ -168,7 +181,7 @@ func (all Selections) allMirrors() []Selection {
 			}
 		}
 	}
-	return selectionsOf(senders, mirrored, all.runtime)
+	return all.selectionsOf(senders, mirrored)
 }
 
 func flowOf(s deployment.Sender) *Flow {

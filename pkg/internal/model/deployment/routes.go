@@ -60,8 +60,8 @@ type routing struct {
 	indexMirrors sync.Once
 	mirrors      map[string][]Mirror
 
-	findGaps       sync.Once
-	mayLackSenders bool
+	findGaps                     sync.Once
+	lacksListeners, hidesSenders bool
 
 	findOthers sync.Once
 	others     otherRequests

@@ -36,10 +36,23 @@ func (d *Deployment) allSenders() map[string][]Sender {
 
 // MayLackSenders reports whether listeners or routes that Senders does not know could lead to any cluster.
 func (d *Deployment) MayLackSenders() bool {
+	lacksListeners, hidesSenders := d.gaps()
+	return lacksListeners || hidesSenders
+}
+
+// HasAllSenders reports whether the input has routes, and lacks none. A dump has the listeners of LDS in its bootstrap's file.
+func (d *Deployment) HasAllSenders() bool {
+	lacksListeners, hidesSenders := d.gaps()
+	hasListeners := d.dumped || !lacksListeners
+	return len(d.Chains()) > 0 && hasListeners && !hidesSenders
+}
+
+func (d *Deployment) gaps() (lacksListeners, hidesSenders bool) {
 	d.routing.findGaps.Do(func() {
-		d.routing.mayLackSenders = d.LacksListeners() || slices.ContainsFunc(d.Chains(), (*Chain).hidesSenders)
+		d.routing.lacksListeners = d.LacksListeners()
+		d.routing.hidesSenders = slices.ContainsFunc(d.Chains(), (*Chain).hidesSenders)
 	})
-	return d.routing.mayLackSenders
+	return d.routing.lacksListeners, d.routing.hidesSenders
 }
 
 func (c *Chain) hidesSenders() bool {

@@ -260,6 +260,7 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 	}
 
 	r.hasFactors = c.addLoads(r, groups)
+	groups = slices.DeleteFunc(groups, func(g hostGroup) bool { return g.isLent })
 	r.reviewReplacements(groups)
 	name := clusterOf(u.routed.New).GetName()
 	proxies := c.now.proxiesUsing(u.now, name)

@@ -58,7 +58,7 @@ type hostGroup struct {
 	subset  string
 	traffic *diff.Traffic
 	options *simulate.Options // of the new version
-	isLent  bool              // only the old side has its routes, so it has no bearing on what counts as a shift
+	isLent  bool              // only the old side has its routes, so it counts only for the load factors
 }
 
 // hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
@@ -71,7 +71,7 @@ func hostGroups(r *Result, u *update) ([]hostGroup, error) {
 
 	subsets := u.lastingSubsets()
 	for _, name := range slices.Sorted(maps.Keys(subsets)) {
-		was, now, err := simulateSubset(u.routed, subsets[name], u.before, u.after)
+		was, now, err := u.simulateSubset(u.routed, subsets[name])
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +82,12 @@ func hostGroups(r *Result, u *update) ([]hostGroup, error) {
 }
 
 // simulateSubset simulates Envoy's requests with some metadata in both versions.
-func simulateSubset(p diff.Pair, match map[string]any, before, after *simulate.Options) (was, now *simulate.Result, _ error) {
+func (u *update) simulateSubset(p diff.Pair, match map[string]any) (was, now *simulate.Result, _ error) {
+	before, after := u.before, u.after
+	if u.isApplied {
+		before, after = hostload.WithoutValidation(before), hostload.WithoutValidation(after)
+	}
+
 	was, oldErr := simulate.FromResource(p.Old, diag.Envoy, withMatch(*before, match))
 	now, err := simulate.FromResource(p.New, diag.Envoy, withMatch(*after, match))
 	return was, now, errors.Join(oldErr, err)
@@ -98,6 +103,7 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	complete = slices.ContainsFunc(groups, func(g hostGroup) bool { return !g.isLent })
 	var highest *HostLoad
 	for _, g := range groups {
+		hasAllFactors := true
 		var byDefault, busyByDefault hostload.Load // that mode comes first
 		for _, t := range g.traffic.Modes() {
 			raise := func(highest *HostLoad, load, byDefault hostload.Load) *HostLoad {
@@ -116,14 +122,17 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 
 			load, ok := c.highestLoad(t.Before, t.After)
 			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
-				complete = complete && g.isLent
+				hasAllFactors = false
 				continue
 			}
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
-				complete = complete && g.isLent // requests start or stop falling back to the hosts of other subsets
+				hasAllFactors = false // requests start or stop falling back to the hosts of other subsets
 			}
 			highest = raise(highest, load, byDefault)
 			byDefault = load
+		}
+		if !hasAllFactors && !g.isLent {
+			complete = false
 		}
 	}
 

@@ -39,6 +39,9 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 	if err != nil {
 		return err
 	}
+	for _, id := range after.IDs() {
+		c.comparedFlows[id] = true
+	}
 	for i, change := range r.Changes {
 		if shown(change) && !c.losesTrack(r.Traffic) {
 			r.Changes[i].Effect = diff.Computed

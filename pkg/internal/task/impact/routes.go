@@ -179,9 +179,6 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 		if err := c.addTraffic(r, was, now); err != nil {
 			return err
 		}
-		if len(r.Traffic) > 0 {
-			c.comparedFlows[now.Flow.ID()] = true
-		}
 	}
 
 	r.Changes = append(r.Changes, settings...)

@@ -14,6 +14,7 @@ const (
 	routeFails    subsetHarmKind = iota
 	poolFails                    // whichever subset requests select
 	routeMayFail                 // unless a filter chooses another subset
+	memberEmptied                // but routes reach the cluster only through an aggregate, which has other members
 	subsetEmptied                // and no known route selects it
 	startsFallingBack
 	stopsFallingBack
@@ -46,6 +47,9 @@ func (r *Result) subsetReason(h subsetHarm, maxShift *float64) Reason {
 	case routeMayFail:
 		reason.Message += ", unless " + checkFilter
 		return reason.asAdvice(checkFilter)
+	case memberEmptied:
+		reason.Message = theSubject + " loses all its hosts, so its aggregate cluster depends on the other members"
+		return reason.asAdvice("they can serve all requests")
 	case subsetEmptied:
 		reason.Message += ", if they select " + h.subset
 		return reason.asAdvice("no route or filter selects " + h.subset)
@@ -53,7 +57,7 @@ func (r *Result) subsetReason(h subsetHarm, maxShift *float64) Reason {
 	return reason
 }
 
-// fallbackReason does not stop a pipeline whose --max-shift allows that many requests to move.
+// fallbackReason is advisory unless more requests move than --max-shift allows.
 func (r *Result) fallbackReason(h subsetHarm, maxShift *float64) Reason {
 	change := "now fall back"
 	if h.kind == stopsFallingBack {

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -57,7 +58,7 @@ func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 		harms = append(harms, pooled...)
 	}
 
-	knowsSelections := routes.IsComplete && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
+	knowsSelections := u.routes.showAllRequests() && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
 	if !c.comparesAll() && !knowsSelections {
 		emptied, err := u.emptiedSubsetHarms()
 		if err != nil {
@@ -80,19 +81,23 @@ func (u *update) routeHarms(compared map[route.FlowID]bool) (harms []subsetHarm,
 	if u.routes.areLent {
 		compared = nil
 	}
+	oldRoutes := u.routes.was
+	if !oldRoutes.AreKnown() {
+		oldRoutes = u.routes.now
+	}
 
-	for _, change := range u.routes.now.ChangesSince(u.routes.was, compared) {
-		before, oldErr := change.Before.Simulate(u.routed.Old, diag.Envoy, hostload.WithoutValidation(u.before))
-		after, err := change.After.Simulate(u.routed.New, diag.Envoy, hostload.WithoutValidation(u.after))
+	for _, pair := range u.routes.now.PairWith(u.routes.was, compared) {
+		before, oldErr := simulateArrival(pair.Before, u.routed.Old, oldRoutes, u.before)
+		after, err := simulateArrival(pair.After, u.routed.New, u.routes.now, u.after)
 		if err := errors.Join(oldErr, err); err != nil {
 			return nil, err
 		}
 
-		harm, isHarmed := u.harmTo(change.After[0], before, after)
+		harm, isHarmed := u.harmTo(pair.After[0], before, after)
 		if !isHarmed {
 			continue
 		}
-		arrival, isReachable := change.After.Reachable()
+		arrival, isReachable := pair.After.Reachable()
 		if !isReachable {
 			continue
 		}
@@ -106,6 +111,28 @@ func (u *update) routeHarms(compared map[route.FlowID]bool) (harms []subsetHarm,
 	return harms, nil
 }
 
+// simulateArrival simulates some requests on a version of their cluster that Envoy accepts, as one of the routes sends them.
+func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, o *simulate.Options) (*simulate.Result, error) {
+	o = hostload.WithoutValidation(o)
+	if a[0].IsTCP() { // it ignores drops
+		for _, drop := range r.Assignment.GetPolicy().GetDropOverloads() {
+			o.Drops = append(o.Drops, simulate.DropChange{Category: drop.GetCategory()})
+		}
+	}
+	if a[0].Aggregate == "" {
+		return a.Simulate(r, diag.Envoy, o)
+	}
+
+	// Another member may get the requests.
+	version := map[string]*eds.Resource{clusterOf(r).GetName(): r}
+	o.Cache = nil
+	o.Clusters = replacedClusters{routes.Clusters(), func(name string) *eds.Resource { return version[name] }}
+	targets := grouping.Map(a[0].Subsets, func(s route.Subset) simulate.Target {
+		return simulate.Target{Cluster: a[0].Aggregate, Share: s.Share, MetadataMatch: s.Match}
+	})
+	return simulate.FromSplit(&simulate.Split{Name: a.Route(), Targets: targets}, diag.Envoy, o)
+}
+
 // harmTo compares the results for the requests of one route.
 func (u *update) harmTo(s route.Selection, before, after *simulate.Result) (_ subsetHarm, found bool) {
 	if failures := hostload.CompareFailures(before, after); failures.Rise() {
@@ -115,14 +142,15 @@ func (u *update) harmTo(s route.Selection, before, after *simulate.Result) (_ su
 		return subsetHarm{kind: routeFails, failures: failures}, true
 	}
 
-	hasReview := u.subsets == routesNearby // of each change
-	if !u.routes.areLent || hasReview {
+	reviewsEveryChange := u.subsets == routesNearby
+	recovers := after.Unavailable < before.Unavailable-negligible
+	if !u.routes.areLent || reviewsEveryChange || recovers {
 		return subsetHarm{}, false
 	}
 	return changedFallback(s.Subsets, before.Subset, after.Subset)
 }
 
-// changedFallback finds the selected subsets whose requests are served in both versions, but by their own hosts in only one.
+// changedFallback finds the selected subsets whose own hosts serve their requests in only one of the versions.
 func changedFallback(selected []route.Subset, before, after *simulate.Subset) (harm subsetHarm, found bool) {
 	was, now := subsetParts(before), subsetParts(after)
 	if len(was) != len(selected) || len(now) != len(selected) {
@@ -130,8 +158,7 @@ func changedFallback(selected []route.Subset, before, after *simulate.Subset) (h
 	}
 
 	for i, subset := range selected {
-		isServed := was[i].Hosts > 0 && now[i].Hosts > 0
-		if !isServed || keysUsed(was[i]) == keysUsed(now[i]) {
+		if keysUsed(was[i]) == keysUsed(now[i]) {
 			continue
 		}
 
@@ -165,15 +192,23 @@ func subsetParts(s *simulate.Subset) []simulate.Subset {
 
 // poolHarms finds what requests lose whichever subset they select: all hosts, or a larger share to drops.
 func (u *update) poolHarms() ([]subsetHarm, error) {
-	before, after, err := u.simulateMatch(diff.Pair{Old: asOnePool(u.routed.Old), New: asOnePool(u.routed.New)}, nil)
+	before, after, err := u.simulateSubset(diff.Pair{Old: asOnePool(u.routed.Old), New: asOnePool(u.routed.New)}, nil)
 	if err != nil {
 		return nil, err
 	}
 
 	failures := hostload.CompareFailures(before, after)
-	losesAll := failures.After > 1-negligible
+	losesAll := failures.After > 1-negligible && after.Dropped < 1-negligible
 	dropsMore := u.showsPolicy() && after.Dropped > before.Dropped+negligible
-	if failures.Rise() && (losesAll || dropsMore) {
+	areAllJudged := u.showsPolicy() && u.routes.showAllRequests() // by routeHarms, which knows what ignores drops
+	isDirect := func(s route.Selection) bool { return s.Aggregate == "" }
+	isBehindAggregate := len(u.routes.now.Routes) > 0 && !slices.ContainsFunc(u.routes.now.Routes, isDirect)
+
+	switch {
+	case !failures.Rise():
+	case losesAll && areAllJudged && isBehindAggregate:
+		return []subsetHarm{{kind: memberEmptied, failures: failures}}, nil
+	case losesAll, dropsMore && !areAllJudged:
 		return []subsetHarm{{kind: poolFails, failures: failures}}, nil
 	}
 	return nil, nil
@@ -208,7 +243,7 @@ func (u *update) emptiedSubsetHarms() ([]subsetHarm, error) {
 		if _, remains := now[name]; remains {
 			continue
 		}
-		before, after, err := u.simulateMatch(u.routed, was[name])
+		before, after, err := u.simulateSubset(u.routed, was[name])
 		if err != nil {
 			return nil, err
 		}
@@ -217,9 +252,4 @@ func (u *update) emptiedSubsetHarms() ([]subsetHarm, error) {
 		}
 	}
 	return nil, nil
-}
-
-// simulateMatch simulates Envoy's requests with some metadata, for two versions that it accepts.
-func (u *update) simulateMatch(p diff.Pair, match map[string]any) (before, after *simulate.Result, _ error) {
-	return simulateSubset(p, match, hostload.WithoutValidation(u.before), hostload.WithoutValidation(u.after))
 }

@@ -32,6 +32,11 @@ type subsetRoutes struct {
 	areLent  bool // the new side has none, so the old ones apply
 }
 
+// showAllRequests reports whether no missing route and no filter can select another subset than the routes do.
+func (r *subsetRoutes) showAllRequests() bool {
+	return r.now.HasAllRoutes() && !slices.ContainsFunc(r.now.Routes, route.Selection.FilterMayChooseSubset)
+}
+
 // subsetRoutesOf returns nil if routes have no say in which hosts Envoy uses.
 func (c *comparison) subsetRoutesOf(u *update) *subsetRoutes {
 	hasSubsets := u.routed.Old.HasSubsets() || u.routed.New.HasSubsets()

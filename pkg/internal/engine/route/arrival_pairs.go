@@ -18,25 +18,36 @@ type FlowID struct {
 // ID is the same however the flow was found.
 func (f *Flow) ID() FlowID { return FlowID{f.chain.Parts[0].File, f.Name, f.index} }
 
-// ArrivalChange is the same requests to a cluster in two versions of the input.
-type ArrivalChange struct{ Before, After Arrival }
+// IDs also has those of the rivals with which the flow was widened.
+func (f *Flow) IDs() []FlowID {
+	rivals := grouping.Map(f.rivals, func(index int) FlowID { return f.chain.routeFlow(f.host, index).ID() })
+	return append(rivals, f.ID())
+}
 
-// ChangesSince returns the distinct ways in which routes and mirrors send requests to the cluster, each with the way in which
-// the old routes sent them. It leaves out the routes in skip, but not their mirrors.
-func (all Selections) ChangesSince(old Selections, skip map[FlowID]bool) []ArrivalChange {
+// ArrivalPair is the same requests to a cluster in two versions of the input.
+type ArrivalPair struct{ Before, After Arrival }
+
+// PairWith returns the distinct ways in which routes and mirrors send requests to the cluster, each with the way in which
+// the old routes sent them. A new route is paired with an old one that selects alike, or else with the first.
+// It leaves out the routes in skip, but not their mirrors.
+func (all Selections) PairWith(old Selections, skip map[FlowID]bool) []ArrivalPair {
 	isSkipped := func(s Selection) bool { return skip[s.ID()] }
 	current := slices.Concat(slices.DeleteFunc(all.arriving(withoutShadowed(all.Routes)), isSkipped), all.allMirrors())
 	if len(current) == 0 {
 		return nil
 	}
 
+	former := slices.Concat(old.arriving(withoutShadowed(old.Routes)), old.allMirrors())
 	earlier := map[requestKey][]Selection{} // several, if proxies share the cluster
-	for _, s := range slices.Concat(old.arriving(withoutShadowed(old.Routes)), old.allMirrors()) {
+	for _, s := range former {
 		key := s.requests()
 		earlier[key] = append(earlier[key], s)
 	}
 	before := func(s Selection) Selection {
 		was := earlier[s.requests()]
+		if len(was) == 0 {
+			was = former
+		}
 		if len(was) == 0 || slices.ContainsFunc(was, s.dividesLike) {
 			return s
 		}
@@ -44,11 +55,13 @@ func (all Selections) ChangesSince(old Selections, skip map[FlowID]bool) []Arriv
 	}
 
 	type likeness struct {
-		before, after string
-		isFiltered    bool
+		before, after, aggregate string
+		isTCP, isFiltered        bool
 	}
-	groups := grouping.By(current, func(s Selection) likeness { return likeness{before(s).key(), s.key(), s.FilterMayChooseSubset()} })
-	return grouping.Map(groups, func(alike []Selection) ArrivalChange { return ArrivalChange{Arrival{before(alike[0])}, alike} })
+	groups := grouping.By(current, func(s Selection) likeness {
+		return likeness{before(s).key(), s.key(), s.Aggregate, s.IsTCP(), s.FilterMayChooseSubset()}
+	})
+	return grouping.Map(groups, func(alike []Selection) ArrivalPair { return ArrivalPair{Arrival{before(alike[0])}, alike} })
 }
 
 // requestKey is equal for the versions of a route that take the same requests, wherever they stand in the virtual host.
