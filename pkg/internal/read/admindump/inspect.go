@@ -42,6 +42,9 @@ func Inspect(p *Pages) *State {
 	if p.UsedOnly && !in.hidden {
 		in.stats.restoreZeros()
 	}
+	if p.UsedOnly {
+		in.stats.restoreListenerZeros(in.boot.Stats.Matcher)
+	}
 	in.listeners = activeListeners(in.dump)
 	if p.Hosts != nil {
 		for _, status := range p.Hosts.GetClusterStatuses() {

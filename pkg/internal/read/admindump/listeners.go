@@ -60,7 +60,7 @@ type Subscriptions struct {
 		LDS ConfigSource `json:"lds_config"`
 	} `json:"dynamic_resources"`
 	Stats struct {
-		Matcher *struct{} `json:"stats_matcher"`
+		Matcher *StatsMatcher `json:"stats_matcher"`
 	} `json:"stats_config"`
 }
 

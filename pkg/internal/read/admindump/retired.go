@@ -31,7 +31,7 @@ func (in *inspection) currentRouteScopes() map[string]Scope {
 
 	current := maps.Clone(all)
 	maps.DeleteFunc(current, func(name string, _ Scope) bool {
-		isVHDS := strings.Contains(name, "vhds") // a route configuration asks for it, and no listener
+		isVHDS := strings.Contains("."+name, ".vhds") // a route configuration asks for it, and no listener
 		return !isUsed[name] && !isVHDS
 	})
 	return current

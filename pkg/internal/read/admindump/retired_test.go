@@ -66,3 +66,22 @@ func TestMatcherHidesRejections(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyKeptStatisticsImplyZeros(t *testing.T) {
+	stats := lines(workersStarted+": 1", "listener_manager.lds.update_success: 1")
+	for matcher, isKept := range map[string]bool{
+		`"exclusion_list": {"patterns": [{"prefix": "vhost."}]}`:                                              true,
+		`"exclusion_list": {"patterns": [{"suffix": "_ACTIVE", "ignore_case": true}]}`:                        false,
+		`"exclusion_list": {"patterns": [{"custom": {}}]}`:                                                    false,
+		`"inclusion_list": {"patterns": [{"contains": "manager"}]}`:                                           true,
+		`"inclusion_list": {"patterns": [{"safe_regex": {"regex": "listener_.*"}}]}`:                          true,
+		`"inclusion_list": {"patterns": [{"safe_regex": {"regex": "listener_"}}, {"exact": "server.state"}]}`: false,
+	} {
+		dump := dumpOf(bootstrap(`"stats_config": {"stats_matcher": `+object(matcher)+"}"), dynamicListeners())
+		for _, isLive := range []bool{true, false} {
+			if notes := inspectTexts(t, dump, stats, Pages{UsedOnly: isLive}).Notes(""); (len(notes) == 1) != isKept {
+				t.Errorf("%s, live %v: got %v", matcher, isLive, notes)
+			}
+		}
+	}
+}

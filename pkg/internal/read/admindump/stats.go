@@ -32,32 +32,35 @@ var StatsPage = statsPage(statNames)
 // UsedStatsPage requests the statistics that have ever been written. A large proxy produces it much faster than a filtered page.
 const UsedStatsPage = "/stats?usedonly"
 
-// restoreZeros adds the statistics about connections and listeners that UsedStatsPage omits, wherever a related one shows that they exist.
+// restoreZeros adds the statistics about connections that UsedStatsPage omits, wherever a related one shows that they exist.
 func (s Stats) restoreZeros() {
 	implied := map[string][]string{connectionsTried: {activeStreams, requestTimeouts}, updateAttempt: {updateFailure}}
 	for _, scopes := range s {
 		for _, scope := range scopes {
 			for shown, names := range implied {
-				scope.addZeros(shown, names)
+				scope.addZeros(nil, shown, names...)
 			}
 		}
 	}
+}
 
+// restoreListenerZeros does the same for the statistics that show whether listeners serve, unless the matcher hides them.
+func (s Stats) restoreListenerZeros(m *StatsMatcher) {
 	for _, kind := range []ScopeKind{LDSScope, RouteScope, SecretScope, FilterScope} {
 		for _, scope := range s[kind] {
-			scope.addZeros(updateAttempt, []string{updateSuccess})
+			scope.addZeros(m, updateAttempt, updateSuccess)
 		}
 	}
 
 	global := s.Of(GlobalScope)
-	global.addZeros(clustersWarming, []string{workersStarted}) // Envoy writes that gauge with its first cluster
-	global.addZeros(workersStarted, []string{ListenersActive})
+	global.addZeros(m, clustersWarming, workersStarted) // Envoy writes that gauge with its first cluster
+	global.addZeros(m, workersStarted, ListenersActive)
 }
 
-func (s Scope) addZeros(beside string, names []string) {
+func (s Scope) addZeros(m *StatsMatcher, beside string, names ...string) {
 	prefix, isShown := strings.CutSuffix(s[beside].Name, beside)
 	for _, name := range names {
-		if isShown && s[name].Name == "" {
+		if isShown && s[name].Name == "" && m.keeps(prefix+name) {
 			s[name] = Stat{prefix + name, "0"}
 		}
 	}

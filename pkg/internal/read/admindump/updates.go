@@ -148,6 +148,9 @@ func (in *inspection) noListeners() {
 	case global[ListenersActive].IsZero():
 		in.Add(NoListeners, allLDS, statEvidence(global, ListenersActive)...)
 	case global[ListenersActive].Name == "" && in.dump.LDS.Present && in.dump.Bootstrap != nil:
+		if global[workersStarted].Name != "" && in.boot.Stats.Matcher.keeps(ListenersActive) { // as on a page saved with usedonly
+			in.Add(NoListeners, allLDS, Evidence{pageStats, ListenersActive, "absent"})
+		}
 		in.Add(NoListeners, allLDS, Evidence{pageDump, "dynamic_listeners", "none is active"})
 	}
 }

@@ -103,7 +103,8 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	d.gapForLogs(in.ws.UnreadLogs(ctx, in.args))
 	for _, f := range inv.Files {
 		if f.Log == nil {
-			isCause := func(n diag.Note) bool { return admindump.EndsAllClear(n) && !f.IsClientStatus() } // a status has only the named facts
+			// All facts about an Envoy are causes, but of a gRPC client only those that concern the names in its address.
+			isCause := func(n diag.Note) bool { return admindump.EndsAllClear(n) && !f.IsClientStatus() }
 			d.addNotes(slices.DeleteFunc(slices.Clone(f.Limitations()), isCause)...)
 		}
 	}

@@ -62,6 +62,10 @@ func (s subject) contrast() (ending string, versus []string) {
 
 // contrastWithWeights reports whether the claim may not hold with locality weights, and gives its figure then if that is known.
 func (a *answer) contrastWithWeights() (figure string, mayDiffer bool) {
+	if weighted := a.context.FailUndetectedIfWeighted; weighted != nil && a.claim.kind == overMaxFailed && a.claim.failure == "" {
+		return a.differingFigure(max(*weighted, failedShare(cmp.Or(a.LocalityWeighted, a.Result))))
+	}
+
 	weightsMatter := a.LocalityWeighted != nil || a.context.BreaksIfWeighted
 	if !weightsMatter || a.claim.kind > busiestLoad {
 		return "", false
@@ -71,6 +75,11 @@ func (a *answer) contrastWithWeights() (figure string, mayDiffer bool) {
 	if !isKnown {
 		return "", true
 	}
+	return a.differingFigure(share)
+}
+
+// differingFigure is empty if a reader cannot tell the share from that of the claim.
+func (a *answer) differingFigure(share float64) (figure string, differs bool) {
 	if figure, differs := a.otherFigure(a.claim, share); differs {
 		return figure, true
 	}
@@ -310,6 +319,7 @@ func (s subject) busiest() []string {
 		case weighted != nil && !isSameShare(busiestShare(weighted), peak.share):
 			ending = withoutLocalityWeights
 		case a.weightedBefore() != nil && !isSameShare(busiestShare(a.weightedBefore()), busiestShare(a.before)):
+			// No one figure is what it was.
 		case a.before != nil:
 			ending = a.was(peak, busiestShare(a.before))
 		}

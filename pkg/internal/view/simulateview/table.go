@@ -146,8 +146,12 @@ func (t shareTable) addSampleColumns(add addColumn) {
 		}
 
 		title := "sampled"
-		if c.client != "" && len(t.described()) > 1 {
+		switch {
+		case len(t.described()) == 1:
+		case c.client != "":
 			title += " " + c.title
+		default:
+			title += ", unweighted"
 		}
 		add(title, func(row *shareRow) layout.Cell { return layout.FigureCell(row.sampled(i)) })
 	}

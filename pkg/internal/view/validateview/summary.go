@@ -120,7 +120,7 @@ func (v *Validation) found(counts [diag.Error + 1]int, isIncomplete bool) string
 		return strings.Join(parts, ", ") + ", but the run is incomplete"
 	}
 	if v.Coverage.HasStateNotes && counts[diag.Error]+counts[diag.Warning] == 0 {
-		return strings.Join(parts, ", ") + ", but see the notes on the client's state"
+		return strings.Join(parts, ", ") + ", but the client may not serve all requests"
 	}
 	if len(parts) == 1 && counts[diag.Error]+counts[diag.Warning] == 0 && v.allAccepted() {
 		return "no problems found"
