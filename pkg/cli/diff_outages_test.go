@@ -152,6 +152,7 @@ func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
 
 func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 	const lone, named = "old lone/eds.yaml --gate strict", "old new --name web --gate strict"
+	const scoped = "old new --scope assignments --gate harm"
 	split := subsetSite{route: toBoth, cluster: noFallback}
 	stable := subsetSite{route: toV1, cluster: noFallback}
 	fallsBack := subsetSite{route: toBoth, cluster: defaultV1}
@@ -169,6 +170,18 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 	behind := func(members, hosts string) repository {
 		files := subsetSite{route: "cluster: front, " + matchV2, cluster: noFallback}.withHosts(hosts)
 		files["envoy.yaml"] += spareCluster + fmt.Sprintf(aggregateCluster, members)
+		return files
+	}
+	partly := func(hosts string) repository {
+		files := split.withHosts(hosts)
+		files["envoy.yaml"] = strings.Replace(files["envoy.yaml"], "web, weight: 1", "front, weight: 1", 1)
+		files["envoy.yaml"] += spareCluster + fmt.Sprintf(aggregateCluster, "spare, web")
+		return files
+	}
+	withFraction := func(percent int, hosts string) repository {
+		canary := fmt.Sprintf("routes: [{match: {prefix: /c, runtime_fraction: {default_value: {numerator: %d}}}, route: {%s}}, ", percent, toV2)
+		files := stable.withHosts(hosts)
+		files["envoy.yaml"] = strings.Replace(files["envoy.yaml"], "routes: [", canary, 1)
 		return files
 	}
 	overTCP := func(files repository) repository {
@@ -192,6 +205,9 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 		"first member":          {behind("web, spare", "v1 v2"), behind("web, spare", "v1"), named, 1, "^FAIL.* 0% -> 100%"},
 		"standby member":        {behind("spare, web", "v1 v2"), behind("spare, web", "v1"), named, 0, "^PASS"},
 		"member fails over":     {behind("web, spare", "v1 v2"), behind("web, spare", ""), named, 1, "^REVIEW.* other members"},
+		"new aggregate":         {subsetSite{route: toV2, cluster: noFallback}.withHosts("v1 v2"), behind("web", "v1"), named, 1, "^FAIL.* 0% -> 100%"},
+		"standby for a part":    {partly("v1 v2"), partly("v1"), named, 0, "^PASS"},
+		"rival of a fraction":   {withFraction(5, "v1 v2"), withFraction(100, "v2 v2"), scoped, 1, `^FAIL.* on route in > all > routes\[1\]`},
 		"only member":           {behind("web", "v1 v2"), behind("web", ""), named, 1, "^FAIL"},
 		"TCP":                   {overTCP(split.withHosts("v1 v2")), overTCP(split.withHosts("v1")), lone, 1, "^FAIL"},
 		"TCP ignores drops":     {overTCP(split.withHosts("v1 v2")), overTCP(dropping), lone, 0, "^PASS"},

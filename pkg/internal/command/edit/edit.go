@@ -65,7 +65,7 @@ replace takes the same steps.
 
 Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
 errors, the editor reopens and shows them.`,
-		Example: `  edsctl edit eds.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
+		Example: `  edsctl edit eds.yaml add 192.0.2.9:8080,zone=b,weight=2
   edsctl edit eds.yaml set-weight zone=b 3 --locality --dry-run
   edsctl edit eds.yaml set-drop throttle=10%
   edsctl edit eds.yaml drain 192.0.2.7:8080 192.0.2.8:8080

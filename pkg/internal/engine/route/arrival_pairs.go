@@ -18,10 +18,16 @@ type FlowID struct {
 // ID is the same however the flow was found.
 func (f *Flow) ID() FlowID { return FlowID{f.chain.Parts[0].File, f.Name, f.index} }
 
-// IDs also has those of the rivals with which the flow was widened.
+// IDs also has those of the rivals with which the flow was widened, unless they take other requests too.
 func (f *Flow) IDs() []FlowID {
-	rivals := grouping.Map(f.rivals, func(index int) FlowID { return f.chain.routeFlow(f.host, index).ID() })
-	return append(rivals, f.ID())
+	ids := []FlowID{f.ID()}
+	routes := f.host.GetRoutes()
+	for _, rival := range f.rivals {
+		if covers(conditions(routes[f.index]), conditions(routes[rival])) {
+			ids = append(ids, f.chain.routeFlow(f.host, rival).ID())
+		}
+	}
+	return ids
 }
 
 // ArrivalPair is the same requests to a cluster in two versions of the input.
@@ -48,18 +54,18 @@ func (all Selections) PairWith(old Selections, skip map[FlowID]bool) []ArrivalPa
 		if len(was) == 0 {
 			was = former
 		}
-		if len(was) == 0 || slices.ContainsFunc(was, s.dividesLike) {
+		if len(was) == 0 {
 			return s
 		}
-		return was[0]
+		return was[max(0, slices.IndexFunc(was, s.dividesLike))]
 	}
 
 	type likeness struct {
-		before, after, aggregate string
-		isTCP, isFiltered        bool
+		before, after     string
+		isTCP, isFiltered bool
 	}
 	groups := grouping.By(current, func(s Selection) likeness {
-		return likeness{before(s).key(), s.key(), s.Aggregate, s.IsTCP(), s.FilterMayChooseSubset()}
+		return likeness{before(s).entryKey(), s.entryKey(), s.IsTCP(), s.FilterMayChooseSubset()}
 	})
 	return grouping.Map(groups, func(alike []Selection) ArrivalPair { return ArrivalPair{Arrival{before(alike[0])}, alike} })
 }

@@ -10,13 +10,15 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Selection is how one route or TCP proxy divides its requests to a cluster.
 type Selection struct {
 	*Flow
-	Subsets   []Subset // in the route's order
-	Aggregate string   // the aggregate cluster through which the route reaches the cluster, if it does not name it
+	Subsets []Subset // in the route's order
+	// Entries has the same requests by the cluster that the route names, if that is an aggregate for any of them.
+	Entries []simulate.Target
 
 	division string // equal for selections that divide their requests alike
 	kind     selectionKind
@@ -64,6 +66,9 @@ func lacksMatch(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[
 
 // HasMatch reports whether any of the requests have metadata.
 func (s Selection) HasMatch() bool { return !lacksMatch(s) }
+
+// entryKey is like key, but also tells apart the aggregates that the requests pass.
+func (s Selection) entryKey() string { return fmt.Sprint(s.division, s.Entries) }
 
 // IsTCP reports whether a TCP proxy sends them.
 func (s Selection) IsTCP() bool { return s.chain.TCP != nil }

@@ -73,17 +73,32 @@ func (all Selections) selectionsOf(senders []deployment.Sender, kind selectionKi
 		chain *deployment.Chain
 		route *routev3.Route
 	}
-	partOf := func(s deployment.Sender) Subset { return Subset{matchOf(s), float64(weightOf(s, all.runtime))} }
+	targetOf := func(s deployment.Sender) simulate.Target {
+		return simulate.Target{Cluster: s.Cluster, MetadataMatch: matchOf(s), Share: float64(weightOf(s, all.runtime))}
+	}
 
 	for _, ofRoute := range grouping.By(senders, func(s deployment.Sender) origin { return origin{s.Chain, s.Route} }) {
-		selection := newSelection(flowOf(ofRoute[0]), kind, grouping.Map(ofRoute, partOf))
-		isDirect := kind == mirrored || slices.ContainsFunc(ofRoute, func(s deployment.Sender) bool { return s.Cluster == all.cluster })
-		if !isDirect {
-			selection.Aggregate = ofRoute[0].Cluster
-		}
-		selections = append(selections, selection)
+		selections = append(selections, all.selectionOf(flowOf(ofRoute[0]), kind, grouping.Map(ofRoute, targetOf)))
 	}
 	return slices.DeleteFunc(selections, Selection.isIdle)
+}
+
+// selectionOf returns the selection for the targets of a flow. Their shares may have any sum.
+func (all Selections) selectionOf(flow *Flow, kind selectionKind, targets []simulate.Target) Selection {
+	s := newSelection(flow, kind, grouping.Map(targets, func(t simulate.Target) Subset { return Subset{t.MetadataMatch, t.Share} }))
+	isAggregate := func(t simulate.Target) bool { return t.Cluster != all.cluster && t.Share > 0 }
+	if kind == mirrored || !slices.ContainsFunc(targets, isAggregate) {
+		return s
+	}
+
+	total := 0.0
+	for _, t := range targets {
+		total += t.Share
+	}
+	s.Entries = grouping.Map(targets, func(t simulate.Target) simulate.Target {
+		return simulate.Target{Cluster: t.Cluster, MetadataMatch: t.MetadataMatch, Share: t.Share / total}
+	})
+	return s
 }
 
 // sendersOf leaves out a route configuration on its own if a listener in another file uses it.
@@ -150,18 +165,11 @@ func (all Selections) withFractions(s Selection) Selection {
 	flow, _ := flowOf(deployment.Sender{Chain: withoutFilters, Host: s.host, Route: s.route(), Index: s.index}).widen()
 	split := flow.Split(diag.Envoy, all.runtime, &simulate.Options{})
 
-	var parts []Subset
-	for _, target := range split.Targets {
-		if all.entries[target.Cluster] {
-			parts = append(parts, Subset{target.MetadataMatch, target.Share})
-		}
-	}
-
-	wide := newSelection(s.Flow, withFraction, parts)
+	targets := slices.DeleteFunc(split.Targets, func(t simulate.Target) bool { return !all.entries[t.Cluster] })
+	wide := all.selectionOf(s.Flow, withFraction, targets)
 	if wide.dividesLike(s) {
 		return s
 	}
-	wide.Aggregate = s.Aggregate
 	wide.notes = slices.DeleteFunc(split.TypedNotes, func(n diag.Note) bool { return n.Needs != diag.NeedsRuntime && n.Code != "shared-number" })
 	return wide
 }

@@ -39,7 +39,7 @@ func (in *inspection) describe(f *Fact) string {
 		return "the proxy has stopped some of its listeners after /drain_listeners, and its pages do not show which"
 	case NotReceived:
 		if f.Kind == OfRoutes && in.filtered && !in.routesInUse[f.Name] {
-			return fmt.Sprintf("the proxy has never accepted %s, so requests fail if a listener still uses it", f.Subject)
+			return fmt.Sprintf("the proxy has never accepted %s, so requests fail if a listener still uses it; leave out the name to check that", f.Subject)
 		}
 		return describeNotReceived(f.Subject)
 	case NoAssignment:

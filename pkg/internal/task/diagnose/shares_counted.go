@@ -88,7 +88,7 @@ func (c *countedShares) describe(addresses []string) string {
 
 const (
 	connectionsStay = "long-lived connections stay where they were opened"
-	countPresent    = "pass the proxy's admin address, to count only its present traffic"
+	countPresent    = "pass the proxy's admin address while it gets requests, to count only its present traffic"
 )
 
 // explainDifference adds what can explain a count that differs from the prediction by more than sampling error.

@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -119,7 +118,7 @@ func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, 
 			o.Drops = append(o.Drops, simulate.DropChange{Category: drop.GetCategory()})
 		}
 	}
-	if a[0].Aggregate == "" {
+	if a[0].Entries == nil {
 		return a.Simulate(r, diag.Envoy, o)
 	}
 
@@ -127,10 +126,7 @@ func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, 
 	version := map[string]*eds.Resource{clusterOf(r).GetName(): r}
 	o.Cache = nil
 	o.Clusters = replacedClusters{routes.Clusters(), func(name string) *eds.Resource { return version[name] }}
-	targets := grouping.Map(a[0].Subsets, func(s route.Subset) simulate.Target {
-		return simulate.Target{Cluster: a[0].Aggregate, Share: s.Share, MetadataMatch: s.Match}
-	})
-	return simulate.FromSplit(&simulate.Split{Name: a.Route(), Targets: targets}, diag.Envoy, o)
+	return simulate.FromSplit(&simulate.Split{Name: a.Route(), Targets: a[0].Entries}, diag.Envoy, o)
 }
 
 // harmTo compares the results for the requests of one route.
@@ -201,7 +197,7 @@ func (u *update) poolHarms() ([]subsetHarm, error) {
 	losesAll := failures.After > 1-negligible && after.Dropped < 1-negligible
 	dropsMore := u.showsPolicy() && after.Dropped > before.Dropped+negligible
 	areAllJudged := u.showsPolicy() && u.routes.showAllRequests() // by routeHarms, which knows what ignores drops
-	isDirect := func(s route.Selection) bool { return s.Aggregate == "" }
+	isDirect := func(s route.Selection) bool { return s.Entries == nil }
 	isBehindAggregate := len(u.routes.now.Routes) > 0 && !slices.ContainsFunc(u.routes.now.Routes, isDirect)
 
 	switch {

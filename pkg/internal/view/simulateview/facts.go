@@ -185,15 +185,16 @@ func (a *answer) untilMarkedText() string {
 
 	weighted := *cmp.Or(a.context.FailUndetectedIfWeighted, &a.context.FailUndetected)
 	isRelievedIfWeighted := weighted > failedShare(cmp.Or(a.LocalityWeighted, a.Result))+report.RoundingError
-	if c.share == 0 && !isRelievedIfWeighted {
+	own, other := phrase.Share(c.share), phrase.Share(withoutDrops(a.Result, weighted))
+	switch {
+	case c.share == 0 && !isRelievedIfWeighted:
 		return ""
+	case c.share == 0:
+		return other + " with locality weights " + untilMarkedUnhealthy
+	case own != other:
+		return own + " " + weightedAside(other) + " " + untilMarkedUnhealthy
 	}
-
-	figure := phrase.Share(withoutDrops(a.Result, a.context.FailUndetected))
-	if other := phrase.Share(withoutDrops(a.Result, weighted)); other != figure {
-		figure += " " + weightedAside(other)
-	}
-	return figure + " " + untilMarkedUnhealthy
+	return own + " " + untilMarkedUnhealthy
 }
 
 // covers reports whether a claim, together with "versus", gives the figure of a loss.
