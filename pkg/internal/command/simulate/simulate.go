@@ -78,8 +78,7 @@ or --max-failed is exceeded.`,
   edsctl simulate eds.yaml --fail zone=a=50% --assert 'share("zone=b") < 0.7'
   edsctl simulate eds.yaml --failures zone --rps 900 --capacity 900
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
-  edsctl simulate --edit 'remove 192.0.2.1' --failures zone envoy.yaml
-  edsctl simulate --fail zone=a=50% --set-drop throttle=25% envoy.yaml
+  edsctl simulate --edit 'remove 192.0.2.1' --set-drop throttle=25% envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
   edsctl simulate 127.0.0.1:9901/backend
   edsctl simulate --client all --name backend envoy.yaml

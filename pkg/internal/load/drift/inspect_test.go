@@ -328,7 +328,7 @@ func TestClientResourceStatus(t *testing.T) {
 
 func TestClientWithoutAssignment(t *testing.T) {
 	t.Parallel()
-	for status, want := range map[string]string{"UNKNOWN": "stale warming:web", "REQUESTED": "stale not_received:web", "NACKED": "rejected rejected:web"} {
+	for status, want := range map[string]string{"UNKNOWN": "stale not_received:web", "REQUESTED": "stale not_received:web", "NACKED": "rejected rejected:web"} {
 		s := newSnapshot("client", nil)
 		s.addClientResource(xds.ClientResource{TypeURL: xds.AssignmentURL(xds.V3), Name: "web", Status: status})
 		if got := summarize(s.verdict(new(problemSet).add(s), false)); got != want {
