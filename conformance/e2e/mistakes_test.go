@@ -157,7 +157,7 @@ var mistakes = map[string]func(*testing.T, *plane){
 	"pings are too frequent": func(t *testing.T, p *plane) {
 		p.configure("stats_flush_interval: 1s\n", "http2_protocol_options: {}", pingEverySecond)
 		p.run().await("/stats", "cluster.xds-grpc.upstream_cx_destroy_remote_with_active_rq: 3")
-		p.why().want(t, 0, "1 cause found", "refuses the keepalive pings that the proxy sends every 1s")
+		p.why().want(t, 0, "1 warning found", "refuses the keepalive pings that the proxy sends every 1s")
 	},
 	"response above 4 MiB": func(t *testing.T, p *plane) {
 		p.configure("", "{envoy_grpc: {cluster_name: xds-grpc}}", "{google_grpc: {target_uri: '127.0.0.1:$XDS', stat_prefix: xds}}")
