@@ -171,6 +171,7 @@ const (
 	onlyCDSAndEDS
 	muxWithoutRoutes
 	slowWithClusters
+	slowWithListeners // slower than edsctl waits by default
 	onlyEDS
 	withholdsSpare // it says so at once, which saves the wait for a timeout
 )
@@ -201,6 +202,13 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, opti
 			}
 		}
 	}
+	if kind == slowWithListeners {
+		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, _ *discoveryv3.DiscoveryResponse) {
+			if request.GetTypeUrl() == string(served.Listeners) {
+				time.Sleep(time.Second)
+			}
+		}
+	}
 	if kind == withholdsSpare {
 		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, response *discoveryv3.DiscoveryResponse) {
 			if slices.Contains(request.GetResourceNames(), "spare") {
@@ -216,7 +224,7 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, opti
 	}
 	endpointservice.RegisterEndpointDiscoveryServiceServer(rpc, handler)
 	switch kind {
-	case ordinaryADS, cacheInADSMode, muxWithoutRoutes, slowWithClusters, withholdsSpare:
+	case ordinaryADS, cacheInADSMode, muxWithoutRoutes, slowWithClusters, slowWithListeners, withholdsSpare:
 		discoveryv3.RegisterAggregatedDiscoveryServiceServer(rpc, handler)
 	case streamPerType:
 		listenerservice.RegisterListenerDiscoveryServiceServer(rpc, handler)

@@ -13,7 +13,7 @@ import (
 // causesOf returns "EFFECT CODE" for each cause that why reports.
 func causesOf(t *testing.T, args ...string) []string {
 	t.Helper()
-	stdout, stderr, _ := runMain(t, slices.Concat([]string{"why", "--plaintext", "-o", "json"}, args)...)
+	stdout, stderr, _ := runMain(t, slices.Concat([]string{"why", "--plaintext", patientWait, "-o", "json"}, args)...)
 	var report struct {
 		Causes []struct{ Effect, Code string }
 	}
@@ -52,6 +52,15 @@ func TestAProxyHidesNoCauseOfItsServer(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestClusterWaitCoversTheListenersOfANewProxy(t *testing.T) {
+	t.Parallel()
+	server := shopResources(socketListener).with(routerFilter, "{name: envoy.filters.http.router}").asServer(t, slowWithListeners)
+	proxy := saveIn(t, t.TempDir(), "config_dump.json", dumpOfNewEnvoy)
+	if got := causesOf(t, proxy, server); !slices.Contains(got, "warning typed-config-missing") {
+		t.Errorf("got %q", got)
 	}
 }
 
