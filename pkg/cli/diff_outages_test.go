@@ -98,6 +98,12 @@ resources:
 	return repository{"envoy.yaml": bootstrap, "eds.yaml": assignment + hosts.String()}
 }
 
+// overTCP replaces the routes of a site with a TCP proxy.
+func overTCP(files repository) repository {
+	bootstrap := regexp.MustCompile(`(?s)http_connection_manager.*\n  clusters:`).ReplaceAllString(files["envoy.yaml"], tcpProxyToV2)
+	return repository{"envoy.yaml": bootstrap, "eds.yaml": files["eds.yaml"]}
+}
+
 // enterSides changes to a directory with old, new, and lone, which has only the new assignment.
 func enterSides(t *testing.T, before, after repository) {
 	t.Helper()
@@ -183,10 +189,6 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 		files := stable.withHosts(hosts)
 		files["envoy.yaml"] = strings.Replace(files["envoy.yaml"], "routes: [", canary, 1)
 		return files
-	}
-	overTCP := func(files repository) repository {
-		bootstrap := regexp.MustCompile(`(?s)http_connection_manager.*\n  clusters:`).ReplaceAllString(files["envoy.yaml"], tcpProxyToV2)
-		return repository{"envoy.yaml": bootstrap, "eds.yaml": files["eds.yaml"]}
 	}
 
 	for name, tt := range map[string]struct {

@@ -82,6 +82,14 @@ type Live struct {
 	unanswered error // says what the snapshot of a control plane lacks
 }
 
+// Unnarrowed is that of the source's snapshot, or nil if it has none.
+func (in *Live) Unnarrowed() *eds.File {
+	if in.snapshot == nil {
+		return nil
+	}
+	return in.snapshot.Unnarrowed(in.Name)
+}
+
 // readSources resolves the sources of the request, and reads those that it does not hold back.
 func (set *Set) readSources() {
 	ctx := set.cmd.Context()

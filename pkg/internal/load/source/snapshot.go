@@ -44,7 +44,8 @@ type Snapshot struct {
 	// ClusterRequest says why assignments of a control plane may lack their clusters.
 	ClusterRequest ClusterRequest
 
-	knownNames []string // of all that a client holds, whichever were asked for
+	knownNames []string  // of all that a client holds, whichever were asked for
+	unnarrowed *eds.File // Dump before narrowDump, or nil
 
 	hasNoClusters bool // a server has answered the request for all clusters with none
 	// allClusters is the CDS response that came with named assignments, for which Served is not set.
@@ -288,6 +289,10 @@ func (s *Snapshot) Response() *xds.Event {
 
 // narrowDump leaves in Dump the assignments, the warming clusters with the given names, and the state of the whole proxy.
 func (s *Snapshot) narrowDump(names []string) {
+	s.unnarrowed = new(*s.Dump)
+	s.unnarrowed.Resources = slices.Clone(s.Dump.Resources)
+	s.unnarrowed.Configs = slices.Clone(s.Dump.Configs)
+
 	held := map[*eds.Resource]bool{}
 	for _, h := range s.Assignments {
 		held[h.Assignment] = true
@@ -313,22 +318,13 @@ func (s *Snapshot) resourceFile(name string) *eds.File {
 		return s.servedFile(name)
 	}
 
-	f := &eds.File{Name: name}
 	s.named.Do(func() { s.setFileName(name) })
-
-	add := func(r eds.Resource) { f.Resources = append(f.Resources, inSource(name, r)) }
 	if s.Dump != nil {
-		for _, r := range s.Dump.Resources {
-			if r.Kind() != eds.KindEmpty && r.Kind() != eds.KindUnreadable {
-				add(*r)
-			}
-		}
-		f.Configs = withoutRetiredRoutes(s.Dump)
-		state := s.Dump.State()
-		f.RetiredRoutes = slices.DeleteFunc(s.Dump.RouteConfigs(), func(rc eds.RouteConfig) bool { return !state.IsRetired(rc.Message.GetName()) })
-		return f
+		return dumpFile(name, s.Dump)
 	}
 
+	f := &eds.File{Name: name}
+	add := func(r eds.Resource) { f.Resources = append(f.Resources, inSource(name, r)) }
 	for _, held := range s.Assignments {
 		r := *cmp.Or(held.Assignment, held.Broken)
 		add(r)
@@ -341,6 +337,29 @@ func (s *Snapshot) resourceFile(name string) *eds.File {
 	return f
 }
 
+// Unnarrowed returns all that was read of an Envoy whose File has only the named clusters, and nil for other sources.
+// Clusters that those do not depend on may lack their hosts.
+func (s *Snapshot) Unnarrowed(name string) *eds.File {
+	if s.unnarrowed == nil {
+		return nil
+	}
+	s.named.Do(func() { s.setFileName(name) })
+	return dumpFile(name, s.unnarrowed)
+}
+
+func dumpFile(name string, dump *eds.File) *eds.File {
+	f := &eds.File{Name: name, Configs: withoutRetiredRoutes(dump)}
+	for _, r := range dump.Resources {
+		if r.Kind() != eds.KindEmpty && r.Kind() != eds.KindUnreadable {
+			f.Resources = append(f.Resources, inSource(name, *r))
+		}
+	}
+
+	state := dump.State()
+	f.RetiredRoutes = slices.DeleteFunc(dump.RouteConfigs(), func(rc eds.RouteConfig) bool { return !state.IsRetired(rc.Message.GetName()) })
+	return f
+}
+
 // setFileName places the bootstraps and other configuration of the snapshot in a file that has no positions.
 func (s *Snapshot) setFileName(name string) {
 	for _, held := range s.Assignments {
@@ -348,8 +367,8 @@ func (s *Snapshot) setFileName(name string) {
 			r.Dumped.File = name
 		}
 	}
-	if s.Dump != nil {
-		for _, c := range s.Dump.Configs {
+	if dump := cmp.Or(s.unnarrowed, s.Dump); dump != nil {
+		for _, c := range dump.Configs {
 			c.Entry.File = name
 			c.Entry.Problems = withoutPositions(c.Entry.Problems)
 		}

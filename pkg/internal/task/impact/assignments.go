@@ -328,7 +328,7 @@ func (r *Result) applySubsets(use subsetUse) {
 		r.AddNotes(diag.Notef("subsets-unknown", "no route in the input says which subsets requests select; use --metadata-match KEY=VALUE").About(r.Name))
 	case routesNearby:
 		r.markNotComputed()
-		const text = "the routes that select its subsets are not compared; compare the directories, or use --metadata-match KEY=VALUE"
+		const text = "the routes that select its subsets are not compared; compare the directories or the whole proxy, or use --metadata-match KEY=VALUE"
 		r.AddNotes(diag.Notef("subsets-unknown", text).About(r.Name))
 	case noSubsets, someRoutes:
 	}
