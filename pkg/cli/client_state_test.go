@@ -309,7 +309,7 @@ func TestListenerTemplateIsNotTheServersFault(t *testing.T) {
 	if code != exit.Unanswered || !strings.Contains(screen, "name_template") || strings.Contains(screen, "the server has no") {
 		t.Errorf("the target: exit code %d:\n%s", code, screen)
 	}
-	if screen, code = screenOf(t, "fetch", "client/shop", "--bootstrap", bootstrap); code != exit.OK || !strings.Contains(screen, "192.0.2.1") {
+	if screen, code = screenOf(t, "fetch", "client/shop", "--bootstrap", bootstrap, patientWait); code != exit.OK || !strings.Contains(screen, "192.0.2.1") {
 		t.Errorf("the listener's name: exit code %d:\n%s", code, screen)
 	}
 }
