@@ -111,20 +111,26 @@ func (s resourceSet) overREST(t *testing.T, heedsNames bool) http.HandlerFunc {
 func (s resourceSet) asAdmin(t *testing.T) http.HandlerFunc {
 	t.Helper()
 	all := s.asJSON(t)
-	section := func(kind, list, field, service string) map[string]any {
-		var entries []any
-		for _, resource := range all[service] {
-			entries = append(entries, map[string]any{field: resource})
-		}
-		return map[string]any{"@type": "type.googleapis.com/envoy.admin.v3." + kind, list: entries}
+	return adminWithDump(
+		dumpSection("ClustersConfigDump", "dynamic_active_clusters", "cluster", all["cds"]),
+		dumpSection("EndpointsConfigDump", "dynamic_endpoint_configs", "endpoint_config", all["eds"]),
+	)
+}
+
+func dumpSection(kind, list, field string, resources []any) map[string]any {
+	var entries []any
+	for _, resource := range resources {
+		entries = append(entries, map[string]any{field: resource})
 	}
+	return map[string]any{"@type": "type.googleapis.com/envoy.admin.v3." + kind, list: entries}
+}
+
+// adminWithDump answers like an Envoy whose config dump has the sections.
+func adminWithDump(sections ...map[string]any) http.HandlerFunc {
 	pages := map[string]any{
 		"/server_info": map[string]any{"command_line_options": map[string]any{}},
 		"/clusters":    map[string]any{},
-		"/config_dump": map[string]any{"configs": []any{
-			section("ClustersConfigDump", "dynamic_active_clusters", "cluster", "cds"),
-			section("EndpointsConfigDump", "dynamic_endpoint_configs", "endpoint_config", "eds"),
-		}},
+		"/config_dump": map[string]any{"configs": sections},
 	}
 	return func(w http.ResponseWriter, r *http.Request) {
 		if pages[r.URL.Path] == nil {

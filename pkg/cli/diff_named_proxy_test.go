@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
-	"net/http"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -23,31 +21,13 @@ func serveSite(t *testing.T, files repository) string {
 		}
 	}
 
-	section := func(kind, list, field string, resources []any) map[string]any {
-		var entries []any
-		for _, resource := range resources {
-			entries = append(entries, map[string]any{field: resource})
-		}
-		return map[string]any{"@type": "type.googleapis.com/envoy.admin.v3." + kind, list: entries}
-	}
 	bootstrap := map[string]any{"static_resources": site.Static}
-	pages := map[string]any{
-		"/clusters": map[string]any{},
-		"/config_dump": map[string]any{"configs": []any{
-			map[string]any{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": bootstrap},
-			section("ListenersConfigDump", "static_listeners", "listener", site.Static["listeners"]),
-			section("ClustersConfigDump", "static_clusters", "cluster", site.Static["clusters"]),
-			section("EndpointsConfigDump", "static_endpoint_configs", "endpoint_config", site.Resources),
-		}},
-	}
-
-	return serveHandler(t, func(w http.ResponseWriter, r *http.Request) {
-		if pages[r.URL.Path] == nil {
-			http.NotFound(w, r)
-			return
-		}
-		_ = json.NewEncoder(w).Encode(pages[r.URL.Path]) // the client reports a short reply
-	})
+	return serveHandler(t, adminWithDump(
+		map[string]any{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": bootstrap},
+		dumpSection("ListenersConfigDump", "static_listeners", "listener", site.Static["listeners"]),
+		dumpSection("ClustersConfigDump", "static_clusters", "cluster", site.Static["clusters"]),
+		dumpSection("EndpointsConfigDump", "static_endpoint_configs", "endpoint_config", site.Resources),
+	))
 }
 
 func TestGateUsesTheRoutesOfANamedProxy(t *testing.T) {

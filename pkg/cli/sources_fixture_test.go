@@ -181,6 +181,14 @@ func (s resourceSet) asServer(t *testing.T, kind serverKind) string {
 	return serveSnapshot(t, s.asSnapshot(t), kind)
 }
 
+func delayResponses(of served.Type, delay time.Duration) server.CallbackFuncs {
+	return server.CallbackFuncs{StreamResponseFunc: func(_ context.Context, _ int64, request *cache.Request, _ *discoveryv3.DiscoveryResponse) {
+		if request.GetTypeUrl() == string(of) {
+			time.Sleep(delay)
+		}
+	}}
+}
+
 // serveSnapshot returns the source of a go-control-plane that has a snapshot for the node "edsctl".
 func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, options ...grpc.ServerOption) string {
 	t.Helper()
@@ -196,18 +204,10 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, opti
 	}
 	var callbacks server.CallbackFuncs
 	if kind == slowWithClusters {
-		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, _ *discoveryv3.DiscoveryResponse) {
-			if request.GetTypeUrl() == string(served.Clusters) {
-				time.Sleep(400 * time.Millisecond)
-			}
-		}
+		callbacks = delayResponses(served.Clusters, 400*time.Millisecond)
 	}
 	if kind == slowWithListeners {
-		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, _ *discoveryv3.DiscoveryResponse) {
-			if request.GetTypeUrl() == string(served.Listeners) {
-				time.Sleep(time.Second)
-			}
-		}
+		callbacks = delayResponses(served.Listeners, time.Second)
 	}
 	if kind == withholdsSpare {
 		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, response *discoveryv3.DiscoveryResponse) {
