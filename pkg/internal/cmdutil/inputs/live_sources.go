@@ -82,7 +82,7 @@ type Live struct {
 	unanswered error // says what the snapshot of a control plane lacks
 }
 
-// Unnarrowed is that of the source's snapshot, or nil if it has none.
+// Unnarrowed returns all that was read of an Envoy whose address ends in names, and nil for other sources.
 func (in *Live) Unnarrowed() *eds.File {
 	if in.snapshot == nil {
 		return nil

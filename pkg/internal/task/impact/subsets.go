@@ -23,7 +23,7 @@ const (
 	noSubsets      subsetUse = iota // or the user gave the metadata
 	someRoutes                      // some routes have a metadata_match
 	allRoutes                       // every route has one
-	routesNearby                    // some have one, but they are in files beside those that are compared
+	routesNearby                    // some have one, but they are not compared: they are in other files, or a name leaves them out
 	subsetsUnknown                  // none has, so a filter or a route outside the input selects them
 )
 
