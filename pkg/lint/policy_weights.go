@@ -25,18 +25,26 @@ func policyWeightChecks(c *Context, report func(diag.Problem)) {
 	weights, first, differs := localityWeights(c)
 	policy := c.Policy(diag.Envoy)
 	if differs >= 0 {
-		message := "the localities of a priority have different weights, but the policy is not locality-weighted: " +
-			remedy.Join(remedy.LocalityWeights(policy))
-		if policy.LocalityWeights() {
-			message = fmt.Sprintf("gRPC's %s ignores locality weights outside wrr_locality", c.Policy(diag.GRPC).Picker().Name)
-		}
-		report(diag.Problem{Rule: "locality-weight-ignored", Path: groupPath(differs).Field("load_balancing_weight"), Message: message})
+		ignoredWeights(c, groupPath(differs).Field("load_balancing_weight"), report)
 	}
 	if policy.Has("subset") && policy.LocalityWeights() && weights && len(c.Resource.Assignment.GetEndpoints()) > 1 {
 		subsetWeights(c, groupPath(first).Field("load_balancing_weight"), report)
 	}
 	if policy.Picker().Name == "random" && !policy.Has("subset") {
 		randomSkew(c, report)
+	}
+}
+
+// ignoredWeights reports locality weights that differ, for the clients whose policy ignores them.
+func ignoredWeights(c *Context, at diag.Path, report func(diag.Problem)) {
+	const rule = "locality-weight-ignored"
+	policy, grpcPicker := c.Policy(diag.Envoy), c.Policy(diag.GRPC).Picker().Name
+	switch {
+	case !policy.LocalityWeights():
+		report(problemf(rule, at, "the localities of a priority have different weights, but the policy is not locality-weighted: %s",
+			remedy.Join(remedy.LocalityWeights(policy))))
+	case grpcPicker != "": // otherwise gRPC rejects the policy
+		report(problemf(rule, at, "gRPC's %s ignores locality weights outside wrr_locality", grpcPicker))
 	}
 }
 

@@ -173,8 +173,8 @@ func (r *runner) endLink(l *link) {
 	}
 }
 
-// maxDeferred bounds the responses that are kept while waiting for clusters.
-const maxDeferred = 16
+// maxDeferred bounds the responses that are kept while waiting for clusters. Some servers resend many times a second.
+const maxDeferred = 1024
 
 // awaitClusters handles a message while the lookup is pending. Assignments are deferred until the clusters arrive, the
 // server turns out to have no CDS, or Options.ClusterWait has passed.
@@ -195,7 +195,7 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 		return nil // the server sends assignments on its CDS stream too
 	case in.resp.typeURL == r.session.edsURL && !r.waited:
 		if len(r.deferred) == 0 {
-			r.releaseAt = r.o.Now().Add(r.o.ClusterWait)
+			r.beginClusterWait(ctx)
 		}
 		if r.deferred = append(r.deferred, in); len(r.deferred) < maxDeferred {
 			return nil
@@ -206,6 +206,16 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 		}
 	}
 	return r.release(ctx)
+}
+
+// beginClusterWait is called for the first assignment. That shows the server to be up, so the stream for clusters ends its backoff.
+func (r *runner) beginClusterWait(ctx context.Context) {
+	now := r.o.Now()
+	r.releaseAt = now.Add(r.o.ClusterWait)
+	for method := range r.retry {
+		r.retry[method] = now
+	}
+	connfail.ContactOf(ctx).AwaitsClusters.Store(true)
 }
 
 // mayLookUpOverADS reports whether the server has turned out to lack the CDS service, and ADS is left to try.
@@ -283,6 +293,8 @@ func (r *runner) restoreLookup() {
 func (r *runner) release(ctx context.Context) error {
 	deferred := r.deferred
 	r.deferred = nil
+	defer connfail.ContactOf(ctx).AwaitsClusters.Store(false)
+
 	for _, in := range deferred {
 		r.waited = true
 		if err := r.handle(ctx, in); err != nil {

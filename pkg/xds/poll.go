@@ -262,15 +262,20 @@ func (p *poller) exchange(ctx context.Context, path string, state *pollState, na
 	}
 	timeout := p.o.RequestTimeout
 	isLookup := state == &p.cds && p.lookup.pending()
+	contact := connfail.ContactOf(ctx)
 	if isLookup {
 		timeout = p.o.ClusterWait
+		contact.AwaitsClusters.Store(true)
+		defer contact.AwaitsClusters.Store(false)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := p.ask(ctx, path, req)
 	if isLookup {
 		deadline, _ := ctx.Deadline() // a gRPC server may enforce it before ctx does
-		connfail.ContactOf(ctx).RefusesClusters.Store(err != nil && time.Now().Before(deadline))
+		hasExpired := !time.Now().Before(deadline)
+		contact.RefusesClusters.Store(err != nil && !hasExpired)
+		contact.IgnoresClusters.Store(err != nil && hasExpired)
 	}
 	if resp == nil && err == nil && state.isBehind {
 		resp = state.taken // "not modified" says that the server has gone back to it

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -93,6 +94,7 @@ func (r *runner) run(ctx context.Context) (err error) {
 			<-l.done
 		}
 		r.disconnect()
+		connfail.ContactOf(ctx).AwaitsClusters.Store(false)
 	}()
 	for ctx.Err() == nil {
 		if err := r.reopen(ctx); err != nil {
@@ -312,7 +314,8 @@ func (r *runner) send(ctx context.Context, out outgoing) error {
 
 func (r *runner) tick(ctx context.Context) error {
 	now := r.o.Now()
-	if !now.Before(r.releaseAt) {
+	if len(r.deferred) > 0 && !now.Before(r.releaseAt) {
+		connfail.ContactOf(ctx).IgnoresClusters.Store(true)
 		if err := r.release(ctx); err != nil {
 			return err
 		}

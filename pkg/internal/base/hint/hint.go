@@ -1,7 +1,10 @@
 // Package hint attaches advice to errors. The command line prints each hint on its own line below the error.
 package hint
 
-import "errors"
+import (
+	"errors"
+	"slices"
+)
 
 type hintedError struct {
 	error
@@ -17,6 +20,9 @@ func With(err error, hints ...string) error {
 	}
 	return &hintedError{err, hints}
 }
+
+// Add is With for an error whose own hints still apply.
+func Add(err error, hints ...string) error { return With(err, slices.Concat(Of(err), hints)...) }
 
 // Of returns the outermost hints in err's chain.
 func Of(err error) []string {

@@ -94,6 +94,7 @@ func (c Connector) Subscription(
 	s.IsFirstAttempt = server.found != nil
 	s.GivesUpOnNames = server.found != nil && !c.WaitsForServer && !c.FlagSet.Changed("timeout")
 	s.SkipClusters = c.clusterWait == 0
+	s.HasDefaultWait = c.hasDefaultWait()
 	s.OnSlowPoll = say.warn
 	s.OnNamedCluster = say.Note
 	s.OnFound = func(p source.Protocol) {
@@ -142,7 +143,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	o := xds.Options{
 		Transport: xds.Transport(c.transport), Service: xds.Service(c.service), Ack: xds.AckMode(c.ack), RefreshDelay: c.Refresh,
 		TransportVersion: xds.Version(c.transportVersion), ResourceVersion: xds.Version(c.resourceVersion),
-		NodeOnce: b.NodeOnce, StaticClusters: b.StaticClusters, ClusterWait: c.clusterWait,
+		NodeOnce: b.NodeOnce, StaticClusters: b.StaticClusters, ClusterWait: c.leastClusterWait(),
 	}
 	if b.GRPC {
 		o.Client = diag.GRPC

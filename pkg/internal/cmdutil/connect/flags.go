@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -102,9 +103,19 @@ func (f *Flags) UseFlagSet(flags *pflag.FlagSet) {
 // BindClusterWait declares --cluster-wait for a command that needs the clusters of named assignments.
 func (f *Flags) BindClusterWait(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.DurationVar(&f.clusterWait, "cluster-wait", 500*time.Millisecond, "how long to wait for the clusters of named assignments (0: do not request them), and for listeners if there is no bootstrap")
+	fs.DurationVar(&f.clusterWait, "cluster-wait", source.DefaultWait, "how long to wait for clusters and listeners that a server may never send; 0: do not request the clusters of named assignments")
 	flagset.LimitFlag(fs, "cluster-wait", "a duration like 5s, or 0", func() bool { return f.clusterWait >= 0 })
 	flagset.NoProject(fs, "cluster-wait")
+}
+
+func (f *Flags) hasDefaultWait() bool { return !f.FlagSet.Changed("cluster-wait") }
+
+// leastClusterWait returns how long named assignments wait for their clusters in any case.
+func (f *Flags) leastClusterWait() time.Duration {
+	if f.hasDefaultWait() {
+		return source.BriefClusterWait
+	}
+	return f.clusterWait
 }
 
 const DefaultTimeout = 15 * time.Second

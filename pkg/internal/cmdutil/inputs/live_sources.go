@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -262,6 +263,10 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		return err
 	}
 	sub.ReportsMissing = true
+	sub.ClusterNeed = source.ClustersNeeded
+	if set.options.ClusterFile != "" {
+		sub.ClusterNeed = source.ClustersSupplied
+	}
 	in.GRPC = sub.Client == diag.GRPC
 	if say.Progress != nil {
 		sub.OnSilence = say.Progress.HintAtSilence
@@ -276,6 +281,9 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		return check.Event(ev)
 	})
 
+	if in.Fetched.IsEmpty() && in.Fetched.IsLate(served.Clusters) { // no report will say so
+		say.NotesAbout("", in.Fetched.Notes(""))
+	}
 	err = sub.Outcome(layout.OneLine(in.Name), in.Fetched, set.options.Live.Timeout, err)
 	if err != nil && (exit.CodeOf(err) != exit.Unanswered || in.Fetched.IsEmpty()) {
 		return err
@@ -293,7 +301,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 // UnreadTypes names the types of resources that the servers did not supply.
 func (set *Set) UnreadTypes() (nouns []string) {
 	for _, in := range set.Live {
-		if in.snapshot != nil && !in.snapshot.Loading.AssignmentsOnly {
+		if in.snapshot != nil {
 			nouns = append(nouns, in.snapshot.UnreadTypes()...)
 		}
 	}

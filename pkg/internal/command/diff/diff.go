@@ -219,7 +219,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.IsComplete()), env.Scope.Relative
+	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.IsComplete(), r.inputs.UnreadTypes()), env.Scope.Relative
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {

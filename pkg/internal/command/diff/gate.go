@@ -72,11 +72,11 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 }
 
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *console.Process, report *impact.Report, accepted acceptances, isComplete bool) *impact.Verdict {
+func (o *gateOptions) judge(env *console.Process, report *impact.Report, accepted acceptances, isComplete bool, unchecked []string) *impact.Verdict {
 	if !o.gated() {
 		return nil
 	}
-	policy := impact.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete}
+	policy := impact.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete, Unchecked: unchecked}
 	if o.maxShift.IsSet {
 		policy.MaxShift = &o.maxShift.Fraction
 	}

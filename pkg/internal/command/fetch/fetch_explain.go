@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -29,6 +30,8 @@ func (r *fetchRun) explain(a *answer) error {
 	} else {
 		missing = r.reportMissing(a)
 	}
+	v.Coverage = coverage.WithUnread(v.Coverage, a.UnreadTypes(r.routineGaps(a)...))
+
 	findings := r.reportOn(v, r.say, a.check, diag.Info, r.printsTable(a.Snapshot, a.failure))
 	return errors.Join(a.failure, cmp.Or(findings, missing))
 }
@@ -45,24 +48,27 @@ func (r *fetchRun) noteShadowed(a *answer) {
 
 // noteGaps says what the output and the verdict do not cover.
 func (r *fetchRun) noteGaps(a *answer) {
-	var covered []served.Type
-	if a.ClusterRequest == source.ClustersRefused && !a.IsOwedClusters() && !r.printsDump() {
-		covered = append(covered, served.Clusters) // by the first note
-	}
-
 	r.say.NotesAbout("", slices.Concat(
 		a.ClusterRequest.Notes(r.lackingCluster(a)...),
 		a.server.Skipped(a.Fetched, r.printsDump()),
-		a.Notes("", covered...),
+		a.Notes("", r.routineGaps(a)...),
 		a.server.IgnoredRequest(a.Fetched),
 	))
+}
+
+// routineGaps returns the unread types that only the note of ClusterRequest mentions.
+func (r *fetchRun) routineGaps(a *answer) []served.Type {
+	if a.ClusterRequest == source.ClustersRefused && !a.IsOwedClusters() && !r.printsDump() {
+		return []served.Type{served.Clusters}
+	}
+	return nil
 }
 
 // lackingCluster returns the assignments whose unknown cluster is worth a note.
 func (r *fetchRun) lackingCluster(a *answer) []*eds.Resource {
 	wasLookedUp := len(a.server.Names) > 0 && a.ClusterRequest != source.ClustersNotRequested
 	switch {
-	case a.check.Off, r.printsDump(): // a dump has its own note
+	case a.check.Off, r.printsDump(), a.IsLate(served.Clusters): // the last two have their own notes
 		return nil
 	case wasLookedUp, a.ClusterRequest == source.ClustersRefused:
 		return a.WithoutCluster()

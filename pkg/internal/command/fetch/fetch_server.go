@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -41,8 +42,11 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 	sub.Reconnect = r.retry
 
 	check := r.checker(r.env, &sub.Options)
-	needsClusters := !check.Off || r.printsDump() || r.record != ""
-	if !needsClusters && !r.FlagSet.Changed("cluster-wait") {
+	isGating := !check.Off && r.FlagSet.Changed("fail-on") && r.failOn != output.FailNever
+	switch {
+	case r.printsDump(), isGating:
+		sub.ClusterNeed = source.ClustersNeeded
+	case check.Off && r.record == "" && sub.HasDefaultWait:
 		sub.ClusterWait = 0
 	}
 

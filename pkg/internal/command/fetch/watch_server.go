@@ -24,6 +24,9 @@ func (o *watchOptions) watchServer(
 	}
 	out.server = sub
 	sub.Reconnect = true
+	if o.until != "" {
+		sub.ClusterNeed = source.ClustersNeeded
+	}
 	w.Checker = o.checker(env, &sub.Options)
 	if err := o.resolveTargets(ctx, env, out, sub); err != nil {
 		return err
@@ -38,7 +41,7 @@ func (o *watchOptions) watchServer(
 		if ev.Code == monitor.CodeNoResponse && !sub.WasAsked() { // the connection's own failure follows
 			return
 		}
-		if ev.Code == monitor.CodeNoResponse && sub.HasAnswered() { // with an empty list, which the watcher does not see
+		if ev.Code == monitor.CodeNoResponse && (sub.HasAnswered() || sub.AwaitsClusters()) { // the watcher sees neither an empty list nor a held response
 			return
 		}
 		emit(ev)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 )
@@ -21,6 +22,9 @@ func (o *watchOptions) resolveTargets(ctx context.Context, env *console.Process,
 		}
 
 		if !f.HasTargets {
+			if f.IsLate(served.Listeners) {
+				out.say.NotesAbout("", f.Notes(""))
+			}
 			warnOfNonTargets(env, sub, f)
 			return out.unusableTarget == nil
 		}
@@ -44,11 +48,14 @@ func (o *watchOptions) resolveTargets(ctx context.Context, env *console.Process,
 // warnOfNonTargets keeps the verdict on an assignment from passing for that on a target of the same name.
 func warnOfNonTargets(env *console.Process, server *source.Server, f *source.Fetched) {
 	for _, m := range f.NotTargets {
-		if server.HasListenerTemplate {
+		switch {
+		case server.HasListenerTemplate:
 			console.PrintLine(env.Stderr, "note: %q is taken as an assignment, and is not checked as a target", m.Name)
-			continue
+		case m.Silent:
+			console.PrintLine(env.Stderr, "warning: %q is taken as an assignment, and is not checked as a target", m.Name)
+		default:
+			console.PrintLine(env.Stderr, "warning: %q is taken as an assignment, and gRPC cannot dial it: %s", m.Name, m.Problem().Message)
 		}
-		console.PrintLine(env.Stderr, "warning: %q is taken as an assignment, and gRPC cannot dial it: %s", m.Name, m.Problem().Message)
 	}
 }
 

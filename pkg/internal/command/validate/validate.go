@@ -24,6 +24,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -209,8 +210,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		Clients: checked.Clients, Line: checked.Lines.Line, RepositoryPath: env.Scope.Relative, Coverage: checked.Coverage(),
 		AssumedDirectory: env.AssumedDirectory && len(r.Commands) == 0, HasBareFile: checked.HasBareFile,
 	}
-	result.Coverage.Unchecked = append(r.inputs.UnreadTypes(), result.Coverage.Unchecked...)
-	result.Coverage.UncheckedGRPC = append(r.inputs.UnreadTypes(), result.Coverage.UncheckedGRPC...)
+	result.Coverage = coverage.WithUnread(result.Coverage, r.inputs.UnreadTypes())
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

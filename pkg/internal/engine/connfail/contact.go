@@ -11,6 +11,8 @@ type Contact struct {
 	HasHeaders atomic.Bool // a gRPC server has begun or ended a response
 
 	RefusesClusters atomic.Bool // the request for the clusters of named assignments has ended with an error
+	AwaitsClusters  atomic.Bool // named assignments are held back, or not yet polled, until that request is answered
+	IgnoresClusters atomic.Bool // that wait has expired
 }
 
 type contactKey struct{}

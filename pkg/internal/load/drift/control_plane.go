@@ -34,8 +34,9 @@ type ControlPlane struct {
 	AllowLockout bool
 	Overrides    subscription.Overrides
 	// KeepServed sets Proxy.Served, which takes much memory for a large fleet.
-	KeepServed bool
-	OnSilence  func(text string) // see source.Server
+	KeepServed     bool
+	OnSilence      func(text string) // see source.Server
+	HasDefaultWait bool              // likewise
 	// CheckNode, if set, can refuse a node before it is sent.
 	CheckNode func(*corev3.Node) error
 
@@ -109,8 +110,9 @@ func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options) (
 	node := &corev3.Node{Id: o.Node.GetId(), Cluster: cmp.Or(o.Node.GetCluster(), "unknown"), Locality: o.Node.GetLocality()}
 	server := &source.Server{
 		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(node, s.bootstrapText), IsRunning: true, Targets: s.targets,
-		SkipRouting: !s.needsRouting(),
-		OnSilence:   cp.OnSilence,
+		SkipRouting:    !s.needsRouting(),
+		OnSilence:      cp.OnSilence,
+		HasDefaultWait: cp.HasDefaultWait,
 	}
 	list := server.Proxy.Subscriptions
 	list.Overrides = cp.Overrides

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -22,17 +21,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
-)
-
-// codeNotRead is for resources that a control plane did not supply, so that the result does not cover them.
-const codeNotRead = "not-read"
-
-const (
-	silenceAfter = 2 * time.Second // see Server.OnSilence
-	// listAssignmentsAfter is how long assignments may take before the server is asked which ones it has.
-	listAssignmentsAfter = time.Second
-	// lastChance is how long assignments may still take once the server's list shows why they do not come.
-	lastChance = 3 * time.Second
 )
 
 // Fetched is what a server has for one client.
@@ -87,37 +75,6 @@ func (f *Fetched) IsOwedClusters() bool {
 	return f.Served != nil && slices.ContainsFunc(f.Served.Missing, func(m served.Missing) bool { return m.Type == served.Clusters })
 }
 
-// Notes names what was not read from the source with the given name, in one note for each reason.
-func (s *Snapshot) Notes(name string, except ...served.Type) (notes diag.Notes) {
-	byReason := map[string][]string{}
-	for _, t := range slices.Sorted(maps.Keys(s.Unread)) {
-		if !slices.Contains(except, t) {
-			byReason[s.Unread[t]] = append(byReason[s.Unread[t]], s.unreadNoun(t))
-		}
-	}
-	for _, why := range slices.Sorted(maps.Keys(byReason)) {
-		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: strings.Join(byReason[why], " and ") + " were not read: " + why})
-	}
-	return notes
-}
-
-// UnreadTypes names the types that a result does not cover, such as "listeners".
-func (s *Snapshot) UnreadTypes() (nouns []string) {
-	for _, t := range slices.Sorted(maps.Keys(s.Unread)) {
-		nouns = append(nouns, s.unreadNoun(t))
-	}
-	return nouns
-}
-
-func (s *Snapshot) unreadNoun(t served.Type) string {
-	hasSomeAssignments := t == served.Assignments && len(s.Assignments) > 0
-	hasSomeRoutes := t == served.Routes && s.Served != nil && len(s.Served.Routes) > 0
-	if hasSomeAssignments || hasSomeRoutes {
-		return "some " + t.Noun() + "s"
-	}
-	return t.Noun() + "s"
-}
-
 // fetch is one attempt of Server.Fetch.
 type fetch struct {
 	Fetched
@@ -136,8 +93,8 @@ type fetch struct {
 	latency  time.Duration // of the first response
 	service  xds.Service   // that sent it
 	clusters reply
-	// hasSought is set once the clusters have been requested for the sake of a missing name.
-	hasSought bool
+	// sought is the reply to the request for clusters that was made for the sake of a missing name, or nil.
+	sought *reply
 }
 
 // Fetch asks for what the client would ask for, except secrets. The result has what arrived even if there is an error, which
@@ -215,6 +172,10 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 		f.explainAssignments(ctx)
 	}
 
+	if f.isNamed && f.lacksLateClusters() {
+		f.Unread[served.Clusters] = waitExpired
+	}
+
 	f.proxy = s.Proxy
 	if !f.isNamed {
 		f.Served = f.set
@@ -278,7 +239,13 @@ func (f *fetch) reportSilence() (cancel func()) {
 	timer := time.AfterFunc(silenceAfter, func() {
 		defer close(done)
 		names, _ := f.requests.pending()
-		switch what, isAwaited := f.awaited.Load().(string); {
+		what, isAwaited := f.awaited.Load().(string)
+		if s.AwaitsClusters() {
+			names = nil
+			what, isAwaited = "clusters", true
+		}
+
+		switch {
 		case !s.WasAsked():
 			f.onWait("still waiting for a connection to " + s.Dial.Target)
 		case !s.hasAnswered.Load() && !isAwaited:
@@ -318,7 +285,10 @@ func (f *fetch) everything(ctx context.Context) error {
 	read := <-result
 	f.recordListeners(read)
 	f.recordRoutes(read.routes)
-	if f.Unread[served.Clusters] != "" && f.list.Listeners.Assumed && f.Unread[served.Listeners] != "" {
+
+	lacksBoth := f.Unread[served.Clusters] != "" && f.Unread[served.Listeners] != ""
+	isLate := f.IsLate(served.Clusters) || f.IsLate(served.Listeners)
+	if lacksBoth && f.list.Listeners.Assumed && !isLate {
 		f.Unread[served.Listeners] = f.Unread[served.Clusters]
 	}
 	return err
@@ -337,7 +307,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 	err := f.run(ctx, f.server.Options, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
 		clusters := &clusterSearch{server: f.server, onEvent: onEvent, onWait: f.onWait}
 		clusters.ask = func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
-			return xds.Fetch(ctx, o, nil, onEvent)
+			return xds.Fetch(ctx, f.server.withWaits(ctx, o, nil), nil, onEvent)
 		}
 		clusters.onGiveUp = func(why cdsState) { state = why }
 		return clusters.run(ctx)
@@ -349,6 +319,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 		f.ClusterRequest = ClustersTimedOut
 	}
 	if state == cdsSilent {
+		f.server.hasExpiredWait.Store(true)
 		f.mu.Lock()
 		f.latency = 0 // it was the wait for clusters, which must not be repeated for listeners
 		f.mu.Unlock()
@@ -393,7 +364,7 @@ func (f *fetch) endpoints(ctx context.Context, names []string) error {
 func (f *fetch) runFetch(ctx context.Context, o xds.Options, names []string) error {
 	o.Subscriptions = f.list
 	return f.run(ctx, o, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
-		return xds.Fetch(ctx, o, names, onEvent)
+		return xds.Fetch(ctx, f.server.withWaits(ctx, o, names), names, onEvent)
 	})
 }
 
@@ -452,7 +423,7 @@ func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o 
 	if f.isNamed {
 		seeking.Go(func() { f.seekNames(ctx, stop, listed) })
 	}
-	r.list(ctx, o, names[0], lastChance)
+	f.listAssignments(ctx, o, names[0], lastChance)
 	close(listed)
 	if f.server.IsRunning && !slices.ContainsFunc(r.awaitStall(ctx, lastChance), r.mayCome) {
 		stop(context.DeadlineExceeded)
@@ -484,7 +455,7 @@ func (f *fetch) newRequester() *requester {
 	if o.Service != xds.ServiceADS && o.Service != xds.ServiceEDS {
 		o.Service = f.service
 	}
-	return newRequester(o, max(minPatience+f.latency, f.server.ClusterWait))
+	return f.server.newRequester(o, max(minPatience+f.latency, f.server.ClusterWait))
 }
 
 // finish closes a requester and records its replies.
@@ -507,7 +478,15 @@ func (f *fetch) record(t served.Type, r *reply) {
 		f.Unread[t] = r.err.Error()
 	case r.answered:
 		f.Versions[t] = r.version
-	case !slices.ContainsFunc(slices.Concat(f.set.Missing, f.NotTargets), func(m served.Missing) bool { return m.Type == t }):
-		f.Unread[t] = "the server sent none for this node (if it is slow, raise --cluster-wait)"
+	case !f.explainsSilence(t):
+		f.Unread[t] = waitExpired
 	}
+}
+
+// explainsSilence reports whether more than an expired wait is known about a type that has got no response.
+func (f *fetch) explainsSilence(t served.Type) bool {
+	if t == served.Listeners && len(f.NotTargets) > 0 {
+		return !f.NotTargets[0].Silent || f.server.HasListenerTemplate
+	}
+	return slices.ContainsFunc(f.set.Missing, func(m served.Missing) bool { return m.Type == t })
 }

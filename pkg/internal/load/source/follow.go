@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -20,7 +21,7 @@ type asker func(context.Context, xds.Options, handler) (*xds.Tracker, error)
 func (s *Server) Watch(ctx context.Context, onEvent handler) error {
 	ctx, polls := s.checkPolls(ctx, s.OnSlowPoll)
 	watch := func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
-		return nil, xds.Watch(ctx, o, s.Names, func(ev *xds.Event) error {
+		return nil, xds.Watch(ctx, s.withWaits(ctx, o, s.Names), s.Names, func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
 			return onEvent(ev)
 		})
@@ -56,7 +57,7 @@ func (state cdsState) reason() string {
 	case cdsEmpty:
 		return "the server has no clusters for this node"
 	}
-	return "the server answers only requests for assignments (if it is slow, raise --cluster-wait)"
+	return waitExpired
 }
 
 // clusterSearch asks for the clusters and their assignments with one protocol. If CDS is refused, empty or silent, it asks for
@@ -102,7 +103,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 	case c.isGivenUp:
 		return b.tracker, b.err
 	case c.state == cdsSilent && isOutOfTime && b != nil && b.isEmpty():
-		return tracker, UnansweredError{s.nothingServed(tracker, b)}
+		return tracker, UnansweredError{hint.Add(s.nothingServed(tracker, b), "no clusters came in time; "+raiseWait)}
 	case c.state == cdsSilent && isTypeRefused(err):
 		c.state = cdsRefused
 		return c.replaceRefused(ctx, o, tracker, err)
@@ -175,8 +176,11 @@ func (c *clusterSearch) replaceEmpty(ctx context.Context, o xds.Options, tracker
 		return tracker, nil
 	}
 
-	b := c.askForAssignments(ctx, ctx, o, max(listAssignmentsAfter, o.ClusterWait))
+	b := c.askForAssignments(ctx, ctx, o, c.patience(ctx, listAssignmentsAfter))
 	defer b.stop()
+	if b.isPending() {
+		c.server.hasExpiredWait.Store(true)
+	}
 	if !b.isAnswered() {
 		return tracker, nil
 	}
@@ -193,24 +197,55 @@ func (c *clusterSearch) replaceIfSilent(ctx, silence context.Context, o xds.Opti
 	b := c.askForAssignments(ctx, silence, o, lastChance)
 	defer b.stop()
 
+	if b.isPending() && c.isSilent() { // nothing else has come either, so the assignments have as long as the clusters
+		b.awaitAnswer(silence)
+		c.noteAnswer(b)
+	}
+
 	grace := lastChance
 	if s.IsFirstAttempt || s.Focus != "" {
 		grace = minPatience
 	}
+	grace = max(grace, o.ClusterWait)
+	if c.isSilent() {
+		grace = c.patience(ctx, grace)
+	}
+
 	switch {
 	case b.isAnswered():
-		if sleep(silence, max(grace, o.ClusterWait)) && c.giveUp() {
+		if sleep(silence, grace) && c.giveUp() {
 			_, _ = c.continueWith(b) // b keeps the result
 			stopAsking(nil)          // only now, because some servers fail when a stream ends
 		}
 	case b.isEmpty() && s.GivesUpOnNames:
-		if sleep(silence, max(lastChance, o.ClusterWait)) {
+		if sleep(silence, c.patience(ctx, lastChance)) {
 			stopAsking(context.DeadlineExceeded)
 		}
 	case s.Focus == "" && sleep(silence, minPatience):
 		c.suggestName(b)
 	}
 	return b
+}
+
+// patience is Server.patience for a wait that the request for listeners may follow.
+func (c *clusterSearch) patience(ctx context.Context, least time.Duration) time.Duration {
+	if c.server.SkipRouting {
+		return c.server.patience(ctx, least, 0)
+	}
+	return c.server.patience(ctx, least, 1)
+}
+
+func (c *clusterSearch) isSilent() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.state == cdsSilent
+}
+
+// noteAnswer records that the server knows the node if it has answered b, even with nothing.
+func (c *clusterSearch) noteAnswer(b *standby) {
+	if b.isAnswered() || b.isEmpty() {
+		c.server.hasAnswered.Store(true)
+	}
 }
 
 // suggestName asks for a name if the server has answered a request with nothing. Complete silence has its own note.
@@ -254,9 +289,7 @@ func (c *clusterSearch) askForAssignments(ctx, waiting context.Context, o xds.Op
 		o.Subscriptions.Assignments = entries
 		b := startStandby(ctx, o, c.ask, c.onEvent, onAnswer)
 		b.await(waiting, wait)
-		if b.isAnswered() || b.isEmpty() {
-			c.server.hasAnswered.Store(true)
-		}
+		c.noteAnswer(b)
 		return b
 	}
 
@@ -285,16 +318,4 @@ func (c *clusterSearch) askForAssignments(ctx, waiting context.Context, o xds.Op
 // namesAssignments reports whether a bootstrap says which assignments to request.
 func namesAssignments(l *subscription.List) bool {
 	return !l.Clusters.Assumed && len(l.Names(l.Assignments)) > 0
-}
-
-// sleep waits for the given time, but leaves half of what ctx has left for the next step. It returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if deadline, ok := ctx.Deadline(); ok {
-		d = min(d, max(time.Until(deadline)/2, 10*time.Millisecond))
-	}
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

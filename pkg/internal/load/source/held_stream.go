@@ -10,13 +10,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// heldAfter is how long a stream may go without response headers before REST is tried. It is longer than
-// listAssignmentsAfter, so that a gRPC server which answers that request is spared one in HTTP/1.
-const heldAfter = 1500 * time.Millisecond
-
-// slowGreetingWait is the last part of heldAfter, in which a server may greet through a forwarded port.
-const slowGreetingWait = time.Second
-
 // restProbe returns the options for a single REST request for assignments.
 func (s *Server) restProbe() xds.Options {
 	o := s.Options

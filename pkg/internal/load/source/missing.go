@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -82,7 +83,8 @@ func (r *requests) pending() (names []string, progress int) {
 	return slices.Sorted(maps.Keys(r.waiting)), r.responses + len(r.waiting) + len(r.arrived)
 }
 
-// awaitStall returns the pending names once nothing has happened for some time, or nil when ctx ends.
+// awaitStall returns the pending names once nothing has happened for some time, or nil when ctx ends. Assignments that wait
+// for their clusters have not stalled.
 func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string {
 	const steps = 4
 	for last, idle := 0, 0; sleep(ctx, quiet/steps); {
@@ -90,20 +92,21 @@ func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string
 		if idle++; progress != last {
 			last, idle = progress, 1
 		}
-		if idle >= steps && len(names) > 0 {
+		if idle >= steps && len(names) > 0 && !connfail.ContactOf(ctx).AwaitsClusters.Load() {
 			return names
 		}
 	}
 	return nil
 }
 
-// list asks which assignments the server has, through the service that was asked for one of them.
-func (r *requests) list(ctx context.Context, o xds.Options, name string, patience time.Duration) {
+// listAssignments asks which assignments the server has, through the service that was asked for one of them.
+func (f *fetch) listAssignments(ctx context.Context, o xds.Options, name string, wait time.Duration) {
+	r := f.requests
 	o.Service = xds.ServiceEDS
 	if r.of(name).isADS {
 		o.Service = xds.ServiceADS
 	}
-	r.listed = served.Names(newRequester(o, patience).list(ctx, served.Assignments).resources)
+	r.listed = served.Names(f.server.list(ctx, o, served.Assignments, wait).resources)
 	r.hasListed = true
 }
 
@@ -166,7 +169,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	t, r := f.Tracker, f.requests
 	absent := slices.DeleteFunc(f.absentNames(), f.isInline)
 	if len(absent) > 0 && !r.hasListed && ctx.Err() == nil {
-		r.list(ctx, f.server.Options, absent[0], minPatience)
+		f.listAssignments(ctx, f.server.Options, absent[0], minPatience)
 	}
 	if len(f.server.Names) == 0 {
 		absent = without(absent, f.skipOtherServers(absent))

@@ -20,9 +20,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// listPatience is how long seekNames waits for the list of assignments if it has the clusters. Many servers never send it.
-const listPatience = 400 * time.Millisecond
-
 // errOnlyInlineLeft ends a request whose remaining names belong to clusters without EDS.
 var errOnlyInlineLeft = errors.New("the remaining names are those of clusters without EDS")
 
@@ -186,26 +183,42 @@ func briefSuggestion(names []string, likeness suggest.Likeness) string {
 
 // seekClusters asks for all clusters, unless they have come or have been sought.
 func (f *fetch) seekClusters(ctx context.Context, services ...xds.Service) {
+	s := f.server
 	f.mu.Lock()
-	isNeeded := !f.clusters.answered && !f.hasSought && !f.server.SkipClusters
-	f.hasSought = true
+	isNeeded := !f.clusters.answered && f.sought == nil && !s.SkipClusters
 	f.mu.Unlock()
 	if !isNeeded {
 		return
 	}
-	o := f.server.Options
+
+	o, r := s.Options, &reply{}
 	for _, o.Service = range services {
-		r := newRequester(o, max(minPatience, o.ClusterWait)).list(ctx, served.Clusters)
-		if r.answered {
-			f.server.hasAnswered.Store(true)
-			f.mu.Lock()
-			f.clusters = *r
-			f.mu.Unlock()
-		}
+		r = s.list(ctx, o, served.Clusters, s.patience(ctx, minPatience, 0))
 		if !isTypeRefused(r.err) {
-			return
+			break
 		}
 	}
+	if !r.answered && errors.Is(ctx.Err(), context.Canceled) { // the request for the names has ended, and may still need this search
+		return
+	}
+	s.endWait(ctx, r)
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.sought = r
+	if r.answered {
+		s.hasAnswered.Store(true)
+		f.clusters = *r
+	}
+}
+
+// lacksLateClusters reports whether the wait has expired for clusters that an assignment needs, or that a missing name may stand for.
+func (f *fetch) lacksLateClusters() bool {
+	wasSoughtInVain := f.sought != nil && f.sought.isSilent() && !f.clusters.answered
+	if wasSoughtInVain && len(f.Absent) > 0 {
+		return f.server.HasAnswered() // complete silence has other causes
+	}
+	return f.ClusterRequest == ClustersTimedOut && f.server.ClusterNeed != ClustersSupplied && len(f.WithoutCluster()) > 0
 }
 
 func (f *fetch) knownClusters() []served.Resource {

@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -11,13 +10,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/xds"
-)
-
-const (
-	// listAfter is how long a request by name may take before the server is asked which names it has.
-	listAfter = 200 * time.Millisecond
-	// minPatience is how long to wait for an answer that may never come. With listAfter it stays below one second.
-	minPatience = 700 * time.Millisecond
 )
 
 // reply is what a server has sent of one type.
@@ -66,6 +58,9 @@ func decode(t served.Type, item xds.Resource, ev *xds.Event) served.Resource {
 	return r
 }
 
+// isSilent reports whether the server has neither answered nor refused.
+func (r *reply) isSilent() bool { return !r.answered && r.err == nil }
+
 // settles reports whether the server has said of each name whether it exists.
 func (r *reply) settles(t served.Type, names []string) bool {
 	_, missing := served.Pick(t, r.resources, names)
@@ -86,14 +81,15 @@ func (r *reply) refused(missing []served.Missing, isOwed bool) []served.Missing 
 
 // requester asks a server for one type after another, on one connection.
 type requester struct {
+	server     *Server
 	options    xds.Options
-	patience   time.Duration
+	least      time.Duration   // of a wait; see Server.patience
 	subscriber *xds.Subscriber // nil before the first request
 	replies    map[served.Type]*reply
 }
 
-func newRequester(o xds.Options, patience time.Duration) *requester {
-	return &requester{options: o, patience: patience, replies: map[served.Type]*reply{}}
+func (s *Server) newRequester(o xds.Options, least time.Duration) *requester {
+	return &requester{server: s, options: o, least: least, replies: map[served.Type]*reply{}}
 }
 
 func (q *requester) close() {
@@ -128,17 +124,39 @@ func (q *requester) await(ctx context.Context, t served.Type, names []string) {
 	for r := q.replies[t]; r.err == nil && ctx.Err() == nil && !r.settles(t, names); {
 		if ev, err := q.subscriber.Receive(ctx, string(t)); err == nil {
 			r.add(t, ev)
-		} else if !errors.Is(err, context.DeadlineExceeded) {
+		} else if ctx.Err() == nil {
 			r.err = err
 		}
 	}
 }
 
 // list asks for all resources of a type, on a stream of its own. Many servers also answer that for routes and assignments.
-func (q *requester) list(ctx context.Context, t served.Type) *reply {
-	other := newRequester(q.options, q.patience)
-	defer other.close()
-	return other.request(ctx, t, nil, q.patience)
+func (s *Server) list(ctx context.Context, o xds.Options, t served.Type, wait time.Duration) *reply {
+	q := s.newRequester(o, wait)
+	defer q.close()
+	return q.request(ctx, t, nil, wait)
+}
+
+// listWhileMissing lists a type to explain why some requested names have not come. It gives up if they come or are refused.
+func (q *requester) listWhileMissing(ctx context.Context, t served.Type, names []string, wait time.Duration) *reply {
+	r := q.replies[t]
+	if r.settles(t, names) || r.answered && t == served.Listeners { // the list can only suggest other names
+		return q.server.list(ctx, q.options, t, q.least)
+	}
+
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	listed := make(chan *reply, 1)
+	go func() {
+		defer stop()
+		listed <- q.server.list(ctx, q.options, t, wait)
+	}()
+
+	q.await(ctx, t, names)
+	if _, missing := served.Pick(t, r.resources, names); len(missing) == 0 || r.err != nil {
+		stop()
+	}
+	return <-listed
 }
 
 // named asks for resources by name, and explains those that do not come. Withheld ones are returned all the same. If the server
@@ -154,7 +172,15 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 		return found, r.refused(missing, isOwed)
 	}
 
-	all := q.list(ctx, t).resources
+	queued := 0
+	if t == served.Listeners {
+		queued = 1 // a name that is no target is then requested as an assignment
+	}
+	wait := q.server.patience(ctx, q.least, queued)
+	due := time.Now().Add(wait)
+	all := q.listWhileMissing(ctx, t, names, wait).resources
+	_, missing = served.Pick(t, r.resources, names)
+
 	listed, unlisted := served.Pick(t, all, names)
 	others := slices.DeleteFunc(served.Names(all), func(name string) bool { return slices.Contains(names, name) })
 	mayWithhold := !r.answered && len(others) > 0 && q.options.Transport != xds.Delta
@@ -171,8 +197,11 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 		q.awaitFor(ctx, t, names, minPatience)
 	case isOwed:
 		q.await(ctx, t, names)
-	default:
-		q.awaitFor(ctx, t, names, listAfter/4) // takes what has arrived meanwhile
+	case len(listed) > 0: // the list may have overtaken them
+		q.awaitFor(ctx, t, names, minPatience)
+	default: // a server that lists nothing may still answer by name
+		q.awaitFor(ctx, t, nil, time.Until(due))
+		q.server.endWait(ctx, r)
 	}
 
 	found, missing = served.Pick(t, r.resources, names)

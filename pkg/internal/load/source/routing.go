@@ -47,17 +47,14 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 	if l.Asks(l.Listeners) && ctx.Err() == nil {
 		rr.awaited.Store("listeners")
 		q := rr.requesterFor(l.Listeners)
-		out.listeners = q.request(ctx, served.Listeners, nil, q.patience)
-		if l.IsOwed(l.Listeners) {
-			q.await(ctx, served.Listeners, nil)
-		}
+		out.listeners = rr.requestListeners(ctx, q)
 		if q != shared {
 			q.close()
 		}
 		l.AddListeners(served.Messages[*listenerv3.Listener](out.listeners.resources)...)
 	}
 	if l.LacksListeners && l.MainServer() != nil {
-		out.unwanted = shared.request(ctx, served.Listeners, nil, shared.patience).resources
+		out.unwanted = rr.requestListeners(ctx, shared).resources
 	}
 
 	rr.polls.expect(served.Routes, l.Routes...)
@@ -87,6 +84,19 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 	return out
 }
 
+// requestListeners asks for all listeners. It waits until ctx ends only if the server owes them.
+func (rr routingReader) requestListeners(ctx context.Context, q *requester) *reply {
+	l := rr.list
+	queued := min(len(l.Names(l.Routes)), 1) // the bootstrap's routes are requested together
+	r := q.request(ctx, served.Listeners, nil, q.server.patience(ctx, q.least, queued))
+	if l.IsOwed(l.Listeners) {
+		q.await(ctx, served.Listeners, nil)
+	}
+
+	q.server.endWait(ctx, r)
+	return r
+}
+
 // requesterFor returns a new requester for a subscription with its own stream, and otherwise the shared one.
 func (rr routingReader) requesterFor(e subscription.Entry) *requester {
 	o := rr.shared.options
@@ -98,7 +108,7 @@ func (rr routingReader) requesterFor(e subscription.Entry) *requester {
 	if rr.list.IsDelta(e, rr.shared.options.Transport == xds.Delta) {
 		o.Transport = xds.Delta
 	}
-	return newRequester(o, rr.shared.patience)
+	return rr.shared.server.newRequester(o, rr.shared.least)
 }
 
 const outOfTime = "the time ran out before they were requested"
@@ -141,6 +151,7 @@ func (f *fetch) recordListeners(read routing) {
 
 func (f *fetch) recordRoutes(requests []routeRequest) {
 	var elsewhere []string
+	advice := ""
 	for _, r := range requests {
 		if r.reply == nil {
 			f.Unread[served.Routes] = outOfTime
@@ -154,10 +165,13 @@ func (f *fetch) recordRoutes(requests []routeRequest) {
 				elsewhere = append(elsewhere, m.Name)
 			}
 		}
+		if !r.isOwed && r.reply.isSilent() {
+			advice = "; if this one is slow, raise --cluster-wait"
+		}
 		f.record(served.Routes, r.reply)
 	}
 	if len(elsewhere) > 0 {
-		f.Unread[served.Routes] = "this server did not send " + phrase.QuotedList(elsewhere, phrase.Few) + ", whose config_source may name another server"
+		f.Unread[served.Routes] = "this server did not send " + phrase.QuotedList(elsewhere, phrase.Few) + ", whose config_source may name another server" + advice
 	}
 	f.noteNotAsked(served.Routes, f.list.Routes...)
 }

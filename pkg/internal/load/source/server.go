@@ -45,6 +45,9 @@ type Server struct {
 	LacksAdminPages bool
 	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters.
 	IsFirstAttempt bool
+	// HasDefaultWait is set unless the user has chosen ClusterWait. Waits may then be longer than it; see patience.
+	HasDefaultWait bool
+	ClusterNeed    ClusterNeed
 	// OnSlowPoll, if set, is told if the server answers over REST later than the proxy's bootstrap allows.
 	OnSlowPoll func(text string)
 
@@ -72,10 +75,11 @@ type Server struct {
 	// OnWait, if set, is told instead if the wait is probably in vain, because of the node or a name.
 	OnWait func(text string)
 
-	unrequested []string // the clusters that the routes of a bootstrap without CDS need
-	hasAnswered atomic.Bool
-	mayNeedName atomic.Bool // it has refused CDS, and is being asked for all its assignments
-	contact     connfail.Contact
+	unrequested    []string // the clusters that the routes of a bootstrap without CDS need
+	hasAnswered    atomic.Bool
+	mayNeedName    atomic.Bool // it has refused CDS, and is being asked for all its assignments
+	hasExpiredWait atomic.Bool // see hasWaitedInVain
+	contact        connfail.Contact
 }
 
 // Prepare completes the list of subscriptions for a client that is not running. If the bootstrap leaves the clusters unknown,
@@ -107,6 +111,9 @@ func (s *Server) Prepare() (notes []string) {
 
 // HasAnswered reports whether the server has sent any response, even an empty one.
 func (s *Server) HasAnswered() bool { return s.hasAnswered.Load() }
+
+// AwaitsClusters reports whether named assignments are being delayed for the sake of their clusters.
+func (s *Server) AwaitsClusters() bool { return s.contact.AwaitsClusters.Load() }
 
 // WasAsked reports whether a connection has taken a request, so that the server may have seen the node.
 func (s *Server) WasAsked() bool { return s.contact.HasSent.Load() }

@@ -33,7 +33,7 @@ func (s *Server) causesOf(t *xds.Tracker) (causes []delivery.Cause) {
 func (s *Server) PossibleCauses(causes []delivery.Cause) (possible []delivery.Cause) {
 	for _, c := range causes {
 		switch {
-		case c.IsAboutNode() && s.HasAnswered():
+		case c.IsAboutNode() && (s.HasAnswered() || s.AwaitsClusters()):
 		case c.Kind == delivery.OnlyByName && s.Focus != "":
 			possible = append(possible, delivery.Cause{Kind: delivery.MayLackName, Name: s.Focus})
 		default:

@@ -13,9 +13,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// pollMargin is how much longer than Envoy edsctl waits for a poll, so that it can still judge a response that is too late.
-const pollMargin = 5 * time.Second
-
 // slowPolls warns if the server answers a poll later than the proxy's request_timeout allows. It is safe for concurrent use.
 type slowPolls struct {
 	list *subscription.List // of the bootstrap

@@ -306,7 +306,7 @@ func (s *Snapshot) narrowDump(names []string) {
 // File returns the snapshot as if it had been loaded from a file, with one resource for each cluster.
 func (s *Snapshot) File(name string) *eds.File {
 	f := s.resourceFile(name)
-	f.Unread = slices.Concat(f.Unread, s.State.Notes(name), admindump.NotesOnLeftOut(name, s.factsMissingFrom(f)))
+	f.Unread = slices.Concat(s.Notes(name), s.State.Notes(name), admindump.NotesOnLeftOut(name, s.factsMissingFrom(f)))
 	if s.isGRPCClient() {
 		s.addClientState(f)
 	}
@@ -386,9 +386,6 @@ func (s *Snapshot) servedFile(name string) *eds.File {
 		s.linked = s.proxy.file(eds.NewLoader(s.Loading), name, s.Served, assignments)
 	})
 	f := &eds.File{Name: name, Configs: slices.Clone(s.linked.Configs), AllClusters: s.linked.AllClusters}
-	if !s.Loading.AssignmentsOnly {
-		f.Unread = s.Notes(name)
-	}
 	for _, r := range s.linked.Resources {
 		f.Resources = append(f.Resources, new(*r))
 	}

@@ -88,6 +88,17 @@ func (b *standby) await(ctx context.Context, patience time.Duration) {
 	}
 }
 
+// awaitAnswer waits until the request is no longer pending, or ctx has ended.
+func (b *standby) awaitAnswer(ctx context.Context) {
+	select {
+	case <-b.answered:
+	case <-b.done:
+	case <-ctx.Done():
+	}
+}
+
+func (b *standby) isPending() bool { return !b.isAnswered() && !isClosed(b.done) }
+
 func (b *standby) isAnswered() bool { return isClosed(b.answered) }
 
 // isEmpty reports whether the server has answered without any assignment.

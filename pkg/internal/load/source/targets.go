@@ -83,9 +83,6 @@ func (s *Server) ResolveTargets(ctx context.Context, note func(text string), acc
 	}
 }
 
-// resolveTimeout limits each attempt of ResolveTargets, and the pause after it.
-const resolveTimeout = 15 * time.Second
-
 func (s *Server) resolveOnce(ctx context.Context, accepts func(*Fetched) bool) (isSettled bool, notes []string) {
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
@@ -116,7 +113,9 @@ func (s *Server) resolveOnce(ctx context.Context, accepts func(*Fetched) bool) (
 
 // findTargets takes all API listeners, and reports whether there are any.
 func (f *fetch) findTargets(ctx context.Context, q *requester) bool {
-	all := q.list(ctx, served.Listeners)
+	s := f.server
+	all := s.list(ctx, q.options, served.Listeners, s.patience(ctx, q.least, 1)) // without a target, the clusters follow
+	s.endWait(ctx, all)
 	f.record(served.Listeners, all)
 	f.set.Listeners = served.APIListeners(all.resources)
 	if len(f.set.Listeners) == 0 {
@@ -124,7 +123,7 @@ func (f *fetch) findTargets(ctx context.Context, q *requester) bool {
 			f.Unread[served.Listeners] = "the server lists no API listener, and a gRPC client needs one with the name of its target"
 		}
 		// With --client alone, the node may be an Envoy's, and the question only whether gRPC could use its clusters.
-		if unusable := served.Unusable(all.resources); len(unusable) > 0 && f.server.IsGRPCNode {
+		if unusable := served.Unusable(all.resources); len(unusable) > 0 && s.IsGRPCNode {
 			f.set.Missing = unusable[:1]
 		}
 		return false

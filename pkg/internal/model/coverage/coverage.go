@@ -172,6 +172,13 @@ type Summary struct {
 	HasStateNotes bool
 }
 
+// WithUnread returns s with the types of resources that a server did not supply, such as "listeners".
+func WithUnread(s Summary, types []string) Summary {
+	s.Unchecked = slices.Concat(types, s.Unchecked)
+	s.UncheckedGRPC = slices.Concat(types, s.UncheckedGRPC)
+	return s
+}
+
 // Input is a linked file that was validated.
 type Input struct {
 	*eds.File

@@ -39,6 +39,8 @@ type Policy struct {
 	Accepted []Acceptance
 	// Incomplete is set if a part of either side is missing. The change then cannot pass, whatever is accepted.
 	Incomplete bool
+	// Unchecked names what a live source did not supply, such as "listeners". It does not affect the verdict.
+	Unchecked []string
 }
 
 // Verdict says whether a change passes the gate.
@@ -58,6 +60,8 @@ type Verdict struct {
 	Accepted    []Reason `json:"accepted"`
 	// SetAside has the errors that both versions have, and that the verdict does not count.
 	SetAside []SharedError `json:"set_aside,omitempty"`
+	// Unchecked is that of the Policy. In JSON, the notes have it.
+	Unchecked []string `json:"-"`
 	// Subjects has all that changed, for people.
 	Subjects []Subject `json:"-"`
 	// MoveToSource, if set, changes a place in a rendering to that in its template, for annotations.
@@ -96,7 +100,7 @@ type shiftReview struct{ cause, check string }
 
 // Gate decides whether the change may be merged.
 func (report *Report) Gate(p Policy) *Verdict {
-	v := &Verdict{Level: Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad, Reasons: []Reason{}, Accepted: []Reason{}}
+	v := &Verdict{Level: Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad, Unchecked: p.Unchecked, Reasons: []Reason{}, Accepted: []Reason{}}
 	if report.comparedNothing() {
 		v.UnreadFiles = report.unreadFiles
 	}

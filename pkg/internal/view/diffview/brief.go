@@ -73,8 +73,16 @@ func newBrief(v *impact.Verdict, m layout.Medium, o layout.Options) brief {
 // shown returns how many of n entries, lines or tables the report has.
 func (b brief) shown(n, limit int) int { return layout.ShownOf(n, limit, b.showsEverything()) }
 
-// headline states the verdict and counts the edits.
+// headline states the verdict, and what it does not cover.
 func (b brief) headline() string {
+	if len(b.Unchecked) == 0 {
+		return b.verdictText()
+	}
+	return b.verdictText() + "; not checked: " + phrase.List(b.Unchecked, phrase.Many)
+}
+
+// verdictText states the verdict and counts the edits.
+func (b brief) verdictText() string {
 	if b.Level == impact.Pass {
 		return "PASS: " + b.whyItPasses() + idleCaveat(b.Subjects)
 	}
