@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -88,7 +89,6 @@ func TestReadmeRecipes(t *testing.T) {
 
 	bin := edsctlOnPath(t)
 	needsMore := []string{"--base", "--cacert", "ADMIN:PORT"} // a checkout, certificates or an Envoy
-	runnable := strings.NewReplacer("HOST:PORT", "127.0.0.1:18000", "--for 30s", "--for 30s --max-updates 1")
 	for _, line := range lines {
 		line, _, _ = strings.Cut(line, "  #")
 		t.Run(strings.Fields(line)[1], func(t *testing.T) {
@@ -98,11 +98,39 @@ func TestReadmeRecipes(t *testing.T) {
 				return
 			}
 
-			shell := newRecipeShell(t, bin, line)
-			if out, err := shell.command(shell.withActualAddresses(runnable.Replace(line))).CombinedOutput(); err != nil {
+			if out, err := runRecipe(t, bin, line); err != nil {
 				t.Errorf("%s: %v\n%s", line, err, out)
 			}
 		})
+	}
+}
+
+// runRecipe runs a line of the README. On Linux, HOST is 0.0.0.0, which reaches a local server but counts as another host.
+func runRecipe(t *testing.T, bin, line string) ([]byte, error) {
+	t.Helper()
+	shell := newRecipeShell(t, bin, line)
+	address := shell.withActualAddresses("127.0.0.1:18000")
+	if runtime.GOOS == "linux" {
+		address = strings.Replace(address, "127.0.0.1", "0.0.0.0", 1)
+	}
+
+	runnable := strings.NewReplacer("HOST:PORT", address, "--for 30s", "--max-updates 1 --timeout 30s --for 30s")
+	return shell.command(runnable.Replace(line)).CombinedOutput()
+}
+
+func TestRecipesForLoopbackFail(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has a local address that counts as remote")
+	}
+
+	bin := edsctlOnPath(t)
+	for line, advice := range map[string]string{
+		"edsctl fetch HOST:PORT checkout":                     "add --plaintext",
+		"edsctl diff eds.yaml HOST:PORT/checkout --plaintext": "xds://0.0.0.0:",
+	} {
+		if out, err := runRecipe(t, bin, line); err == nil || !strings.Contains(string(out), advice) {
+			t.Errorf("%s: got %v, want a failure with %q:\n%s", line, err, advice, out)
+		}
 	}
 }
 

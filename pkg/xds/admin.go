@@ -15,6 +15,8 @@ type AdminAssignment = applied.AdminAssignment
 // ReadAdmin asks a running Envoy for what it has applied. With names, only the assignments of that name (the cluster's
 // service_name or name) are returned.
 func ReadAdmin(ctx context.Context, d Dial, names []string) (*Admin, error) {
-	admin, _, err := applied.Read(d.Target, func(page string) ([]byte, error) { return GetAdmin(ctx, d, page) }, names)
+	get, done := d.OpenAdmin()
+	defer done()
+	admin, _, err := applied.Read(d.Target, func(page string) ([]byte, error) { return get(ctx, page) }, names)
 	return admin, err
 }

@@ -14,23 +14,37 @@ import (
 // GetAdmin returns one page of Envoy's admin interface, such as "/clusters?format=json". It sends a single GET request,
 // follows no redirects and reads at most d.MaxMsgSize bytes.
 func GetAdmin(ctx context.Context, d Dial, page string) ([]byte, error) {
-	d.secrets = newSecrets(&d)
-	data, err := d.get(ctx, page)
-	if err != nil {
-		return nil, d.secrets.hideError(err)
-	}
-	return data, nil
+	get, done := d.OpenAdmin()
+	defer done()
+	return get(ctx, page)
 }
 
-func (d *Dial) get(ctx context.Context, page string) ([]byte, error) {
-	client, base, err := d.httpClient(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer client.CloseIdleConnections()
+// OpenAdmin returns a function that is like GetAdmin, but keeps its connection for the next page until done is called. Neither
+// is safe for concurrent use.
+func (d Dial) OpenAdmin() (get func(ctx context.Context, page string) ([]byte, error), done func()) {
+	d.secrets = newSecrets(&d)
+	var client *http.Client
+	var base string
 
+	get = func(ctx context.Context, page string) (data []byte, err error) {
+		if client == nil {
+			client, base, err = d.httpClient(ctx)
+		}
+		if err == nil {
+			data, err = d.get(ctx, client, base, page)
+		}
+		return data, d.secrets.hideError(err)
+	}
+	return get, func() {
+		if client != nil {
+			client.CloseIdleConnections()
+		}
+	}
+}
+
+func (d *Dial) get(ctx context.Context, client *http.Client, base, page string) ([]byte, error) {
 	var at progress
-	req, err := http.NewRequestWithContext(at.traced(ctx), http.MethodGet, base+page, nil)
+	req, err := http.NewRequestWithContext(at.traced(withDialDeadline(ctx)), http.MethodGet, base+page, nil)
 	if err != nil {
 		return nil, err
 	}

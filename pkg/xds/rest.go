@@ -58,6 +58,7 @@ func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 		}
 		return nil
 	}
+	transport.DialContext = dialByDeadline
 	base := "http://" + d.Target
 	if d.Connect != nil {
 		base, transport.Proxy = "http://localhost", nil
@@ -125,7 +126,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 		return nil, err
 	}
 	var at progress
-	hr, err := http.NewRequestWithContext(at.traced(ctx), http.MethodPost, url, bytes.NewReader(asked))
+	hr, err := http.NewRequestWithContext(at.traced(withDialDeadline(ctx)), http.MethodPost, url, bytes.NewReader(asked))
 	if err != nil {
 		return nil, fmt.Errorf("request %q: %w", url, err)
 	}

@@ -71,7 +71,7 @@ func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial, sec secu
 		case !isAbsent:
 			return found, err
 		case !c.WaitsForServer:
-			return found, nil
+			return source.Found{IsUnknown: true}, nil
 		}
 		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, sec.advice(), failed)
 		if isFirst {

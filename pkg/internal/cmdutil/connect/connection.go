@@ -17,7 +17,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -91,6 +90,8 @@ func (c Connector) Subscription(
 	s.HasDefaultNode = conn.hasDefaultNode
 	s.HasListenerTemplate = conn.hasListenerTemplate
 	s.ProxyCommand = c.proxyCommand(conn, names)
+	s.IsFromBootstrap = server.Address == ""
+	s.MayBeAdmin = conn.mayBeAdmin()
 	s.IsFirstAttempt = server.found != nil
 	s.GivesUpOnNames = server.found != nil && !c.WaitsForServer && !c.FlagSet.Changed("timeout")
 	s.SkipClusters = c.clusterWait == 0
@@ -107,6 +108,15 @@ func (c Connector) Subscription(
 	s.Proxy.Subscriptions.SelectServer(conn.Dial.Target)
 	say.notes(s.Prepare())
 	return s, nil
+}
+
+// mayBeAdmin reports whether the user has given a host and port that no probe has told from an admin interface.
+func (c *connection) mayBeAdmin() bool {
+	if found := c.server.found; found != nil {
+		return found.IsUnknown
+	}
+	isPort := c.server.Address == c.Dial.Target && c.Dial.Connect == nil && !strings.HasPrefix(c.Dial.Target, "unix:")
+	return isPort && !c.hasFallenBack
 }
 
 // overrides returns what --service and --transport impose on every subscription.
@@ -265,7 +275,7 @@ func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console
 		Target: target, Plaintext: sec.encryption == noTLS, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
-		ReadFile: flagset.NewFlagFiles(flagset.MaxCredentials).Read, TLS: b.TLS, RawToken: b.RawToken,
+		ReadFile: f.credentialReader(b), TLS: b.TLS, RawToken: b.RawToken,
 	}
 	if b.MaxMsgSize > 0 && !f.FlagSet.Changed("max-msg-size") {
 		d.MaxMsgSize = b.MaxMsgSize

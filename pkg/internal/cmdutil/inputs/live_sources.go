@@ -298,7 +298,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 	return nil
 }
 
-// UnreadTypes names the types of resources that the servers did not supply.
+// UnreadTypes names what the live sources did not supply.
 func (set *Set) UnreadTypes() (nouns []string) {
 	for _, in := range set.Live {
 		if in.snapshot != nil {

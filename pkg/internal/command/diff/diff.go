@@ -68,9 +68,9 @@ Add --max-load 2 to pass drains and replacements, and to fail a change that more
 than doubles the load of a host.`,
 		Example: `  edsctl diff old.yaml new.yaml --max-shift 10%
   edsctl diff --base origin/main --gate harm --max-load 2
-  edsctl diff eds.yaml 127.0.0.1:18000/web
+  edsctl diff eds.yaml xds://127.0.0.1:18000/web --plaintext
   edsctl diff --base HEAD --output markdown deploy
-  edsctl diff 127.0.0.1:9901/web 127.0.0.1:18000/web`,
+  edsctl diff admin://127.0.0.1:9901/web xds://127.0.0.1:18000/web --plaintext`,
 		GroupID: flagset.GroupCheck,
 		Args: flagset.CheckArgs(func(cmd *cobra.Command, args []string) error {
 			switch {

@@ -1,8 +1,6 @@
 package fetch
 
 import (
-	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -49,19 +47,6 @@ func whyCommand(c *source.Client) string {
 	return flagset.ShellWords([]string{"edsctl", "why", address})
 }
 
-// statsNotes says what was skipped if an Envoy did not supply its statistics.
-func statsNotes(s *source.Snapshot) diag.Notes {
-	if s.StatsError == nil {
-		return nil
-	}
-
-	cause := "could not be read"
-	if errors.Is(s.StatsError, context.DeadlineExceeded) {
-		cause = "took too long"
-	}
-	return diag.Notes{diag.Notef("stats-unread", "the connection to the control plane and the progress of updates were not checked, because /stats %s", cause)}
-}
-
 // watchNotes keeps a note about a watched client from being repeated while it applies.
 type watchNotes struct {
 	hasReading bool
@@ -70,7 +55,7 @@ type watchNotes struct {
 
 // fresh returns the notes that the previous reading did not have. Rejections after the first reading are events instead.
 func (n *watchNotes) fresh(c *source.Client, s *source.Snapshot) diag.Notes {
-	current := append(statsNotes(s), stateNotes(c, s)...)
+	current := append(s.Notes(""), stateNotes(c, s)...)
 	fresh := slices.DeleteFunc(slices.Clone(current), func(note diag.Note) bool {
 		isEvent := n.hasReading && note.Code == admindump.RejectionsCounted
 		return isEvent || slices.Contains(n.previous, note)

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -115,7 +116,7 @@ func (r *fetchRun) fromClient(ctx context.Context, c *source.Client) error {
 
 	r.say.KeptHosts(s)
 	findings := r.checkHeld(c, s, needsVerdict, len(faults)+len(notes) > 0)
-	r.say.NotesAbout("", append(statsNotes(s), notes...))
+	r.say.NotesAbout("", append(s.Notes(""), notes...))
 	r.say.Faults(faults, r.printsStatus(c))
 	return errors.Join(missing, cmp.Or(r.stateError(s, faults), findings))
 }
@@ -140,6 +141,7 @@ func (r *fetchRun) checkHeld(c *source.Client, s *source.Snapshot, needsVerdict,
 	if c.Kind == diag.GRPC {
 		v.Coverage.UncheckedGRPC = []string{"its routes", "its connection"}
 	}
+	v.Coverage = coverage.WithUnread(v.Coverage, s.UnreadTypes())
 	if s.HidesRejections() {
 		v.Coverage.Unchecked = append(v.Coverage.Unchecked, "rejected updates, which its stats_matcher hides")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -139,6 +140,13 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.Refresh == 0 || !o.FlagSet.Changed("refresh-delay")
+	w.OnSlowPace = func(reading, pause time.Duration) {
+		say.Note(fmt.Sprintf("a reading took %s, so edsctl pauses for up to %s and may miss brief changes; to read more often, set --refresh-delay",
+			reading.Round(100*time.Millisecond), pause.Round(time.Second)))
+	}
+	w.OnUnansweredEnd = func(waited time.Duration) {
+		console.PrintLine(env.Stderr, "warning: the last reading had no answer after %s, so the client may have changed since the one before", waited.Round(time.Second))
+	}
 
 	isFirst := true
 	var notes watchNotes

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -82,4 +83,16 @@ func (o *watchOutput) explainSilence(causes []delivery.Cause) (clause string, hi
 		hints = append(hints, advice[0].Remedy)
 	}
 	return clause, append(hints, grouping.Map(advice[1:], delivery.Advice.String)...)
+}
+
+// serverHints names the explanations of a warning that the watcher cannot know of.
+func (o *watchOutput) serverHints(code monitor.Code) []string {
+	switch {
+	case o.server == nil:
+	case code == monitor.CodeNoResponse:
+		return o.server.AdminHints()
+	case code == monitor.CodeUnknownName && o.clusterRequest() == source.ClustersTimedOut:
+		return []string{"no clusters have come so far, so the name may still be that of a cluster"}
+	}
+	return nil
 }

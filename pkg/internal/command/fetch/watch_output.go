@@ -107,7 +107,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 	cause, hints := o.explainSilence(ev.Causes)
 	line.Text += cause
 	o.err = eventview.Watch(o.stdout, o.format, line, o.options)
-	o.say.Hints(hints...)
+	o.say.Hints(append(hints, o.serverHints(ev.Code)...)...)
 }
 
 func (o *watchOutput) clusterRequest() source.ClusterRequest {

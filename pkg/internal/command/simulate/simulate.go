@@ -80,7 +80,7 @@ or --max-failed is exceeded.`,
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
   edsctl simulate --edit 'remove 192.0.2.1' --set-drop throttle=25% envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
-  edsctl simulate 127.0.0.1:9901/backend
+  edsctl simulate admin://127.0.0.1:9901/backend
   edsctl simulate --client all --name backend envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone envoy.yaml

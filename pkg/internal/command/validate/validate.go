@@ -72,7 +72,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
   edsctl validate deploy/ --rule duplicate-endpoint=off
   edsctl validate deploy/ -o text -o junit=report.xml
   edsctl validate --write-baseline baseline.json deploy/
-  edsctl validate 127.0.0.1:18000
+  edsctl validate xds://127.0.0.1:18000 --plaintext
   kubectl get configmap envoy -o yaml | edsctl validate -
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'`,
 		GroupID: flagset.GroupCheck,

@@ -90,6 +90,12 @@ func (f Failure) isClosed() bool {
 	return reset || isClosedPoll || f.has(InPreface, InHandshake+": EOF")
 }
 
+// IsClosedAtOnce reports whether the server has accepted the connection, and closed it without a reply in any protocol.
+func (f Failure) IsClosedAtOnce() bool {
+	hasReply := f.HTTP != 0 || f.isPlainHTTP() || f.has("tls: ")
+	return f.isClosed() && !f.isSilent() && !hasReply
+}
+
 // isPlainHTTP reports that a gRPC client has met another kind of HTTP server.
 func (f Failure) isPlainHTTP() bool {
 	return f.HTTP == 0 && !f.REST && f.has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code",

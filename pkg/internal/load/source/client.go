@@ -35,6 +35,7 @@ type Client struct {
 	narrow  admindump.Narrow // of the last reading
 	state   *admindump.State // likewise
 	reading *Reading         // likewise
+	wasTorn bool             // its pages disagreed
 
 	wasRead   bool  // at least once, so a later 404 is only an outage
 	dumpError error // of /config_dump before that, which may show that the server is no Envoy
@@ -49,9 +50,12 @@ type Reading struct {
 // PauseAfter returns how long to wait after a reading, so that polling takes at most a tenth of a client's time.
 func PauseAfter(reading time.Duration) time.Duration { return 9 * reading }
 
+// pageGetter requests a page over the connection of one reading.
+type pageGetter = func(ctx context.Context, page string) ([]byte, error)
+
 // readAdmin reads the config dump and the hosts of an Envoy.
-func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
-	admin, pages, err := applied.Read(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
+func (c *Client) readAdmin(ctx context.Context, get pageGetter, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
+	admin, pages, err := applied.Read(c.Dial.Target, c.startReading(ctx, get, onlyClusters), c.Names)
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok && !c.wasRead && strings.Contains(failed.Method, "/config_dump") {
 		c.dumpError = failed
 	}
@@ -64,14 +68,14 @@ func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Adm
 }
 
 // startReading returns a function that requests no more of each page than the client's names need.
-func (c *Client) startReading(ctx context.Context, onlyClusters bool) func(page string) ([]byte, error) {
+func (c *Client) startReading(ctx context.Context, get pageGetter, onlyClusters bool) func(page string) ([]byte, error) {
 	c.narrow = admindump.Narrow{Names: slices.Concat(c.Names, c.Focus), OnlyClusters: onlyClusters, IsRefusal: isRefusal}
-	return c.continueReading(ctx)
+	return c.continueReading(ctx, get)
 }
 
 // continueReading is startReading for further pages about the same clusters.
-func (c *Client) continueReading(ctx context.Context) func(page string) ([]byte, error) {
-	c.narrow.Request = func(page string) ([]byte, error) { return xds.GetAdmin(ctx, c.Dial, page) }
+func (c *Client) continueReading(ctx context.Context, get pageGetter) func(page string) ([]byte, error) {
+	c.narrow.Request = func(page string) ([]byte, error) { return get(ctx, page) }
 	return c.narrow.Get
 }
 
@@ -87,7 +91,10 @@ func (c *Client) Reading() *Reading { return c.reading }
 // Pages returns an Envoy's admin pages with their clusters still encoded, so that a caller that reads many proxies can
 // decode equal clusters once. Its errors fit a table row.
 func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages, error) {
-	get := c.startReading(ctx, false)
+	request, done := c.Dial.OpenAdmin()
+	defer done()
+
+	get := c.startReading(ctx, request, false)
 	pages, err := admindump.Read(func(page string) ([]byte, error) {
 		data, err := get(page)
 		// An admin interface may allow only some paths, and statistics are optional. A broken reply is an error.
@@ -106,11 +113,14 @@ func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages,
 
 // Counters returns a page of statistics and the hosts of an Envoy. The statistics are nil if the admin interface refuses them.
 func (c *Client) Counters(ctx context.Context, statsPage string) ([]byte, *hoststatus.Report, error) {
-	stats, err := xds.GetAdmin(ctx, c.Dial, statsPage)
+	get, done := c.Dial.OpenAdmin()
+	defer done()
+
+	stats, err := get(ctx, statsPage)
 	if err != nil && !isRefusal(err) {
 		return nil, nil, c.pageError(ctx, statsPage, err)
 	}
-	data, err := c.continueReading(ctx)(admindump.ClustersPage)
+	data, err := c.continueReading(ctx, get)(admindump.ClustersPage)
 	if err != nil {
 		return nil, nil, c.pageError(ctx, admindump.ClustersPage, err)
 	}

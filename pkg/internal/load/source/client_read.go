@@ -27,13 +27,17 @@ const (
 	AsFile
 )
 
-// optionalStatsTimeout is how long a fetch waits for statistics that it can do without.
-const optionalStatsTimeout = 1500 * time.Millisecond
+const (
+	// optionalStatsTimeout is how long a fetch waits for statistics that it can do without.
+	optionalStatsTimeout = 5 * time.Second
+	// watchTimeout limits each request of a watch, which may have no deadline of its own.
+	watchTimeout = 15 * time.Second
+)
 
 // Read returns what the client holds now, with the facts about its state. Explain makes its errors fit for people.
 func (c *Client) Read(ctx context.Context, purpose Purpose) (snapshot *Snapshot, err error) {
 	if c.Kind == diag.GRPC {
-		snapshot, err = c.readGRPC(ctx)
+		snapshot, err = c.readGRPC(ctx, purpose)
 	} else {
 		snapshot, err = c.readEnvoy(ctx, purpose)
 	}
@@ -45,7 +49,13 @@ func (c *Client) Read(ctx context.Context, purpose Purpose) (snapshot *Snapshot,
 	return snapshot, nil
 }
 
-func (c *Client) readGRPC(ctx context.Context) (*Snapshot, error) {
+func (c *Client) readGRPC(ctx context.Context, purpose Purpose) (*Snapshot, error) {
+	if purpose == ForWatch {
+		limited, cancel := context.WithTimeout(ctx, watchTimeout)
+		defer cancel()
+		ctx = limited
+	}
+
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
 		return nil, err
@@ -67,18 +77,55 @@ func (c *Client) readGRPC(ctx context.Context) (*Snapshot, error) {
 	return s, nil
 }
 
+// readEnvoy reads the pages once more if an update has come between them, unless they disagreed in the previous reading too.
 func (c *Client) readEnvoy(ctx context.Context, purpose Purpose) (*Snapshot, error) {
+	get, done := c.Dial.OpenAdmin()
+	defer done()
+	if purpose == ForWatch {
+		get = withTimeout(get, watchTimeout)
+	}
+
+	s, err := c.readPages(ctx, get, purpose)
+	if err != nil {
+		return nil, err
+	}
+	if s.isTorn && !c.wasTorn {
+		s = c.readAgain(ctx, get, purpose, s)
+	}
+	c.wasTorn = s.isTorn
+	return s, nil
+}
+
+// readAgain returns a second reading, or the first if that shows more. It leaves half of the time for what follows.
+func (c *Client) readAgain(ctx context.Context, get pageGetter, purpose Purpose, first *Snapshot) *Snapshot {
+	if deadline, ok := ctx.Deadline(); ok {
+		limited, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
+		ctx = limited
+	}
+
+	trial := *c
+	second, err := trial.readPages(ctx, get, purpose)
+	if err != nil || second.StatsError != nil && first.StatsError == nil {
+		return first
+	}
+	c.narrow, c.reading = trial.narrow, trial.reading
+	return second
+}
+
+func (c *Client) readPages(ctx context.Context, get pageGetter, purpose Purpose) (*Snapshot, error) {
 	taken := time.Now()
-	admin, pages, err := c.readAdmin(ctx, purpose == ForFetch)
+	admin, pages, err := c.readAdmin(ctx, get, purpose == ForFetch)
 	if err != nil {
 		return nil, err
 	}
 
 	s := FromAdmin(admin)
+	s.isTorn = slices.ContainsFunc(admin.Dump.Resources, pagesDisagreeOn)
 	needsZeros := slices.ContainsFunc(s.Assignments, Held.isEmptyEDS) // only they show that an assignment never arrived
 	isOptional := purpose == ForFetch && !needsZeros
 	pages.UsedOnly = isOptional && len(c.Names) > 0
-	pages.Stats, s.StatsError = c.readStats(ctx, pages.UsedOnly, isOptional)
+	pages.Stats, s.StatsError = readStats(ctx, get, pages.UsedOnly, isOptional)
 	isTolerated := isRefusal(s.StatsError) || isOptional && !errors.Is(ctx.Err(), context.Canceled)
 	if s.StatsError != nil && !isTolerated {
 		return nil, s.StatsError
@@ -106,15 +153,26 @@ func (c *Client) readEnvoy(ctx context.Context, purpose Purpose) (*Snapshot, err
 	return s, nil
 }
 
-func (c *Client) readStats(ctx context.Context, usedOnly, isOptional bool) ([]byte, error) {
+func pagesDisagreeOn(r *eds.Resource) bool {
+	return slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == admindump.PagesDisagree })
+}
+
+func readStats(ctx context.Context, get pageGetter, usedOnly, isOptional bool) ([]byte, error) {
 	page := admindump.StatsPage
 	if usedOnly {
 		page = admindump.UsedStatsPage
 	}
 	if isOptional {
-		limited, cancel := context.WithTimeout(ctx, optionalStatsTimeout)
-		defer cancel()
-		ctx = limited
+		get = withTimeout(get, optionalStatsTimeout)
 	}
-	return xds.GetAdmin(ctx, c.Dial, page)
+	return get(ctx, page)
+}
+
+// withTimeout limits the time of each page.
+func withTimeout(get pageGetter, timeout time.Duration) pageGetter {
+	return func(ctx context.Context, page string) ([]byte, error) {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		return get(ctx, page)
+	}
 }

@@ -41,11 +41,16 @@ func (c *Client) Explain(ctx context.Context, err error) error {
 		if code, _, _ := (connfail.Failure{Text: failed.Text}).Explain(); code == connfail.Refused && c.IfRefused != "" {
 			hints = []string{c.IfRefused}
 		}
+		hints = append(hints, c.forwardHints(failed)...)
 		return explained(d.Target, failed, cause, hints)
 	case errors.As(err, new(connfail.TargetError)):
 		return err
 	}
 	return connfail.TargetError{Target: d.Target, Err: err}
+}
+
+func (c *Client) forwardHints(failed *xds.StreamError) []string {
+	return forwardHints(c.Dial, connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: c.Kind != diag.GRPC})
 }
 
 // whyUnconnected explains a timeout that may have come before the client was reached. Otherwise it returns "".
@@ -64,8 +69,13 @@ func (c *Client) whyUnconnected(err error) string {
 // explainClose is ExplainClose with the hints of --admin or --csds, which are others than those about a management server.
 func (c *Client) explainClose(failed *xds.StreamError) (cause string, hints []string) {
 	d, csds := c.Dial, c.Kind == diag.GRPC
-	const ifEnvoy = "for an Envoy, use the source admin://HOST:PORT"
-	const ifOther = "for a control plane, use the source xds://HOST:PORT, and for a gRPC client csds://HOST:PORT"
+	address := d.Target
+	if d.Connect != nil {
+		address = "HOST:PORT"
+	}
+	const ifEnvoy = "for an Envoy, use the source admin://HOST:PORT" // whose port may be another
+	ifOther := fmt.Sprintf("for a control plane, use the source xds://%s, and for a gRPC client csds://%[1]s", address)
+
 	o := xds.Options{Dial: d, Transport: xds.REST}
 	if csds {
 		o.Transport = xds.Unary
@@ -102,9 +112,9 @@ func ExplainConnection(o xds.Options, tlsAdvice string, failed *xds.StreamError)
 	cause, hints = xds.ExplainClose(failed, o)
 	failure := connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: o.Transport == xds.REST, Plaintext: o.Dial.Plaintext, TLSAdvice: tlsAdvice}
 	if _, sameCause, advice := failure.Explain(); tlsAdvice != "" && advice != "" && sameCause == cause {
-		return cause, []string{advice}
+		hints = []string{advice}
 	}
-	return cause, hints
+	return cause, append(hints, forwardHints(o.Dial, failure)...)
 }
 
 // Explain is ConnectionError for a server that may have answered before, which rules out its TLS settings as the cause.
@@ -114,6 +124,9 @@ func (s *Server) Explain(failed *xds.StreamError) error {
 	}
 
 	cause, hints := s.Advise(failed)
+	if lacksPath(failed) || failed.HTTP == http.StatusBadRequest {
+		hints = append(hints, s.AdminHints()...)
+	}
 	return explained(s.Dial.Target, failed, cause, hints)
 }
 
@@ -148,6 +161,10 @@ func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []st
 	}
 	if s.hasAnswered.Load() {
 		return cause, hints
+	}
+
+	if !s.WasAsked() && len(hints) == 0 {
+		hints = s.overrideHints()
 	}
 
 	mayNeedName := isUnimplemented(failed) || cause == "" && isTypeRefused(failed)
@@ -228,6 +245,8 @@ func (c *Client) pageError(ctx context.Context, page string, err error) error {
 		return fmt.Errorf("%s: HTTP %d %s", page, failed.HTTP, http.StatusText(failed.HTTP))
 	case strings.Contains(failed.Text, "malformed HTTP"):
 		return errors.New("the reply is not HTTP/1; is this the admin port?")
+	case len(c.forwardHints(failed)) > 0:
+		return errors.New("the connection was closed without a reply; the port may be forwarded to nothing")
 	case failed.Text == "EOF":
 		return errors.New("the connection was closed without a reply")
 	default:

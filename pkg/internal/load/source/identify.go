@@ -2,6 +2,7 @@ package source
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -36,8 +37,9 @@ const (
 // Found is what answers at an address. Whatever is not an Envoy's admin interface is taken for a control plane, whose transport
 // Server finds.
 type Found struct {
-	IsAdmin  bool
-	LacksTLS bool // the server has answered in plaintext, or has answered a handshake with something else
+	IsAdmin   bool
+	LacksTLS  bool // the server has answered in plaintext, or has answered a handshake with something else
+	IsUnknown bool // the probe got no answer, and so rules nothing out
 }
 
 // Identify finds out what is at an address. It opens no xDS stream, and sends d's headers and token only over TLS, unless d asks
@@ -59,7 +61,7 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 	isAdmin, handshake, err := askOverTLS(ctx, d)
 	switch {
 	case handshake == spokeTLS:
-		return Found{IsAdmin: isAdmin}, nil
+		return Found{IsAdmin: isAdmin, IsUnknown: ctx.Err() != nil}, nil
 	case handshake == neverBegun, handshake == unanswered && hasTLSSettings(d):
 		return Found{}, err
 	case hasTLSSettings(d):
@@ -68,7 +70,7 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 	anonymous := xds.Dial{Target: d.Target, Plaintext: true, Authority: d.Authority, Connect: d.Connect, Secrets: d.Secrets}
 	found, err := askInPlaintext(ctx, anonymous)
 	if handshake == spokeOther {
-		return Found{IsAdmin: found.IsAdmin, LacksTLS: true}, nil
+		return Found{IsAdmin: found.IsAdmin, LacksTLS: true, IsUnknown: err != nil}, nil
 	}
 	if err != nil && ctx.Err() != nil { // it is silent either way
 		return found, &xds.StreamError{Code: codes.DeadlineExceeded, Text: connfail.InHandshake + ": " + connfail.NoAnswer}
@@ -94,7 +96,20 @@ func hasTLSSettings(d xds.Dial) bool {
 // without TLS do. That spares them a request in another protocol, which they log, and answer with a reset that can end a
 // forwarded port. It is false for a server on another machine.
 func isPlainHTTP2(ctx context.Context, d xds.Dial, wait time.Duration) bool {
-	if !IsLocal(d.Target) || d.Connect != nil {
+	return IsLocal(d.Target) && sendsHTTP2Settings(ctx, d, nil, wait)
+}
+
+// acceptsHTTP2 reports whether a server answers the preface of HTTP/2. It is false for one behind a web proxy, which must not be
+// contacted directly.
+func acceptsHTTP2(ctx context.Context, d xds.Dial) bool {
+	preface := bytes.NewBufferString(http2.ClientPreface)
+	_ = http2.NewFramer(preface, nil).WriteSettings() // a buffer cannot fail
+	return !hasWebProxy(d.Target) && sendsHTTP2Settings(ctx, d, preface.Bytes(), remoteHandshakeWait)
+}
+
+// sendsHTTP2Settings opens a direct connection without TLS, and reports whether the server begins HTTP/2 after the opening.
+func sendsHTTP2Settings(ctx context.Context, d xds.Dial, opening []byte, wait time.Duration) bool {
+	if d.Connect != nil {
 		return false
 	}
 
@@ -104,7 +119,9 @@ func isPlainHTTP2(ctx context.Context, d xds.Dial, wait time.Duration) bool {
 	}
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	return greetsWithHTTP2(conn, wait)
+
+	_, err = conn.Write(opening)
+	return err == nil && greetsWithHTTP2(conn, wait)
 }
 
 func greetsWithHTTP2(conn net.Conn, wait time.Duration) bool {
@@ -170,23 +187,29 @@ func askInPlaintext(ctx context.Context, d xds.Dial) (Found, error) {
 	if !ok {
 		return Found{IsAdmin: isAdmin, LacksTLS: err == nil}, nil
 	}
-	code, _, _ := connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: true, Plaintext: true}.Explain()
-	switch {
+
+	failure := connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: true, Plaintext: true}
+	switch code, _, _ := failure.Explain(); {
 	case failed.HTTP != 0: // HTTPS servers answer plaintext with 400
 		return Found{LacksTLS: failed.HTTP != http.StatusBadRequest}, nil
 	case code == connfail.WrongProtocol:
 		return Found{LacksTLS: true}, nil
+	case failure.IsClosedAtOnce() && acceptsHTTP2(ctx, d):
+		isAdmin, _ = isAdminInterface(ctx, d) // an Envoy accepts HTTP/2 too, and may just have come up behind a forwarded port
+		return Found{IsAdmin: isAdmin, LacksTLS: true}, nil
 	}
 	return Found{}, err
 }
 
 // isAdminInterface asks for a small page that only Envoy has. An admin interface may hide that one, so a server that seems to
-// be filtering gets a request for the page that edsctl needs.
-func isAdminInterface(ctx context.Context, d xds.Dial) (isAdmin bool, err error) {
+// be filtering gets a request for the page that edsctl needs. The error is the first, which shows how the server speaks.
+func isAdminInterface(ctx context.Context, d xds.Dial) (isAdmin bool, first error) {
 	d.MaxMsgSize = maxProbeSize
+	get, done := d.OpenAdmin()
+	defer done()
+
 	for _, path := range []string{"/server_info", "/config_dump?name_regex=%5E%24"} {
-		var data []byte
-		data, err = xds.GetAdmin(ctx, d, path)
+		data, err := get(ctx, path)
 		var page struct {
 			Options json.RawMessage `json:"command_line_options"`
 			Configs json.RawMessage `json:"configs"`
@@ -194,9 +217,12 @@ func isAdminInterface(ctx context.Context, d xds.Dial) (isAdmin bool, err error)
 		if json.Unmarshal(data, &page) == nil && len(page.Options)+len(page.Configs) > 0 {
 			return true, nil
 		}
-		if failed, ok := errors.AsType[*xds.StreamError](err); ok && failed.HTTP != http.StatusForbidden {
+
+		first = cmp.Or(first, err)
+		failed, ok := errors.AsType[*xds.StreamError](err)
+		if ok && failed.HTTP != http.StatusForbidden && failed.HTTP != http.StatusNotFound {
 			break
 		}
 	}
-	return false, err
+	return false, first
 }

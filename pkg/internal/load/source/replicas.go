@@ -20,7 +20,7 @@ func FirstReachable(ctx context.Context, targets []string, connectTimeout time.D
 	}
 
 	return slices.IndexFunc(targets, func(target string) bool {
-		if connfail.WebProxy("https", target) != nil || connfail.WebProxy("http", target) != nil {
+		if hasWebProxy(target) {
 			return true
 		}
 
@@ -34,6 +34,10 @@ func FirstReachable(ctx context.Context, targets []string, connectTimeout time.D
 		_ = conn.Close()
 		return true
 	})
+}
+
+func hasWebProxy(target string) bool {
+	return connfail.WebProxy("https", target) != nil || connfail.WebProxy("http", target) != nil
 }
 
 func dialDirectly(ctx context.Context, target string) (net.Conn, error) {

@@ -43,6 +43,10 @@ type Server struct {
 	OnFound func(Protocol)
 	// LacksAdminPages is set if the address was first read as that of an Envoy.
 	LacksAdminPages bool
+	// IsFromBootstrap is set if only the bootstrap has named the address.
+	IsFromBootstrap bool
+	// MayBeAdmin is set unless a probe or the form of the address has ruled out the admin interface of an Envoy.
+	MayBeAdmin bool
 	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters.
 	IsFirstAttempt bool
 	// HasDefaultWait is set unless the user has chosen ClusterWait. Waits may then be longer than it; see patience.

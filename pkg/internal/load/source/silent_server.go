@@ -105,7 +105,12 @@ func (s *Server) silenceError(what string, f *Fetched, silences []xds.Silence, t
 		}
 		causes := slices.Concat(grouping.Map(same, func(x xds.Silence) []delivery.Cause { return x.Causes })...)
 		err := Unanswered("%s: %s", what, s.describeSilence(f, same, timeout))
-		errs = append(errs, hint.With(err, append(f.targetHints(same[0].Name), s.silenceHints(causes, asker)...)...))
+		name := same[0].Name
+		hints := slices.Concat(s.addressAsNameHints(s.Names...), f.targetHints(name), s.silenceHints(causes, asker))
+		if s.isSilent(f.Tracker) {
+			hints = append(hints, s.AdminHints()...)
+		}
+		errs = append(errs, hint.With(err, hints...))
 	}
 	return errors.Join(errs...)
 }
@@ -145,9 +150,9 @@ func (s *Server) unknownNameError(what string, f *Fetched, silences []xds.Silenc
 	case !f.isNamed:
 		return hint.With(err, fmt.Sprintf("a cluster asks for %q; %s", name, f.Absent[name].Why.Fix))
 	case !s.IsGRPCNode && hostPortOrSocket.MatchString(name):
-		return hint.With(err, "if it is the target of a gRPC client, add --as grpc")
+		return hint.With(err, append(s.addressAsNameHints(name), "if it is the target of a gRPC client, add --as grpc")...)
 	}
-	return hint.With(err, f.targetHints(name)...)
+	return hint.With(err, append(s.addressAsNameHints(name), f.targetHints(name)...)...)
 }
 
 // targetHints names the server's listeners, if a name was first tried as a gRPC target.

@@ -47,6 +47,7 @@ type Snapshot struct {
 	knownNames []string  // of all that a client holds, whichever were asked for
 	unnarrowed *eds.File // Dump before narrowDump, or nil
 
+	isTorn        bool // the pages of an Envoy disagree
 	hasNoClusters bool // a server has answered the request for all clusters with none
 	// allClusters is the CDS response that came with named assignments, for which Served is not set.
 	allClusters []served.Resource

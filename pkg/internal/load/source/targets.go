@@ -89,7 +89,7 @@ func (s *Server) resolveOnce(ctx context.Context, accepts func(*Fetched) bool) (
 	f := &fetch{Fetched: newFetched(), server: s, list: s.Proxy.Subscriptions, set: &served.Set{}}
 	f.HasTargets = f.followTargets(ctx)
 	if failed := f.Refusals[served.Listeners]; failed != nil && failed.Code == codes.Unavailable {
-		err := ConnectionError(s.Options, s.TLSAdvice, failed)
+		err := s.Explain(failed)
 		return false, append([]string{err.Error() + "; retrying"}, hint.Of(err)...)
 	}
 	f.proxy, f.Served = s.Proxy, f.set

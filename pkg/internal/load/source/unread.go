@@ -1,13 +1,19 @@
 package source
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 
+	"google.golang.org/grpc/codes"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // codeNotRead is for resources that a control plane did not supply, so that the result does not cover them.
@@ -22,11 +28,27 @@ func (s *Snapshot) Notes(name string, except ...served.Type) (notes diag.Notes) 
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: strings.Join(byReason[why], " and ") + " were not read: " + why})
 	}
+	if s.StatsError != nil {
+		notes = append(notes, statsNote(name, s.StatsError))
+	}
 	return notes
 }
 
-// UnreadTypes names the types that a result does not cover, such as "listeners".
+func statsNote(name string, err error) diag.Note {
+	cause := "could not be read"
+	if failed, ok := errors.AsType[*xds.StreamError](err); ok && failed.Code == codes.DeadlineExceeded {
+		cause = "took too long"
+	}
+
+	const skipped = "rejected updates and the connection to the control plane were not checked, because /stats "
+	return diag.Note{Code: admindump.StatsUnread, File: name, Text: skipped + cause}
+}
+
+// UnreadTypes names what the source did not supply, such as "listeners".
 func (s *Snapshot) UnreadTypes(except ...served.Type) []string {
+	if s.StatsError != nil {
+		return []string{coverage.Statistics}
+	}
 	return grouping.Map(s.unreadInScope(except), s.unreadNoun)
 }
 

@@ -172,7 +172,10 @@ type Summary struct {
 	HasStateNotes bool
 }
 
-// WithUnread returns s with the types of resources that a server did not supply, such as "listeners".
+// Statistics is among the unchecked parts if a running Envoy did not supply them. It may then be rejecting its updates.
+const Statistics = "the proxy's statistics"
+
+// WithUnread returns s with what a live source did not supply, such as "listeners".
 func WithUnread(s Summary, types []string) Summary {
 	s.Unchecked = slices.Concat(types, s.Unchecked)
 	s.UncheckedGRPC = slices.Concat(types, s.UncheckedGRPC)

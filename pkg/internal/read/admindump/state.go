@@ -38,6 +38,9 @@ func IsStateRule(rule string) bool {
 	}, rule)
 }
 
+// StatsUnread is the code of the note that a running Envoy did not supply its statistics.
+const StatsUnread = "stats-unread"
+
 const (
 	constraintFailed = "Proto constraint validation failed ("
 	maxReason        = 600

@@ -11,25 +11,24 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// pollTimeout is how long a client may take to answer.
-const pollTimeout = 15 * time.Second
-
 // Poll watches a running client by reading it at an interval, until the watch is done or ctx ends. observe sees each
 // protocol event that is derived from the snapshots. Only a failure of the first read is an error.
 func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.Snapshot, error), interval time.Duration, observe func(*xds.Event)) error {
 	w.polled = true
 	requested, previous := w.Names, &source.Snapshot{}
+	pace := &pace{interval: interval, sparesClient: w.SparesClient, onSlow: w.OnSlowPace}
 	for n := 1; ; n++ {
-		readCtx, cancel := context.WithTimeout(ctx, pollTimeout)
 		start := time.Now()
-		current, err := read(readCtx)
-		cancel()
+		current, err := read(ctx)
 		reading := time.Since(start)
 
 		var events []*xds.Event
 		var missing []string
 		switch {
 		case ctx.Err() != nil:
+			if n > 1 && !w.down && pace.isOverdue(reading) && w.OnUnansweredEnd != nil {
+				w.OnUnansweredEnd(reading)
+			}
 			return ctx.Err()
 		case err == nil:
 			w.Names = resolve(current, requested)
@@ -66,8 +65,8 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		}
 
 		pause := interval
-		if w.SparesClient && err == nil {
-			pause = w.pauseAfter(ctx, reading, interval)
+		if err == nil {
+			pause = pace.pauseAfter(ctx, reading)
 		}
 		select {
 		case <-ctx.Done():
@@ -75,21 +74,6 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		case <-time.After(pause):
 		}
 	}
-}
-
-// pauseAfter returns how long to spare a client after a reading. If the watch waits for something, a long pause ends in time
-// for a last reading before the deadline, even if that takes twice as long.
-func (w *Watcher) pauseAfter(ctx context.Context, reading, interval time.Duration) time.Duration {
-	pause := source.PauseAfter(reading)
-	if pause <= interval {
-		return interval
-	}
-
-	isWaiting := len(w.Until) > 0 || w.MaxUpdates > 0
-	if deadline, ok := ctx.Deadline(); ok && isWaiting {
-		return min(pause, max(0, time.Until(deadline)-2*reading))
-	}
-	return pause
 }
 
 // resolve replaces cluster names by the names of their assignments. Without names it returns all that come from EDS.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
@@ -33,6 +34,10 @@ type Watcher struct {
 	Transport     xds.Transport          // empty if it is not known
 	IsGRPCNode    bool                   // Names are meant as targets, so none stands for a cluster
 	SparesClient  bool                   // Poll waits longer than its interval if reading the client is slow
+	// OnSlowPace, if set, is told once that a client is read much less often than the interval says.
+	OnSlowPace func(reading, pause time.Duration)
+	// OnUnansweredEnd, if set, is told if the watch ends during a reading that is overdue.
+	OnUnansweredEnd func(waited time.Duration)
 
 	// SelectWarnings, if set, picks the findings that get an event of their own when their rule begins to apply.
 	SelectWarnings func(*validate.Report) []*diag.Finding

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
@@ -121,6 +122,9 @@ func (v *Validation) found(counts [diag.Error + 1]int, isIncomplete bool) string
 	}
 	if v.Coverage.HasStateNotes && counts[diag.Error]+counts[diag.Warning] == 0 {
 		return strings.Join(parts, ", ") + ", but the client may not serve all requests"
+	}
+	if slices.Contains(v.Coverage.Unchecked, coverage.Statistics) && counts[diag.Error]+counts[diag.Warning] == 0 {
+		return strings.Join(parts, ", ") + ", but rejected updates would not show"
 	}
 	if len(parts) == 1 && counts[diag.Error]+counts[diag.Warning] == 0 && v.allAccepted() {
 		return "no problems found"
