@@ -62,7 +62,8 @@ func (q *inquiry) complete(c *Cause) {
 	if !slices.ContainsFunc(q.hosts, works) { // no other host could take the requests
 		return
 	}
-	if q.reason == connectFailed || !q.explainLoad(c, worst) { // ejecting an overloaded host would only move the load
+	mayBeOverloaded := q.reason != connectFailed && q.explainLoad(c, worst)
+	if !mayBeOverloaded || worst.dead { // ejecting an overloaded host that still serves requests would only move the load
 		q.explainNoEjection(c, len(failing))
 	}
 }

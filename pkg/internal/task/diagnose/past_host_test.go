@@ -85,6 +85,7 @@ func TestOverloadedHost(t *testing.T) {
 	none := counters{}
 	runScenarios(t, []scenario{
 		heavy.observed("by its weight", none, skewed, fails+"gets 90% of the requests, against an even share of 50% | weight is 9 | !outlier"),
+		heavy.observed("it fails every request", none, among(90, erring), fails+"overloaded | spread the load | add outlier_detection"),
 		rig{settings: "lb_policy: MAGLEV"}.observed("by a frequent key", none, skewed, fails+"a frequent key | spread the load"),
 		rig{}.observed("against the prediction", none, skewed, fails+"sticky sessions"),
 		rig{}.lifetime("the other host may be new", skewed, fails+"!overloaded"),

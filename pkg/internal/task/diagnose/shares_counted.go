@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
@@ -144,10 +145,22 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		"pass the proxy's config dump too")
 	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time", countPresent)
 	add(len(reasons) == 0, "hosts, their health or their weights changed meanwhile, or requests were retried", "count again")
+	if c.hasSlowStart() { // it comes last, because the ages of the hosts are not known
+		reasons = append(reasons, culprit+" was in slow start")
+	}
 
 	x.because += fmt.Sprintf("; the count may be %s because %s", direction, strings.Join(reasons, ", or because "))
 	x.fix = fixes[0]
 	return x
+}
+
+func (p *part) hasSlowStart() bool {
+	if p.resource.Cluster == nil {
+		return false
+	}
+	policy := eds.EnvoyPolicy(p.resource.Cluster.Message, eds.NewestEnvoy)
+	slow := policy.Picker().SlowStart
+	return slow != nil && slow.WindowMillis > 0
 }
 
 // isDueToRefusals reports whether failed connections explain at least half of the gap between a count and its prediction.
