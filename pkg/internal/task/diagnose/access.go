@@ -44,6 +44,9 @@ func (r loggedRequests) failed() bool  { return r.fate == hasFailed }
 func (r loggedRequests) givenUp() bool { return r.fate == wasCancelled }
 func (r loggedRequests) unclear() bool { return r.fate == mayHaveFailed }
 
+// succeeded includes the connections that got no answer, because some protocols have none.
+func (r loggedRequests) succeeded() bool { return r.fate == wasAnswered || r.reason == sentNothing }
+
 func (r loggedRequests) destination() string { return cmp.Or(r.cluster, r.Authority) }
 
 func (d *diagnosis) addAccessLogs(all []loggedRequests) {
@@ -77,6 +80,12 @@ func (d *diagnosis) indexClusters() (clusters map[string]*workspace.Assignment, 
 
 // attributeRequests groups the requests that the question is about by their destination, and reports those without a cluster.
 func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]*workspace.Assignment, owners map[string][]string) map[string][]loggedRequests {
+	asked := map[string]bool{} // examined would also have the names of assignments
+	for _, r := range d.inQuestion {
+		asked[r.ClusterName()] = true
+	}
+	isAsked := func(cluster string) bool { return asked[cluster] }
+
 	byDestination := map[string][]loggedRequests{}
 	unattributed := 0
 	for _, r := range all {
@@ -87,6 +96,8 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 			r.cluster = owners[r.Host][0]
 		}
 		switch {
+		case r.cluster == "" && len(owners[r.Host]) > 0 && every(owners[r.Host], isAsked):
+			byDestination[r.destination()] = append(byDestination[r.destination()], r)
 		case r.cluster == "" && len(clusters) > 0 && d.narrowed():
 			unattributed += r.Count
 		case d.asksAboutLogged(r):

@@ -15,18 +15,22 @@ const (
 
 // logEnd is the part of the access logs by which some requests are judged.
 type logEnd struct {
-	byAge    map[int64]int // the requests of each recent second
-	age      int64         // of its oldest second
-	requests int
-	all      int // in the whole logs
+	byAge     map[int64]int // the requests of each recent second
+	successes map[int64]int // those of them that show a recovery
+	age       int64         // of its oldest second
+	requests  int
+	all       int // in the whole logs
 }
 
 func endOf(requests []loggedRequests, least int) logEnd {
-	end := logEnd{byAge: map[int64]int{}}
+	end := logEnd{byAge: map[int64]int{}, successes: map[int64]int{}}
 	for _, r := range requests {
 		end.all += r.Count
 		for _, s := range r.Latest {
 			end.byAge[s.Age] += s.Count
+			if r.succeeded() {
+				end.successes[s.Age] += s.Count
+			}
 		}
 	}
 	ages := slices.Sorted(maps.Keys(end.byAge))
@@ -52,7 +56,7 @@ func (end logEnd) count(requests []loggedRequests) (n int) {
 	return n
 }
 
-// since returns the number of requests after the last of some failures, if they are too many to have succeeded by chance.
+// since returns the number of requests after the last of some failures, if more of them succeeded than chance explains.
 func (end logEnd) since(failed []loggedRequests) (later int) {
 	last := int64(math.MaxInt64)
 	for _, r := range failed {
@@ -60,14 +64,16 @@ func (end logEnd) since(failed []loggedRequests) (later int) {
 			last = min(last, r.Latest[len(r.Latest)-1].Age)
 		}
 	}
+	succeeded := 0
 	for age, n := range end.byAge {
 		if age < last {
 			later += n
+			succeeded += end.successes[age]
 		}
 	}
 	const chance = 0.001
 	share := float64(end.count(failed)) / float64(end.requests)
-	if share > 0 && math.Pow(1-share, float64(later)) > chance {
+	if share > 0 && math.Pow(1-share, float64(succeeded)) > chance {
 		return 0
 	}
 	return later
@@ -107,7 +113,7 @@ func (end logEnd) stillGets(toHost []loggedRequests) bool {
 		return false
 	}
 	last := slices.Min(slices.Collect(maps.Keys(own.byAge)))
-	meanwhile := logEnd{byAge: end.byAge, age: own.age}
+	meanwhile := logEnd{byAge: end.byAge, successes: end.byAge, age: own.age} // any request to another host counts
 	for age, n := range end.byAge {
 		if age >= last && age <= own.age {
 			meanwhile.requests += n

@@ -171,3 +171,26 @@ func TestCancelledRequests(t *testing.T) {
 		r.observed("not added to failures", none, among(4, cancelledAtFirst).plus(erring.times(3), sometimes), "warning host-errors web | 3 of 103"),
 	})
 }
+
+func TestOnlySuccessesShowARecovery(t *testing.T) {
+	timeouts, cancelled := logged(0, 40, "504 UT"), logged(1, 10, "0 DC")
+	const gaveUp = "warning response-flag web | flag DC"
+	runScenarios(t, []scenario{
+		{name: "a stopped load test", files: logOf(timeouts, cancelled), causes: []string{"requests_fail response-flag web | 40 of 50", gaveUp}},
+		{
+			name: "successes too", files: logOf(timeouts, cancelled, logged(1, 30, "200 -")),
+			causes: []string{gaveUp, "warning response-flag web | none of the last 40"},
+		},
+	})
+}
+
+func TestLoggedRequestsToSharedHosts(t *testing.T) {
+	shared := toWeb(clusterOf("web", host(1)), clusterOf("api", host(1))).withLog(endedAt("192.0.2.1:80", 9, "503 UF"))
+	runScenarios(t, []scenario{
+		{
+			name: "both clusters are asked about", files: shared, endpoint: "192.0.2.1",
+			causes: []string{"requests_fail response-flag shop | 9 of 9", "share cluster-unused api", "share even-share web", "share even-share api"},
+		},
+		{name: "only one is", files: shared, cluster: "web", gaps: []string{"9 logged requests whose cluster is not known"}},
+	})
+}

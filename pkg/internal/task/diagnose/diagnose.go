@@ -32,6 +32,7 @@ type diagnosis struct {
 
 	findings    findingIndex
 	examined    map[string]bool // the names of the clusters and assignments that the question leads to
+	inQuestion  []*eds.Resource // the clusters that it leads to
 	filters     map[string]bool // the names of those that requests pass and that may answer them
 	path        requestPath
 	selected    bool // a host matches Endpoints

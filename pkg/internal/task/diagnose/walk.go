@@ -22,7 +22,6 @@ import (
 type walk struct {
 	*diagnosis
 	reached          map[*eds.Resource]bool
-	inQuestion       []*eds.Resource
 	routesKnown      map[*deployment.Deployment]bool // a cluster that no route leads to gets no requests
 	endpointsMissing map[string]bool                 // by cluster
 	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
