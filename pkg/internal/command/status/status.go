@@ -133,7 +133,7 @@ func runStatus(ctx context.Context, env *console.Process, r *statusRun) error {
 	progress := console.NewProgress(env, "reading proxies")
 	options := drift.Options{
 		Reference: r.reference, Names: r.assignments, Observe: r.observe, Concurrency: r.concurrency,
-		Timeout: r.timeout, Settle: drift.DefaultSettle, Step: progress.Counter(readings),
+		Timeout: r.timeout, Settle: drift.DefaultSettle, Step: progress.Counter(readings), HasPathMap: len(r.Files.PathMap) > 0,
 	}
 	done := progress.ShowElapsed()
 	report, err := drift.Run(ctx, r.proxies, options)

@@ -25,6 +25,7 @@ type definitions struct {
 	ldsFiles   map[string][]*listener
 	files      map[subject]string
 	bootstraps []*bootstrapFile
+	missing    []missingFile
 }
 
 func withDefinitions(r Reference, files []*workspace.File) *definitions {
@@ -37,6 +38,7 @@ func withDefinitions(r Reference, files []*workspace.File) *definitions {
 		if f.Referenced {
 			continue
 		}
+		d.missing = append(d.missing, missingFilesOf(f)...)
 		for _, resource := range f.Used() {
 			if c := resource.Cluster; c != nil && !c.FromFlag {
 				d.addCluster(resource)
@@ -160,8 +162,10 @@ func (d *definitions) expect(ctx context.Context, s *snapshot) error {
 		s.expectClusters(d.cdsFiles[file])
 		s.offer.files[allCDS] = file
 	}
-	if b := s.ownBootstrap(d.bootstraps); b != nil {
-		s.expectBootstrap(b)
+	own := s.ownBootstrap(d.bootstraps)
+	if own != nil {
+		s.expectBootstrap(own)
 	}
+	s.warnOfMissingFiles(d.missing, own)
 	return err
 }

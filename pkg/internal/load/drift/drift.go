@@ -36,6 +36,8 @@ type Options struct {
 	Reference Reference     // nil compares the proxies with each other
 	Names     []string      // clusters or assignments to look at; empty for all
 	Observe   time.Duration // how long to count the requests of live Envoys; 0 for not at all
+	// HasPathMap is set if the user has said where the files of the reference are, so that none should be missing.
+	HasPathMap bool
 	// Settle is how long a live proxy may take to catch up with the reference; 0 reads it only once.
 	Settle      time.Duration
 	Concurrency int
@@ -130,6 +132,7 @@ func (o *Options) read(ctx context.Context, source Source, d *decoder) []*snapsh
 		// A gRPC client's target selects no cluster.
 		isTarget := func(name string) bool { return slices.Contains(s.targets, name) && !s.has(name) }
 		s.names = slices.DeleteFunc(slices.Concat(s.names, o.Names), isTarget)
+		s.requiresFiles = o.HasPathMap || len(s.names) > 0 // otherwise they may exist only at run time
 	}
 	return snapshots
 }

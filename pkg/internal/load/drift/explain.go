@@ -25,6 +25,7 @@ type offer struct {
 	withdrawn map[subject]*delivery.Explanation // for the clusters whose assignment a server no longer has
 	bootstrap map[subject]string                // the bootstrap file that each static subject was compared with
 	invalid   map[string]string                 // by cluster, why the proxy would reject the assignment
+	harm      map[string][]string               // see harmByFile
 	// unanswered says why the comparison failed, if the server was reached.
 	unanswered         *delivery.Explanation
 	unansweredClusters []string              // those that the proxy has endpoints for, and the server sent none
@@ -68,18 +69,29 @@ func (s *snapshot) explain(r *Reason) {
 
 // explainChanges adds the file, the versions and the explanation of a difference to its reason.
 func (s *snapshot) explainChanges(of subject, r *Reason) {
-	through := s.subscriptionOf(of, r.Changes)
-	r.File = cmp.Or(s.offer.files[through], s.offer.files[of])
-	if file := s.offer.bootstrap[of]; file != "" && through != of { // endpoints from EDS need no restart
-		r.File, r.Explanation = file, delivery.NeedsRestart()
+	file, needsRestart := s.fileOf(r)
+	r.File = file
+	if needsRestart {
+		r.Explanation = s.withCaution(delivery.NeedsRestart(), file)
 		return
 	}
 
+	through := s.subscriptionOf(of, r.Changes)
 	if s.offer.isServer {
 		r.HeldVersion = s.versions[through]
 		r.SourceVersion = s.offer.versions[through]
 	}
 	r.Explanation = s.explainDifference(of, through, r)
+}
+
+// fileOf returns the file, if any, that has the changes of a difference.
+func (s *snapshot) fileOf(r *Reason) (file string, needsRestart bool) {
+	of := subject{r.Kind, r.Subject}
+	through := s.subscriptionOf(of, r.Changes)
+	if file := s.offer.bootstrap[of]; file != "" && through != of { // endpoints from EDS need no restart
+		return file, true
+	}
+	return cmp.Or(s.offer.files[through], s.offer.files[of]), false
 }
 
 // subscriptionOf returns the subject whose version covers some changes. For a cluster, that is CDS for all but the endpoints from EDS.
@@ -135,7 +147,7 @@ func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Exp
 
 	switch {
 	case !s.offer.isServer:
-		return delivery.NotDeployed(s.watchedFile(through))
+		return s.withCaution(delivery.NotDeployed(s.watchedFile(through)), r.File)
 	case s.watchedFile(through) != "":
 		return delivery.ReadsFile(s.watchedFile(through))
 	case polls != nil && polls.TimedOut > 0:

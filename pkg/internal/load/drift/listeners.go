@@ -86,19 +86,28 @@ func (d *decoder) listener(name string, text []byte) *listener {
 
 // usages says how the proxy's listeners use each cluster.
 func (s *snapshot) usages() map[string]deployment.Usage {
-	var all []eds.Listener
-	for _, l := range slices.Concat(s.bootstrapListeners, slices.Collect(maps.Values(s.listeners))) {
+	listeners := slices.Concat(s.bootstrapListeners, slices.Collect(maps.Values(s.listeners)))
+	return usagesOf(decodeAll(listeners), s.routes)
+}
+
+// decodeAll leaves out the listeners that are not valid.
+func decodeAll(listeners []*listener) (all []eds.Listener) {
+	for _, l := range listeners {
 		if m := l.decode(); m != nil {
 			all = append(all, eds.Listener{Message: m})
 		}
 	}
+	return all
+}
+
+func usagesOf(listeners []eds.Listener, configs map[string]*routeConfig) map[string]deployment.Usage {
 	routes := func(name string) *eds.RouteConfig {
-		if held := s.routes[name]; held != nil {
+		if held := configs[name]; held != nil {
 			return &eds.RouteConfig{Message: held.message()}
 		}
 		return nil
 	}
-	return deployment.Usages(deployment.Chains(all, nil, routes), nil)
+	return deployment.Usages(deployment.Chains(listeners, nil, routes), nil)
 }
 
 // expectListeners records all the listeners that the proxy should have from LDS.

@@ -116,6 +116,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 	for _, note := range result.notes {
 		s.remark(note, name)
 	}
+	s.wouldFailMore[name] = result.failsMore
 	return changes, result.share
 }
 

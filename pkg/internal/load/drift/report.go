@@ -48,6 +48,7 @@ type Proxy struct {
 	Served     *source.Snapshot `json:"-"`
 	Names      []string         `json:"-"` // the clusters or assignments that were compared; empty for all
 	Unanswered []string         `json:"-"` // the clusters for which a server sent no assignment
+	LacksFiles bool             `json:"-"` // the reference lacks an EDS or CDS file, so Aspects are only partly covered
 	// Err is why the proxy or its reference could not be read. Reason includes it.
 	Err error `json:"-"`
 }
@@ -62,6 +63,9 @@ const (
 	Routes          Aspect = "routes"
 	Listeners       Aspect = "listeners" // their names and destinations
 )
+
+// UncomparedHostFields names what Endpoints leaves out. Dumps respell these fields, and Envoy ignores some of their updates.
+const UncomparedHostFields = "hostnames, health-check ports, additional addresses"
 
 // Problem is one set of differences in one cluster, route configuration or listener, with all the proxies that have it.
 type Problem struct {
@@ -129,9 +133,10 @@ func (c Change) isOfEndpoints() bool { return !c.isOfCluster() }
 
 // Note states an assumption or a limit of the comparison.
 type Note struct {
-	Message  string   `json:"message"`
-	Proxies  []string `json:"proxies"`
-	IsRemark bool     `json:"-"` // it says nothing about what was compared
+	Message       string   `json:"message"`
+	Proxies       []string `json:"proxies"`
+	IsRemark      bool     `json:"-"` // it says nothing about what was compared
+	IsMissingFile bool     `json:"-"` // it warns of a file that the reference lacks
 }
 
 // Deviations counts the endpoints whose observed share is flagged.

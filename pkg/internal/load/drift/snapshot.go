@@ -72,6 +72,10 @@ type expectation struct {
 	current        map[string]bool
 	offer          offer
 	hasAllClusters bool // the source lists all that the proxy should have from CDS
+
+	missingFiles     []string // a warning for each file that the reference lacks
+	needsMissingFile bool     // the endpoints of a selected cluster come through one of them
+	requiresFiles    bool     // that fails the comparison
 }
 
 // findings are what the state of a proxy, its comparison and later readings have shown.
@@ -80,6 +84,7 @@ type findings struct {
 	unchecked      []admindump.Check
 	limit          string // why checks were skipped, if there is one cause
 	partlyCompared map[subject]bool
+	wouldFailMore  map[string]bool // the clusters that lose more requests with the expected endpoints
 
 	sawPoll        bool                // it was read again for long enough to include a REST poll
 	caughtUp       map[difference]bool // a later reading did not show it
@@ -105,7 +110,7 @@ func newSnapshot(source string, names []string) *snapshot {
 		},
 		findings: findings{
 			found: reasons{}, partlyCompared: map[subject]bool{}, caughtUp: map[difference]bool{}, stillRejecting: map[subject]bool{},
-			rejectedOther: map[subject]bool{}, notes: map[string][]string{}, remarks: map[string]bool{},
+			rejectedOther: map[subject]bool{}, notes: map[string][]string{}, remarks: map[string]bool{}, wouldFailMore: map[string]bool{},
 		},
 	}
 }
@@ -208,9 +213,12 @@ func (s *findings) remark(message string, clusters ...string) {
 	s.remarks[message] = true
 }
 
-// sortedNotes returns the notes without their proxies.
-func (s *findings) sortedNotes() []*Note {
+// sortedNotes returns the notes without their proxies, the warnings first.
+func (s *snapshot) sortedNotes() []*Note {
 	var notes []*Note
+	for _, message := range s.missingFiles {
+		notes = append(notes, &Note{Message: message, IsMissingFile: true})
+	}
 	for _, message := range slices.Sorted(maps.Keys(s.notes)) {
 		n := &Note{Message: message, IsRemark: s.remarks[message]}
 		if clusters := s.notes[message]; len(clusters) > 0 {

@@ -10,13 +10,15 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // impact is the share of a cluster's traffic that a difference moves, and what that number assumes.
 type impact struct {
-	share *float64
-	notes []string
+	share     *float64
+	notes     []string
+	failsMore bool // more requests are lost with the expected endpoints
 }
 
 // impactKey holds everything that an impact depends on.
@@ -45,7 +47,8 @@ func (s *snapshot) impact(c comparison) impact {
 	if !c.expected.detail.Has(eds.ShowsPlacement) && c.actual.detail.Has(eds.ShowsPlacement) {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
-	return impact{share: new(math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9), notes: notes}
+	share := math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9
+	return impact{share: &share, notes: notes, failsMore: hostload.CompareFailures(now, updated).Rise()}
 }
 
 // updated returns the proxy's endpoints after it has applied the expected ones. What was not compared stays as it is, and

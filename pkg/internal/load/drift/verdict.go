@@ -17,6 +17,7 @@ var ErrNothingCompared = errors.New("no EDS cluster matches the reference")
 func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy {
 	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expectedClusters()), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
 	p.Names = s.names
+	p.LacksFiles = len(s.missingFiles) > 0
 	p.Served = s.offer.served
 	p.Unanswered = slices.Sorted(slices.Values(s.offer.unansweredClusters))
 	if s.unreadable {
@@ -37,9 +38,17 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 
 	s.dropPastRejections()
 	p.Reasons = s.standingReasons(hasReference)
+	s.offer.harm = s.harmByFile(p.Reasons)
 	for _, r := range p.Reasons {
 		s.explain(r)
 		p.State = cmp.Or(p.State, r.State)
+	}
+
+	if p.State == "" && s.needsMissingFile && s.requiresFiles {
+		failed := s.found.add(CodeComparisonFailed, wholeProxy)
+		failed.Detail = errFileMissing.Error()
+		p.State, p.Err = failed.State, errFileMissing
+		p.Reasons = slices.Insert(p.Reasons, 0, failed)
 	}
 	p.State = cmp.Or(p.State, InSync)
 	if p.State == InSync && len(p.Aspects) == 0 {

@@ -88,6 +88,7 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 		return nil, errors.Join(inputErr, err)
 	}
 	inputErr = errors.Join(inputErr, d.addTraffic())
+	d.deferUnloadedFailures()
 	d.addFindings()
 	d.applyDoubts()
 	d.addLogs()

@@ -323,7 +323,7 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 // summarizeComparison adds the limits of a comparison, and says what it covers if the two agree.
 func (d *diagnosis) summarizeComparison(p *proxy, c *comparison) {
 	for _, v := range c.Proxies {
-		if v.State != drift.InSync || len(v.Aspects) == 0 {
+		if v.State != drift.InSync || len(v.Aspects) == 0 || v.LacksFiles {
 			continue
 		}
 		var aspects []string
@@ -334,10 +334,13 @@ func (d *diagnosis) summarizeComparison(p *proxy, c *comparison) {
 		if slices.Contains(v.Aspects, drift.Listeners) {
 			others = "secrets and the settings of listeners"
 		}
+		if slices.Contains(v.Aspects, drift.Endpoints) {
+			others = drift.UncomparedHostFields + ", " + others
+		}
 		d.note("in-sync", "%s agrees with %s in %s; %s are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many), others)
 	}
 	for _, n := range c.Notes {
-		if !n.IsRemark {
+		if !n.IsRemark && !n.IsMissingFile { // the finding about a missing file is a gap
 			d.addNotes(diag.Note{Text: n.Message})
 		}
 	}

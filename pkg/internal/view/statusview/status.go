@@ -257,6 +257,10 @@ func (p *statusPage) note(n *drift.Note) {
 	if len(n.Proxies) != len(p.report.Proxies)-p.report.Summary[drift.Unreachable] {
 		text += " (on " + p.names(n.Proxies) + ")"
 	}
+	if n.IsMissingFile {
+		p.Add(layout.Paragraph{Prefix: "warning: ", Text: layout.Plain(text), Wrap: layout.WrapOnTerminal})
+		return
+	}
 	p.Add(layout.Notes{Texts: []string{text}, Wrap: layout.WrapOnTerminal})
 }
 
@@ -268,7 +272,7 @@ func (p *statusPage) scope() {
 		if proxy.State != drift.InSync || len(proxy.Aspects) == 0 {
 			continue
 		}
-		text := describeAspects(proxy.Aspects)
+		text := describeAspects(proxy)
 		if proxies[text] == nil {
 			scopes = append(scopes, text)
 		}
@@ -284,17 +288,23 @@ func (p *statusPage) scope() {
 }
 
 // describeAspects names the aspects that were compared, and those that were not.
-func describeAspects(aspects []drift.Aspect) string {
+func describeAspects(proxy *drift.Proxy) string {
 	var compared, others []string
 	for _, aspect := range []drift.Aspect{drift.Endpoints, drift.ClusterSettings, drift.Routes, drift.Listeners} {
-		if slices.Contains(aspects, aspect) {
+		if slices.Contains(proxy.Aspects, aspect) {
 			compared = append(compared, report.Spaced(aspect))
 		} else {
 			others = append(others, report.Spaced(aspect))
 		}
 	}
 
-	if slices.Contains(aspects, drift.Listeners) {
+	if proxy.LacksFiles {
+		compared = []string{"only the files that were found"}
+	}
+	if slices.Contains(proxy.Aspects, drift.Endpoints) {
+		others = append(others, drift.UncomparedHostFields)
+	}
+	if slices.Contains(proxy.Aspects, drift.Listeners) {
 		others = append(others, "the settings of listeners")
 	}
 	others = append(others, "the drop rate in effect") // no page shows it, and a removed drop can stay active

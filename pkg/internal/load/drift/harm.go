@@ -1,0 +1,89 @@
+package drift
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+)
+
+// harmByFile returns, for each file that the proxy has not loaded, the clusters to which more requests could fail if it did.
+func (s *snapshot) harmByFile(reasons []*Reason) map[string][]string {
+	differences := slices.DeleteFunc(slices.Clone(reasons), func(r *Reason) bool { return !s.mayDoHarm(r) })
+	if len(differences) == 0 { // the listeners of a fleet take long to decode
+		return nil
+	}
+
+	used := s.usedClusters(s.expectedListeners, s.expectedRoutes)
+	usedNow := s.usedClusters(nil, nil)
+	var deadEnds []string
+	for name := range used {
+		if !usedNow[name] && s.config(name) == nil && s.expected[name] == nil {
+			deadEnds = append(deadEnds, name)
+		}
+	}
+
+	harm := map[string][]string{}
+	for _, r := range differences {
+		file, _ := s.fileOf(r)
+		switch {
+		case r.Kind != admindump.OfCluster:
+			harm[file] = append(harm[file], deadEnds...)
+		case used[r.Subject], !s.showsListeners:
+			harm[file] = append(harm[file], r.Subject)
+		}
+	}
+	return harm
+}
+
+// usedClusters returns the clusters that routes and filters name, after some listeners and routes have replaced the proxy's own.
+func (s *snapshot) usedClusters(newListeners map[string]*listener, newRoutes map[string]*routeConfig) map[string]bool {
+	byName := s.staticListenersByName()
+	maps.Copy(byName, s.listeners)
+	maps.Copy(byName, newListeners)
+	maps.DeleteFunc(byName, func(_ string, l *listener) bool { return l == nil })
+	listeners := decodeAll(slices.Collect(maps.Values(byName)))
+
+	routes := maps.Clone(s.routes)
+	maps.Copy(routes, newRoutes)
+
+	used := map[string]bool{}
+	for name := range usagesOf(listeners, routes) {
+		used[name] = true
+	}
+	for _, l := range listeners {
+		for _, reference := range clusterref.Within(l.Message) {
+			used[reference.Cluster] = true
+		}
+	}
+	delete(used, "") // from a route without a cluster
+	return used
+}
+
+// mayDoHarm reports whether a reason is a difference from a file that reroutes requests, or with which a cluster serves fewer.
+func (s *snapshot) mayDoHarm(r *Reason) bool {
+	file, _ := s.fileOf(r)
+	expected := s.expected[r.Subject]
+	switch {
+	case r.Code != CodeDiffers, file == "":
+		return false
+	case r.Kind != admindump.OfCluster:
+		return true
+	case expected == nil, expected.detail == 0: // the file does not show its hosts
+		return s.surplus[r.Subject]
+	}
+
+	// The simulation misses this for a cluster with subsets or DNS names.
+	isEmptied := len(expected.endpoints) == 0 && slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Kind == Extra })
+	return isEmptied || s.wouldFailMore[r.Subject]
+}
+
+// withCaution puts a check before the advice to load a file, if that could fail requests.
+func (s *snapshot) withCaution(why *delivery.Explanation, file string) *delivery.Explanation {
+	if clusters := s.offer.harm[file]; len(clusters) > 0 {
+		why.Fix = "check the file first, because requests to " + listNames(clusters) + " could fail with it; then " + why.Fix
+	}
+	return why
+}
