@@ -107,7 +107,8 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 		if f.Log == nil {
 			// All facts about an Envoy are causes, but of a gRPC client only those that concern the names in its address.
 			isCause := func(n diag.Note) bool { return admindump.EndsAllClear(n) && !f.IsClientStatus() }
-			d.addNotes(slices.DeleteFunc(slices.Clone(f.Limitations()), isCause)...)
+			isCauseOrGap := func(n diag.Note) bool { return isCause(n) || n.Code == admindump.StatsUnread }
+			d.addNotes(slices.DeleteFunc(slices.Clone(f.Limitations()), isCauseOrGap)...)
 		}
 	}
 	d.addNotes(inv.Mesh.Notes...)
