@@ -125,7 +125,8 @@ func TestCredentialsAreNeverSentInPlaintextUnasked(t *testing.T) {
 		if _, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_HEADER": "x-api-key: s3cret"}, "fetch", address); code != exit.Failure {
 			t.Errorf("%s: exit code %d with a header from the environment:\n%s", name, code, stderr)
 		}
-		if seen.count("s3cret")+seen.count("Discovery")+seen.count("POST")+seen.count("config_dump") > 0 {
+		wasRead := name == "admin" && seen.count("config_dump") > 0 // a server without /server_info is probed with that page
+		if seen.count("s3cret")+seen.count("Discovery")+seen.count("POST") > 0 || wasRead {
 			t.Errorf("%s: the server received %q", name, seen.lines)
 		}
 		expectRun(t, 0, "192.0.2.1", "fetch", address, "--bearer-token-file", token, "--plaintext")

@@ -123,7 +123,7 @@ func TestHTTPSAddressOfAGRPCServer(t *testing.T) {
 	t.Parallel()
 	_, trust, certificate := serveHTTPS(t, http.NotFound)
 	address := shopResources(socketListener).atAddress(t, ordinaryADS, certificate)
-	expectRun(t, exit.Failure, "xds://HOST:PORT", "fetch", "https://"+address, trust)
+	expectRun(t, exit.Failure, "xds://"+address, "fetch", "https://"+address, trust)
 }
 
 func TestSummarySaysWhyEnvoyRejectsAnOldAPI(t *testing.T) {

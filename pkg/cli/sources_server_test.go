@@ -41,7 +41,7 @@ func TestValidateAsksAsTheClient(t *testing.T) {
 		{"a stream for each type", envoy.with("[shop]", "[shop, shop]"), streamPerType, "", 1, "route-invalid"},
 		{"a delta stream for each type", misordered, streamPerType, " --transport=delta", 1, "filter-order"},
 		{"no LDS", misordered, onlyCDSAndEDS, " -o json", 0, "listeners were not read: the server does not have that service"},
-		{"silent LDS", envoy.without("lds", "rds"), ordinaryADS, " --cluster-wait=0", 0, "listeners were not read: the server sent none"},
+		{"silent LDS", envoy.without("lds", "rds"), ordinaryADS, " --cluster-wait=0", 0, "listeners were not read: none came in time"},
 		{"silent RDS", envoy.without("rds"), ordinaryADS, " --timeout=3s", 1, `does not answer the request for route configuration "main"`},
 		{"named assignment", misordered, ordinaryADS, "/web", 0, "1 assignment"},
 		{"ADS mode", envoy, cacheInADSMode, "", 0, "1 assignment"},

@@ -288,7 +288,7 @@ func TestClientHints(t *testing.T) {
 		{[]string{"--csds", lis.Addr().String()}, "hint: use the port on which the gRPC process serves CSDS\n" +
 			"hint: for an Envoy, use the source admin://HOST:PORT\n"},
 		{[]string{"--admin", addr}, "hint: use the port of the admin interface\n" +
-			"hint: for a control plane, use the source xds://HOST:PORT, and for a gRPC client csds://HOST:PORT\n"},
+			"hint: for a control plane, use the source xds://" + addr + ", and for a gRPC client csds://" + addr + "\n"},
 	}
 	for _, tt := range tests {
 		for _, command := range []string{"fetch", "watch"} {

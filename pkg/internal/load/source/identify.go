@@ -56,7 +56,7 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 		return Found{LacksTLS: true}, nil
 	}
 	if d.Plaintext {
-		return askInPlaintext(ctx, d)
+		return askInPlaintext(ctx, d, neverBegun)
 	}
 	isAdmin, handshake, err := askOverTLS(ctx, d)
 	switch {
@@ -68,7 +68,7 @@ func Identify(ctx context.Context, d xds.Dial) (Found, error) {
 		return Found{LacksTLS: true}, nil
 	}
 	anonymous := xds.Dial{Target: d.Target, Plaintext: true, Authority: d.Authority, Connect: d.Connect, Secrets: d.Secrets}
-	found, err := askInPlaintext(ctx, anonymous)
+	found, err := askInPlaintext(ctx, anonymous, handshake)
 	if handshake == spokeOther {
 		return Found{IsAdmin: found.IsAdmin, LacksTLS: true, IsUnknown: err != nil}, nil
 	}
@@ -181,7 +181,7 @@ func judgeHandshake(err error) handshakeResult {
 	return spokeTLS
 }
 
-func askInPlaintext(ctx context.Context, d xds.Dial) (Found, error) {
+func askInPlaintext(ctx context.Context, d xds.Dial, handshake handshakeResult) (Found, error) {
 	isAdmin, err := isAdminInterface(ctx, d)
 	failed, ok := errors.AsType[*xds.StreamError](err)
 	if !ok {
@@ -196,7 +196,7 @@ func askInPlaintext(ctx context.Context, d xds.Dial) (Found, error) {
 		return Found{LacksTLS: true}, nil
 	case failure.IsClosedAtOnce() && acceptsHTTP2(ctx, d):
 		isAdmin, _ = isAdminInterface(ctx, d) // an Envoy accepts HTTP/2 too, and may just have come up behind a forwarded port
-		return Found{IsAdmin: isAdmin, LacksTLS: true}, nil
+		return Found{IsAdmin: isAdmin, LacksTLS: isAdmin || handshake != neverBegun}, nil
 	}
 	return Found{}, err
 }

@@ -28,6 +28,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -283,6 +284,20 @@ func TestWatchHasTheClusterAfterAnOutage(t *testing.T) {
 			})
 			if err != nil || !hasCluster {
 				t.Errorf("the first assignment lacks its cluster: %v", err)
+			}
+		})
+	}
+}
+
+func TestSilentServerMayBeAnAdminPort(t *testing.T) {
+	t.Parallel()
+	for clusters, isSuggested := range map[time.Duration]bool{ignores: true, 0: false} {
+		synctest.Test(t, func(t *testing.T) {
+			s := (&slowServer{delays: delays{cds: clusters, eds: ignores}}).start(t, xds.SotW, "web")
+			s.MayBeAdmin = true
+			_, _, err := fetchWithin(t, s, time.Minute)
+			if hints := strings.Join(hint.Of(err), "\n"); err == nil || strings.Contains(hints, "admin://server") != isSuggested {
+				t.Errorf("clusters after %s: got %v with the hints:\n%s", clusters, err, hints)
 			}
 		})
 	}
