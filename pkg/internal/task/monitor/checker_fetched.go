@@ -84,8 +84,11 @@ func (c *Checker) addReport(name string, r *eds.Resource) {
 		isSame := func(old diag.Finding) bool {
 			return old.Rule == f.Rule && old.Message == f.Message && old.Path.String() == f.Path.String()
 		}
-		if !slices.ContainsFunc(report.Findings, isSame) {
+		switch i := slices.IndexFunc(report.Findings, isSame); {
+		case i < 0:
 			report.Findings = append(report.Findings, f)
+		case f.Severity > report.Findings[i].Severity:
+			report.Findings[i] = f
 		}
 	}
 

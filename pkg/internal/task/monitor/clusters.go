@@ -275,6 +275,7 @@ func (w *Watcher) refreshClusters(ev *xds.Event) {
 
 		next := w.Checker.simulate(r)
 		change := compare(s.accepted, next, w.Checker.Options)
+		change.Moved = movedTraffic(s.accepted, next)
 		s.accepted = next
 		w.refreshWarnings(name, ev.Version)
 		if len(change.Changes) > 0 {

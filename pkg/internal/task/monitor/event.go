@@ -104,8 +104,9 @@ type Change struct {
 	Endpoints  int           // in the new version
 	Changes    []diff.Change
 	Problems   []diag.Problem // from the rules that compare two versions
-	// Moved is the fraction of requests that goes elsewhere. Dropped and Unavailable are fractions after the change.
-	Moved, Dropped, Unavailable float64
+	Move
+	// Dropped and Unavailable are fractions of the requests after the change.
+	Dropped, Unavailable float64
 	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
 	NoCluster bool
 	// HasSubsets is set if the fractions cover only the requests without a metadata match.
@@ -117,6 +118,7 @@ type version struct {
 	resource *eds.Resource
 	members  []*eds.Resource  // of an aggregate cluster
 	traffic  *simulate.Result // nil if it cannot be simulated
+	copies   []*eds.Resource  // see Watcher.copies
 }
 
 func (v *version) endpoints() (n int) {
@@ -136,9 +138,14 @@ func (c clusterIndex) Assignment(name string) *eds.Resource { return c[name] }
 // Complete is true because only a running Envoy supplies aggregate clusters, and its dump has every active cluster.
 func (c clusterIndex) Complete() bool { return true }
 
-func (c *Checker) simulate(r *eds.Resource) *version {
+func (c *Checker) simulationOptions() *simulate.Options {
 	// The checker already has the verdict.
-	options := &simulate.Options{EnvoyVersion: c.Options.EnvoyVersion, Getenv: c.Options.Getenv, Force: true, AssumeAccepted: true}
+	return &simulate.Options{EnvoyVersion: c.Options.EnvoyVersion, Getenv: c.Options.Getenv, Force: true, AssumeAccepted: true}
+}
+
+func (c *Checker) simulate(r *eds.Resource) *version { return c.simulateWith(r, c.simulationOptions()) }
+
+func (c *Checker) simulateWith(r *eds.Resource, options *simulate.Options) *version {
 	if c.Options.AsDocumented {
 		r = oldapi.Resolve(r)
 	}
@@ -168,7 +175,7 @@ func (c *Checker) withoutEndpoints(r *eds.Resource) *version {
 	return c.simulate(&empty)
 }
 
-// compare describes the step from one version to the next. before is nil for the first version.
+// compare describes the step from one version to the next, except for its Move. before is nil for the first version.
 func compare(before, after *version, o validate.Options) *Change {
 	change := &Change{Assignment: after.resource, NoCluster: after.resource.Cluster == nil, HasSubsets: after.hasSubsets(), Endpoints: after.endpoints()}
 	if after.traffic != nil {
@@ -186,9 +193,6 @@ func compare(before, after *version, o validate.Options) *Change {
 	}
 	if !coverage.OnlyGRPC(o.Clients) {
 		change.Problems = lint.UpdateProblems(validate.Context(before.resource, o), validate.Context(after.resource, o))
-	}
-	if before.traffic != nil && after.traffic != nil {
-		change.Moved = diff.MovedTraffic(before.traffic, after.traffic)
 	}
 	return change
 }

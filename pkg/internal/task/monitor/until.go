@@ -93,16 +93,20 @@ func (w *Watcher) testedVersions(name string) []*version {
 	if !w.holds(name) {
 		return nil
 	}
+	return w.usesOf(name, w.states[name].accepted)
+}
 
-	accepted, users := w.states[name].accepted, w.usersOf(name)
+// usesOf returns a version of an assignment once for each of its clusters.
+func (w *Watcher) usesOf(name string, v *version) []*version {
+	users := w.usersOf(name)
 	if len(users) == 0 {
-		return append([]*version{accepted}, grouping.Map(w.copies[name], w.Checker.simulate)...)
+		return append([]*version{v}, grouping.Map(v.copies, w.Checker.simulate)...)
 	}
 	return grouping.Map(users, func(c *clusterv3.Cluster) *version {
-		if c.GetName() == accepted.cluster().GetName() {
-			return accepted
+		if c.GetName() == v.cluster().GetName() {
+			return v
 		}
-		shared := *accepted.resource
+		shared := *v.resource
 		shared.Cluster = &eds.Cluster{Message: c}
 		return w.Checker.simulate(&shared)
 	})

@@ -301,6 +301,7 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 	}
 
 	previous, next := s.accepted, w.Checker.simulate(assignment)
+	next.copies = w.copies[r.Name]
 	if s.isLost {
 		previous = w.Checker.withoutEndpoints(assignment)
 	}
@@ -317,6 +318,9 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 		isNews = w.refuse(&out, assignment, isSame && !out.KeepsNothing)
 	} else {
 		defer w.checkEmptied(ev, r.Name, previous, next) // after the update itself
+		if len(out.Change.Changes) > 0 {
+			out.Change.Move = w.largestMove(r.Name, previous, next)
+		}
 		w.seen.Add(w.Until, next.traffic)
 		if !w.polled && !r.Inline && !s.isUnused && w.Checker.Client == diag.Envoy {
 			w.restartExpiry(ev, r)
@@ -363,7 +367,6 @@ func (w *Watcher) refuse(out *Event, r *eds.Resource, isSame bool) bool {
 	raisesDoubt := out.InDoubt && !isSame && !s.inDoubt
 	s.rejected, s.broken = r, nil
 	s.inDoubt = s.inDoubt || raisesDoubt
-	out.Change.Moved = 0
 	return !isRepeated || raisesDoubt
 }
 

@@ -86,7 +86,8 @@ func TestAggregateFollowsItsMembers(t *testing.T) {
 		f := eds.NewLoader(eds.Options{Shape: eds.ShapeConfigDump}).Load("dump.yaml", []byte(strings.Replace(dump, "WEIGHT", weight, 1)), true)
 		return new(Checker).simulate(f.Resources[0])
 	}
-	if c := compare(read("1"), read("3"), validate.Options{}); c.Endpoints != 2 || len(c.Changes) != 1 || c.Moved != 0.25 {
+	before, after := read("1"), read("3")
+	if c := compare(before, after, validate.Options{}); c.Endpoints != 2 || len(c.Changes) != 1 || movedTraffic(before, after) != 0.25 {
 		t.Errorf("got %+v, want 2 endpoints and one change that moves 0.25", c)
 	}
 }

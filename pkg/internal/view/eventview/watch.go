@@ -51,6 +51,21 @@ type Change struct {
 	Rules []report.UpdateFinding
 	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
 	NoCluster bool
+	// MovedIn is the cluster that Moved is for, if less traffic moves in another cluster of the assignment.
+	MovedIn string
+	// MovedIfWeighted is Moved with locality weights. It is set if the cluster is unknown and the two differ.
+	MovedIfWeighted *float64
+}
+
+func (c *Change) movedText() string {
+	text := phrase.Percent(c.Moved) + " of the traffic moves"
+	switch {
+	case c.MovedIn != "":
+		return text + " in cluster " + layout.OneLine(c.MovedIn)
+	case c.MovedIfWeighted != nil:
+		return text + " (" + phrase.Percent(*c.MovedIfWeighted) + " with locality weights)"
+	}
+	return text
 }
 
 // IsEmpty tells whether nothing changed.
@@ -166,7 +181,7 @@ func (l *WatchLine) text(p layout.Palette) string {
 	case l.InDoubt:
 		parts = append(parts, p.Paint("envoy may or may not apply it", layout.Bold|layout.Red))
 	case !c.IsEmpty():
-		parts = append(parts, fmt.Sprintf("%s of the traffic moves", phrase.Percent(c.Moved)))
+		parts = append(parts, c.movedText())
 	}
 	if l.Text != "" {
 		parts = append(parts, layout.OneLine(l.Text))

@@ -1,0 +1,48 @@
+package monitor
+
+import (
+	"testing"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+func TestWatcherReportsTheLargestMove(t *testing.T) {
+	const weighted = "common_lb_config: {locality_weighted_lb_config: {}}"
+	twin := func(name, settings string) xds.Cluster {
+		text := "name: " + name + "\ntype: EDS\neds_cluster_config: {service_name: web, eds_config: {ads: {}}}\n" + settings
+		return xds.Cluster{Name: name, Service: "web", Message: decode(t, &clusterv3.Cluster{}, text)}
+	}
+
+	for name, tt := range map[string]struct {
+		clusters []xds.Cluster
+		want     Move
+	}{
+		"first":      {[]xds.Cluster{twin("a", weighted), twin("b", "")}, Move{Moved: 0.36, MovedIn: "a"}},
+		"second":     {[]xds.Cluster{twin("a", ""), twin("b", weighted)}, Move{Moved: 0.36, MovedIn: "b"}},
+		"both":       {[]xds.Cluster{twin("a", weighted), twin("b", weighted)}, Move{Moved: 0.36}},
+		"no cluster": {nil, Move{MovedIfWeighted: new(0.36)}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var got Move
+			w := &Watcher{Checker: &Checker{}, Names: []string{"web"}, Emit: func(ev Event) {
+				if ev.Change != nil {
+					got = ev.Change.Move
+				}
+			}}
+
+			cds := &xds.Event{Kind: xds.Received, TypeURL: xds.ClusterURL(xds.V3), Clusters: tt.clusters}
+			for _, ev := range []*xds.Event{cds, twoZones(t, 9, nil), twoZones(t, 1, nil)} { // 81/9 to 45/45
+				if _, nack := w.Handle(ev); nack != nil {
+					t.Fatal(nack)
+				}
+			}
+			if diff := cmp.Diff(tt.want, got, cmpopts.EquateApprox(0, roundingError)); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
