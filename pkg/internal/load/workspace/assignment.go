@@ -7,7 +7,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
@@ -22,8 +21,7 @@ type Assignment struct {
 	Validation validate.Options
 	Deployment *deployment.Deployment // nil if the assignment has no cluster
 
-	hasContext    bool            // see File.hasContext
-	otherClusters []*eds.Resource // see File.otherUses
+	hasContext bool // see File.hasContext
 }
 
 // SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment. The
@@ -47,7 +45,6 @@ func (a *Assignment) Resolved() *Assignment {
 	}
 	out := *a
 	out.Resource = oldapi.Resolve(a.Resource)
-	out.otherClusters = grouping.Map(a.otherClusters, oldapi.Resolve)
 	return &out
 }
 

@@ -215,7 +215,7 @@ func misfitsOf(f *File) (misfits []string) {
 func (c *Change) loaderNotes(f *File) diag.Notes {
 	for _, r := range f.Resources {
 		if r.NamedBy != nil && c.changed[AbsPath(r.File)] && !f.isCompared(r.NamedBy.File) {
-			return diag.Notes{{Code: codeContext, File: r.File, Text: ContextNote(r.NamedBy.File)}}
+			return diag.Notes{{Code: codeContext, File: r.File, Text: ContextNote(r)}}
 		}
 	}
 	for _, name := range f.Followed {

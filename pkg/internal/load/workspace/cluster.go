@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
@@ -78,17 +79,19 @@ func (w *Workspace) ClusterDeployments() []*deployment.Deployment {
 }
 
 // DeploymentOf returns the proxy of an assignment in a linked file. If its cluster comes from other files, so do the listeners.
-func (w *Workspace) DeploymentOf(f *File, r *eds.Resource) *deployment.Deployment {
+// It prefers an HTTP proxy, because a TCP proxy ignores drops.
+func (f *File) DeploymentOf(r *eds.Resource) *deployment.Deployment {
 	own := f.Deployments.Of(r)
 	if own == nil || len(own.Listeners()) > 0 || r.Cluster.File == r.File {
 		return own
 	}
-	for _, d := range w.ClusterDeployments() {
-		if user := d.Assignment(r.Cluster.Message.GetName()); user != nil && user.Cluster.File == r.Cluster.File {
-			return d
-		}
+
+	lenders := f.Deployments.LendersOf(r)
+	if len(lenders) == 0 {
+		return own
 	}
-	return own
+	overHTTP := slices.IndexFunc(lenders, func(d *deployment.Deployment) bool { return d.Usage(r.ClusterName()).HTTP })
+	return lenders[max(overHTTP, 0)]
 }
 
 // clusterOwners has the resources of clusters by the name that they ask for.
@@ -121,8 +124,12 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile, allUseFile bool) []*eds.Resource {
 	out := make([]*eds.Resource, 0, len(resources))
 	fallback := c.fallbackClusters(resources)
+	present := grouping.Set(resources, clusterUseOf)
 	for _, r := range resources {
-		owners := c[cmp.Or(r.NamedBy, r).Name]
+		isForTwin := func(owner *eds.Resource) bool {
+			return ShowsCluster(r) && owner.ClusterName() != r.ClusterName() && present[clusterUseOf(owner)]
+		}
+		owners := slices.DeleteFunc(slices.Clone(c[cmp.Or(r.NamedBy, r).Name]), isForTwin)
 		switch {
 		case allUseFile && len(resources) == 1 && lacksCluster(r):
 			owners = slices.Concat(owners, c.askingForOtherThan(r.Name))
@@ -141,6 +148,11 @@ func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile, allUseFile
 	}
 	return out
 }
+
+// clusterUse names a cluster and the assignment that it asks for.
+type clusterUse struct{ cluster, assignment string }
+
+func clusterUseOf(r *eds.Resource) clusterUse { return clusterUse{r.ClusterName(), r.Name} }
 
 func (c clusterOwners) askingForOtherThan(name string) (owners []*eds.Resource) {
 	for _, other := range slices.Sorted(maps.Keys(c)) {

@@ -1,67 +1,29 @@
 package workspace
 
-import (
-	"slices"
+// One side of a comparison may be a copy of an EDS file, which then takes its cluster from the other side.
 
-	"github.com/edsctl/edsctl/pkg/eds"
-)
-
-// One side of a comparison may be a copy of an EDS file, which no bootstrap loads. Each assignment is therefore paired once, and then
-// compared under each cluster that a neighbour has for either version.
-
-// setOtherUsesAside leaves a file one use of each assignment, preferably by a cluster that asks for its name.
-func (f *File) setOtherUsesAside() {
-	paired := map[definition]*eds.Resource{}
-	for _, r := range f.Resources {
-		key := definitionOf(r)
-		first := paired[key]
-		isBetter := f.hasContext(first) && !isAskedFor(first) && isAskedFor(r)
-		if first == nil || isBetter {
-			paired[key] = r
-		}
+// HasOwnCluster reports whether the inputs themselves give the assignment a cluster, and not only a neighbour or --cluster.
+func (a Assignment) HasOwnCluster() bool {
+	if a.hasContext || !ShowsCluster(a.Resource) {
+		return false
 	}
-
-	var resources []*eds.Resource
-	f.otherUses = map[*eds.Resource][]*eds.Resource{}
-	for _, r := range f.Resources {
-		if first := paired[definitionOf(r)]; first != r && f.hasContext(r) && r.Cluster != nil {
-			f.otherUses[first] = append(f.otherUses[first], r)
-		} else {
-			resources = append(resources, r)
-		}
-	}
-	f.Resources = resources
+	return a.Reported() || a.NamedBy != nil || !a.Cluster.FromFlag
 }
 
-// withOtherUses returns the content of a file with the uses that were set aside.
-func (f *File) withOtherUses() *eds.File {
-	content := new(*f.File)
-	content.Resources = slices.Clip(f.Resources)
-	for _, r := range f.Resources {
-		content.Resources = append(content.Resources, f.otherUses[r]...)
-	}
-	return content
+// WithoutCluster returns a copy of the assignment as it is if no cluster uses its file.
+func (a Assignment) WithoutCluster() Assignment {
+	r := *a.Resource
+	r.Cluster, r.NamedBy, r.Bootstrap = nil, nil, nil
+	return Assignment{Resource: &r, Validation: a.Validation}
 }
 
-// OtherUses returns copies of two versions of an assignment for each further cluster that loads its file. Those of the newer
-// version count, unless it has no cluster.
-func OtherUses(was, now *Assignment, p Profile) (uses [][2]*Assignment) {
-	if was == nil || now == nil {
-		return nil
+// CopyFor returns a copy of the assignment to compare with a use of its other version. If both have a cluster, it gets that of the use.
+func (a Assignment) CopyFor(use *Assignment, p Profile) *Assignment {
+	a.Resource = new(*a.Resource)
+	if a.Cluster != nil && use.Cluster != nil {
+		a.replaceCluster(use, p)
 	}
-	owners := now.otherClusters
-	if now.Cluster == nil {
-		owners = was.otherClusters
-	}
-	for _, owner := range owners {
-		use := [2]*Assignment{new(*was), new(*now)}
-		for _, a := range use {
-			a.Resource = new(*a.Resource)
-			AttachCluster(a.Resource, owner, p)
-		}
-		uses = append(uses, use)
-	}
-	return uses
+	return &a
 }
 
 // ShareContext gives two versions of an assignment the same cluster if the user did not name the file of one, so that
@@ -71,8 +33,15 @@ func ShareContext(was, now *Assignment, p Profile) {
 	case was == nil || was.Cluster == nil:
 	case now == nil || now.Cluster == nil:
 	case was.hasContext:
-		AttachCluster(was.Resource, now.Resource, p)
+		was.replaceCluster(now, p)
 	case now.hasContext:
-		AttachCluster(now.Resource, was.Resource, p)
+		now.replaceCluster(was, p)
 	}
+}
+
+func (a *Assignment) replaceCluster(owner *Assignment, p Profile) {
+	if a.ClusterName() != owner.ClusterName() {
+		a.Deployment = nil // its routes do not name that cluster, which would look idle
+	}
+	AttachCluster(a.Resource, owner.Resource, p)
 }

@@ -20,7 +20,7 @@ func (f *File) validate() validate.Report {
 	options := f.Profile.Validation
 	options.RuleLevels, options.MaxFindings, options.Deployments = nil, 0, f.Deployments
 	options.Responses = f.responses
-	report := validate.RunFile(f.withOtherUses(), options)
+	report := validate.RunFile(f.File, options)
 	f.selection.dropOutside(&report)
 	return report
 }

@@ -57,8 +57,6 @@ type File struct {
 	// selection is set if the inputs were linked with neighbours. alone is then what the file had without them.
 	selection *selection
 	alone     *eds.File
-	// otherUses has the further uses of each assignment; see setOtherUsesAside.
-	otherUses map[*eds.Resource][]*eds.Resource
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
 	isCompared func(name string) bool
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.

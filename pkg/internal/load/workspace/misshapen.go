@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -32,6 +33,28 @@ func isUnparsed(r *eds.Resource) bool {
 
 // isBare reports whether a resource is an assignment that no known cluster uses, and that Envoy could not load from its file.
 func isBare(r *eds.Resource) bool { return lacksCluster(r) && r.Shape != eds.ShapeResponse }
+
+// LacksResponse reports whether a resource is an assignment that is written without a discovery response or a cluster around it.
+func LacksResponse(r *eds.Resource) bool {
+	bare := []eds.Shape{eds.ShapeAssignment, eds.ShapeList, eds.ShapeAny, eds.ShapeResource}
+	return r.Kind() == eds.KindAssignment && slices.Contains(bare, r.Shape)
+}
+
+// BareFileNotes says so if Envoy would ignore one of the resources in place of the file that its cluster reads.
+func BareFileNotes(clients []diag.Client, resources ...*eds.Resource) (notes diag.Notes) {
+	const text = "Envoy accepts a bare assignment only over xDS; the cluster reads a file, which needs a discovery response " +
+		"(edsctl convert --to-shape response)"
+	isAboutShape := func(p diag.Problem) bool { return slices.Contains(shapeRules, p.Rule) }
+	for _, r := range resources {
+		if !LacksResponse(r) || !readsPath(r) || coverage.OnlyGRPC(clients) {
+			continue
+		}
+		if isDecided := r.SourceGiven || slices.ContainsFunc(r.Around, isAboutShape); !isDecided {
+			notes.Add(diag.Note{Code: "bare-assignment", File: r.File, Text: text})
+		}
+	}
+	return notes
+}
 
 // misshapenIn returns the misshapen files among those that some files reference.
 func misshapenIn(files []*File) Misshapen {

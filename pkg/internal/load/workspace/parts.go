@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -40,17 +41,29 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 		Link(p.files)
 	}
 
+	lenders := w.routeLenders(direct.files)
 	for _, p := range parts {
 		for _, f := range p.files {
-			f.Deployments.BorrowRoutes(w.clusterDeployments)
+			f.Deployments.BorrowRoutes(lenders)
 		}
 	}
 	return parts, err
 }
 
+// routeLenders returns the proxies whose routes lead to the clusters of some files, but are not in them.
+func (w *Workspace) routeLenders(files []*File) func() []*deployment.Deployment {
+	var running []*deployment.Deployment
+	for _, f := range files {
+		if whole := w.config.WholeProxy(f.Name); whole != nil {
+			running = append(running, deployment.Link(whole).Deployments...)
+		}
+	}
+	return func() []*deployment.Deployment { return append(w.ClusterDeployments(), running...) }
+}
+
 // inventoryOf returns the inventory of all parts.
 func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
-	w.selectForTraffic(parts[0].files)
+	selectForTraffic(parts[0].files)
 	for _, p := range parts {
 		parts[0].mesh.markInvalid(p.files)
 	}

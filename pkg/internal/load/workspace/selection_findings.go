@@ -1,10 +1,13 @@
 package workspace
 
 import (
+	"cmp"
+	"path/filepath"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -15,9 +18,16 @@ import (
 // codeContext is the code of the notes about the files that were used although the user did not name them.
 const codeContext = "cluster-context"
 
-// ContextNote says that a file which the user did not name supplies clusters.
-func ContextNote(file string) string {
-	return "the cluster is taken from " + file + ", which uses this assignment"
+// ContextNote says that a file which the user did not name supplies the cluster of an assignment. A cluster that was found by
+// name may load another file.
+func ContextNote(r *eds.Resource) string {
+	cluster := cmp.Or(r.NamedBy, r).Cluster
+	origin := "the cluster is taken from " + cluster.File
+	loaded := envoyapi.SourceFile(cluster.Message.GetEdsClusterConfig().GetEdsConfig())
+	if loaded == "" || r.Embedded || filepath.Base(loaded) == filepath.Base(r.File) {
+		return origin + ", which uses this assignment"
+	}
+	return origin + ", which loads " + loaded
 }
 
 func readTogetherNote(file string) string { return "the file is read together with " + file }
@@ -27,7 +37,7 @@ func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]strin
 	for _, r := range f.Resources {
 		if r.NamedBy != nil && s.outside[r.NamedBy.File] {
 			s.resources[r] = true
-			notes = append(notes, s.setAside(r.NamedBy, f.Profile.Validation)...)
+			notes = append(notes, s.setAside(r, f.Profile.Validation)...)
 		}
 	}
 	if len(notes) > 0 {
@@ -42,9 +52,10 @@ func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]strin
 	return nil
 }
 
-// setAside keeps a cluster from counting as checked, and records whether it has errors of its own. The notes say how it is used.
-func (s *selection) setAside(entry *eds.Resource, options validate.Options) (notes []string) {
-	cluster := entry.Cluster
+// setAside keeps the cluster of an assignment from counting as checked, and records whether it has errors of its own.
+// The notes say how it is used.
+func (s *selection) setAside(r *eds.Resource, options validate.Options) (notes []string) {
+	entry, cluster := r.NamedBy, r.NamedBy.Cluster
 	if _, isKnown := s.broken[cluster]; isKnown {
 		return nil
 	}
@@ -62,7 +73,7 @@ func (s *selection) setAside(entry *eds.Resource, options validate.Options) (not
 	if s.broken[cluster] {
 		return []string{"the cluster in " + cluster.File + " is not used for verdicts or shares, because it has errors; validate that file to see them"}
 	}
-	notes = []string{ContextNote(cluster.File)}
+	notes = []string{ContextNote(r)}
 	if !forEnvoy {
 		return notes
 	}

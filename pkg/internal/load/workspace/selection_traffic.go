@@ -13,7 +13,7 @@ import (
 
 // selectForTraffic narrows inputs that were linked with neighbours to what is simulated or compared: their own listeners and routes,
 // and each distinct use of their assignments.
-func (w *Workspace) selectForTraffic(files []*File) {
+func selectForTraffic(files []*File) {
 	if len(files) == 0 || files[0].selection == nil {
 		return
 	}
@@ -29,9 +29,6 @@ func (w *Workspace) selectForTraffic(files []*File) {
 	set := files[0].Deployments.Narrow(contents...)
 	for _, f := range files {
 		f.Deployments = set
-		if w.config.Compared {
-			f.setOtherUsesAside()
-		}
 	}
 }
 

@@ -285,8 +285,9 @@ func (v *Validation) addFile(file *File) {
 	if file.sidecar == nil {
 		v.Files++
 	}
-	v.Notes = append(v.Notes, slices.Concat(file.notes, file.standIns)...)
-	v.HasBareFile = v.HasBareFile || file.mayBeMisshapen
+	bare := BareFileNotes(file.Profile.Validation.Clients, file.Resources...)
+	v.Notes = append(v.Notes, slices.Concat(file.notes, file.standIns, bare)...)
+	v.HasBareFile = v.HasBareFile || file.mayBeMisshapen || len(bare) > 0
 	v.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
 	v.addSources(file.FollowedDocs...)
 }

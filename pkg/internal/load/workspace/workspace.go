@@ -49,6 +49,9 @@ type Config struct {
 
 	// External loads the arguments that are not files to parse, such as live sources.
 	External map[string]func() (*eds.File, error)
+	// WholeProxy, if set, returns all that was read of an Envoy whose address ends in names, and nil for other inputs. Only its
+	// routes are used.
+	WholeProxy func(name string) *eds.File
 	// Documents has the content of arguments that are parsed like files, but come from elsewhere.
 	Documents map[string][]byte
 	// Renderings are further such arguments. Each is a deployment of its own or part of a mesh, and the files that it uses are left out.
@@ -132,6 +135,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.ProfileFor == nil {
 		c.ProfileFor = func(string) Profile { return c.Profile }
+	}
+	if c.WholeProxy == nil {
+		c.WholeProxy = func(string) *eds.File { return nil }
 	}
 	if c.Input.Tree == nil {
 		c.Input.Tree = input.Disk(c.Input.Stdin)

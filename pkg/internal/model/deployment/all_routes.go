@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
@@ -24,14 +26,57 @@ func (d *Deployment) UsersOf(cluster string) []*Deployment {
 	}
 
 	users := d.set.users()[own]
-	if len(users)+len(d.Listeners()) == 0 && d.set.lenders != nil {
-		for _, lender := range d.set.lenders() {
-			if lent := lender.Assignment(cluster); lent != nil && d.set.absolute(lent.Cluster.File) == d.set.absolute(own.Cluster.File) {
-				return lender.UsersOf(cluster)
-			}
+	if len(users)+len(d.Listeners()) > 0 {
+		return grouping.Distinct(append([]*Deployment{d}, users...))
+	}
+
+	lenders := d.set.LendersOf(own)
+	if len(lenders) == 0 {
+		return []*Deployment{d}
+	}
+	for _, lender := range lenders {
+		if isRouted := len(lender.set.users()[lender.Assignment(cluster)]) > 0; isRouted {
+			users = append(users, lender.UsersOf(cluster)...)
 		}
 	}
-	return grouping.Distinct(append([]*Deployment{d}, users...))
+	if len(users) == 0 {
+		return lenders
+	}
+	return grouping.Distinct(users)
+}
+
+// LendersOf returns the proxies from BorrowRoutes that have the cluster of an assignment. Those that load different files may be
+// different environments, so then only the ones that load the assignment's own file count, or else the one that supplied the cluster.
+func (s *Set) LendersOf(r *eds.Resource) []*Deployment {
+	if s.lenders == nil {
+		return nil
+	}
+
+	all, cluster := s.lenders(), r.ClusterName()
+	supplier := slices.IndexFunc(all, func(d *Deployment) bool {
+		lent := d.Assignment(cluster)
+		return lent != nil && s.absolute(lent.Cluster.File) == s.absolute(r.Cluster.File)
+	})
+	if supplier < 0 {
+		return nil
+	}
+
+	settings := all[supplier].Assignment(cluster).Cluster.Message
+	byFile := map[string][]*Deployment{}
+	for _, d := range all {
+		if lent := d.Assignment(cluster); lent != nil && proto.Equal(lent.Cluster.Message, settings) {
+			file := s.absolute(lent.File)
+			byFile[file] = append(byFile[file], d)
+		}
+	}
+
+	switch loaders := byFile[s.absolute(r.File)]; {
+	case len(loaders) > 0:
+		return loaders
+	case len(byFile) == 1:
+		return slices.Collect(maps.Values(byFile))[0]
+	}
+	return []*Deployment{all[supplier]}
 }
 
 func (s *Set) absolute(name string) string {

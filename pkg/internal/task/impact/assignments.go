@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -32,31 +34,27 @@ func (c *comparison) pairAssignments() (updates []*update) {
 	before, after = c.withoutUnreached(before, c.was, c.now), c.withoutUnreached(after, c.now, c.was)
 	before, after = c.now.withoutUnasked(before), c.was.withoutUnasked(after)
 
-	known := map[*eds.Resource]*workspace.Assignment{}
-	resources := func(side []workspace.Assignment) (out []*eds.Resource) {
-		for i := range side {
-			known[side[i].Resource] = &side[i]
-			out = append(out, side[i].Resource)
+	for _, a := range slices.Concat(before, after) { // a use that is skipped has the same text as one that is compared
+		if a.ContextFile() != "" {
+			c.compared[oldapi.Written(a.Resource).Assignment] = true
 		}
-		return out
 	}
-	matched := matchSides(resources(before), resources(after), c.was.assignmentKey, c.now.assignmentKey)
-	pairs := grouping.Map(matched, func(p pairing.Pair[eds.Resource]) diff.Pair { return diff.Pair(p) })
-	if c.whole() {
-		pairs = c.followClusters(pairs, c.usesIn(c.was, before), c.usesIn(c.now, after))
+
+	groups := map[*eds.Resource]useGroup{}
+	firstUses := func(side []useGroup) (first []workspace.Assignment) {
+		for _, g := range side {
+			groups[g[0].Resource] = g
+			first = append(first, *g[0])
+		}
+		return first
 	}
-	for _, pair := range slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate) {
+	was, now := c.groupUses(c.was, c.now, before, after), c.groupUses(c.now, c.was, after, before)
+	for _, pair := range c.matchAssignments(firstUses(was), firstUses(now)) {
 		if pair.New == nil && c.clusterOutlivesProxy(pair.Old) {
 			c.compared.recordAssignment(c.was, pair.Old, nil)
 			continue
 		}
-		updates = append(updates, &update{Pair: pair, was: known[pair.Old], now: known[pair.New]})
-	}
-
-	for _, u := range updates { // the range does not grow with the list
-		for _, use := range workspace.OtherUses(u.was, u.now, c.Profile) { // further clusters that load the same file
-			updates = append(updates, &update{Pair: diff.Pair{Old: use[0].Resource, New: use[1].Resource}, was: use[0], now: use[1]})
-		}
+		updates = append(updates, c.pairUses(groups[pair.Old], groups[pair.New])...)
 	}
 
 	for _, u := range updates {
@@ -71,6 +69,17 @@ func (c *comparison) pairAssignments() (updates []*update) {
 		u.groundwork = groundworkFor(u)
 	}
 	return updates
+}
+
+// matchAssignments pairs assignments by their names and files, and by the clusters that use them.
+func (c *comparison) matchAssignments(before, after []workspace.Assignment) []diff.Pair {
+	resource := func(a workspace.Assignment) *eds.Resource { return a.Resource }
+	matched := matchSides(grouping.Map(before, resource), grouping.Map(after, resource), c.was.keyAgainst(after), c.now.keyAgainst(before))
+	pairs := grouping.Map(matched, func(p pairing.Pair[eds.Resource]) diff.Pair { return diff.Pair(p) })
+	if c.whole() {
+		pairs = c.followClusters(pairs, c.usesIn(c.was, before), c.usesIn(c.now, after))
+	}
+	return slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate)
 }
 
 // compareAssignments compares each pair of assignments.
@@ -92,12 +101,21 @@ func (c *comparison) compareAssignments() error {
 		c.was.markChanged(u.was)
 		c.now.markChanged(u.now)
 	}
+	linkTwins(c.updates)
 	return nil
 }
 
-// assignmentKey is the key of diff.Match, with a path that includes the ConfigMap.
-func (s *side) assignmentKey(r *eds.Resource) pairing.Key {
-	return pairing.Key{Name: r.Name, Owner: clusterOf(r).GetName(), File: s.pathOf(r)}
+// keyAgainst returns the key of diff.Match, with a path that includes the ConfigMap. Against mere EDS files, the assignments of
+// a proxy go by the paths that it loads.
+func (s *side) keyAgainst(others []workspace.Assignment) func(*eds.Resource) pairing.Key {
+	byLoadedPath := !s.Whole && !slices.ContainsFunc(others, workspace.Assignment.HasOwnCluster)
+	return func(r *eds.Resource) pairing.Key {
+		key := pairing.Key{Name: r.Name, Owner: clusterOf(r).GetName(), File: s.pathOf(r)}
+		if byLoadedPath {
+			key.File = cmp.Or(s.sourceOf(r).path, key.File)
+		}
+		return key
+	}
 }
 
 // isHiddenByTemplate reports whether an assignment only seems to be added or removed, because the other version of its file is
@@ -188,11 +206,20 @@ type update struct {
 	inPlace       bool // Envoy accepts the new version and applies it to its existing hosts
 }
 
+// newUpdate pairs two versions, one of which may be nil.
+func newUpdate(was, now *workspace.Assignment) *update {
+	none := &workspace.Assignment{}
+	return &update{Pair: diff.Pair{Old: cmp.Or(was, none).Resource, New: cmp.Or(now, none).Resource}, was: was, now: now}
+}
+
 // listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.
 func (c *comparison) listChanges(u *update) (*Result, error) {
 	compared, _ := u.changes()
 	r := &Result{Result: compared}
 	r.AddNotes(slices.Concat(u.notes, unclearHealth(u.Pair, r.Result))...)
+	if u.New != nil && c.now.Live.Scheme == "" {
+		r.AddNotes(workspace.BareFileNotes(u.clients(), u.New)...)
+	}
 	if includesEnvoy(u.clients()) {
 		if err := r.Surroundings(u.routed, u.after); err != nil {
 			return r, err

@@ -44,7 +44,9 @@ type Display struct {
 type Subject struct {
 	Label  string
 	Result *diff.Result
-	// Changes are those that no reason describes.
+	// Cluster is set for an assignment that is compared under several clusters or proxies.
+	Cluster string
+	// Changes are those that no reason describes, and that no other use of the assignment has.
 	Changes []diff.Change
 	// Edit is equal for the subjects of one edit, such as a new route and the requests that it takes.
 	Edit int
@@ -129,6 +131,25 @@ func (report *Report) subjects(v *Verdict) []Subject {
 		}
 	}
 
+	isDescribed := func(i int, r *Result, c diff.Change) bool {
+		if needsReview(c) && !r.explained {
+			return true
+		}
+		if described[r.edit] && (c.Kind == diff.RouteAdded || c.Kind == diff.RouteRemoved) {
+			return true
+		}
+		return slices.ContainsFunc(reasons[i], func(reason Reason) bool { return r.describes(&reason, &c) })
+	}
+
+	owners := ChangeOwners{}
+	for i, r := range report.Results { // no twin lists what the reason of another describes
+		for _, c := range r.Changes {
+			if len(r.twins) > 0 && isDescribed(i, r, c) {
+				owners.Claim(r.Result, &c)
+			}
+		}
+	}
+
 	var subjects []Subject
 	edits := map[edit]int{}
 	for i, r := range report.all() {
@@ -137,18 +158,10 @@ func (report *Report) subjects(v *Verdict) []Subject {
 			edits[key] = i
 		}
 
-		changes := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool {
-			if needsReview(c) && !r.explained {
-				return true
-			}
-			if described[r.edit] && (c.Kind == diff.RouteAdded || c.Kind == diff.RouteRemoved) {
-				return true
-			}
-			return slices.ContainsFunc(reasons[i], func(reason Reason) bool { return r.describes(&reason, &c) })
-		})
+		changes := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return isDescribed(i, r, c) || !owners.Claim(r.Result, &c) })
 		subjects = append(subjects, Subject{
 			Label: cmp.Or(r.label, r.Name), Result: r.Result, Changes: r.joinDestinations(changes, reasons[i]),
-			Edit: edits[key], Rerouted: r.rerouted, HasReason: len(reasons[i]) > 0,
+			Cluster: r.cluster, Edit: edits[key], Rerouted: r.rerouted, HasReason: len(reasons[i]) > 0,
 			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile],
 		})
 	}

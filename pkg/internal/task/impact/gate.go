@@ -105,8 +105,8 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.UnreadFiles = report.unreadFiles
 	}
 
-	var reasons []Reason
-	for i, r := range report.Results {
+	judged := map[*Result][]Reason{}
+	for _, r := range report.Results {
 		moved, own := r.judge(p)
 		v.LargestShift = max(v.LargestShift, moved)
 		load, own := r.judgeLoad(own, p)
@@ -114,7 +114,15 @@ func (report *Report) Gate(p Policy) *Verdict {
 		if load != nil && (v.HighestLoad == nil || load.Factor > v.HighestLoad.Factor) {
 			v.HighestLoad = load
 		}
-		for _, reason := range own {
+		judged[r] = own
+	}
+
+	var reasons []Reason
+	for i, r := range report.Results {
+		for _, reason := range judged[r] {
+			if reason.Change == nil && !r.isSharedByTwins(reason, judged) {
+				reason = reason.inCluster(r.cluster)
+			}
 			reason.Blocking = p.Mode.stopsFor(reason)
 			reasons = append(reasons, r.displayed(reason, i))
 		}

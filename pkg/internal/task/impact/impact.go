@@ -49,8 +49,6 @@ type Side struct {
 	Whole bool
 	// HasNoListeners is set for a control plane that has answered the request for listeners with none.
 	HasNoListeners bool
-	// Unnarrowed is set for an Envoy whose address ends in names. It is not compared, but its routes show what reaches a subset.
-	Unnarrowed *eds.File
 
 	outside []string // the clusters that a translation lacks, but that may exist
 }

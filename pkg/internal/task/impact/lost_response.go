@@ -1,10 +1,9 @@
 package impact
 
 import (
-	"slices"
-
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // reviewLostResponses reports each file whose assignments are no longer in a discovery response. Without a revision, the sides
@@ -32,9 +31,8 @@ func (c *comparison) reviewLostResponses() {
 }
 
 func losesResponse(p diff.Pair) bool {
-	if p.Old == nil || p.New == nil || p.New.Kind() != eds.KindAssignment {
+	if p.Old == nil || p.New == nil {
 		return false
 	}
-	bare := []eds.Shape{eds.ShapeAssignment, eds.ShapeList, eds.ShapeAny, eds.ShapeResource}
-	return p.Old.Shape == eds.ShapeResponse && slices.Contains(bare, p.New.Shape)
+	return p.Old.Shape == eds.ShapeResponse && workspace.LacksResponse(p.New)
 }

@@ -52,10 +52,13 @@ func selectedAssignments(side, other Side, name string) []workspace.Assignment {
 // keepNamed returns those of a side's assignments that the names select.
 func keepNamed(all []workspace.Assignment, side, other Side, names ...string) []workspace.Assignment {
 	files, counterparts := side.Files, other.namedClusters(names...)
-	switch {
+	lacksClusters := len(counterparts) > 0 && len(side.namedClusters(names...)) == 0
+	switch copies := copiesAskedFor(all, other, names); {
+	case lacksClusters && len(copies) > 0:
+		return copies
 	case side.hasOnlyAssignments():
 		files = other.Files
-	case side.hasAllClusters(other) && len(counterparts) > 0 && len(side.namedClusters(names...)) == 0:
+	case lacksClusters && side.hasAllClusters(other):
 		// The clusters are gone or have another service_name. An assignment that stays behind must not hide that.
 		clusters := grouping.Set(counterparts, (*eds.Resource).ClusterName)
 		return slices.DeleteFunc(slices.Clone(all), func(a workspace.Assignment) bool { return a.Cluster == nil || !clusters[a.ClusterName()] })
@@ -65,26 +68,19 @@ func keepNamed(all []workspace.Assignment, side, other Side, names ...string) []
 	return slices.DeleteFunc(slices.Clone(all), func(a workspace.Assignment) bool { return !filter.Selects(a.Resource) })
 }
 
-// onePerCluster repeats an assignment without a cluster for each further cluster that shares it on the other side.
-func onePerCluster(side, other []workspace.Assignment) []workspace.Assignment {
-	unpaired := map[string]int{}
-	for _, b := range other {
-		if workspace.ShowsCluster(b.Resource) && !lacksEDS(b.Resource) {
-			unpaired[b.Name]++
-		}
-	}
-	for _, a := range side {
-		unpaired[a.Name]--
-	}
+// copiesAskedFor returns the assignments that the other side's named clusters ask for, if they have only the clusters of
+// neighbours or of --cluster. Those were not named, and are left out.
+func copiesAskedFor(all []workspace.Assignment, other Side, names []string) []workspace.Assignment {
+	isCopy := func(a workspace.Assignment) bool { return a.Cluster != nil && !a.HasOwnCluster() }
+	filter := workspace.FilterByName(names, other.Files)
 
-	out := slices.Clone(side)
-	for _, a := range side {
-		for ; !workspace.ShowsCluster(a.Resource) && unpaired[a.Name] > 0; unpaired[a.Name]-- {
-			a.Resource = new(*a.Resource)
-			out = append(out, a)
+	var copies []workspace.Assignment
+	for _, a := range all {
+		if lone := a.WithoutCluster(); isCopy(a) && filter.Selects(lone.Resource) {
+			copies = append(copies, lone)
 		}
 	}
-	return out
+	return copies
 }
 
 // namedClusters returns the resources whose clusters have one of the names, or ask for one.

@@ -12,9 +12,6 @@ import (
 // comparedAssignments leaves out the assignments that were not asked for, and those that the other side cannot have.
 func comparedAssignments(before, after Side, name string) (was, now []workspace.Assignment, notes diag.Notes) {
 	was, now = selectedAssignments(before, after, name), selectedAssignments(after, before, name)
-	if name != "" || len(before.Live.Names)+len(after.Live.Names) > 0 {
-		was, now = onePerCluster(was, now), onePerCluster(now, was)
-	}
 	dropLookedUpClusters(before.Live, was, now)
 	dropLookedUpClusters(after.Live, now, was)
 

@@ -32,7 +32,6 @@ type side struct {
 	proxies      []*proxy
 	proxyOf      map[*deployment.Deployment]*proxy
 	clusters     []*eds.Resource    // one for each cluster in the files
-	unnarrowed   *deployment.Set    // of Unnarrowed, or nil
 	seenClusters map[clusterID]bool // those that are compared or reported with an assignment
 	// pairedByName has the clusters whose EDS file is missing and that were given an assignment from another file, by the
 	// file of the cluster. They are no longer among the resources of that file.
@@ -74,9 +73,6 @@ func newSide(in Side, routing *simulate.Options) *side {
 		}
 	}
 
-	if in.Unnarrowed != nil {
-		s.unnarrowed = deployment.Link(in.Unnarrowed)
-	}
 	s.addProxies(routing)
 	s.addClusters()
 	return s

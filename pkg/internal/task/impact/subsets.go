@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -45,18 +44,13 @@ func (c *comparison) subsetRoutesOf(u *update) *subsetRoutes {
 		return nil
 	}
 
-	was := route.SelectedSubsets(c.was.routingDeployment(u.was), clusterOf(u.routed.Old).GetName(), u.before)
-	now := route.SelectedSubsets(c.now.routingDeployment(u.now), clusterOf(u.routed.New).GetName(), u.after)
+	was := route.SelectedSubsets(u.was.Deployment, clusterOf(u.routed.Old).GetName(), u.before)
+	now := route.SelectedSubsets(u.now.Deployment, clusterOf(u.routed.New).GetName(), u.after)
 	reportsRemovedRoutes := c.whole() && c.comparesAll()
 	if was.AreKnown() && !now.AreKnown() && !reportsRemovedRoutes {
 		return &subsetRoutes{was: was, now: was, areLent: true}
 	}
 	return &subsetRoutes{was: was, now: now}
-}
-
-// routingDeployment returns the deployment that has the routes to an assignment, even if the side's address leaves them out.
-func (s *side) routingDeployment(a *workspace.Assignment) *deployment.Deployment {
-	return cmp.Or(s.unnarrowed.Of(a.Resource), a.Deployment)
 }
 
 // subsetUseOf also counts the matches with a weight of 0, because they show that routes choose the subsets.

@@ -24,6 +24,9 @@ type wording struct {
 	unmatched       string
 	addsOrRemoves   bool // the route of takeover is new, or that of unmatched is gone
 	inheritsRetries bool // see node.inheritsRetries
+	// twins are the results of all uses of an assignment that has several. cluster is then that of this one.
+	twins   []*Result
+	cluster string
 }
 
 // requests says what a route or virtual host matches. A prefix is the usual match, and needs no word.

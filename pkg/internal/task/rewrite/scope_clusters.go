@@ -80,7 +80,7 @@ func (s *Scope) ContextNotes(f *File) (notes diag.Notes) {
 			continue
 		}
 		if !s.includes(r.Cluster.File) {
-			notes.Add(diag.Note{Code: "cluster-context", Text: workspace.ContextNote(r.Cluster.File)})
+			notes.Add(diag.Note{Code: "cluster-context", Text: workspace.ContextNote(r)})
 		}
 	}
 	return notes

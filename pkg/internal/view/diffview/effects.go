@@ -85,7 +85,7 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 		findings = append(findings, own...)
 	}
 
-	page = append(b.findings(findings), b.tables(moving))
+	page = append(b.findings(grouping.Distinct(findings)), b.tables(moving))
 	remarks = append(remarks, sharedNotes(parts, b.showAll)...)
 	return page, report.FoldNotes(report.DistinctNotes(remarks), b.showsEverything())
 }
@@ -122,7 +122,7 @@ func (b brief) tables(moving []*impact.Subject) (page layout.Blocks) {
 			}
 		}
 
-		subject := site{label: s.Label + forCallers(s)}
+		subject := site{label: cmp.Or(s.Cluster, s.Label) + forCallers(s)}
 		switch i := slices.IndexFunc(tables, func(other layout.Blocks) bool { return reflect.DeepEqual(other, table) }); {
 		case i >= 0:
 			subjects[i] = append(subjects[i], subject)
@@ -139,7 +139,7 @@ func (b brief) tables(moving []*impact.Subject) (page layout.Blocks) {
 
 	hasSeveralEntries := len(b.consequences.list)+len(b.others.list)+len(b.approved.list) > 1
 	for i, table := range tables {
-		if len(tables) > 1 || hasSeveralEntries {
+		if len(tables) > 1 || hasSeveralEntries || moving[0].Cluster != "" {
 			page.Add(layout.Caption(labelsOf(subjects[i], b.showAll)))
 		}
 		page.Add(table)

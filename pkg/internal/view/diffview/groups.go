@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -60,12 +61,20 @@ func MovedTraffic(t *diff.Traffic) float64 {
 	return diff.MovedTraffic(t.Before, t.After)
 }
 
-func countChanges(group []Assignment) (n int) {
+// distinctChanges returns the changes of a group. One that several clusters of an assignment have comes once.
+func distinctChanges(group []Assignment) (changes []*diff.Change) {
+	owners := impact.ChangeOwners{}
 	for _, a := range group {
-		n += len(a.Changes)
+		for _, c := range layout.PointersTo(a.Changes) {
+			if owners.Claim(a.Result, c) {
+				changes = append(changes, c)
+			}
+		}
 	}
-	return n
+	return changes
 }
+
+func countChanges(group []Assignment) int { return len(distinctChanges(group)) }
 
 // summary counts the changes in each group.
 func (g diffGroups) summary() string {

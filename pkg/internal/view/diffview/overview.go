@@ -128,7 +128,7 @@ func namedFindings(name string, findings []report.UpdateFinding) []report.Update
 func (g diffGroups) verdict() layout.Paragraph {
 	text := layout.Plain(g.summary())
 	if report.IsLarge(len(g.computed), countChanges(g.computed)) {
-		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a Assignment) []*diff.Change { return layout.PointersTo(a.Changes) })...))
+		totals := hostTotals(distinctChanges(g.computed))
 		summary := layout.JoinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
 		if len(g.notComputed) > 0 {
 			summary += " The effect of " + escape.Count(countChanges(g.notComputed), "more change") + " is not computed."

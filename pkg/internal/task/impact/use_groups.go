@@ -1,0 +1,127 @@
+package impact
+
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+)
+
+// useGroup is one version of an assignment, once for each cluster and proxy that uses it. The first use stands for the
+// group while the sides are paired.
+type useGroup []*workspace.Assignment
+
+// endpointSource is equal for the uses that get the same endpoints.
+type endpointSource struct {
+	name, file   string
+	start        diag.Position // in a written file
+	path, server string        // from which a running proxy gets them
+	only         *eds.Resource // set for a use that stays apart
+}
+
+func (s *side) sourceOf(r *eds.Resource) endpointSource {
+	source := endpointSource{name: r.Name, file: r.File}
+	entry, _ := subscription.OfCluster(clusterOf(r))
+	switch {
+	case s.isServed(), r.Shape.ListsHosts():
+	case r.Shape != eds.ShapeConfigDump:
+		source.start = r.Start()
+	case entry.File() != "":
+		source.path = path.Clean(entry.File())
+	default:
+		ads := cmp.Or(r.Dumped, &eds.Bootstrap{}).Message.GetDynamicResources().GetAdsConfig()
+		source.server = subscription.ServerName(cmp.Or(entry.API(), ads))
+	}
+	return source
+}
+
+// groupUses groups the assignments of a side by their source. Clusters that both sides define stay apart, so that the loss of one
+// is a removal.
+func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignment) []useGroup {
+	isNamed := c.Name != "" || len(s.Live.Names)+len(other.Live.Names) > 0
+	defined, definedByOther := namesWithOwnCluster(own), namesWithOwnCluster(others)
+	namesakes := map[string][]*eds.Resource{}
+	for _, a := range others {
+		namesakes[a.Name] = append(namesakes[a.Name], a.Resource)
+	}
+
+	keyOf := func(a *workspace.Assignment) endpointSource {
+		mayBeRenamed := len(namesakes[a.Name]) == 0 && len(definedByOther) > 0
+		bothDefine := defined[a.Name] && (definedByOther[a.Name] || mayBeRenamed)
+		hasEDSCluster := workspace.ShowsCluster(a.Resource) && !lacksEDS(a.Resource)
+		switch {
+		case isNamed && hasEDSCluster && other.isLoneFile(namesakes[a.Name]): // the name says that the file is for all of them
+			return endpointSource{name: a.Name}
+		case a.ContextFile() != "": // the clusters of neighbours are not compared
+		case bothDefine, lacksEDS(a.Resource), c.whole() && !isNamed:
+			return endpointSource{only: a.Resource}
+		}
+		return s.sourceOf(a.Resource)
+	}
+
+	uses := grouping.Map(own, func(a workspace.Assignment) *workspace.Assignment { return &a })
+	return grouping.Map(grouping.By(uses, keyOf), func(same []*workspace.Assignment) useGroup { return same })
+}
+
+func namesWithOwnCluster(assignments []workspace.Assignment) map[string]bool {
+	names := map[string]bool{}
+	for _, a := range assignments {
+		if a.HasOwnCluster() {
+			names[a.Name] = true
+		}
+	}
+	return names
+}
+
+// isLoneFile reports whether some resources are one assignment without a cluster.
+func (s *side) isLoneFile(resources []*eds.Resource) bool {
+	return !slices.ContainsFunc(resources, workspace.ShowsCluster) && len(grouping.Set(resources, s.sourceOf)) == 1
+}
+
+// pairUses returns an update for each cluster and proxy that uses either version of an assignment. One group may be empty.
+// The neighbours of the old version count only if the new one has no cluster.
+func (c *comparison) pairUses(was, now useGroup) (updates []*update) {
+	isAddedOrRemoved := len(was) == 0 || len(now) == 0
+	newLacksCluster := slices.ContainsFunc(now, func(a *workspace.Assignment) bool { return a.Cluster == nil })
+
+	for i, p := range pairing.Match(was, now, useKey) {
+		use := cmp.Or(p.New, p.Old)
+		switch {
+		case p.Old != nil && p.New != nil:
+		case isAddedOrRemoved && (i == 0 || use.HasOwnCluster()):
+		case isAddedOrRemoved, !workspace.ShowsCluster(use.Resource):
+			continue
+		case p.New != nil:
+			p.Old = was.closestTo(use).CopyFor(use, c.Profile)
+		case use.HasOwnCluster(), newLacksCluster:
+			p.New = now.closestTo(use).CopyFor(use, c.Profile)
+		default:
+			continue
+		}
+		updates = append(updates, newUpdate(p.Old, p.New))
+	}
+	return updates
+}
+
+func useKey(a *workspace.Assignment) pairing.Key {
+	var key pairing.Key
+	if workspace.ShowsCluster(a.Resource) {
+		key.Name = a.ClusterName()
+	}
+	if a.Deployment != nil {
+		key.File = a.Deployment.File
+	}
+	return key
+}
+
+// closestTo prefers a use by a cluster of the same name, whose routes apply.
+func (g useGroup) closestTo(use *workspace.Assignment) *workspace.Assignment {
+	i := slices.IndexFunc(g, func(a *workspace.Assignment) bool { return a.ClusterName() == use.ClusterName() })
+	return g[max(i, 0)]
+}
