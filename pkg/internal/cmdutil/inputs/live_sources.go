@@ -83,12 +83,13 @@ type Live struct {
 	unanswered error // says what the snapshot of a control plane lacks
 }
 
-// Unnarrowed returns all that was read of an Envoy whose address ends in names, and nil for other sources.
-func (in *Live) Unnarrowed() *eds.File {
-	if in.snapshot == nil {
+// wholeProxy returns all that was read of an Envoy whose address ends in names, and nil for other inputs.
+func (set *Set) wholeProxy(name string) *eds.File {
+	in := set.Live[name]
+	if in == nil || in.snapshot == nil {
 		return nil
 	}
-	return in.snapshot.Unnarrowed(in.Name)
+	return in.snapshot.Unnarrowed(name)
 }
 
 // readSources resolves the sources of the request, and reads those that it does not hold back.
@@ -175,6 +176,7 @@ func (set *Set) readLive(sources []*source.Source) {
 // addLiveInputs hands the results of readLive to a workspace.
 func (set *Set) addLiveInputs(c *workspace.Config) {
 	c.External = map[string]func() (*eds.File, error){}
+	c.WholeProxy = set.wholeProxy
 	c.Subject = set.request.Focus
 	c.Documents = map[string][]byte{}
 	for name, in := range set.Live {
