@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -72,8 +73,8 @@ const (
 	luaFilter = `{name: lua, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua}},`
 )
 
-// subsetSite is a proxy with one route, and the settings of its cluster "web".
-type subsetSite struct{ route, cluster, filter string }
+// subsetSite is a proxy with one route, and the settings of its cluster "web". twin may name a second cluster of that assignment.
+type subsetSite struct{ route, cluster, filter, twin string }
 
 // withHosts returns the files of the site, with a host for each of the versions.
 func (s subsetSite) withHosts(versions string) repository {
@@ -95,6 +96,9 @@ resources:
 	if strings.Contains(s.route, "spare") {
 		bootstrap += spareCluster
 	}
+	if s.twin != "" {
+		bootstrap = withTwin(bootstrap, s.twin)
+	}
 	return repository{"envoy.yaml": bootstrap, "eds.yaml": assignment + hosts.String()}
 }
 
@@ -115,41 +119,53 @@ func enterSides(t *testing.T, before, after repository) {
 }
 
 func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
-	sites := map[string]subsetSite{
-		"plain":          {route: toWeb},
-		"no fallback":    {route: toBoth, cluster: noFallback},
-		"any endpoint":   {route: toBoth, cluster: anyEndpoint},
-		"default subset": {route: toV2, cluster: defaultV1},
-		"mirror":         {route: mirrorsV2, cluster: noFallback},
-		"filter":         {route: toWeb, cluster: noFallback, filter: luaFilter},
-	}
-	changes := []struct {
-		name, hosts string
-		code        int
-		verdict     string
-	}{
-		{"no hosts", "", exit.Findings, "^FAIL.* --accept failures:"},
-		{"added host", "v1 v2 v2", exit.OK, "^(PASS|REVIEW)"},
-	}
+	const singleFiles = "old/eds.yaml new/eds.yaml"
+	forms := []string{"old new", "old/envoy.yaml new/envoy.yaml", singleFiles, "old lone/eds.yaml"}
+	gitForms := []string{"--base HEAD", "--base HEAD eds.yaml"}
+	lacksSpare := []string{"old lone/eds.yaml --scope assignments"} // that cluster looks removed
 
-	for name, site := range sites {
-		for _, change := range changes {
-			t.Run(name+"/"+change.name, func(t *testing.T) {
-				ask := func(forms ...string) {
+	for name, site := range map[string]struct {
+		subsetSite
+		outage   string   // the hosts that are left
+		reviewed []string // the arguments with which a new host gets a review
+	}{
+		"plain":          {subsetSite{route: toWeb}, "", nil},
+		"no fallback":    {subsetSite{route: toBoth, cluster: noFallback}, "", []string{singleFiles}},
+		"any endpoint":   {subsetSite{route: toBoth, cluster: anyEndpoint}, "", []string{singleFiles}},
+		"default subset": {subsetSite{route: toV2, cluster: defaultV1}, "", []string{singleFiles}},
+		"mirror":         {subsetSite{route: mirrorsV2, cluster: noFallback}, "", slices.Concat(forms, gitForms, lacksSpare)},
+		"filter":         {subsetSite{route: toWeb, cluster: noFallback, filter: luaFilter}, "", slices.Concat(forms, gitForms)},
+		"twin first":     {subsetSite{route: toBoth, cluster: noFallback, twin: "api"}, "v1", []string{singleFiles}},
+		"twin last":      {subsetSite{route: toBoth, cluster: noFallback, twin: "www"}, "v1", []string{singleFiles}},
+	} {
+		for change, hosts := range map[string]string{"outage": site.outage, "added host": "v1 v2 v2"} {
+			t.Run(name+"/"+change, func(t *testing.T) {
+				expect := func(form string) {
+					args := strings.Fields("diff --gate harm " + form)
+					switch {
+					case hosts == site.outage:
+						expectRun(t, exit.Findings, "^FAIL.* --accept failures:", args...)
+					case slices.Contains(site.reviewed, form):
+						expectRun(t, exit.OK, "^REVIEW", args...)
+					default:
+						expectRun(t, exit.OK, "^PASS", args...)
+					}
+				}
+				ask := func(forms []string) {
 					for _, form := range forms {
 						for _, narrowing := range []string{"", " --name web", " --scope assignments"} {
-							expectRun(t, change.code, change.verdict, strings.Fields("diff --gate harm "+form+narrowing)...)
+							expect(form + narrowing)
 						}
 					}
 				}
-				before, after := site.withHosts("v1 v2"), site.withHosts(change.hosts)
+				before, after := site.withHosts("v1 v2"), site.withHosts(hosts)
 
 				enterSides(t, before, after)
-				ask("old new", "old/envoy.yaml new/envoy.yaml", "old/eds.yaml new/eds.yaml", "old lone/eds.yaml")
+				ask(forms)
 
 				if _, err := exec.LookPath("git"); err == nil {
 					enterCheckout(t, before, after)
-					ask("--base HEAD", "--base HEAD eds.yaml")
+					ask(gitForms)
 				}
 			})
 		}

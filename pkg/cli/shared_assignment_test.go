@@ -1,0 +1,124 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+)
+
+const twinCluster = `
+  - name: %s
+    type: EDS
+    eds_cluster_config: {service_name: web, eds_config: {path_config_source: {path: ./eds.yaml}}}
+`
+
+// withTwin adds a cluster without subsets that shares the assignment of "web". The clusters are in the order of their names.
+func withTwin(bootstrap, name string) string {
+	twin := fmt.Sprintf(twinCluster, name)
+	if name < "web" {
+		return strings.Replace(bootstrap, "\n  clusters:\n", "\n  clusters:"+twin, 1)
+	}
+	return bootstrap + twin
+}
+
+func TestGateJudgesEachTwin(t *testing.T) {
+	const harmed = `^FAIL.* web \(cluster web\) fail: 0% -> 100%.* --accept failures:web `
+	for _, twin := range []string{"api", "www"} {
+		site := subsetSite{route: toV2, cluster: noFallback, twin: twin}
+		lost := site.withHosts("v1")
+		alone := subsetSite{route: toV2, cluster: noFallback}
+
+		for name, tt := range map[string]struct {
+			after repository
+			args  string
+			code  int
+			want  string
+		}{
+			"lone file":           {lost, "old lone/eds.yaml", exit.Findings, harmed},
+			"old neighbours":      {lost, "old/eds.yaml lone/eds.yaml", exit.Findings, harmed},
+			"new neighbours":      {lost, "old/envoy.yaml new/eds.yaml", exit.Findings, harmed},
+			"approved":            {lost, "old lone/eds.yaml --accept failures:web", exit.OK, "1 approved"},
+			"unharmed twin":       {lost, "old/eds.yaml lone/eds.yaml --max-load 2 --name " + twin, exit.OK, "^PASS"},
+			"same":                {site.withHosts("v1 v2"), "old lone/eds.yaml", exit.OK, "^PASS: no change"},
+			"same with --cluster": {site.withHosts("v1 v2"), "old lone/eds.yaml --cluster old", exit.OK, "^PASS: no change"},
+			"counted once":        {site.withHosts("v1 v2" + strings.Repeat(" v2", 30)), "old lone/eds.yaml", exit.OK, "web: 30 hosts added"},
+			"removed twin":        {alone.withHosts("v1 v2"), "old new", exit.OK, "assignment removed"},
+			"only the file":       {alone.withHosts("v1 v2"), "old new/eds.yaml", exit.OK, "^PASS: no change"},
+			"twin of one side":    {alone.withHosts(""), "old new/eds.yaml --name " + twin, exit.Findings, "^FAIL.* fail: 0% -> 100%"},
+		} {
+			t.Run(twin+"/"+name, func(t *testing.T) {
+				enterSides(t, site.withHosts("v1 v2"), tt.after)
+				expectRun(t, tt.code, tt.want, strings.Fields("diff --gate harm "+tt.args)...)
+			})
+		}
+	}
+}
+
+func TestDiffCountsTheHostsOfTwinsOnce(t *testing.T) {
+	site := subsetSite{route: toWeb, twin: "api"}
+	enterSides(t, site.withHosts("v1"), site.withHosts("v1 v1"))
+	expectRun(t, exit.Findings, "1 change whose effect", "diff", "old", "lone/eds.yaml", "-o", "markdown")
+}
+
+func TestRoutesOfEachProxyCount(t *testing.T) {
+	for _, second := range []string{"batch.yaml", "front.yaml"} {
+		t.Run(second, func(t *testing.T) {
+			proxies := func(hosts string) repository {
+				files := subsetSite{route: toV1, cluster: noFallback}.withHosts(hosts)
+				files[second] = subsetSite{route: toV2, cluster: noFallback}.withHosts(hosts)["envoy.yaml"]
+				return files
+			}
+			enterSides(t, proxies("v1 v2"), proxies("v1"))
+
+			for _, sides := range []string{"old/eds.yaml new/eds.yaml", "old lone/eds.yaml", "old/eds.yaml lone/eds.yaml --cluster old"} {
+				expectRun(t, exit.Findings, "^FAIL.* of web fail: 0% -> 100%", strings.Fields("diff --gate harm "+sides)...)
+			}
+			expectRun(t, exit.Findings, "version=v2", "simulate", "lone/eds.yaml", "--cluster", "old", "--max-failed", "1%")
+		})
+	}
+}
+
+func TestEnvironmentsKeepTheirOwnRoutes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	subsetSite{route: toV2, cluster: noFallback}.withHosts("v2").write(t, "envs/prod")
+	subsetSite{route: toV1, cluster: noFallback}.withHosts("v1").write(t, "envs/staging")
+
+	expectRun(t, exit.OK, "version=v2", "simulate", "envs/prod/eds.yaml", "--cluster", "envs", "--max-failed", "1%")
+	expectRun(t, exit.OK, "version=v1", "simulate", "envs/staging/eds.yaml", "--cluster", "envs", "--max-failed", "1%")
+}
+
+func TestSimulateUsesTheRoutesOfANamedProxy(t *testing.T) {
+	t.Parallel()
+	site := subsetSite{route: toBoth, cluster: noFallback}
+	expectRun(t, exit.OK, "75.00%", "simulate", "admin://"+serveSite(t, site.withHosts("v1 v2"))+"/web", "--max-failed", "1%")
+	expectRun(t, exit.Findings, "25%", "simulate", "admin://"+serveSite(t, site.withHosts("v1"))+"/web", "--max-failed", "1%")
+}
+
+func TestFetchKeepsTheWorstSeverityOfTwins(t *testing.T) {
+	t.Parallel()
+	const twin = "cds name: %s, type: EDS, eds_cluster_config: {service_name: web, eds_config: {ads: {}}}"
+	unweighted := strings.Replace(localityOf("b", 1, "192.0.2.2"), "load_balancing_weight: 1, ", "", 1)
+	assignment := resourceSet("eds cluster_name: web, endpoints: [" + localityOf("a", 1, "192.0.2.1") + ", " + unweighted + "]")
+
+	const weighted = ", common_lb_config: {locality_weighted_lb_config: {}}"
+	first, second := fmt.Sprintf(twin, "api"), fmt.Sprintf(twin, "www")
+	for _, resources := range []resourceSet{assignment.plus(first+weighted, second), assignment.plus(first, second+weighted)} {
+		args := "fetch --plaintext --fail-on warning " + patientWait + " " + resources.asServer(t, ordinaryADS) + "/web"
+		expectRun(t, exit.Findings, "locality-weight-missing", strings.Fields(args)...)
+	}
+}
+
+func TestBareAssignmentBesideAClusterThatReadsAFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	subsetSite{route: toWeb}.withHosts("v1").write(t, ".")
+	saveIn(t, ".", "next.yaml", expectRun(t, exit.OK, "web", "convert", "eds.yaml", "--to-shape", "assignment"))
+
+	expectRun(t, exit.OK, "accepts it over xDS", "validate", "next.yaml")
+	expectRun(t, exit.OK, "which loads ./eds.yaml.* needs a discovery response", "validate", "next.yaml")
+	expectRun(t, exit.OK, "^PASS.* needs a discovery response", "diff", "eds.yaml", "next.yaml", "--gate", "strict")
+
+	saveIn(t, ".", "next.yaml", expectRun(t, exit.OK, "web", "convert", "next.yaml", "--to-shape", "response"))
+	expectRun(t, exit.OK, `Envoy accepts it\.`, "validate", "next.yaml")
+}
