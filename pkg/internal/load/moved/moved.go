@@ -34,6 +34,7 @@ func (c Change) Origins(ctx context.Context, wanted func(name string) bool) map[
 			continue
 		}
 		from[m.to], to[m.from] = m.from, m.to
+		// A directory has moved if it is gone, and one of its files was renamed into another.
 		if dir := path.Dir(m.from); to[dir] == "" && !exists(c.New, dir) {
 			to[dir] = path.Dir(m.to)
 		}
