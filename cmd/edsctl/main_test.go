@@ -66,7 +66,7 @@ func admin(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		data, ok := answers[r.URL.RequestURI()]
-		if !ok && r.URL.Path != "/stats" { // which is empty
+		if !ok {
 			http.NotFound(w, r)
 			return
 		}
