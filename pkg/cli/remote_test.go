@@ -106,6 +106,10 @@ func TestBootstrapOfAnotherHostLeadsToItsOverrides(t *testing.T) {
 	expectRun(t, exit.OK, "192.0.2.1", "fetch", plain, "xds://"+server)
 	expectRun(t, exit.Failure, "--cacert", "fetch", secure)
 
+	proxy := serveHandler(t, shopResources(socketListener).asAdmin(t))
+	expectRun(t, exit.Failure, "xds://HOST:PORT", "status", proxy, "--against=xds://", plain)
+	expectRun(t, exit.Failure, "--cacert", "status", proxy, "--against=xds://", secure)
+
 	for _, typed := range [][]string{{"fetch", plain, "xds://127.0.0.1:2"}, {"fetch", secure, "--cacert=absent.pem"}} {
 		if screen, code := screenOf(t, typed...); code != exit.Failure || strings.Contains(screen, "from the bootstrap") {
 			t.Errorf("%q: exit code %d:\n%s", typed, code, screen)

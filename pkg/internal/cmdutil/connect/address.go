@@ -74,6 +74,9 @@ func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial, sec secu
 			return source.Found{IsUnknown: true}, nil
 		}
 		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, sec.advice(), failed)
+		if code, _, _ := (connfail.Failure{Text: failed.Text}).Explain(); code == connfail.TimedOut { // it may ignore only the probe
+			err = hint.Add(err, source.SchemeHints(d.Target)...)
+		}
 		if isFirst {
 			say.Note(err.Error() + "; retrying")
 			say.Hints(hint.Of(err)...)

@@ -47,6 +47,7 @@ func (f *Flags) ControlPlane(
 	}
 	cp := &drift.ControlPlane{Options: options, TLSAdvice: conn.security.advice(), Preset: f.as, AllowLockout: allowLockout, Overrides: f.overrides()}
 	cp.HasDefaultWait = f.hasDefaultWait()
+	cp.IsFromBootstrap = server.Address == ""
 	cp.CheckNode = func(node *corev3.Node) error {
 		if conn.hasFallenBack && hasSecretMetadata(node) {
 			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -283,7 +284,8 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		return check.Event(ev)
 	})
 
-	if in.Fetched.IsEmpty() && in.Fetched.IsLate(served.Clusters) { // no report will say so
+	isLate := in.Fetched.IsLate(served.Clusters) || in.Fetched.IsLate(served.Listeners)
+	if isLate && sub.HasAnswered() && in.Fetched.IsEmpty() { // no report will say so
 		say.NotesAbout("", in.Fetched.Notes(""))
 	}
 	err = sub.Outcome(layout.OneLine(in.Name), in.Fetched, set.options.Live.Timeout, err)
@@ -298,6 +300,21 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		say.NotesAbout("", in.snapshot.ClusterNotes())
 	}
 	return nil
+}
+
+// HasLateClusters reports whether the source is a control plane whose clusters did not come in time.
+func (in *Live) HasLateClusters() bool {
+	return in.Fetched != nil && in.Fetched.IsLate(served.Clusters)
+}
+
+// ExplainUnknownName adds a hint to the error for --name, if the name may be that of a cluster which did not come in time.
+func (set *Set) ExplainUnknownName(err error) error {
+	for _, in := range set.Live {
+		if in.HasLateClusters() {
+			return hint.Add(err, source.LateClustersHint)
+		}
+	}
+	return err
 }
 
 // UnreadTypes names what the live sources did not supply.

@@ -195,7 +195,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		return err
 	}
 	if err := impact.CheckName(before, after, r.name); err != nil {
-		return err
+		return r.inputs.ExplainUnknownName(err)
 	}
 	if err := whatif.ResolveNodeLocality(r.shared, all); err != nil {
 		return err
@@ -241,7 +241,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	if out.Same() {
 		isBlank := out.Gate == nil && len(out.Other) == 0 && r.outcome.IsComplete()
 		if isBlank && len(brief.Notes()) > 0 { // a note alone would read as a failure to compare
-			_, _ = fmt.Fprintln(env.Stderr, "no differences found")
+			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(r.inputs.UnreadTypes()))
 		}
 		for _, note := range brief.Notes() { // text output has none when nothing differs
 			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)

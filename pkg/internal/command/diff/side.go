@@ -200,6 +200,7 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 	}
 	if in := r.inputs.Live[s.name]; in != nil {
 		side.Live = in.Ref
+		side.HasLateClusters = in.HasLateClusters()
 		side.HasNoListeners = in.Fetched != nil && !in.GRPC && in.Fetched.HasNoListeners()
 	}
 	side.Inventory, err = side.Workspace.Inventory(ctx, s.Paths)

@@ -217,7 +217,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return r.reportGaps(ctx, env, result, checked)
 	case r.name != "" && len(result.Resources) == 0:
-		r.outcome.AddGap(outcome.Empty, suggest.NoSuchName(r.name, checked.KnownNames))
+		r.outcome.AddGap(outcome.Empty, r.inputs.ExplainUnknownName(suggest.NoSuchName(r.name, checked.KnownNames)))
 		return r.reportGaps(ctx, env, result, checked)
 	}
 	files := slices.Concat(result.Read, paths, []string{r.baseline.readFrom, r.baseline.writeTo})

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -34,9 +35,10 @@ type ControlPlane struct {
 	AllowLockout bool
 	Overrides    subscription.Overrides
 	// KeepServed sets Proxy.Served, which takes much memory for a large fleet.
-	KeepServed     bool
-	OnSilence      func(text string) // see source.Server
-	HasDefaultWait bool              // likewise
+	KeepServed      bool
+	OnSilence       func(text string) // see source.Server
+	HasDefaultWait  bool              // likewise
+	IsFromBootstrap bool              // likewise
 	// CheckNode, if set, can refuse a node before it is sent.
 	CheckNode func(*corev3.Node) error
 
@@ -253,7 +255,13 @@ func (cp *ControlPlane) serverError(ctx context.Context, o xds.Options, err erro
 func (cp *ControlPlane) explain(o xds.Options, err error) error {
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
 		cause, hints := source.ExplainConnection(o, cp.TLSAdvice, failed)
+		isUnreachable := failed.Code == codes.Unavailable || failed.Code == codes.DeadlineExceeded
+		if cp.IsFromBootstrap && isUnreachable && len(hints) == 0 {
+			hints = []string{source.OverrideHint}
+		}
 		err = errors.New(strings.Join(append([]string{cmp.Or(cause, failed.Text)}, hints...), "; "))
+	} else if hints := hint.Of(err); len(hints) > 0 {
+		err = errors.New(err.Error() + "; " + strings.Join(hints, "; "))
 	}
 	return fmt.Errorf("control plane: %w", err)
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
+// OverrideHint says how to replace the address of a bootstrap's server.
+const OverrideHint = "this address is from the bootstrap; to connect to another, use the source xds://HOST:PORT"
+
 // forwardHints is for a local port that closes at once, as ssh and kubectl make it do if nothing listens at the far end. The
 // hints about TLS alone would lead in a circle.
 func forwardHints(d xds.Dial, failure connfail.Failure) []string {
@@ -40,7 +43,7 @@ func (s *Server) overrideHints() []string {
 	if hints := s.addressAsNameHints(s.Names...); len(hints) > 0 {
 		return hints
 	}
-	return []string{"this address is from the bootstrap; to connect to another, use the source xds://HOST:PORT"}
+	return []string{OverrideHint}
 }
 
 // addressAsNameHints is for a name that may have been meant to replace the address of the bootstrap's server.

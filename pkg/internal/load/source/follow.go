@@ -103,7 +103,7 @@ func (c *clusterSearch) run(ctx context.Context) (*xds.Tracker, error) {
 	case c.isGivenUp:
 		return b.tracker, b.err
 	case c.state == cdsSilent && isOutOfTime && b != nil && b.isEmpty():
-		return tracker, UnansweredError{hint.Add(s.nothingServed(tracker, b), "no clusters came in time; "+raiseWait)}
+		return tracker, UnansweredError{hint.Add(s.nothingServed(tracker, b), LateClustersHint)}
 	case c.state == cdsSilent && isTypeRefused(err):
 		c.state = cdsRefused
 		return c.replaceRefused(ctx, o, tracker, err)

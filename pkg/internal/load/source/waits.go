@@ -42,8 +42,9 @@ const (
 
 // An expired wait proves nothing about the server, so its note claims nothing.
 const (
-	raiseWait   = "if the server is slow, raise --cluster-wait"
-	waitExpired = "none came in time; " + raiseWait
+	waitExpired = "none came in time; if the server is slow, raise --cluster-wait"
+	// LateClustersHint goes with an error that the clusters might have prevented.
+	LateClustersHint = "clusters were not read: " + waitExpired
 )
 
 // ClusterNeed says how much a result depends on the server's clusters for named assignments.

@@ -49,6 +49,8 @@ type Side struct {
 	Whole bool
 	// HasNoListeners is set for a control plane that has answered the request for listeners with none.
 	HasNoListeners bool
+	// HasLateClusters is set for a control plane whose clusters did not come in time, so that their lack proves nothing.
+	HasLateClusters bool
 
 	outside []string // the clusters that a translation lacks, but that may exist
 }

@@ -56,7 +56,7 @@ func keepNamed(all []workspace.Assignment, side, other Side, names ...string) []
 	switch copies := copiesAskedFor(all, other, names); {
 	case lacksClusters && len(copies) > 0:
 		return copies
-	case side.hasOnlyAssignments():
+	case side.hasOnlyAssignments(), side.HasLateClusters:
 		files = other.Files
 	case lacksClusters && side.hasAllClusters(other):
 		// The clusters are gone or have another service_name. An assignment that stays behind must not hide that.

@@ -74,11 +74,14 @@ func newBrief(v *impact.Verdict, m layout.Medium, o layout.Options) brief {
 func (b brief) shown(n, limit int) int { return layout.ShownOf(n, limit, b.showsEverything()) }
 
 // headline states the verdict, and what it does not cover.
-func (b brief) headline() string {
-	if len(b.Unchecked) == 0 {
-		return b.verdictText()
+func (b brief) headline() string { return b.verdictText() + NotChecked(b.Unchecked) }
+
+// NotChecked continues a closing line with what the live sources did not supply, if anything.
+func NotChecked(unread []string) string {
+	if len(unread) == 0 {
+		return ""
 	}
-	return b.verdictText() + "; not checked: " + phrase.List(b.Unchecked, phrase.Many)
+	return "; not checked: " + phrase.List(unread, phrase.Many)
 }
 
 // verdictText states the verdict and counts the edits.
