@@ -96,6 +96,11 @@ func (f Failure) IsClosedAtOnce() bool {
 	return f.isClosed() && !f.isSilent() && !hasReply
 }
 
+// IsUnreachable reports whether the address could not be resolved, or no connection to it was made.
+func (f Failure) IsUnreachable() bool {
+	return f.HTTP == 0 && f.has(InDial, "Error while dialing", "dial tcp", "dial unix", "name resolver error", "produced zero addresses", "dns: ")
+}
+
 // isPlainHTTP reports that a gRPC client has met another kind of HTTP server.
 func (f Failure) isPlainHTTP() bool {
 	return f.HTTP == 0 && !f.REST && f.has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code",

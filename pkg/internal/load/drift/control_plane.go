@@ -255,9 +255,8 @@ func (cp *ControlPlane) serverError(ctx context.Context, o xds.Options, err erro
 func (cp *ControlPlane) explain(o xds.Options, err error) error {
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
 		cause, hints := source.ExplainConnection(o, cp.TLSAdvice, failed)
-		isUnreachable := failed.Code == codes.Unavailable || failed.Code == codes.DeadlineExceeded
-		if cp.IsFromBootstrap && isUnreachable && len(hints) == 0 {
-			hints = []string{source.OverrideHint}
+		if cp.IsFromBootstrap && len(hints) == 0 {
+			hints = source.OverrideHints(o, failed)
 		}
 		err = errors.New(strings.Join(append([]string{cmp.Or(cause, failed.Text)}, hints...), "; "))
 	} else if hints := hint.Of(err); len(hints) > 0 {

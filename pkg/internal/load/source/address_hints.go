@@ -3,13 +3,11 @@ package source
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
-
-// OverrideHint says how to replace the address of a bootstrap's server.
-const OverrideHint = "this address is from the bootstrap; to connect to another, use the source xds://HOST:PORT"
 
 // forwardHints is for a local port that closes at once, as ssh and kubectl make it do if nothing listens at the far end. The
 // hints about TLS alone would lead in a circle.
@@ -35,26 +33,40 @@ func adminSource(d xds.Dial) string {
 	return "https://" + d.Target
 }
 
-// overrideHints is for a bootstrap's server that cannot be reached. Its address often works only where the proxy runs.
-func (s *Server) overrideHints() []string {
-	if !s.IsFromBootstrap {
+// OverrideHints says how to replace the address or the client certificate of a bootstrap, if the connection has failed on that.
+// They often work only where the proxy runs. names are those that the user has given.
+func OverrideHints(o xds.Options, failed *xds.StreamError, names ...string) []string {
+	failure := connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: o.Transport == xds.REST, Plaintext: o.Dial.Plaintext}
+	if code, _, _ := failure.Explain(); code == connfail.NeedsCertificate {
+		return []string{"to use another certificate, give it with --cert and --key"}
+	}
+	if !failure.IsUnreachable() && failed.Text != noHandshake {
 		return nil
 	}
-	if hints := s.addressAsNameHints(s.Names...); len(hints) > 0 {
-		return hints
+
+	if i := slices.IndexFunc(names, isNumericOrLocal); i >= 0 {
+		return []string{takenForName(names[i])}
 	}
-	return []string{OverrideHint}
+	return []string{"this address is from the bootstrap; to connect to another, use the source xds://HOST:PORT"}
 }
 
-// addressAsNameHints is for a name that may have been meant to replace the address of the bootstrap's server.
-func (s *Server) addressAsNameHints(names ...string) []string {
-	for _, name := range names {
-		ref, isAddress := ParseBare(name)
-		_, notIP := netip.ParseAddrPort(ref.Address)
-		isTarget := s.IsGRPCNode && notIP != nil && !IsLocal(ref.Address)
-		if s.IsFromBootstrap && isAddress && !isTarget {
-			return []string{fmt.Sprintf("%q was taken for a name; to connect there instead, write %s%s", name, XDS, name)}
-		}
+// addressAsNameHints is for a missing name that may have been meant to replace the address of the bootstrap's server.
+func (s *Server) addressAsNameHints(name string) []string {
+	_, isAddress := ParseBare(name)
+	isTarget := s.IsGRPCNode && !isNumericOrLocal(name)
+	if !s.IsFromBootstrap || !slices.Contains(s.Names, name) || !isAddress || isTarget {
+		return nil
 	}
-	return nil
+	return []string{takenForName(name)}
+}
+
+// isNumericOrLocal reports whether a name is an address that, unlike "shop:50051", is unlikely to name an assignment.
+func isNumericOrLocal(name string) bool {
+	ref, isAddress := ParseBare(name)
+	_, err := netip.ParseAddrPort(ref.Address)
+	return isAddress && (err == nil || IsLocal(ref.Address))
+}
+
+func takenForName(address string) string {
+	return fmt.Sprintf("%q was taken for a name; if it is the server's address, write %s%s", address, XDS, address)
 }

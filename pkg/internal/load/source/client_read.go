@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -33,6 +34,9 @@ const (
 	// watchTimeout limits each request of a watch, which may have no deadline of its own.
 	watchTimeout = 15 * time.Second
 )
+
+// errWebPage is how a sign-in page in front of an admin interface refuses the statistics, with the status 200.
+var errWebPage = errors.New("/stats is a web page")
 
 // Read returns what the client holds now, with the facts about its state. Explain makes its errors fit for people.
 func (c *Client) Read(ctx context.Context, purpose Purpose) (snapshot *Snapshot, err error) {
@@ -126,7 +130,8 @@ func (c *Client) readPages(ctx context.Context, get pageGetter, purpose Purpose)
 	isOptional := purpose == ForFetch && !needsZeros
 	pages.UsedOnly = isOptional && len(c.Names) > 0
 	pages.Stats, s.StatsError = readStats(ctx, get, pages.UsedOnly, isOptional)
-	isTolerated := isRefusal(s.StatsError) || isOptional && !errors.Is(ctx.Err(), context.Canceled)
+	isRefused := isRefusal(s.StatsError) || errors.Is(s.StatsError, errWebPage)
+	isTolerated := isRefused || isOptional && !errors.Is(ctx.Err(), context.Canceled)
 	if s.StatsError != nil && !isTolerated {
 		return nil, s.StatsError
 	}
@@ -165,7 +170,12 @@ func readStats(ctx context.Context, get pageGetter, usedOnly, isOptional bool) (
 	if isOptional {
 		get = withTimeout(get, optionalStatsTimeout)
 	}
-	return get(ctx, page)
+
+	data, err := get(ctx, page)
+	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("<")) {
+		return nil, errWebPage
+	}
+	return data, err
 }
 
 // withTimeout limits the time of each page.

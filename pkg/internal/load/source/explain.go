@@ -163,8 +163,8 @@ func (s *Server) explainClose(failed *xds.StreamError) (cause string, hints []st
 		return cause, hints
 	}
 
-	if !s.WasAsked() && len(hints) == 0 {
-		hints = s.overrideHints()
+	if s.IsFromBootstrap && len(hints) == 0 {
+		hints = OverrideHints(o, failed, s.Names...)
 	}
 
 	mayNeedName := isUnimplemented(failed) || cause == "" && isTypeRefused(failed)

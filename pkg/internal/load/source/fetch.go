@@ -208,6 +208,8 @@ func (f *fetch) received() []Held {
 	return all
 }
 
+const noHandshake = "the server did not complete a handshake in time"
+
 // connectionFailure says why a fetch that ended with err has sent no request. It returns nil if the cause is on this machine,
 // such as a file that cannot be read.
 func (f *fetch) connectionFailure(err error) *xds.StreamError {
@@ -217,7 +219,7 @@ func (f *fetch) connectionFailure(err error) *xds.StreamError {
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
 		return nil
 	}
-	return &xds.StreamError{Code: codes.DeadlineExceeded, Text: "the server did not complete a handshake in time"}
+	return &xds.StreamError{Code: codes.DeadlineExceeded, Text: noHandshake}
 }
 
 // dropUnrequested removes the clusters that the routes of a bootstrap without CDS need, because the proxy never gets them.

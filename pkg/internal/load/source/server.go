@@ -227,7 +227,9 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
-		if errors.As(t.LastClose, &failed) && t.Responses == 0 {
+		hasFailed := errors.As(t.LastClose, &failed) && t.Responses == 0
+		isOnlySlow := hasFailed && failed.Code == codes.DeadlineExceeded && s.HasAnswered() // on an earlier connection
+		if hasFailed && !isOnlySlow {
 			return s.Explain(failed) // it was retried until the deadline
 		}
 	case err != nil:

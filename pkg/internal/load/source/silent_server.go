@@ -106,7 +106,7 @@ func (s *Server) silenceError(what string, f *Fetched, silences []xds.Silence, t
 		causes := slices.Concat(grouping.Map(same, func(x xds.Silence) []delivery.Cause { return x.Causes })...)
 		err := Unanswered("%s: %s", what, s.describeSilence(f, same, timeout))
 		name := same[0].Name
-		hints := slices.Concat(s.addressAsNameHints(s.Names...), f.targetHints(name), s.silenceHints(causes, asker))
+		hints := slices.Concat(s.addressAsNameHints(name), f.targetHints(name), s.silenceHints(causes, asker))
 		if s.isSilent(f.Tracker) {
 			hints = append(hints, s.AdminHints()...)
 		}
