@@ -53,7 +53,7 @@ func (w *Watcher) receivedClusters(ev *xds.Event, before clusterSet) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(append(before.services(), w.held().services()...)))) {
 		w.followUsers(ev, name, before)
 	}
-	w.refreshClusters(ev)
+	w.refreshClusters(ev, before)
 	w.retryStranded(ev)
 	w.followInline(ev)
 	w.forgetUnused(before)
@@ -262,22 +262,23 @@ func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) (repor
 }
 
 // refreshClusters applies late or changed clusters to assignments that were subscribed by name.
-func (w *Watcher) refreshClusters(ev *xds.Event) {
+func (w *Watcher) refreshClusters(ev *xds.Event, before clusterSet) {
 	for _, name := range w.Names {
 		s := w.states[name]
 		if !w.holds(name) || w.exhausted() {
 			continue
 		}
-		r := w.Checker.pair(s.accepted.resource)
-		if r == s.accepted.resource {
-			continue
+
+		previous := s.accepted
+		if r := w.Checker.pair(previous.resource); r != previous.resource {
+			s.accepted = w.Checker.simulate(r)
+			w.refreshWarnings(name, ev.Version)
 		}
 
-		next := w.Checker.simulate(r)
-		change := compare(s.accepted, next, w.Checker.Options)
-		change.Moved = movedTraffic(s.accepted, next)
-		s.accepted = next
-		w.refreshWarnings(name, ev.Version)
+		change := w.changeOfTwins(name, before)
+		if change == nil {
+			change = w.Checker.compareClusters(previous, s.accepted)
+		}
 		if len(change.Changes) > 0 {
 			w.updates++
 			w.Emit(Event{Kind: Updated, Time: ev.Time, Name: name, Version: ev.Version, Change: change})

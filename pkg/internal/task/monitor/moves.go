@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -40,13 +42,56 @@ func (w *Watcher) largestMove(name string, before, after *version) Move {
 	if len(moves) == 0 || after.cluster() == nil && len(moves) == 1 {
 		return Move{Moved: movedTraffic(before, after), MovedIfWeighted: w.Checker.movedIfWeighted(before, after)}
 	}
+	return largestOf(moves)
+}
 
+func largestOf(moves []Move) Move {
 	byShare := func(a, b Move) int { return cmp.Compare(a.Moved, b.Moved) }
 	largest, smallest := slices.MaxFunc(moves, byShare), slices.MinFunc(moves, byShare)
 	if largest.Moved-smallest.Moved <= roundingError {
 		return Move{Moved: largest.Moved}
 	}
 	return largest
+}
+
+// changeOfTwins describes what a CDS response does to the clusters that share an assignment, by the one in which most traffic
+// moves. It returns nil if the assignment is not shared, or keeps none of its clusters.
+func (w *Watcher) changeOfTwins(name string, before clusterSet) (largest *Change) {
+	held, users := w.states[name].accepted, w.usersOf(name)
+	if len(users) < 2 && len(before.users[name]) < 2 {
+		return nil
+	}
+
+	var moves []Move
+	for _, now := range users {
+		if before.serviceOf(now.GetName()) != name {
+			continue
+		}
+
+		change := &Change{}
+		if was := before.byName[now.GetName()].message; !proto.Equal(was, now) {
+			change = w.Checker.compareClusters(w.Checker.simulateUnder(was, held), w.Checker.simulateUnder(now, held))
+		}
+		moves = append(moves, Move{Moved: change.Moved, MovedIn: now.GetName()})
+		if largest == nil || len(largest.Changes) == 0 || change.Moved > largest.Moved {
+			largest = change
+		}
+	}
+
+	if largest != nil {
+		largest.Move = largestOf(moves)
+	}
+	return largest
+}
+
+// compareClusters describes the step between versions that differ only in their cluster.
+func (c *Checker) compareClusters(before, after *version) *Change {
+	if before == after {
+		return &Change{}
+	}
+	change := compare(before, after, c.Options)
+	change.Moved = movedTraffic(before, after)
+	return change
 }
 
 func (c *Checker) movedIfWeighted(before, after *version) *float64 {

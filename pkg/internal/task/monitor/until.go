@@ -106,10 +106,14 @@ func (w *Watcher) usesOf(name string, v *version) []*version {
 		if c.GetName() == v.cluster().GetName() {
 			return v
 		}
-		shared := *v.resource
-		shared.Cluster = &eds.Cluster{Message: c}
-		return w.Checker.simulate(&shared)
+		return w.Checker.simulateUnder(c, v)
 	})
+}
+
+func (c *Checker) simulateUnder(cluster *clusterv3.Cluster, v *version) *version {
+	shared := *v.resource
+	shared.Cluster = &eds.Cluster{Message: cluster}
+	return c.simulate(&shared)
 }
 
 // usersOf returns the watched clusters of the bootstrap and of CDS that ask the server for an assignment.
