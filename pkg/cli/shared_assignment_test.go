@@ -62,6 +62,47 @@ func TestDiffCountsTheHostsOfTwinsOnce(t *testing.T) {
 	expectRun(t, exit.Findings, "1 change whose effect", "diff", "old", "lone/eds.yaml", "-o", "markdown")
 }
 
+func TestDiffNamesTheClusterOfEachTwin(t *testing.T) {
+	site := subsetSite{route: toWeb, twin: "api"}
+	enterSides(t, site.withHosts("v1"), site.withHosts("v1 v1"))
+	for _, format := range []string{"text", "markdown", "html", "github"} {
+		expectRun(t, exit.Findings, `cluster api.*cluster web`, "diff", "old", "lone/eds.yaml", "-o", format)
+	}
+}
+
+func TestGateBlamesNoTwinForAWarning(t *testing.T) {
+	site := subsetSite{route: toWeb, twin: "api"}
+	enterSides(t, site.withHosts("v1"), site.withHosts(""))
+	expectRun(t, exit.Findings, "in web, the assignment has no endpoints", "diff", "old", "new", "--gate", "harm")
+}
+
+func TestDiffPairsTheTwinsOfANamedServer(t *testing.T) {
+	t.Parallel()
+	const twin = "cds name: %s, type: EDS, eds_cluster_config: {service_name: web, eds_config: {ads: {}}}"
+	const weighted = ", common_lb_config: {locality_weighted_lb_config: {}}"
+	api, www := fmt.Sprintf(twin, "api"), fmt.Sprintf(twin, "www")
+	assignment := resourceSet("eds cluster_name: web, endpoints: [" + localityOf("a", 9, "192.0.2.1") + ", " + localityOf("b", 1, "192.0.2.2") + "]")
+	both := assignment.plus(api, www+weighted)
+	proxy := "admin://" + serveHandler(t, both.plus(string(assignment)).asAdmin(t)) // Envoy dumps it for each cluster
+
+	for name, tt := range map[string]struct {
+		served resourceSet
+		code   int
+		want   string
+	}{
+		"same":           {both, exit.OK, "^PASS: no change"},
+		"first removed":  {assignment.plus(www + weighted), exit.Findings, "web is removed"},
+		"second removed": {assignment.plus(api), exit.Findings, "web is removed"},
+		"other names":    {assignment.plus(fmt.Sprintf(twin, "h1"), fmt.Sprintf(twin, "h2")+weighted), exit.OK, "^PASS: no change"},
+		"like its twin":  {assignment.plus(api, www), exit.Findings, `40% of the traffic of web \(cluster www\) moves`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			args := "diff --plaintext --gate strict " + patientWait + " " + proxy + " " + tt.served.asServer(t, ordinaryADS) + "/web"
+			expectRun(t, tt.code, tt.want, strings.Fields(args)...)
+		})
+	}
+}
+
 func TestRoutesOfEachProxyCount(t *testing.T) {
 	for _, second := range []string{"batch.yaml", "front.yaml"} {
 		t.Run(second, func(t *testing.T) {
@@ -72,7 +113,7 @@ func TestRoutesOfEachProxyCount(t *testing.T) {
 			}
 			enterSides(t, proxies("v1 v2"), proxies("v1"))
 
-			for _, sides := range []string{"old/eds.yaml new/eds.yaml", "old lone/eds.yaml", "old/eds.yaml lone/eds.yaml --cluster old"} {
+			for _, sides := range []string{"old/eds.yaml new/eds.yaml", "old lone/eds.yaml", "old/eds.yaml lone/eds.yaml --cluster old", "old/" + second + " new --name web"} {
 				expectRun(t, exit.Findings, "^FAIL.* of web fail: 0% -> 100%", strings.Fields("diff --gate harm "+sides)...)
 			}
 			expectRun(t, exit.Findings, "version=v2", "simulate", "lone/eds.yaml", "--cluster", "old", "--max-failed", "1%")

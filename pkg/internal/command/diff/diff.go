@@ -302,7 +302,7 @@ func diffOutput(oldName, newName string, compared *impact.Report, advice diag.Ad
 		out.Other = append(out.Other, diffview.Assignment{Result: r.Result})
 	}
 	for _, r := range compared.Results {
-		a := diffview.Assignment{Result: r.Result}
+		a := diffview.NewAssignment(r.Result, r.Title())
 		for _, f := range r.Findings {
 			a.Findings = append(a.Findings, report.UpdateFinding{
 				Rule: f.Rule, Severity: f.Severity, Path: f.Path.String(), Message: f.Message, Hint: f.Hint,

@@ -58,6 +58,7 @@ func (c *comparison) pairAssignments() (updates []*update) {
 	}
 
 	for _, u := range updates {
+		c.dropLookedUpCluster(u.Pair)
 		c.compared.recordAssignment(c.was, u.Old, u.New)
 		c.compared.recordAssignment(c.now, u.New, u.Old)
 		u.rest = c.remainingDifferences(u.Pair)
@@ -76,7 +77,9 @@ func (c *comparison) matchAssignments(before, after []workspace.Assignment) []di
 	resource := func(a workspace.Assignment) *eds.Resource { return a.Resource }
 	matched := matchSides(grouping.Map(before, resource), grouping.Map(after, resource), c.was.keyAgainst(after), c.now.keyAgainst(before))
 	pairs := grouping.Map(matched, func(p pairing.Pair[eds.Resource]) diff.Pair { return diff.Pair(p) })
-	if c.whole() {
+
+	bothDefine := slices.ContainsFunc(before, workspace.Assignment.HasOwnCluster) && slices.ContainsFunc(after, workspace.Assignment.HasOwnCluster)
+	if c.whole() || bothDefine && len(c.proxies) > 1 {
 		pairs = c.followClusters(pairs, c.usesIn(c.was, before), c.usesIn(c.now, after))
 	}
 	return slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate)

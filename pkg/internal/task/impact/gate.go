@@ -120,7 +120,8 @@ func (report *Report) Gate(p Policy) *Verdict {
 	var reasons []Reason
 	for i, r := range report.Results {
 		for _, reason := range judged[r] {
-			if reason.Change == nil && !r.isSharedByTwins(reason, judged) {
+			isAboutUse := reason.Change == nil && !reason.fromRule // a warning goes to the first twin, whichever causes it
+			if isAboutUse && !r.isSharedByTwins(reason, judged) {
 				reason = reason.inCluster(r.cluster)
 			}
 			reason.Blocking = p.Mode.stopsFor(reason)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -12,8 +13,6 @@ import (
 // comparedAssignments leaves out the assignments that were not asked for, and those that the other side cannot have.
 func comparedAssignments(before, after Side, name string) (was, now []workspace.Assignment, notes diag.Notes) {
 	was, now = selectedAssignments(before, after, name), selectedAssignments(after, before, name)
-	dropLookedUpClusters(before.Live, was, now)
-	dropLookedUpClusters(after.Live, now, was)
 
 	now = dropOrphans(after, now, was)
 	was, notes = dropStatic(was, now, before.isServed(), after.isServed())
@@ -38,21 +37,19 @@ func dropOrphans(after Side, now, was []workspace.Assignment) []workspace.Assign
 	return slices.DeleteFunc(slices.Clone(now), func(a workspace.Assignment) bool { return a.Cluster == nil && cameWithCDS[a.Name] })
 }
 
-// dropLookedUpClusters handles a live side that was given names, whose clusters are only context. One that balances like the
-// other side's is dropped in favour of that one, so that differences such as the cluster type are not reported.
-func dropLookedUpClusters(ref source.Ref, side, other []workspace.Assignment) {
-	if ref.Scheme == source.Admin || len(ref.Names) == 0 {
-		return
-	}
+// looksUpClusters reports whether the side is a live source that was given names, so that its clusters are only context.
+func (s Side) looksUpClusters() bool { return s.Live.Scheme != source.Admin && len(s.Live.Names) > 0 }
 
-	for _, a := range side {
-		balancesAlike := func(b workspace.Assignment) bool {
-			isCounterpart := a.Name == b.Name || len(other) == 1
-			return isCounterpart && b.Cluster != nil && source.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
-		}
-		if a.Cluster != nil && slices.ContainsFunc(other, balancesAlike) {
-			a.Cluster = nil
-		}
+// dropLookedUpCluster drops such a cluster if it balances like that of the other version, so that differences such as the
+// cluster type are not reported.
+func (c *comparison) dropLookedUpCluster(p diff.Pair) {
+	switch {
+	case p.Old == nil || p.Old.Cluster == nil:
+	case p.New == nil || p.New.Cluster == nil:
+	case c.was.looksUpClusters() && source.BalanceAlike(clusterOf(p.Old), clusterOf(p.New)):
+		p.Old.Cluster = nil
+	case c.now.looksUpClusters() && source.BalanceAlike(clusterOf(p.Old), clusterOf(p.New)):
+		p.New.Cluster = nil
 	}
 }
 

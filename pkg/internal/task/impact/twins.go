@@ -25,6 +25,16 @@ func linkTwins(updates []*update) {
 	}
 }
 
+// Title returns the name of the result, with its cluster if the assignment is compared under another one too.
+func (r *Result) Title() string {
+	if slices.ContainsFunc(r.twins, func(twin *Result) bool { return twin.cluster != r.cluster }) {
+		return r.Name + clusterSuffix(r.cluster)
+	}
+	return r.Name
+}
+
+func clusterSuffix(name string) string { return " (cluster " + name + ")" }
+
 // isSharedByTwins reports whether the result's assignment has a reason under every other cluster too.
 func (r *Result) isSharedByTwins(reason Reason, reasons map[*Result][]Reason) bool {
 	isSame := func(other Reason) bool { return other.Message == reason.Message }
@@ -39,7 +49,7 @@ func (r Reason) inCluster(name string) Reason {
 	if hasSubject {
 		before += theSubject
 	}
-	r.Message = before + " (cluster " + name + ")" + after
+	r.Message = before + clusterSuffix(name) + after
 	return r
 }
 

@@ -58,6 +58,8 @@ func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignmen
 		switch {
 		case isNamed && hasEDSCluster && other.isLoneFile(namesakes[a.Name]): // the name says that the file is for all of them
 			return endpointSource{name: a.Name}
+		case hasEDSCluster && (s.looksUpClusters() || other.looksUpClusters()): // and so does the name in an address
+			return endpointSource{name: a.Name}
 		case a.ContextFile() != "": // the clusters of neighbours are not compared
 		case bothDefine, lacksEDS(a.Resource), c.whole() && !isNamed:
 			return endpointSource{only: a.Resource}
@@ -90,16 +92,19 @@ func (c *comparison) pairUses(was, now useGroup) (updates []*update) {
 	isAddedOrRemoved := len(was) == 0 || len(now) == 0
 	newLacksCluster := slices.ContainsFunc(now, func(a *workspace.Assignment) bool { return a.Cluster == nil })
 
-	for i, p := range pairing.Match(was, now, useKey) {
+	pairs := pairing.Match(was, now, useKey)
+	sharesCluster := slices.ContainsFunc(pairs, func(p pairing.Pair[workspace.Assignment]) bool { return p.Old != nil && p.New != nil })
+	for i, p := range pairs {
 		use := cmp.Or(p.New, p.Old)
 		switch {
 		case p.Old != nil && p.New != nil:
 		case isAddedOrRemoved && (i == 0 || use.HasOwnCluster()):
 		case isAddedOrRemoved, !workspace.ShowsCluster(use.Resource):
 			continue
+		case sharesCluster && (was.lacksClusterOf(use) || now.lacksClusterOf(use)): // a twin is added or removed
 		case p.New != nil:
 			p.Old = was.closestTo(use).CopyFor(use, c.Profile)
-		case use.HasOwnCluster(), newLacksCluster:
+		case use.HasOwnCluster(), newLacksCluster, c.now.looksUpClusters():
 			p.New = now.closestTo(use).CopyFor(use, c.Profile)
 		default:
 			continue
@@ -118,6 +123,16 @@ func useKey(a *workspace.Assignment) pairing.Key {
 		key.File = a.Deployment.File
 	}
 	return key
+}
+
+// lacksClusterOf reports whether the group has clusters of its own, but not that of a use. A static cluster does not count,
+// because no server sends it.
+func (g useGroup) lacksClusterOf(use *workspace.Assignment) bool {
+	if !use.HasOwnCluster() || isStaticIn(use.Surroundings(), *use) {
+		return false
+	}
+	closest := g.closestTo(use)
+	return closest.HasOwnCluster() && closest.ClusterName() != use.ClusterName()
 }
 
 // closestTo prefers a use by a cluster of the same name, whose routes apply.

@@ -46,7 +46,16 @@ func (d *Diff) AddInputNotes(notes ...diag.Note) {
 type Assignment struct {
 	*diff.Result
 	Findings []report.UpdateFinding
+
+	label string
 }
+
+// NewAssignment returns a result with the title that tells it from others of the same name.
+func NewAssignment(r *diff.Result, title string) Assignment {
+	return Assignment{Result: r, label: title}
+}
+
+func (a Assignment) title() string { return cmp.Or(a.label, a.Name) }
 
 // Same tells whether the sides do not differ.
 func (d *Diff) Same() bool {

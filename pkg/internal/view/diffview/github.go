@@ -69,7 +69,7 @@ func (a annotator) entries(b brief) {
 func (a annotator) changes(groups diffGroups) {
 	for _, subject := range groups.notComputed {
 		for _, c := range subject.Changes {
-			a.annotate(impact.Review, siteOf("", &c), subject.Name, changeWords(&c)+"\nThis can affect requests, and the effect is not computed.")
+			a.annotate(impact.Review, siteOf("", &c), subject.title(), changeWords(&c)+"\nThis can affect requests, and the effect is not computed.")
 		}
 	}
 	for _, subject := range groups.computed {
@@ -83,14 +83,14 @@ func (a annotator) computed(subject Assignment) {
 	var at site
 	if len(subject.Changes) > 0 {
 		at = siteOf("", &subject.Changes[0])
-		a.annotate(impact.Pass, at, subject.Name, subject.summary())
+		a.annotate(impact.Pass, at, subject.title(), subject.summary())
 	}
 
 	for _, r := range impact.Rejections(subject.Result) {
-		a.annotate(impact.Fail, siteOf("", &r.At), subject.Name, r.Text)
+		a.annotate(impact.Fail, siteOf("", &r.At), subject.title(), r.Text)
 	}
 	for _, f := range subject.Findings {
-		a.annotate(findingLevels[f.Severity], at, subject.Name, f.Message+" ["+f.Rule+"]")
+		a.annotate(findingLevels[f.Severity], at, subject.title(), f.Message+" ["+f.Rule+"]")
 	}
 }
 

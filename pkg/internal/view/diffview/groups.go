@@ -39,10 +39,10 @@ func (d *Diff) groups(o layout.Options) diffGroups {
 			}
 		}
 		if len(computed.Changes)+len(a.Findings) > 0 || slices.ContainsFunc(a.Traffic, ShowsEffect) {
-			g.computed = append(g.computed, Assignment{&computed, a.Findings})
+			g.computed = append(g.computed, Assignment{&computed, a.Findings, a.label})
 		}
 		if len(rest.Changes) > 0 {
-			g.notComputed = append(g.notComputed, Assignment{Result: &rest})
+			g.notComputed = append(g.notComputed, NewAssignment(&rest, a.label))
 		}
 	}
 	return g

@@ -89,7 +89,7 @@ func groupSection(title string, group []Assignment, alert bool) htmlreport.Secti
 }
 
 func changeSection(a *Assignment) htmlreport.Section {
-	s := htmlreport.Section{Title: a.Name, Status: htmlreport.Cell{Text: a.heading(), Alert: len(a.Findings) > 0}}
+	s := htmlreport.Section{Title: a.title(), Status: htmlreport.Cell{Text: a.heading(), Alert: len(a.Findings) > 0}}
 	layout.AddToHTML(&s, htmlParts.changes("", a.Changes), htmlParts.findings(a.Findings))
 	return s
 }

@@ -61,7 +61,7 @@ func diffMarkdown(w io.Writer, d *Diff, o layout.Options) error {
 		}
 		items.Add(parts.changes("", a.Changes)...)
 		open := len(groups.computed) <= openSections
-		sections.Add(layout.Collapsible{Title: a.Name + ": " + a.summary(), Open: open, Body: m.Fit(items, room/2, "item")})
+		sections.Add(layout.Collapsible{Title: a.title() + ": " + a.summary(), Open: open, Body: m.Fit(items, room/2, "item")})
 	}
 	_, err := io.WriteString(w, layout.JoinNonEmpty("\n", head, m.Fit(sections, room, "section"), tail))
 	return err

@@ -94,7 +94,7 @@ func diffOverview(group []Assignment) layout.Blocks {
 	shown, rest := layout.Shortlist(all, report.OverviewRows, func(s changedSubject) string { return fmt.Sprint(s.kind, changeKinds(layout.PointersTo(s.Changes))) })
 	g := layout.Grid{Title: "Overview, worst first", Overflow: layout.WrapLastColumn}
 	column := layout.ColumnsOf(&g, shown)
-	column("name", func(s *changedSubject) layout.Cell { return layout.TextCell(s.Name) })
+	column("name", func(s *changedSubject) layout.Cell { return layout.TextCell(s.title()) })
 	column("moved", func(s *changedSubject) layout.Cell { return layout.ShareCell(s.moved) })
 	column("changes", func(s *changedSubject) layout.Cell {
 		words := cmp.Or(countedWords(layout.PointersTo(s.Changes)), "the traffic changes")
@@ -136,7 +136,7 @@ func (g diffGroups) verdict() layout.Paragraph {
 		text = layout.Plain(summary)
 	}
 	if troubled, _ := layout.Partition(rankedSubjects(g.computed), changedSubject.hasProblem); len(troubled) > 0 {
-		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s", escape.Count(len(troubled), "resource"), troubled[0].Name, troubled[0].details)
+		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s", escape.Count(len(troubled), "resource"), troubled[0].title(), troubled[0].details)
 		text = append(text, layout.Span{Text: simulateview.Sentence(worst), Style: layout.Red})
 	}
 	return layout.Paragraph{Text: text, Hang: 2, Wrap: layout.WrapOnTerminal}
@@ -150,7 +150,7 @@ func withEqualSubjectsMerged(group []Assignment) (shown []Assignment, hidden int
 	equal, rest := layout.Shortlist(equal, layout.ManyItems, func(same []Assignment) string { return changeKinds(layout.PointersTo(same[0].Changes)) })
 	for _, same := range equal {
 		merged := *same[0].Result
-		merged.Name = phrase.List(grouping.Map(same, func(a Assignment) string { return a.Name }), phrase.Few)
+		merged.Name = phrase.List(grouping.Map(same, Assignment.title), phrase.Few)
 		if len(same) > phrase.Few {
 			merged.Name += " (--show-all)"
 		}

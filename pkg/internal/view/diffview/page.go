@@ -52,7 +52,7 @@ func (p Parts) showsEverything() bool { return p.showAll || p.Verbose }
 
 // details describes one subject in text.
 func (p Parts) details(a Assignment) layout.Blocks {
-	page := layout.Blocks{layout.Heading{Title: a.Name, Detail: a.heading()}, p.changes("  ", a.Changes)}
+	page := layout.Blocks{layout.Heading{Title: a.title(), Detail: a.heading()}, p.changes("  ", a.Changes)}
 	for i := range a.Traffic {
 		page.Add(p.traffic(&a.Traffic[i]))
 	}
@@ -84,16 +84,16 @@ func (p Parts) group(group []Assignment) (page layout.Blocks) {
 	}
 	for _, a := range group {
 		if p.Medium == layout.InText {
-			page.Add(layout.Paragraph{Prefix: "  ", Text: layout.Plain(a.Name), Wrap: layout.WrapOnTerminal})
+			page.Add(layout.Paragraph{Prefix: "  ", Text: layout.Plain(a.title()), Wrap: layout.WrapOnTerminal})
 		}
 		for _, c := range p.changeLines(a.Changes) {
 			switch p.Medium {
 			case layout.InText:
 				page.Add(c.paragraph("    ", ""))
 			case layout.InMarkdown:
-				page.Add(c.paragraph("", a.Name))
+				page.Add(c.paragraph("", a.title()))
 			case layout.InHTML:
-				table.Rows = append(table.Rows, layout.TextCells(a.Name, c.place, c.subject, c.words))
+				table.Rows = append(table.Rows, layout.TextCells(a.title(), c.place, c.subject, c.words))
 			}
 		}
 	}
