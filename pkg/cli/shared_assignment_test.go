@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 const twinCluster = `
@@ -128,6 +129,43 @@ func TestEnvironmentsKeepTheirOwnRoutes(t *testing.T) {
 
 	expectRun(t, exit.OK, "version=v2", "simulate", "envs/prod/eds.yaml", "--cluster", "envs", "--max-failed", "1%")
 	expectRun(t, exit.OK, "version=v1", "simulate", "envs/staging/eds.yaml", "--cluster", "envs", "--max-failed", "1%")
+}
+
+func TestCopyHasTheRoutesOfItsEnvironment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	prod, staging := subsetSite{route: toV2, cluster: noFallback}, subsetSite{route: toV1, cluster: noFallback}
+	prod.withHosts("v1 v2").write(t, "envs/prod")
+	staging.withHosts("v1 v2").write(t, "envs/staging")
+	repository{"v1.yaml": prod.withHosts("v1")["eds.yaml"], "v2.yaml": prod.withHosts("v2")["eds.yaml"]}.write(t, "next")
+
+	expectRun(t, exit.Findings, "^FAIL", "diff", "envs/staging/eds.yaml", "next/v2.yaml", "--cluster=envs", "--gate=harm")
+	expectRun(t, exit.OK, "^REVIEW", "diff", "envs/staging/eds.yaml", "next/v1.yaml", "--cluster=envs", "--gate=harm")
+}
+
+func TestDumpsWithTheSameHostsShareALoneFile(t *testing.T) {
+	dumpOf := func(route, hosts string) string {
+		dial := xds.Dial{Target: serveSite(t, subsetSite{route: route, cluster: noFallback}.withHosts(hosts)), Plaintext: true}
+		dump, err := xds.GetAdmin(t.Context(), dial, "/config_dump")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(dump)
+	}
+
+	for _, harmed := range []string{"a.json", "z.json"} {
+		enterSides(t, repository{"m.json": dumpOf(toV1, "v1 v2"), harmed: dumpOf(toV2, "v1 v2")}, subsetSite{route: toV1}.withHosts("v1"))
+		expectRun(t, exit.Findings, "^FAIL.* fail: 0% -> 100%", "diff", "old", "lone/eds.yaml", "--gate=harm")
+	}
+}
+
+func TestLoneFileStaysBehindATCPProxy(t *testing.T) {
+	site := subsetSite{route: toWeb}
+	dropping := site.withHosts("v1 v2")
+	dropping["eds.yaml"] += "\n  policy: {drop_overloads: [{category: shed, drop_percentage: {numerator: 10}}]}"
+
+	enterSides(t, overTCP(site.withHosts("v1 v2")), dropping)
+	expectRun(t, exit.OK, "^REVIEW", "diff", "old", "lone/eds.yaml", "--gate=harm")
+	expectRun(t, exit.Findings, "^FAIL.* dropped", "diff", "old", "new/eds.yaml", "--gate=harm") // its neighbour has HTTP routes
 }
 
 func TestSimulateUsesTheRoutesOfANamedProxy(t *testing.T) {

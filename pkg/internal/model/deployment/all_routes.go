@@ -79,6 +79,16 @@ func (s *Set) LendersOf(r *eds.Resource) []*Deployment {
 	return []*Deployment{all[supplier]}
 }
 
+// IsLoadedByLender reports whether a proxy from BorrowRoutes loads the file of an assignment. d may be nil.
+func (d *Deployment) IsLoadedByLender(r *eds.Resource) bool {
+	if d == nil || d.set == nil || r.Cluster == nil || !r.Cluster.FromFlag {
+		return false
+	}
+	return slices.ContainsFunc(d.set.LendersOf(r), func(lender *Deployment) bool {
+		return d.set.absolute(lender.Assignment(r.ClusterName()).File) == d.set.absolute(r.File)
+	})
+}
+
 func (s *Set) absolute(name string) string {
 	if filepath.IsAbs(name) {
 		return filepath.Clean(name)

@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -170,6 +171,10 @@ func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 // compareAssignment compares two versions of one assignment and simulates both for each client.
 func (c *comparison) compareAssignment(u *update) (*Result, error) {
 	u.before, u.after = c.Simulation(u.was), c.Simulation(u.now)
+	if !c.whole() && u.staysBehindTCP() {
+		u.after.Clusters = u.before.Clusters
+	}
+
 	r, err := c.listChanges(u)
 	if u.abandonedBy != "" {
 		r.reviewAbandoned(u.abandonedBy, u.Pair)
@@ -213,6 +218,23 @@ type update struct {
 func newUpdate(was, now *workspace.Assignment) *update {
 	none := &workspace.Assignment{}
 	return &update{Pair: diff.Pair{Old: cmp.Or(was, none).Resource, New: cmp.Or(now, none).Resource}, was: was, now: now}
+}
+
+// staysBehindTCP reports whether only TCP proxies, which ignore drops, lead to the old version, and the new one shows nothing else.
+func (u *update) staysBehindTCP() bool {
+	if u.was == nil || u.now == nil {
+		return false
+	}
+
+	cluster := u.Old.ClusterName()
+	sendsRequests := func(d *deployment.Deployment) bool { return d.Usage(cluster).HTTP }
+	switch {
+	case !u.was.Deployment.Usage(cluster).OnlyTCP():
+		return false
+	case u.now.Deployment == nil:
+		return true
+	}
+	return !u.now.HasOwnCluster() && !slices.ContainsFunc(u.now.Deployment.UsersOf(cluster), sendsRequests)
 }
 
 // listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.

@@ -44,13 +44,28 @@ func (c *comparison) subsetRoutesOf(u *update) *subsetRoutes {
 		return nil
 	}
 
-	was := route.SelectedSubsets(u.was.Deployment, clusterOf(u.routed.Old).GetName(), u.before)
-	now := route.SelectedSubsets(u.now.Deployment, clusterOf(u.routed.New).GetName(), u.after)
+	oldProxy, newProxy := u.routeOwners()
+	was := route.SelectedSubsets(oldProxy, clusterOf(u.routed.Old).GetName(), u.before)
+	now := route.SelectedSubsets(newProxy, clusterOf(u.routed.New).GetName(), u.after)
 	reportsRemovedRoutes := c.whole() && c.comparesAll()
 	if was.AreKnown() && !now.AreKnown() && !reportsRemovedRoutes {
 		return &subsetRoutes{was: was, now: was, areLent: true}
 	}
 	return &subsetRoutes{was: was, now: now}
+}
+
+// routeOwners returns the deployments whose routes lead to each version. If --cluster has several environments, the version that
+// one of them loads shows which is meant for its copy too.
+func (u *update) routeOwners() (was, now *deployment.Deployment) {
+	was, now = u.was.Deployment, u.now.Deployment
+	loadsOld, loadsNew := was.IsLoadedByLender(u.Old), now.IsLoadedByLender(u.New)
+	switch {
+	case loadsOld && !loadsNew && !u.now.HasOwnCluster():
+		return was, was
+	case loadsNew && !loadsOld && !u.was.HasOwnCluster():
+		return now, now
+	}
+	return was, now
 }
 
 // subsetUseOf also counts the matches with a weight of 0, because they show that routes choose the subsets.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
@@ -22,6 +24,7 @@ type endpointSource struct {
 	name, file   string
 	start        diag.Position // in a written file
 	path, server string        // from which a running proxy gets them
+	hosts        string        // in place of the file; see replicas
 	only         *eds.Resource // set for a use that stays apart
 }
 
@@ -41,6 +44,22 @@ func (s *side) sourceOf(r *eds.Resource) endpointSource {
 	return source
 }
 
+// replicas maps the source in one dump to the source that it shares with others. Staging and production may have the same path or
+// server name, so their hosts must be equal too.
+type replicas map[endpointSource]endpointSource
+
+// join returns the shared source of a use. The first use in a dump decides, because health checks can make its twins keep other hosts.
+func (known replicas) join(own endpointSource, r *eds.Resource) endpointSource {
+	if shared, isKnown := known[own]; isKnown {
+		return shared
+	}
+
+	addresses := grouping.Map(hostload.HostsOf(r), hostload.Host.Address)
+	slices.Sort(addresses)
+	known[own] = endpointSource{name: own.name, path: own.path, server: own.server, hosts: strings.Join(addresses, " ")}
+	return known[own]
+}
+
 // groupUses groups the assignments of a side by their source. Clusters that both sides define stay apart, so that the loss of one
 // is a removal.
 func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignment) []useGroup {
@@ -51,6 +70,7 @@ func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignmen
 		namesakes[a.Name] = append(namesakes[a.Name], a.Resource)
 	}
 
+	fleet := replicas{}
 	keyOf := func(a *workspace.Assignment) endpointSource {
 		mayBeRenamed := len(namesakes[a.Name]) == 0 && len(definedByOther) > 0
 		bothDefine := defined[a.Name] && (definedByOther[a.Name] || mayBeRenamed)
@@ -63,6 +83,8 @@ func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignmen
 		case a.ContextFile() != "": // the clusters of neighbours are not compared
 		case bothDefine, lacksEDS(a.Resource), c.whole() && !isNamed:
 			return endpointSource{only: a.Resource}
+		case a.Shape == eds.ShapeConfigDump && len(grouping.Set(namesakes[a.Name], other.sourceOf)) == 1:
+			return fleet.join(s.sourceOf(a.Resource), a.Resource)
 		}
 		return s.sourceOf(a.Resource)
 	}
