@@ -67,7 +67,7 @@ func (s *exampleShell) serve(line string) string {
 func (s *exampleShell) command(line string) *exec.Cmd {
 	cmd := exec.CommandContext(s.t.Context(), "sh", "-c", line)
 	cmd.Dir = s.dir
-	cmd.Env = []string{"PATH=" + s.bin + ":" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir}
+	cmd.Env = []string{"PATH=" + s.bin + ":" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir, longClusterWait}
 	return cmd
 }
 

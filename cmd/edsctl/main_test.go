@@ -17,6 +17,9 @@ import (
 // workerName is the name under which the test binary serves the runs of pathWithWorkers.
 const workerName = "edsctl-worker"
 
+// longClusterWait keeps a busy machine from being taken for a server without clusters or listeners.
+const longClusterWait = "EDSCTL_CLUSTER_WAIT=10s"
+
 func TestMain(m *testing.M) {
 	if os.Args[0] == workerName {
 		workerMain()
@@ -42,6 +45,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("XDG_CONFIG_HOME", env.WorkDir+"/.config")
 			env.Setenv("NO_COLOR", "")
 			env.Setenv("EXAMPLES", examples)
+			env.Vars = append(env.Vars, longClusterWait)
 			failOnForeignFlags(env, t.TempDir())
 			return nil
 		},

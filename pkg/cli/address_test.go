@@ -63,12 +63,12 @@ func TestBareAddress(t *testing.T) {
 	for name, tt := range map[string]struct{ address, flag, same string }{
 		"ADS":                {base.atAddress(t, ordinaryADS), "", "xds://%s --plaintext --transport sotw"},
 		"EDS only":           {assignments.atAddress(t, onlyEDS), "", "xds://%s --plaintext --transport sotw"},
-		"CDS is ignored":     {assignments.atAddress(t, ordinaryADS), "", "xds://%s --plaintext --transport sotw"},
+		"CDS is ignored":     {assignments.atAddress(t, ordinaryADS), shortWait, "xds://%s --plaintext --transport sotw"},
 		"delta only":         {base.atAddress(t, ordinaryADS, new(traffic).ofStreams("/Stream")), "", "xds://%s --plaintext --transport delta"},
 		"delta and EDS only": {assignments.atAddress(t, onlyEDS, new(traffic).ofStreams("/Stream")), "", "xds://%s --plaintext --transport delta"},
 		"REST":               {serveHandler(t, base.overREST(t, true)), "", "xds://%s --plaintext --transport rest"},
 		"REST with EDS only": {serveHandler(t, assignments.overREST(t, true)), "", "xds://%s --plaintext --transport rest"},
-		"inline hosts":       {inline.atAddress(t, ordinaryADS), "", "xds://%s --plaintext --transport sotw"},
+		"inline hosts":       {inline.atAddress(t, ordinaryADS), shortWait, "xds://%s --plaintext --transport sotw"},
 		"inline over REST":   {serveHandler(t, inline.overREST(t, true)), "", "xds://%s --plaintext --transport rest"},
 		"TLS":                {base.atAddress(t, ordinaryADS, certificate), trust, "xds://%s --transport sotw"},
 		"REST with TLS":      {httpsREST, trust, "xds://%s --transport rest"},
@@ -174,7 +174,7 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 	for _, other := range []string{"web.invalid:18000", "unix:" + filepath.Join(t.TempDir(), "xds.sock")} {
 		expectRun(t, exit.Failure, "no such file or directory.*write xds://", "validate", other)
 	}
-	expectRun(t, 0, "", "diff", address, "xds://"+address)
+	expectRun(t, 0, "", "diff", address, "xds://"+address, shortWait)
 	host, port, _ := net.SplitHostPort(address)
 	file := resourceSet(strings.NewReplacer("192.0.2.1", host, "8080", port).Replace(edsCluster("web", "192.0.2.1"))).asFiles(t)
 	expectRun(t, exit.Usage, "is an endpoint of .web., so it was not contacted", "simulate", file, address)
@@ -197,7 +197,7 @@ func TestOneNoteSaysWhatWasFound(t *testing.T) {
 		base.atAddress(t, streamPerType):                   "sotw",
 		serveHandler(t, inline.overREST(t, true)) + "/web": "rest",
 	} {
-		_, stderr, code := runMain(t, "fetch", arg, patientWait, "-v")
+		_, stderr, code := runMain(t, "fetch", arg, "-v")
 		if code != 0 || strings.Count(stderr, "note: ") != 1 || !strings.Contains(stderr, "--transport "+transport) {
 			t.Errorf("exit code %d, want 0 and one note with the transport %s:\n%s", code, transport, stderr)
 		}
@@ -227,13 +227,13 @@ func TestGateFailsIfAServerLosesAllListeners(t *testing.T) {
 		}
 		answer(w, r)
 	})
-	saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", before, "--with-listeners", patientWait))
+	saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", before, "--with-listeners"))
 	for _, old := range []string{before, saved} {
-		expectRun(t, 1, "FAIL.*listener .* is removed", "diff", old, after, "--gate=harm", patientWait)
+		expectRun(t, 1, "FAIL.*listener .* is removed", "diff", old, after, "--gate=harm")
 	}
-	expectRun(t, 0, "PASS", "diff", after, after, "--gate=harm", patientWait)
+	expectRun(t, 0, "PASS", "diff", after, after, "--gate=harm")
 	withoutLDS := serveHandler(t, base.without("lds", "rds").overREST(t, true))
-	expectRun(t, 0, "not compared", "diff", saved, withoutLDS, "--gate=harm", patientWait)
+	expectRun(t, 0, "not compared", "diff", saved, withoutLDS, "--gate=harm")
 }
 
 func TestFirstAnswerIsUsed(t *testing.T) {
@@ -265,7 +265,7 @@ func TestInlineHosts(t *testing.T) {
 		expectRun(t, 0, "db 1 1 endpoint.*web 1 2 endpoints", "watch", address, "--until=size(endpoints) == 2", "--timeout=30s")
 		expectRun(t, 0, "db 1 1 endpoint", "watch", address+"/db", "--until=size(endpoints) == 1", "--timeout=30s")
 	}
-	expectRun(t, 0, "192.0.2.7", "fetch", mixed.atAddress(t, ordinaryADS)+"/db", "--transport=delta", patientWait)
+	expectRun(t, 0, "192.0.2.7", "fetch", mixed.atAddress(t, ordinaryADS)+"/db", "--transport=delta")
 	rejected := resourceSet(inlineCluster("db", "STATIC", "localhost")).atAddress(t, ordinaryADS)
 	expectRun(t, 1, "address: localhost.*endpoint-not-ip", "fetch", rejected)
 	expectRun(t, 0, "rejects it.*endpoint-not-ip", "watch", rejected, "--max-updates=1")
@@ -284,7 +284,7 @@ func TestRESTLikeFiles(t *testing.T) {
 		"assignment":        base.with("cluster_name: web", "cluster_name: web, polcy: {}"),
 	} {
 		want, _, wantCode := runMain(t, "validate", resources.asFiles(t))
-		got, stderr, code := runMain(t, "validate", serveHandler(t, resources.overREST(t, true)), patientWait)
+		got, stderr, code := runMain(t, "validate", serveHandler(t, resources.overREST(t, true)))
 		want = strings.ReplaceAll(want, "[shop]", "") // in a quoted line, and no rule
 		if !slices.Equal(rulesIn(got), rulesIn(want)) || code != wantCode || (len(rulesIn(got)) == 0) != (name == "correct") {
 			t.Errorf("%s: exit code %d:\n%s%s\nbut from files %d:\n%s", name, code, got, stderr, wantCode, want)
@@ -296,11 +296,11 @@ func TestRESTServerIgnoresNames(t *testing.T) {
 	t.Parallel()
 	base := shopResources(socketListener)
 	two := base.plus(edsCluster("next", "192.0.2.9"))
-	if out := expectRun(t, 1, "eds-resource-count", "validate", serveHandler(t, two.overREST(t, false)), patientWait); strings.Contains(out, "--source") {
+	if out := expectRun(t, 1, "eds-resource-count", "validate", serveHandler(t, two.overREST(t, false))); strings.Contains(out, "--source") {
 		t.Errorf("the hint is for files:\n%s", out)
 	}
 	expectRun(t, 0, "cluster_name: next.*cluster_name: web", "fetch", serveHandler(t, two.without("lds", "rds", "cds").overREST(t, false)))
-	expectRun(t, 1, "one route configuration, not 2", "validate", serveHandler(t, base.plus("rds name: old").overREST(t, false)), patientWait)
+	expectRun(t, 1, "one route configuration, not 2", "validate", serveHandler(t, base.plus("rds name: old").overREST(t, false)))
 }
 
 func TestUnknownName(t *testing.T) {
@@ -315,10 +315,10 @@ func TestUnknownName(t *testing.T) {
 	}
 	address := base.atAddress(t, ordinaryADS)
 	expectEventually(t, `note: no answer yet for "wbe"; did you mean "web"\?`, "fetch", address+"/wbe", "--timeout=50s")
-	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", patientWait)
+	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe")
 	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
-	expectRun(t, exit.Unanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
-	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
+	expectRun(t, exit.Unanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta")
+	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe")
 }
 
 func TestServerIsAskedForTheServiceName(t *testing.T) {
@@ -335,7 +335,7 @@ func TestServerIsAskedForTheServiceName(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, command := range [][]string{{"fetch"}, {"watch", "--max-updates=1"}} {
-				stdout, stderr, code := runMain(t, slices.Concat(command, args, []string{"--name=shop", "--timeout=20s", patientWait})...)
+				stdout, stderr, code := runMain(t, slices.Concat(command, args, []string{"--name=shop", "--timeout=20s"})...)
 				if code != 0 || !strings.Contains(stdout, "web") || strings.Count(stderr, note) != 1 {
 					t.Errorf("%s: exit code %d:\n%s%s", command[0], code, stdout, stderr)
 				}
@@ -344,7 +344,7 @@ func TestServerIsAskedForTheServiceName(t *testing.T) {
 	}
 
 	expectRun(t, exit.Unanswered, `the cluster of that name has the service_name "web"`,
-		"fetch", renamed.atAddress(t, ordinaryADS)+"/shop", "--as=grpc")
+		"fetch", renamed.atAddress(t, ordinaryADS)+"/shop", "--as=grpc", shortWait)
 }
 
 func TestSilenceNamesTheNodeFirst(t *testing.T) {
@@ -375,9 +375,9 @@ func TestFetchAndWatchTakeAGRPCTarget(t *testing.T) {
 	t.Parallel()
 	address := shopResources(apiListener).atAddress(t, ordinaryADS)
 	recording := filepath.Join(t.TempDir(), "shop.rec")
-	expectRun(t, 0, "cluster_name: web", "fetch", address+"/shop", "--as=grpc", "--record", recording, patientWait)
+	expectRun(t, 0, "cluster_name: web", "fetch", address+"/shop", "--as=grpc", "--record", recording)
 	expectRun(t, 0, "web 1 2 endpoints", "replay", recording)
-	expectRun(t, 0, "web 1 2 endpoints", "watch", address+"/shop", "--as=grpc", "--max-updates=1", patientWait)
+	expectRun(t, 0, "web 1 2 endpoints", "watch", address+"/shop", "--as=grpc", "--max-updates=1")
 	expectRun(t, 0, "cluster_name: web", "fetch", address+"/web", "--as=grpc")
 }
 
@@ -421,7 +421,7 @@ func TestSavedClustersEqualTheirServer(t *testing.T) {
 	ownStreams := shopResources(socketListener).without("lds", "rds").with(edsOverADS, edsFrom("xds")+", connect_timeout: 2s")
 	inline := inlineCluster("db", "STATIC", "192.0.2.7") + ", connect_timeout: 2s"
 	for _, resources := range []resourceSet{ownStreams, resourceSet(inline), ownStreams.plus(inline)} {
-		server := resources.asServer(t, streamPerType)
+		server := resources.asServer(t, onlyCDSAndEDS)
 		bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "{ads: {}}, lds_config: {ads: {}}, ads_config: {", "{api_config_source: {", "xds}}]}", "xds}}]}}")
 		saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", bootstrap, "--with-clusters"))
 		expectRun(t, 0, "PASS", "diff", saved, "xds://", bootstrap, "--gate=harm")

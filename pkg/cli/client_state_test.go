@@ -266,16 +266,13 @@ func TestNamedFetchHasItsOwnFacts(t *testing.T) {
 	}
 }
 
+// Statistics that take too long are tested with a fake clock in package source.
 func TestFetchDoesWithoutStatistics(t *testing.T) {
 	t.Parallel()
-	for name, stats := range map[string]http.HandlerFunc{
-		"failing": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) },
-		"silent":  func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
-	} {
-		stdout, stderr, code := runMain(t, "fetch", envoyWithStats(t, stats))
-		if code != exit.OK || !strings.Contains(stdout, "192.0.2.1") || !strings.Contains(stderr, "/stats") {
-			t.Errorf("%s: exit code %d:\n%s%s", name, code, stdout, stderr)
-		}
+	failing := func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }
+	stdout, stderr, code := runMain(t, "fetch", envoyWithStats(t, failing))
+	if code != exit.OK || !strings.Contains(stdout, "192.0.2.1") || !strings.Contains(stderr, "/stats") {
+		t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
 	}
 }
 
@@ -309,7 +306,7 @@ func TestListenerTemplateIsNotTheServersFault(t *testing.T) {
 	if code != exit.Unanswered || !strings.Contains(screen, "name_template") || strings.Contains(screen, "the server has no") {
 		t.Errorf("the target: exit code %d:\n%s", code, screen)
 	}
-	if screen, code = screenOf(t, "fetch", "client/shop", "--bootstrap", bootstrap, patientWait); code != exit.OK || !strings.Contains(screen, "192.0.2.1") {
+	if screen, code = screenOf(t, "fetch", "client/shop", "--bootstrap", bootstrap); code != exit.OK || !strings.Contains(screen, "192.0.2.1") {
 		t.Errorf("the listener's name: exit code %d:\n%s", code, screen)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 )
 
 const conditionHosts = `
@@ -141,8 +142,8 @@ func TestConditionBlockedByAKeptHost(t *testing.T) {
 	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = fmt.Fprint(w, pages[r.URL.Path]) }))
 	defer admin.Close()
 
-	expectRun(t, 4, `count\("192.0.2.1"\) = 1 Envoy keeps 192.0.2.1:80, .* health check`,
-		"watch", "admin://"+admin.Listener.Addr().String(), "--until", `count("192.0.2.1") == 0`, "--timeout", "3s")
-	expectRun(t, 4, `= 0 selector "192.0.2.9" matches nothing: .* "192.0.2.1:80"`,
-		"watch", "admin://"+admin.Listener.Addr().String(), "--until", `healthy("192.0.2.9") > 0`, "--timeout", "3s")
+	expectAtTimeout(t, 500*time.Millisecond, 4, `count\("192.0.2.1"\) = 1 Envoy keeps 192.0.2.1:80, .* health check`,
+		"watch", "admin://"+admin.Listener.Addr().String(), "--until", `count("192.0.2.1") == 0`)
+	expectAtTimeout(t, 500*time.Millisecond, 4, `= 0 selector "192.0.2.9" matches nothing: .* "192.0.2.1:80"`,
+		"watch", "admin://"+admin.Listener.Addr().String(), "--until", `healthy("192.0.2.9") > 0`)
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -27,7 +28,7 @@ func TestAddressOfTheBootstrapsServer(t *testing.T) {
 	for _, args := range [][]string{
 		{"fetch", address + "/web", envoy},
 		{"fetch", "web", strings.Replace(address, "127.0.0.1", "localhost", 1), envoy},
-		{"fetch", address, "web", proxyless},
+		{"fetch", address, "web", proxyless, shortWait},
 		{"watch", address, "web", envoy, "--until", `endpoints.exists(e, e.address.startsWith("192.0.2.2"))`},
 	} {
 		stdout := expectRun(t, 0, "", args...)
@@ -114,10 +115,7 @@ func TestPollWithoutResponseNamesRequestTimeout(t *testing.T) {
 		}
 	})
 	flag, _ := restBootstrap(t, address, "0.000000001s")
-	_, stderr, code := runMain(t, "fetch", flag, "--timeout=1s")
-	if code == 0 || !strings.Contains(stderr, "request_timeout") {
-		t.Errorf("exit code %d:\n%s", code, stderr)
-	}
+	expectAtTimeout(t, 300*time.Millisecond, 4, "Envoy gives up after its request_timeout", "fetch", flag)
 }
 
 func TestTypeURLOfARESTResponseIsIgnored(t *testing.T) {

@@ -77,13 +77,13 @@ func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
 		kind        serverKind
 		flags, want string
 	}{
-		{plain, onlyEDS, "web " + patientWait, ""},
+		{plain, onlyEDS, "web", ""},
 		{plain, onlyEDS, "", ""},
-		{plain, onlyEDS, "web -v " + patientWait, "refuses requests for clusters"},
-		{plain, onlyEDS, "web --with-clusters " + patientWait, "refuses requests for clusters"},
-		{weighted, onlyEDS, "web " + patientWait, "whether locality weights count"},
+		{plain, onlyEDS, "web -v", "refuses requests for clusters"},
+		{plain, onlyEDS, "web --with-clusters", "refuses requests for clusters"},
+		{weighted, onlyEDS, "web", "whether locality weights count"},
 		{weighted, onlyEDS, "", "whether locality weights count"},
-		{plain.plus("cds name: other, " + edsOverADS), ordinaryADS, "web " + patientWait, `none of the server's clusters uses "web"`},
+		{plain.plus("cds name: other, " + edsOverADS), ordinaryADS, "web", `none of the server's clusters uses "web"`},
 	} {
 		_, stderr, code := runMain(t, append([]string{"fetch", c.resources.atAddress(t, c.kind)}, strings.Fields(c.flags)...)...)
 		hasWanted := strings.Contains(stderr, c.want) && strings.Contains(stderr, "note:") == (c.want != "")
@@ -94,7 +94,7 @@ func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
 
 	ignoresClusters, stop := serveStream(t, play([]step{{"eds", sotw(xds.AssignmentURL(xds.V3), "1", "1", plain.decoded(t)[0].Message)}}))
 	defer stop()
-	expectRun(t, 0, "raise --cluster-wait", "fetch", ignoresClusters, "web", "--cluster-wait=10ms")
+	expectRun(t, 0, "raise --cluster-wait", "fetch", ignoresClusters, "web", shortWait)
 }
 
 func TestNamedFetchSurvivesUnavailableClusters(t *testing.T) {
@@ -114,8 +114,8 @@ func TestScreenFindsWhatSpoilsAResponse(t *testing.T) {
 		"lb_policy: CLUSTER_PROVIDED":                  0,
 	} {
 		web := shopResources(socketListener).plus("cds name: other, "+other).atAddress(t, ordinaryADS) + "/web"
-		expectRun(t, code, "1 assignment", "fetch", web, "-o", "table", patientWait)
-		expectRun(t, code, "1 assignment", "validate", web, patientWait)
+		expectRun(t, code, "1 assignment", "fetch", web, "-o", "table")
+		expectRun(t, code, "1 assignment", "validate", web)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestFetchVersions(t *testing.T) {
 				t.Parallel()
 				dir := t.TempDir()
 				recording := filepath.Join(dir, "x.rec")
-				fetched, stderr, _ := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--resource-version", string(v),
+				fetched, stderr, _ := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--resource-version", string(v),
 					"-o", format, "-vv", "--record", recording)
 				if strings.Contains(stderr, "unable to resolve") || !strings.Contains(stderr, `"cluster_name":`) {
 					t.Errorf("the messages are not shown:\n%s", stderr)
@@ -59,7 +59,7 @@ func TestFetchUnknownType(t *testing.T) {
 	resp.Resources = append(resp.Resources, &anypb.Any{TypeUrl: "type.googleapis.com/foo.Bar", Value: []byte("\x0a\x01x")})
 	addr, stop := serveStream(t, play([]step{{`^eds`, resp}}))
 	defer stop()
-	_, stderr, _ := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "-vv")
+	_, stderr, _ := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "-vv")
 	if !strings.Contains(stderr, `"version_info":"1"`) && !strings.Contains(stderr, `"version_info": "1"`) || !strings.Contains(stderr, "/foo.Bar") {
 		t.Errorf("the message is not shown:\n%s", stderr)
 	}
@@ -75,7 +75,7 @@ func TestFetchRefusedAsWhole(t *testing.T) {
 	recording := filepath.Join(t.TempDir(), "x.rec")
 	want := "edsctl: " + addr + ": envoy rejects the whole response: type.googleapis.com/envoy.config.core.v3.Node " +
 		"does not match the message-wide type URL type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment in DiscoveryResponse\n"
-	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--record", recording}
+	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--record", recording}
 	stdout, stderr, code := runMain(t, args...)
 	if code != exit.Findings || !strings.HasSuffix(stderr, want) || !strings.Contains(stdout, "cluster_name: a") {
 		t.Errorf("exit code %d, %s\nwant the error %s", code, stderr, want)
@@ -93,7 +93,7 @@ func TestFetchTooLargeForGRPC(t *testing.T) {
 	large.Endpoints[0].LbEndpoints[0].GetEndpoint().Hostname = strings.Repeat("x", 4<<20)
 	addr, stop := serveStream(t, play([]step{{`^eds`, sotw(xds.AssignmentURL(xds.V3), "1", "1", large)}}))
 	defer stop()
-	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--output", "table"}
+	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--output", "table"}
 	want := "grpc rejects the whole response: rpc error: code = ResourceExhausted desc = grpc: received message larger than max ("
 	if _, stderr, code := runMain(t, append(args, "--client", "grpc")...); code != exit.Findings || !strings.Contains(stderr, want) || !strings.HasSuffix(stderr, "vs. 4194304)\n") {
 		t.Errorf("exit code %d, %s", code, stderr)

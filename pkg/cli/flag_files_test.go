@@ -6,6 +6,8 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -39,13 +41,13 @@ func TestFlagFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	fetch := func(more ...string) []string {
-		return append([]string{"fetch", "a", "--service", "eds", "--timeout", "200ms", "--server", addr}, more...)
+		return append([]string{"fetch", "a", "--service", "eds", "--server", addr}, more...)
 	}
 	tests := []struct {
 		args []string
 		want string
 	}{
-		{[]string{"fetch", "a", "--timeout", "200ms", "--bootstrap", pipe}, "read the bootstrap: " + pipe + ": timed out waiting for input"},
+		{[]string{"fetch", "a", "--bootstrap", pipe}, "read the bootstrap: " + pipe + ": timed out waiting for input"},
 		{[]string{"fetch", "a", "--bootstrap", none}, "read the bootstrap: " + none + ": no such file or directory"},
 		{fetch("--plaintext", "--bearer-token-file", pipe), "read the bearer token: " + pipe + ": timed out waiting for input"},
 		{fetch("--plaintext", "--bearer-token-file", zero, "--timeout", "30s"), "read the bearer token: " + zero + ": more than 1048576 bytes"},
@@ -65,6 +67,10 @@ func TestFlagFiles(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(strings.Join(tt.args, " "), func(t *testing.T) {
 			t.Parallel()
+			if slices.Contains(tt.args, pipe) {
+				expectAtTimeout(t, 200*time.Millisecond, exit.Failure, regexp.QuoteMeta(tt.want), tt.args...)
+				return
+			}
 			if _, stderr, code := runMain(t, tt.args...); code != exit.Failure || !strings.Contains(stderr, tt.want) {
 				t.Errorf("exit code %d, want %d, and %q:\n%s", code, exit.Failure, tt.want, stderr)
 			}

@@ -19,7 +19,7 @@ func recordingOf(t *testing.T) (file, addr string) {
 	file = filepath.Join(t.TempDir(), "x.rec")
 	addr, stop := serveStream(t, play([]step{{`^eds`, sotw(xds.AssignmentURL(xds.V3), "1", "1", withEndpoints("a", 1, 1), withHost("bad", "host.example"))}}))
 	defer stop()
-	if _, stderr, code := runMain(t, "fetch", "a", "bad", "--server", addr, "--plaintext", "--service", "eds", "--record", file); code != exit.Findings {
+	if _, stderr, code := runMain(t, "fetch", "a", "bad", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--record", file); code != exit.Findings {
 		t.Fatalf("fetch ends with %d: %s", code, stderr)
 	}
 	return file, addr
@@ -61,7 +61,7 @@ func TestFullStandardOutput(t *testing.T) {
 	file, _ := recordingOf(t)
 	addr, stop := serveStream(t, play([]step{{`^eds`, sotw(xds.AssignmentURL(xds.V3), "1", "1", withEndpoints("a", 1, 1))}}))
 	defer stop()
-	live := []string{"a", "--server", addr, "--plaintext", "--service", "eds"}
+	live := []string{"a", "--server", addr, "--plaintext", "--service", "eds", shortWait}
 	tests := []struct {
 		args    []string
 		formats []string

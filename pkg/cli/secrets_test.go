@@ -9,8 +9,10 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -62,7 +64,7 @@ func TestEchoedSecrets(t *testing.T) {
 	streams := func(run func(grpc.ServerStream) error) []string {
 		addr, stop := serveStream(t, run)
 		t.Cleanup(stop)
-		return []string{"--server", addr, "--plaintext", "--service", "eds"}
+		return []string{"--server", addr, "--plaintext", "--service", "eds", shortWait}
 	}
 	dir := t.TempDir()
 	token := filepath.Join(dir, "token")
@@ -78,7 +80,7 @@ func TestEchoedSecrets(t *testing.T) {
 	}{
 		{"fetch", append([]string{"fetch"}, streams(denied)...), "PermissionDenied: denied Bearer *** ***"},
 		{"fetch of an answer", append([]string{"fetch", "--ack", "valid"}, streams(answered)...), "Internal: Bearer *** ***"},
-		{"watch", append([]string{"watch", "-o", "ndjson", "--for", "1s"}, streams(denied)...), `denied Bearer *** ***`},
+		{"watch", append([]string{"watch", "-o", "ndjson"}, streams(denied)...), `denied Bearer *** ***`},
 		{"watch of an answer", append([]string{"watch", "-o", "ndjson", "--max-updates", "1", "-v"}, streams(answered)...), `"version_info":"Bearer *** ***"`},
 		{"REST status", append([]string{"fetch", "-H", "x-mode: status"}, asREST...), "Bearer ***"},
 		{"REST body", append([]string{"fetch", "-H", "x-mode: body"}, asREST...), "the reply is not a DiscoveryResponse in JSON"},
@@ -92,13 +94,20 @@ func TestEchoedSecrets(t *testing.T) {
 			if tt.name != "diff" {
 				args = append(args, "a", "b", "-vv", "--record", recording)
 			}
-			stdout, stderr, _ := runMain(t, args...)
-			if !strings.Contains(stdout+stderr, tt.want) {
-				t.Errorf("lacks %q:\n%s%s", tt.want, stdout, stderr)
+
+			var output string
+			if tt.name == "watch" { // it retries for ever
+				output, _ = runUntil(t, regexp.QuoteMeta(tt.want), time.Second, args...)
+			} else {
+				output, _ = screenOf(t, args...)
+			}
+
+			if !strings.Contains(output, tt.want) {
+				t.Errorf("lacks %q:\n%s", tt.want, output)
 			}
 			for _, s := range append(secrets, secrets[0][:20]) {
-				if strings.Contains(stdout+stderr+recorded(t, recording), s) {
-					t.Errorf("%q is in\n%s%s%s", s, stdout, stderr, recorded(t, recording))
+				if strings.Contains(output+recorded(t, recording), s) {
+					t.Errorf("%q is in\n%s%s", s, output, recorded(t, recording))
 				}
 			}
 		})

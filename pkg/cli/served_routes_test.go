@@ -57,7 +57,7 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			server := []string{c.served.asServer(t, ordinaryADS), "--plaintext", patientWait, "--client", c.client}
+			server := []string{c.served.asServer(t, ordinaryADS), "--plaintext", "--client", c.client}
 			causes, _, why := runMain(t, append([]string{"why"}, server...)...)
 			report, _, gate := runMain(t, append([]string{"diff", "--gate=harm", bases[c.client].asFiles(t)}, server...)...)
 			if why != c.why || gate != c.gate || !strings.Contains(causes+report, c.says) {
@@ -89,7 +89,7 @@ func TestGRPCOverridesAgreeAcrossSources(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			set := shopResources(apiListener).with("domains", "typed_per_filter_config: {f: {"+c.override+"}}, domains")
-			for _, source := range [][]string{{set.asFiles(t)}, {set.asServer(t, ordinaryADS), "--plaintext", patientWait}} {
+			for _, source := range [][]string{{set.asFiles(t)}, {set.asServer(t, ordinaryADS), "--plaintext"}} {
 				for _, command := range [][]string{{"validate"}, {"why"}, {"simulate", "--routes"}} {
 					args := slices.Concat(command, source, []string{"--client=grpc"})
 					if stdout, stderr, code := runMainWithEnv(t, c.env, args...); code != c.code {

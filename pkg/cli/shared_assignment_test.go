@@ -98,7 +98,7 @@ func TestDiffPairsTheTwinsOfANamedServer(t *testing.T) {
 		"like its twin":  {assignment.plus(api, www), exit.Findings, `40% of the traffic of web \(cluster www\) moves`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			args := "diff --plaintext --gate strict " + patientWait + " " + proxy + " " + tt.served.asServer(t, ordinaryADS) + "/web"
+			args := "diff --plaintext --gate strict " + proxy + " " + tt.served.asServer(t, ordinaryADS) + "/web"
 			expectRun(t, tt.code, tt.want, strings.Fields(args)...)
 		})
 	}
@@ -184,7 +184,7 @@ func TestFetchKeepsTheWorstSeverityOfTwins(t *testing.T) {
 	const weighted = ", common_lb_config: {locality_weighted_lb_config: {}}"
 	first, second := fmt.Sprintf(twin, "api"), fmt.Sprintf(twin, "www")
 	for _, resources := range []resourceSet{assignment.plus(first+weighted, second), assignment.plus(first, second+weighted)} {
-		args := "fetch --plaintext --fail-on warning " + patientWait + " " + resources.asServer(t, ordinaryADS) + "/web"
+		args := "fetch --plaintext --fail-on warning " + resources.asServer(t, ordinaryADS) + "/web"
 		expectRun(t, exit.Findings, "locality-weight-missing", strings.Fields(args)...)
 	}
 }

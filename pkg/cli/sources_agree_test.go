@@ -240,7 +240,7 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 				t.Parallel()
 				files := answerOfCommands(t, client, c.resources.asFiles(t))
 				checkOutcome(t, files, c.rule)
-				server := []string{c.resources.asServer(t, ordinaryADS), "--plaintext", patientWait}
+				server := []string{c.resources.asServer(t, ordinaryADS), "--plaintext"}
 				dump, _, _ := runMain(t, append([]string{"fetch", "--with-listeners", "--client", client.String()}, server...)...)
 				answers := map[string]sourceAnswer{
 					"sotw":     answerOfCommands(t, client, server...),
@@ -252,7 +252,7 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 					answers["csds"] = answerOfCommands(t, client, c.resources.asClient(t, c.absent...), "--plaintext")
 				} else { // gRPC would not ask for an unrelated cluster
 					partial := c.resources.plus("cds name: spare, "+edsOverADS, "eds cluster_name: other").asServer(t, withholdsSpare)
-					answers["partial"] = answerOfCommands(t, client, partial, "--plaintext", patientWait)
+					answers["partial"] = answerOfCommands(t, client, partial, "--plaintext")
 				}
 				for source, got := range answers {
 					if want, reasons := files.expectedFrom(source, noRequests, withheld, ownWords, c.differs); got.String() != want.String() {
@@ -263,9 +263,6 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 		}
 	}
 }
-
-// patientWait keeps a busy machine from being taken for a server without listeners.
-const patientWait = "--cluster-wait=10s"
 
 // checkOutcome keeps the sources from agreeing on a wrong or empty answer.
 func checkOutcome(t *testing.T, a sourceAnswer, rule string) {

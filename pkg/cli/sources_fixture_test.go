@@ -27,6 +27,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 )
 
 // Parts of the resources that tests replace.
@@ -171,7 +172,7 @@ const (
 	onlyCDSAndEDS
 	muxWithoutRoutes
 	slowWithClusters
-	slowWithListeners // slower than edsctl waits by default
+	slowWithListeners // slower than the shortest wait
 	onlyEDS
 	withholdsSpare // it says so at once, which saves the wait for a timeout
 )
@@ -204,7 +205,7 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, opti
 	}
 	var callbacks server.CallbackFuncs
 	if kind == slowWithClusters {
-		callbacks = delayResponses(served.Clusters, 400*time.Millisecond)
+		callbacks = delayResponses(served.Clusters, source.BriefClusterWait+200*time.Millisecond)
 	}
 	if kind == slowWithListeners {
 		callbacks = delayResponses(served.Listeners, time.Second)

@@ -18,10 +18,14 @@ import (
 func expectRun(t *testing.T, code int, pattern string, args ...string) string {
 	t.Helper()
 	stdout, stderr, got := runMain(t, args...)
-	if output := strings.Join(strings.Fields(stdout+stderr), " "); got != code || !regexp.MustCompile(pattern).MatchString(output) {
+	if got != code || !matchesUnwrapped(pattern, stdout+stderr) {
 		t.Errorf("%q: exit code %d, want %d and %q in:\n%s%s", args, got, code, pattern, stdout, stderr)
 	}
 	return stdout
+}
+
+func matchesUnwrapped(pattern, output string) bool {
+	return regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(output), " "))
 }
 
 func TestValidateAsksAsTheClient(t *testing.T) {
@@ -62,7 +66,7 @@ func TestValidateAsksAsTheClient(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			expectRun(t, tt.code, tt.want, strings.Fields("validate --plaintext "+patientWait+" "+tt.resources.asServer(t, tt.kind)+tt.args)...)
+			expectRun(t, tt.code, tt.want, strings.Fields("validate --plaintext "+tt.resources.asServer(t, tt.kind)+tt.args)...)
 		})
 	}
 }
@@ -99,7 +103,7 @@ func TestServerIsLinkedWithItsBootstrap(t *testing.T) {
 		{base.with("80}}", "81}}").with(rdsSource, "route_config: {}"), "  listeners: [{" + socketListener + "}]", "simulate --route=shop/", 0, "192.0.2.2"},
 	} {
 		server := tt.resources.asServer(t, cacheInADSMode)
-		expectRun(t, tt.code, tt.want, append(strings.Fields(tt.command), server, patientWait, bootstrapFor(t, server, tt.static))...)
+		expectRun(t, tt.code, tt.want, append(strings.Fields(tt.command), server, bootstrapFor(t, server, tt.static))...)
 	}
 }
 
@@ -109,7 +113,7 @@ func TestBootstrapAllowsPlaintextOnlyToItsOwnServer(t *testing.T) {
 	own, other := resources.asServer(t, ordinaryADS), resources.asServer(t, ordinaryADS)
 	text := fmt.Sprintf(`{"xds_servers": [{"server_uri": %q, "channel_creds": [{"type": "insecure"}]}], "node": {"locality": {"zone": "a"}}}`, strings.TrimPrefix(own, "xds://"))
 	bootstrap := "--bootstrap=" + saveIn(t, t.TempDir(), "grpc.json", text)
-	expectRun(t, 0, "75", "simulate", "xds:///shop", "--route=shop/", bootstrap, patientWait)
+	expectRun(t, 0, "75", "simulate", "xds:///shop", "--route=shop/", bootstrap)
 	expectRun(t, 0, "1 assignment", "validate", own, bootstrap)
 	expectRun(t, 0, "1 assignment", "validate", own, bootstrap, "--header=x-api-key:s3cret")
 	expectRun(t, exit.Failure, "TLS", "validate", other, bootstrap, "--header=x-api-key:s3cret") // a header rules out the fallback
@@ -123,10 +127,10 @@ func TestDiffOfServers(t *testing.T) {
 	bootstrap := bootstrapFor(t, server, "")
 	diff := func(code int, want, other string, flags ...string) {
 		t.Helper()
-		expectRun(t, code, want, append([]string{"diff", other, server, "--plaintext", patientWait}, flags...)...)
+		expectRun(t, code, want, append([]string{"diff", other, server, "--plaintext"}, flags...)...)
 	}
 	for _, flags := range [][]string{{}, {"--with-clusters"}, {"--with-listeners"}, {"--with-listeners", bootstrap}} {
-		dump := expectRun(t, 0, "192.0.2.1", append([]string{"fetch", server, "--plaintext", patientWait}, flags...)...)
+		dump := expectRun(t, 0, "192.0.2.1", append([]string{"fetch", server, "--plaintext"}, flags...)...)
 		if hasInline := strings.Contains(dump, "db.example.com"); strings.Contains(dump, "s3cret") || hasInline != (len(flags) > 0) {
 			t.Errorf("fetch %q prints:\n%s", flags, dump)
 		}
@@ -148,9 +152,9 @@ func TestSameRejectionInFilesAndServerIsNoChange(t *testing.T) {
 	correct := shopResources(socketListener)
 	for _, rejected := range []resourceSet{correct.with("[shop]", "[shop, shop]"), correct.with("stat_prefix: in, ", "")} {
 		files, server := rejected.asFiles(t), rejected.asServer(t, ordinaryADS)
-		expectRun(t, 0, "rejects", "diff", files, server, "--plaintext", patientWait)
-		expectRun(t, 0, "rejects", "diff", server, files, "--plaintext", patientWait)
-		expectRun(t, 1, "rejects the new version", "diff", correct.asFiles(t), server, "--gate=harm", "--plaintext", patientWait)
+		expectRun(t, 0, "rejects", "diff", files, server, "--plaintext")
+		expectRun(t, 0, "rejects", "diff", server, files, "--plaintext")
+		expectRun(t, 1, "rejects the new version", "diff", correct.asFiles(t), server, "--gate=harm", "--plaintext")
 	}
 }
 
@@ -187,7 +191,7 @@ func TestGateOnServers(t *testing.T) {
 	t.Parallel()
 	gate := func(code int, want, before string, after resourceSet, flags ...string) {
 		t.Helper()
-		expectRun(t, code, want, append([]string{"diff", before, after.asServer(t, ordinaryADS), "--gate=harm", "--plaintext", patientWait}, flags...)...)
+		expectRun(t, code, want, append([]string{"diff", before, after.asServer(t, ordinaryADS), "--gate=harm", "--plaintext"}, flags...)...)
 	}
 	base := shopResources(socketListener).plus(edsCluster("next", "192.0.2.9"))
 	gate(1, `FAIL.*no route configuration named "main"`, base.asFiles(t), base.with("rds name: main", "rds name: new"))
@@ -212,8 +216,8 @@ func TestUnusableListenersOfGRPC(t *testing.T) {
 	base := shopResources(apiListener)
 	expectRun(t, 1, "gRPC rejects", "simulate", base.with(routerFilter, "").asFiles(t), "--client=grpc", "--route=shop/")
 	withholds := base.plus("lds name: cart, "+apiListener).asServer(t, cacheInADSMode)
-	expectRun(t, 0, "100% of requests find no endpoint", "simulate", withholds, "--client=grpc", "--route=shop/", "--plaintext", patientWait)
-	expectRun(t, 1, "api_listener.*withholds", "fetch", withholds, "--client=grpc", "--with-listeners", "--plaintext", patientWait)
+	expectRun(t, 0, "100% of requests find no endpoint", "simulate", withholds, "--client=grpc", "--route=shop/", "--plaintext")
+	expectRun(t, 1, "api_listener.*withholds", "fetch", withholds, "--client=grpc", "--with-listeners", "--plaintext")
 	expectRun(t, 1, "has no api_listener", "validate", shopResources(socketListener).asClient(t), "--plaintext")
 	expectRun(t, 1, `: 1 error\.`, "validate", base.with("[shop]", "[cart]").without("cds", "eds").asClient(t), "--plaintext")
 }
@@ -223,7 +227,7 @@ func TestMissingClusterWithoutWeightIsHarmless(t *testing.T) {
 	retired := strings.Replace(splitRoute, "weight: 1", "weight: 0", 1)
 	for client, listener := range map[string]string{"envoy": socketListener, "grpc": apiListener} {
 		server := shopResources(listener).with("cluster: web", retired).asServer(t, ordinaryADS)
-		if out := expectRun(t, 0, "1 route configuration", "validate", server, "--client", client, "--plaintext", patientWait); strings.Contains(out, `"next"`) {
+		if out := expectRun(t, 0, "1 route configuration", "validate", server, "--client", client, "--plaintext"); strings.Contains(out, `"next"`) {
 			t.Errorf("%s: validate reports the cluster:\n%s", client, out)
 		}
 	}
@@ -246,7 +250,7 @@ func TestEmptyCDSResponseHasNoCluster(t *testing.T) {
 func TestSlowServerLacksOneOfSeveralClusters(t *testing.T) {
 	t.Parallel()
 	server := shopResources(apiListener).with("cluster: web", splitRoute).asServer(t, slowWithClusters)
-	expectRun(t, 1, `"next"`, "validate", server, "--plaintext", "--client=grpc", patientWait)
+	expectRun(t, 1, `"next"`, "validate", server, "--plaintext", "--client=grpc")
 }
 
 func TestGatePrintsNoPlaceholder(t *testing.T) {

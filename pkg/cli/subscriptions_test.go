@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
@@ -19,8 +20,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
-
-const shortTimeout = "--timeout=3s"
 
 func edsFrom(server string) string {
 	return "type: EDS, eds_cluster_config: {eds_config: {api_config_source: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: " + server + "}}]}}}"
@@ -69,11 +68,10 @@ func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 			server := tt.resources.asServer(t, tt.kind)
 			args := append(strings.Fields(tt.command), server, bootstrapFor(t, server, tt.static))
 			if tt.code == exit.Unanswered {
-				args = append(args, shortTimeout)
+				expectAtTimeout(t, 2*time.Second, tt.code, tt.want, args...)
 			} else {
-				args = append(args, "--timeout=30s")
+				expectRun(t, tt.code, tt.want, append(args, "--timeout=30s")...)
 			}
-			expectRun(t, tt.code, tt.want, args...)
 		})
 	}
 }
@@ -92,7 +90,7 @@ func TestBootstrapWithoutLDS(t *testing.T) {
 	for listener, code := range map[string]int{socketListener: 1, apiListener: 0} {
 		server := shopResources(listener).asServer(t, ordinaryADS)
 		bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "lds_config: {ads: {}}, ", "")
-		expectRun(t, code, "no lds_config|Envoy accepts", "validate", server, bootstrap, patientWait)
+		expectRun(t, code, "no lds_config|Envoy accepts", "validate", server, bootstrap)
 	}
 }
 
@@ -118,7 +116,7 @@ func TestServerWithOnlyEDS(t *testing.T) {
 	refuses, silent := assignments.asServer(t, onlyEDS), assignments.asServer(t, ordinaryADS)
 	recording := filepath.Join(t.TempDir(), "eds.rec")
 	for _, args := range [][]string{
-		{"fetch", refuses, "--record", recording}, {"fetch", refuses, "--transport=delta"}, {"fetch", silent},
+		{"fetch", refuses, "--record", recording}, {"fetch", refuses, "--transport=delta"}, {"fetch", silent, shortWait},
 		{"watch", refuses, "--until=size(endpoints) == 2"},
 	} {
 		stdout, stderr, code := runMain(t, append(args, "--plaintext", "--timeout=30s")...)
@@ -137,7 +135,7 @@ func TestSavedServerEqualsItself(t *testing.T) {
 	bootstrap := bootstrapFor(t, server, "")
 	saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", server, bootstrap, "--with-listeners"))
 	expectRun(t, 0, "PASS", "diff", saved, server, bootstrap, "--gate=harm")
-	expectRun(t, 0, "PASS", "diff", saved, server, "--plaintext", patientWait, "--gate=harm")
+	expectRun(t, 0, "PASS", "diff", saved, server, "--plaintext", "--gate=harm")
 	expectRun(t, 0, "192.0.2.50", "simulate", saved, "--route=shop/")
 }
 
@@ -200,11 +198,11 @@ func TestStreamsAreLimited(t *testing.T) {
 	}
 
 	server, _ := serve()
-	expectRun(t, 0, "250 assignments", "fetch", server, "--plaintext", patientWait, "--timeout=60s")
+	expectRun(t, 0, "250 assignments", "fetch", server, "--plaintext", "--timeout=60s")
 
 	server, release := serve()
 	release() // a watch keeps its streams open anyway
-	expectRun(t, 0, "one more for all other", "watch", server, "--plaintext", patientWait, "--max-updates=250", "--timeout=60s")
+	expectRun(t, 0, "one more for all other", "watch", server, "--plaintext", "--max-updates=250", "--timeout=60s")
 }
 
 // openStreams has the contexts of a server's streams.

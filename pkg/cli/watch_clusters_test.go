@@ -13,21 +13,21 @@ func TestUntilTestsTheClustersThatAssertDoes(t *testing.T) {
 	const usesWeb = "type: EDS, eds_cluster_config: {service_name: web, eds_config: {ads: {}}}"
 	assignment := shopResources(socketListener).without("lds", "rds", "cds")
 	resources := assignment.plus("cds name: plain, "+usesWeb, "cds name: weighted, common_lb_config: {locality_weighted_lb_config: {}}, "+usesWeb)
-	server := resources.atAddress(t, ordinaryADS)
+	server := resources.atAddress(t, onlyCDSAndEDS)
 	proxy := serveHandler(t, resources.plus(string(assignment)).asAdmin(t))
 
 	const inOne, inBoth = `share("192.0.2.1") == 0.5`, `share("192.0.2.1") >= 0.5`
 	for _, source := range []string{server, server + "/web", proxy, proxy + "/web"} {
-		expectRun(t, exit.Findings, "75", "simulate", source, patientWait, "--assert", inOne)
-		expectRun(t, 0, `false for "web" in cluster "weighted"`, "watch", source, patientWait, "--max-updates=1", "--until", inOne)
-		expectRun(t, 0, "2 endpoints", "watch", source, patientWait, "--timeout=50s", "--until", inBoth)
+		expectRun(t, exit.Findings, "75", "simulate", source, "--assert", inOne)
+		expectRun(t, 0, `false for "web" in cluster "weighted"`, "watch", source, "--max-updates=1", "--until", inOne)
+		expectRun(t, 0, "2 endpoints", "watch", source, "--timeout=50s", "--until", inBoth)
 	}
 
 	for _, source := range []string{server, proxy} {
-		expectRun(t, 0, "50", "simulate", source, "--name=plain", patientWait, "--assert", inOne)
-		expectRun(t, 0, "2 endpoints", "watch", source+"/plain", patientWait, "--timeout=50s", "--until", inOne)
+		expectRun(t, 0, "50", "simulate", source, "--name=plain", "--assert", inOne)
+		expectRun(t, 0, "2 endpoints", "watch", source+"/plain", "--timeout=50s", "--until", inOne)
 		for _, names := range [][]string{{"weighted"}, {"plain", "weighted"}, {"plain", "web"}} {
-			expectRun(t, 0, `false for "web"`, append([]string{"watch", source, patientWait, "--max-updates=1", "--until", inOne}, names...)...)
+			expectRun(t, 0, `false for "web"`, append([]string{"watch", source, "--max-updates=1", "--until", inOne}, names...)...)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func TestControlPlaneCannotSeeHealthChecks(t *testing.T) {
 		{plain.atAddress(t, ordinaryADS), "envoy", `healthy("all") == 2`, 0},
 		{serveHandler(t, checked.asAdmin(t)), "envoy", `healthy("all") == 2`, 0},
 	} {
-		_, stderr, code := runMain(t, "watch", c.source+"/web", patientWait, "--timeout=50s", "--client", c.client, "--until", c.condition)
+		_, stderr, code := runMain(t, "watch", c.source+"/web", "--timeout=50s", "--client", c.client, "--until", c.condition)
 		if code != 0 || strings.Count(stderr, "has health checks") != c.warnings {
 			t.Errorf("%+v: exit code %d:\n%s", c, code, stderr)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -231,8 +232,9 @@ func TestWatchLines(t *testing.T) {
 			t.Parallel()
 			addr, stop := serveStream(t, play(tt.steps))
 			defer stop()
-			stdout, stderr, code := runMain(t, append([]string{"watch", "--server", addr, "--plaintext"}, tt.args...)...)
-			got := untimed(stdout)
+			stdout, stderr, code := runMain(t, append([]string{"watch", "--server", addr, "--plaintext", shortWait}, tt.args...)...)
+			// This warning comes only if the run lasts for a second.
+			got := slices.DeleteFunc(untimed(stdout), func(line string) bool { return strings.Contains(line, "the server sends no assignment named") })
 			for i, line := range got {
 				if at := strings.Index(line, "; error: "); at >= 0 {
 					got[i] = line[:at+len("; error: ")]
@@ -247,7 +249,7 @@ func TestWatchLines(t *testing.T) {
 		t.Parallel()
 		addr, stop := serveStream(t, play(refused))
 		defer stop()
-		stdout, stderr, code := runMain(t, "watch", "--server", addr, "--plaintext", "a", "bad", "--max-updates", "7", "-o", "ndjson")
+		stdout, stderr, code := runMain(t, "watch", "--server", addr, "--plaintext", shortWait, "a", "bad", "--max-updates", "7", "-o", "ndjson")
 		if n := strings.Count(stdout, `"first":true`); n != 2 || code != 0 {
 			t.Errorf("exit code %d, %s; %d lines are the first of their name, want 2:\n%s", code, stderr, n, stdout)
 		}
@@ -266,7 +268,7 @@ func TestReplayLikeWatch(t *testing.T) {
 		{`nonce=3$`, sotw(eds, "4", "4", withEndpoints("a", 2, 1), withEndpoints("b", 1, 1))},
 	}))
 	defer stop()
-	watched, stderr, code := runMain(t, "watch", "a", "b", "--server", addr, "--plaintext", "--service", "eds", "--max-updates", "4", "--record", recording)
+	watched, stderr, code := runMain(t, "watch", "a", "b", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--max-updates", "4", "--record", recording)
 	if code != 0 {
 		t.Fatalf("watch ends with %d: %s", code, stderr)
 	}

@@ -112,6 +112,6 @@ func TestWatchWarnsOfEveryClusterOfAnAssignment(t *testing.T) {
 	shared := shopResources(socketListener).with("type: EDS", "type: EDS, common_lb_config: {locality_weighted_lb_config: {}}").
 		plus("cds name: web2, type: EDS, eds_cluster_config: {service_name: web, eds_config: {ads: {}}}")
 	address := shared.atAddress(t, ordinaryADS)
-	expectRun(t, 0, "warning: .*locality-weight-ignored", "fetch", address+"/web", patientWait)
+	expectRun(t, 0, "warning: .*locality-weight-ignored", "fetch", address+"/web")
 	expectRun(t, 0, "warning: .*locality-weight-ignored", "watch", address, "--max-updates=1")
 }

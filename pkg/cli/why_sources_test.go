@@ -13,7 +13,7 @@ import (
 // causesOf returns "EFFECT CODE" for each cause that why reports.
 func causesOf(t *testing.T, args ...string) []string {
 	t.Helper()
-	stdout, stderr, _ := runMain(t, slices.Concat([]string{"why", "--plaintext", patientWait, "-o", "json"}, args)...)
+	stdout, stderr, _ := runMain(t, slices.Concat([]string{"why", "--plaintext", "-o", "json"}, args)...)
 	var report struct {
 		Causes []struct{ Effect, Code string }
 	}

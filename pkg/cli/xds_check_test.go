@@ -3,7 +3,6 @@ package cli
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -34,7 +33,7 @@ func TestFetchDuplicateName(t *testing.T) {
 	}
 	addr, stop := serveOnce(t, resp)
 	defer stop()
-	stdout, stderr, _ := runMain(t, "fetch", "twice", "--server", addr, "--plaintext", "--service", "eds", "--fail-on", "never", "-v")
+	stdout, stderr, _ := runMain(t, "fetch", "twice", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--fail-on", "never", "-v")
 	if n := strings.Count(stdout, "address: 10."); n != 1 {
 		t.Errorf("%d endpoints are printed, want those of the first copy:\n%s", n, stdout)
 	}
@@ -45,7 +44,7 @@ func TestFetchDuplicateName(t *testing.T) {
 	}
 	addr, stopSecond := serveOnce(t, resp)
 	defer stopSecond()
-	stdout, _, _ = runMain(t, "fetch", "twice", "--server", addr, "--plaintext", "--service", "eds", "--fail-on", "never", "--client", "grpc")
+	stdout, _, _ = runMain(t, "fetch", "twice", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--fail-on", "never", "--client", "grpc")
 	if n := strings.Count(stdout, "address: 10."); n != 2 {
 		t.Errorf("%d endpoints are printed for gRPC, want those of the last copy:\n%s", n, stdout)
 	}
@@ -81,7 +80,7 @@ func TestFetchBroken(t *testing.T) {
 			t.Parallel()
 			addr, stop := serveOnce(t, &discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: "1", TypeUrl: xds.AssignmentURL(xds.V3), Resources: []*anypb.Any{tt.body}})
 			defer stop()
-			stdout, stderr, code := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--timeout", "5s")
+			stdout, stderr, code := runMain(t, "fetch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--timeout", "5s")
 			if code != exit.Findings || stdout != "" {
 				t.Errorf("exit code %d, want %d; standard output %q", code, exit.Findings, stdout)
 			}
@@ -94,7 +93,7 @@ func TestFetchBroken(t *testing.T) {
 	}
 }
 
-// runMain runs a command line in an empty environment. It is an error when it does not end within a minute.
+// runMain runs a command line in testEnv. It is an error when it does not end within a minute.
 func runMain(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	return runMainWithEnv(t, nil, args...)
@@ -103,10 +102,7 @@ func runMain(t *testing.T, args ...string) (stdout, stderr string, code int) {
 func runMainWithEnv(t *testing.T, variables map[string]string, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	var out, errs bytes.Buffer
-	env := Env{
-		Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(name string) string { return variables[name] },
-		UserConfigDir: func() (string, error) { return "", errors.New("none") },
-	}
+	env := testEnv(&out, &errs, variables)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if code = Main(ctx, env, args); ctx.Err() != nil {
@@ -144,7 +140,7 @@ func TestFetchJudgesForClient(t *testing.T) {
 		{[]string{"--bootstrap", bootstrap, "--client", "all"}, exit.Findings},
 	}
 	for _, tt := range tests {
-		if _, stderr, code := runMain(t, append([]string{"fetch", "a"}, tt.args...)...); code != tt.want {
+		if _, stderr, code := runMain(t, append([]string{"fetch", "a", shortWait}, tt.args...)...); code != tt.want {
 			t.Errorf("%q: exit code %d, want %d\n%s", tt.args, code, tt.want, stderr)
 		}
 	}

@@ -49,7 +49,7 @@ func TestEnvoyAcceptsNoClusterOfAnOldType(t *testing.T) {
 	for _, version := range []xds.Version{xds.V2, xds.V3Alpha} {
 		for _, set := range []resourceSet{resourceSet(dynamic), resourceSet(static), resourceSet(dynamic).plus(static)} {
 			name := string(version)
-			server := []string{"--server", set.asOldServer(t, version), "--plaintext", patientWait, "--transport-version", name, "--resource-version", name}
+			server := []string{"--server", set.asOldServer(t, version), "--plaintext", "--transport-version", name, "--resource-version", name}
 			for command, want := range map[string]string{
 				"validate":         "valid for the " + name + " API",
 				"validate -o json": `"envoy": { "verdict": "reject", "rule": "v2-type"`,
@@ -85,9 +85,9 @@ func TestOldClustersOverRESTFailNothing(t *testing.T) {
 
 		address := server.Listener.Addr().String()
 		for _, source := range []string{address, address + "/web"} {
-			expectRun(t, 0, "valid for the "+string(version)+" API", "validate", source, patientWait)
-			expectRun(t, 0, "100.00%", "simulate", source, patientWait)
-			expectRun(t, 0, "web", "watch", source, patientWait, "--until", `share("192.0.2.1") == 1.0`, "--timeout=1m")
+			expectRun(t, 0, "valid for the "+string(version)+" API", "validate", source)
+			expectRun(t, 0, "100.00%", "simulate", source)
+			expectRun(t, 0, "web", "watch", source, "--until", `share("192.0.2.1") == 1.0`, "--timeout=1m")
 		}
 	}
 }

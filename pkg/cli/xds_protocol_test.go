@@ -181,19 +181,19 @@ func TestServerWithoutClusters(t *testing.T) {
 	for _, method := range []string{"StreamAggregatedResources", "REST"} {
 		for others, code := range map[codes.Code]int{codes.InvalidArgument: exit.Failure, codes.OK: 0} {
 			byName := (&narrowServer{version: xds.V3, method: method, others: others}).start(t)
-			expectRun(t, 0, "1 assignment", "validate", byName, "--name=web", patientWait)
-			expectRun(t, 1, "192.0.2.9", "diff", byName, moved, "--name=web", patientWait)
-			_, stderr, got := runMain(t, "fetch", byName)
+			expectRun(t, 0, "1 assignment", "validate", byName, "--name=web")
+			expectRun(t, 1, "192.0.2.9", "diff", byName, moved, "--name=web")
+			_, stderr, got := runMain(t, "fetch", byName, shortWait)
 			if got != code || !strings.Contains(stderr, "--name") || strings.Contains(stderr, "sent nothing") {
 				t.Errorf("%s, %s: exit code %d, want %d and a request for a name:\n%s", method, others, got, code, stderr)
 			}
 
 			listing := (&narrowServer{version: xds.V3, method: method, others: others, lists: true}).start(t)
 			recording := filepath.Join(t.TempDir(), "web.rec")
-			expectRun(t, 0, "192.0.2.1", "fetch", listing, "--record", recording, patientWait)
+			expectRun(t, 0, "192.0.2.1", "fetch", listing, "--record", recording)
 			expectRun(t, 0, "web 1 1 endpoint", "replay", recording)
-			expectRun(t, 0, "web 1 1 endpoint", "watch", listing, "--until=size(endpoints) == 1", "--timeout=50s")
-			expectRun(t, exit.Failure, "'web'", "simulate", listing, "--name=wbe", patientWait)
+			expectRun(t, 0, "web 1 1 endpoint", "watch", listing, "--until=size(endpoints) == 1", "--timeout=50s", shortWait)
+			expectRun(t, exit.Failure, "'web'", "simulate", listing, "--name=wbe")
 		}
 	}
 }
@@ -203,7 +203,7 @@ func TestNameMayBeThatOfACluster(t *testing.T) {
 	renamed := shopResources(socketListener).with("eds_cluster_config: {", "eds_cluster_config: {service_name: pods, ").with("cluster_name: web", "cluster_name: pods")
 	address := renamed.atAddress(t, ordinaryADS)
 	for _, name := range []string{"web", "pods"} {
-		expectRun(t, 0, "192.0.2.1", "simulate", address, "--name", name, patientWait)
+		expectRun(t, 0, "192.0.2.1", "simulate", address, "--name", name)
 	}
 }
 
@@ -212,7 +212,7 @@ func TestAssignmentsDoNotHideTheLossOfAllClusters(t *testing.T) {
 	base := shopResources(socketListener)
 	for verdict, resources := range map[string]resourceSet{"FAIL": base, "web is removed": base.without("lds", "rds")} {
 		before, after := resources.asServer(t, ordinaryADS), resources.without("cds").asServer(t, ordinaryADS)
-		expectRun(t, 1, verdict, "diff", before, after, "--gate=strict", "--transport=delta", patientWait)
+		expectRun(t, 1, verdict, "diff", before, after, "--gate=strict", "--transport=delta")
 	}
 }
 
@@ -253,7 +253,7 @@ func TestTableEndsWithAVerdict(t *testing.T) {
 	address := weighted.atAddress(t, ordinaryADS)
 	for flags, want := range map[string]string{
 		"":                            verdict,
-		"--name=web " + patientWait:   verdict,
+		"--name=web":                  verdict,
 		"--validate=off":              "",
 		"--name=web --cluster-wait=0": `note: no cluster was received for "web", so it is unknown whether locality weights count` + "\n" + verdict,
 	} {
@@ -270,10 +270,10 @@ func TestNamedAssignmentFollowsTheResponseOfItsCluster(t *testing.T) {
 	early := shop.plus("cds name: other, connect_timeout: 0s").atAddress(t, ordinaryADS)
 	late := shop.plus("cds name: other, lb_policy: CLUSTER_PROVIDED").atAddress(t, ordinaryADS)
 
-	expectRun(t, 1, "cluster-constraint", "validate", early+"/web", patientWait)
-	expectRun(t, 1, `"verdict": "reject"`, "simulate", early+"/web", "-o", "json", patientWait)
-	expectRun(t, 0, "1 assignment", "validate", early+"/web", "--client=grpc", patientWait)
-	expectRun(t, 0, "1 assignment", "validate", late+"/web", patientWait)
+	expectRun(t, 1, "cluster-constraint", "validate", early+"/web")
+	expectRun(t, 1, `"verdict": "reject"`, "simulate", early+"/web", "-o", "json")
+	expectRun(t, 0, "1 assignment", "validate", early+"/web", "--client=grpc")
+	expectRun(t, 0, "1 assignment", "validate", late+"/web")
 }
 
 func TestFetchChecksEveryClusterOfAnAssignment(t *testing.T) {
@@ -282,7 +282,7 @@ func TestFetchChecksEveryClusterOfAnAssignment(t *testing.T) {
 	address := shopResources(socketListener).plus("cds name: x, lb_policy: CLUSTER_PROVIDED, "+sharing, "cds name: z, "+sharing).atAddress(t, ordinaryADS)
 
 	for _, source := range []string{address, address + "/web"} {
-		_, stderr, code := runMain(t, "fetch", source, patientWait)
+		_, stderr, code := runMain(t, "fetch", source)
 		if code != 1 || strings.Count(stderr, "[lb-policy-cluster-provided]") != 1 {
 			t.Errorf("%s: exit code %d, want 1 and one finding:\n%s", source, code, stderr)
 		}
@@ -293,8 +293,8 @@ func TestNamedFetchNotesAMissingCluster(t *testing.T) {
 	t.Parallel()
 	address := shopResources(socketListener).with("eds_config:", "service_name: other, eds_config:").atAddress(t, ordinaryADS)
 
-	_, want, _ := runMain(t, "validate", address+"/web", patientWait)
-	_, got, code := runMain(t, "fetch", address+"/web", patientWait)
+	_, want, _ := runMain(t, "validate", address+"/web")
+	_, got, code := runMain(t, "fetch", address+"/web")
 	if code != 0 || got == "" || got != want {
 		t.Errorf("exit code %d and %q, want 0 and the note of validate, %q", code, got, want)
 	}

@@ -60,7 +60,7 @@ func TestWatchStorm(t *testing.T) {
 	t.Parallel()
 	addr, stop := serveStream(t, storm(updates))
 	defer stop()
-	stdout, stderr, code := runMain(t, "watch", "a", "--server", addr, "--plaintext", "--service", "eds", "--max-updates", fmt.Sprint(updates))
+	stdout, stderr, code := runMain(t, "watch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--max-updates", fmt.Sprint(updates))
 	if code != 0 {
 		t.Fatalf("watch ends with %d: %s", code, stderr)
 	}

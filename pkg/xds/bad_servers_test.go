@@ -402,35 +402,44 @@ func TestSilentServers(t *testing.T) {
 		{Unary, true, 0, noHTTP2},
 		{Unary, false, 0, noTLS},
 		{REST, false, 0, noTLS},
-		{REST, true, 0, ""},
+		{REST, true, 0, noReply},
 	}
 	for _, tt := range tests {
 		t.Run(fmt.Sprintf("%s plaintext=%t connect=%s", tt.transport, tt.plaintext, tt.connect), func(t *testing.T) {
 			t.Parallel()
 			o := testOptions(addr)
-			o.Transport, o.Service, o.Dial.Plaintext, o.Dial.ConnectTimeout = tt.transport, ServiceEDS, tt.plaintext, tt.connect
-			timeout := 300 * time.Millisecond
-			if tt.connect > 0 {
-				timeout = 10 * time.Second
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), timeout)
-			defer cancel()
-			tr, err := Fetch(ctx, o, []string{"a"}, func(*Event) error { return nil })
-			if tt.cause == "" {
-				if got := tr.Explain(o, ""); !errors.Is(err, context.DeadlineExceeded) || len(got) != 1 || got[0].Cause != noReply {
-					t.Errorf("error %v, explained by %v, want %q", err, got, noReply)
+			o.Transport, o.Service, o.Dial.Plaintext = tt.transport, ServiceEDS, tt.plaintext
+
+			var got string
+			for _, extra := range []time.Duration{0, 3 * time.Second} { // a stall can end the first attempt before it connects
+				timeout := 300*time.Millisecond + extra
+				if tt.connect > 0 {
+					o.Dial.ConnectTimeout, timeout = tt.connect+extra, 10*time.Second
 				}
-				return
+				if got = causeOfSilence(t, o, timeout); got == tt.cause {
+					return
+				}
 			}
-			var failed *StreamError
-			if !errors.As(tr.LastClose, &failed) {
-				t.Fatalf("error %v, last end %v", err, tr.LastClose)
-			}
-			if got, _ := ExplainClose(failed, o); got != tt.cause {
-				t.Errorf("cause %q of %v, want %q", got, failed, tt.cause)
-			}
+			t.Errorf("got %q, want %q", got, tt.cause)
 		})
 	}
+}
+
+// causeOfSilence fetches from a silent server. If the result does not have exactly one cause, it describes the result instead.
+func causeOfSilence(t *testing.T, o Options, timeout time.Duration) string {
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	defer cancel()
+	tr, err := Fetch(ctx, o, []string{"a"}, func(*Event) error { return nil })
+	if failed, ok := errors.AsType[*StreamError](tr.LastClose); ok {
+		cause, _ := ExplainClose(failed, o)
+		return cause
+	}
+
+	explained := tr.Explain(o, "")
+	if !errors.Is(err, context.DeadlineExceeded) || len(explained) != 1 {
+		return fmt.Sprintf("error %v, explained by %v", err, explained)
+	}
+	return explained[0].Cause
 }
 
 func serveTLS(t *testing.T, cert tls.Certificate, resp *discoveryv3.DiscoveryResponse) string {

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -211,7 +211,11 @@ func TestPolledClusters(t *testing.T) {
 // TestFetchRefusedClusters ends a fetch when what is left of the clusters is answered, and tells why nothing is asked for.
 func TestFetchRefusedClusters(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	synctest.Test(t, fetchRefusedClusters)
+}
+
+func fetchRefusedClusters(t *testing.T) {
+	dial := serveHTTPInMemory(t, func(w http.ResponseWriter, r *http.Request) {
 		m := &discoveryv3.DiscoveryResponse{VersionInfo: "1", TypeUrl: ClusterURL(V3), Resources: []*anypb.Any{anyOf(t, edsCluster("a", "")), anyOf(t, edsCluster("b", ""))}}
 		if strings.HasSuffix(r.URL.Path, "endpoints") {
 			m.TypeUrl, m.Resources = AssignmentURL(V3), []*anypb.Any{anyOf(t, cla("b", "127.0.0.1"))}
@@ -221,10 +225,9 @@ func TestFetchRefusedClusters(t *testing.T) {
 			t.Error(err)
 		}
 		_, _ = w.Write(text)
-	}))
-	defer server.Close()
+	})
 	fetch := func(ctx context.Context, check func(*Event) error) (*Tracker, Options, error) {
-		o := Options{Transport: REST, Ack: AckValid, Dial: Dial{Target: strings.TrimPrefix(server.URL, "http://"), Plaintext: true}}
+		o := Options{Transport: REST, Ack: AckValid, Dial: dial}
 		tr, err := Fetch(ctx, o, nil, func(ev *Event) error {
 			if ev.IsCDS() && ev.Kind == Received {
 				return check(ev)

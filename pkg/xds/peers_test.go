@@ -74,6 +74,14 @@ func serveInMemory(t *testing.T, register func(*grpc.Server)) Options {
 	return o
 }
 
+// serveHTTPInMemory is serveInMemory for REST.
+func serveHTTPInMemory(t *testing.T, handler http.HandlerFunc) Dial {
+	socket, srv := bufconn.Listen(1<<20), &http.Server{Handler: handler}
+	go func() { _ = srv.Serve(socket) }() // Close ends it
+	t.Cleanup(func() { _ = srv.Close() })
+	return Dial{Target: "127.0.0.1:1", Plaintext: true, Connect: socket.DialContext}
+}
+
 // runWithFakeClock runs a parallel subtest whose deadlines pass only once nothing else can happen.
 func runWithFakeClock(t *testing.T, name string, test func(*testing.T)) {
 	t.Run(name, func(t *testing.T) {
