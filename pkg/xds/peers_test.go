@@ -25,6 +25,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/types/known/durationpb"
+
+	"github.com/edsctl/edsctl/internal/testhttp"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -76,10 +78,7 @@ func serveInMemory(t *testing.T, register func(*grpc.Server)) Options {
 
 // serveHTTPInMemory is serveInMemory for REST.
 func serveHTTPInMemory(t *testing.T, handler http.HandlerFunc) Dial {
-	socket, srv := bufconn.Listen(1<<20), &http.Server{Handler: handler}
-	go func() { _ = srv.Serve(socket) }() // Close ends it
-	t.Cleanup(func() { _ = srv.Close() })
-	return Dial{Target: "127.0.0.1:1", Plaintext: true, Connect: socket.DialContext}
+	return Dial{Target: "127.0.0.1:1", Plaintext: true, Connect: testhttp.Serve(t, handler)}
 }
 
 // runWithFakeClock runs a parallel subtest whose deadlines pass only once nothing else can happen.

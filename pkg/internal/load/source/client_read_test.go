@@ -11,8 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"google.golang.org/grpc/test/bufconn"
-
+	"github.com/edsctl/edsctl/internal/testhttp"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -57,11 +56,10 @@ func (e *changingEnvoy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (e *changingEnvoy) start(t *testing.T) *Client {
-	socket := bufconn.Listen(1 << 20)
-	serveHTTP(t, socket, e)
+	connect := testhttp.Serve(t, e)
 	return &Client{Dial: xds.Dial{Target: "envoy", Plaintext: true, Connect: func(ctx context.Context) (net.Conn, error) {
 		e.connections.Add(1)
-		return socket.DialContext(ctx)
+		return connect(ctx)
 	}}}
 }
 

@@ -27,6 +27,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/internal/testhttp"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
@@ -115,27 +116,22 @@ func (s *slowServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // start returns the server as validate sees it without flags.
 func (s *slowServer) start(t *testing.T, transport xds.Transport, names ...string) *Server {
-	socket := bufconn.Listen(1 << 20)
+	dial := xds.Dial{Target: "server", Plaintext: true}
 	if transport == xds.REST {
-		serveHTTP(t, socket, s)
+		dial.Connect = testhttp.Serve(t, s)
 	} else {
+		socket := bufconn.Listen(1 << 20)
 		rpc := grpc.NewServer(grpc.UnknownServiceHandler(s.serveStream))
 		go func() { _ = rpc.Serve(socket) }() // Stop ends it
 		t.Cleanup(rpc.Stop)
+		dial.Connect = socket.DialContext
 	}
 
-	dial := xds.Dial{Target: "server", Plaintext: true, Connect: socket.DialContext}
 	return &Server{
 		Options: xds.Options{Dial: dial, Transport: cmp.Or(transport, xds.SotW), Service: xds.ServiceAuto, ClusterWait: BriefClusterWait},
 		Names:   names, Proxy: NewProxy(nil, nil), Open: OpenChoices{Service: true},
 		IsFirstAttempt: true, GivesUpOnNames: true, HasDefaultWait: true, ClusterNeed: ClustersNeeded,
 	}
-}
-
-func serveHTTP(t *testing.T, socket net.Listener, handler http.Handler) {
-	server := &http.Server{Handler: handler}
-	go func() { _ = server.Serve(socket) }() // Close ends it
-	t.Cleanup(func() { _ = server.Close() })
 }
 
 func fetchWithin(t *testing.T, s *Server, timeout time.Duration) (*Fetched, time.Duration, error) {
