@@ -53,6 +53,8 @@ type proxy struct {
 	// lacksFactors is true for the changed clusters whose hosts have no load factors.
 	lacksFactors map[string]bool
 	running      map[string]*eds.Resource // the assignments from which Envoy keeps removed hosts, with those hosts, by cluster
+
+	targets map[targetKey]*simulate.Result // see simulateTarget
 }
 
 func newSide(in Side, routing *simulate.Options) *side {
@@ -93,6 +95,7 @@ func (s *side) addProxies(routing *simulate.Options) {
 			p.options = p.routing.SimulationOptions(routing)
 			p.options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(s.outside, cluster) }
 			p.runtime = route.Runtime(p.Bootstrap, p.options)
+			p.targets = map[targetKey]*simulate.Result{}
 		} else if s.bootstrapOf(p) == nil {
 			continue
 		}
