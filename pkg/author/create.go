@@ -66,12 +66,12 @@ func ParseLocalityWeight(text string) (LocalityWeight, error) {
 // they come. An endpoint without a place belongs to the locality without a name at priority 0.
 func Create(c *Creation) (*endpointv3.ClusterLoadAssignment, error) {
 	out := &endpointv3.ClusterLoadAssignment{ClusterName: c.Name}
-	at := map[spot]*endpointv3.LocalityLbEndpoints{}
+	at := map[canonical.GroupKey]*endpointv3.LocalityLbEndpoints{}
 	for _, spec := range c.Endpoints {
-		where := spec.Place.from(spot{})
+		where := spec.Place.from(canonical.GroupKey{})
 		group := at[where]
 		if group == nil {
-			group = where.group()
+			group = newGroup(where)
 			at[where] = group
 			out.Endpoints = append(out.Endpoints, group)
 		}

@@ -14,6 +14,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -195,7 +196,7 @@ func srvWeights(targets []target) ([]uint32, error) {
 	multiple, plain := uint64(1), true
 	for _, t := range targets {
 		n := uint64(len(t.addresses))
-		multiple = multiple / gcd(multiple, n) * n
+		multiple = multiple / grouping.GCD(multiple, n) * n
 		plain = plain && t.Weight == targets[0].Weight && n == uint64(len(targets[0].addresses))
 		if multiple > math.MaxUint32 {
 			return nil, fmt.Errorf("the weights at priority %d overflow when divided among the addresses", t.Priority)
@@ -213,11 +214,4 @@ func srvWeights(targets []target) ([]uint32, error) {
 		out[i] = uint32(w)
 	}
 	return out, nil
-}
-
-func gcd(a, b uint64) uint64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }

@@ -84,7 +84,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 		d.say("added", address, "added (%s)", canonical.Group(group))
 		return nil
 	}
-	group := spec.Place.from(spot{}).group(d.old.GetEndpoints()...)
+	group := newGroup(spec.Place.from(canonical.GroupKey{}), d.old.GetEndpoints()...)
 	group.LbEndpoints = []*endpointv3.LbEndpoint{spec.Endpoint}
 	if spec.LocalityWeight != nil {
 		group.LoadBalancingWeight = wrapperspb.UInt32(*spec.LocalityWeight)

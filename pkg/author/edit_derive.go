@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -33,7 +34,7 @@ func deriveChanges(old *endpointv3.ClusterLoadAssignment, o *Outcome) (textedit.
 	list := diag.Path{{Name: "endpoints"}}
 	groups := o.Want.GetEndpoints()
 	for g, group := range old.GetEndpoints() {
-		if len(groups) == 0 || spotOf(groups[0]) != spotOf(group) {
+		if len(groups) == 0 || canonical.KeyOf(groups[0]) != canonical.KeyOf(group) {
 			d.changes.Remove(list, g)
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
@@ -54,36 +55,25 @@ func (p Place) matches(g *endpointv3.LocalityLbEndpoints) bool {
 	return (*hostlist.Place)(&p).Matches(g)
 }
 
-// spot is a place that is said in full.
-type spot struct {
-	region, zone, subZone string
-	priority              uint32
-}
-
-func spotOf(g *endpointv3.LocalityLbEndpoints) spot {
-	l := g.GetLocality()
-	return spot{l.GetRegion(), l.GetZone(), l.GetSubZone(), g.GetPriority()}
-}
-
 // from is the place seen from a group: what is not said is as there.
-func (p Place) from(s spot) spot {
+func (p Place) from(s canonical.GroupKey) canonical.GroupKey {
 	set := func(to *string, v *string) {
 		if v != nil {
 			*to = *v
 		}
 	}
-	set(&s.region, p.Region)
-	set(&s.zone, p.Zone)
-	set(&s.subZone, p.SubZone)
+	set(&s.Place.Region, p.Region)
+	set(&s.Place.Zone, p.Zone)
+	set(&s.Place.SubZone, p.SubZone)
 	if p.Priority != nil {
-		s.priority = *p.Priority
+		s.Priority = *p.Priority
 	}
 	return s
 }
 
-// group makes an empty group at the spot, with the socket labels that the models share.
-func (s spot) group(models ...*endpointv3.LocalityLbEndpoints) *endpointv3.LocalityLbEndpoints {
-	return hostfield.NewGroup(&corev3.Locality{Region: s.region, Zone: s.zone, SubZone: s.subZone}, s.priority, models...)
+// newGroup makes an empty group at a place, with the socket labels that the models share.
+func newGroup(s canonical.GroupKey, models ...*endpointv3.LocalityLbEndpoints) *endpointv3.LocalityLbEndpoints {
+	return hostfield.NewGroup(&corev3.Locality{Region: s.Place.Region, Zone: s.Place.Zone, SubZone: s.Place.SubZone}, s.Priority, models...)
 }
 
 // Move puts the selected endpoints into another locality or priority: into the group that is there, else a new one with
@@ -101,12 +91,12 @@ func Move(s selector.Selector, to Place, prune bool) Verb {
 	return verb
 }
 
-// targets are the groups at each spot, the first of several.
-func targets(cla *endpointv3.ClusterLoadAssignment) map[spot]int {
-	out := map[spot]int{}
+// targets are the groups at each place, the first of several.
+func targets(cla *endpointv3.ClusterLoadAssignment) map[canonical.GroupKey]int {
+	out := map[canonical.GroupKey]int{}
 	for g, group := range cla.GetEndpoints() {
-		if _, ok := out[spotOf(group)]; !ok {
-			out[spotOf(group)] = g
+		if _, ok := out[canonical.KeyOf(group)]; !ok {
+			out[canonical.KeyOf(group)] = g
 		}
 	}
 	return out
@@ -121,7 +111,7 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 	at := targets(d.old)
 	for g, part := range byGroup(refs) {
 		group := d.old.Endpoints[g]
-		dest := to.from(spotOf(group))
+		dest := to.from(canonical.KeyOf(group))
 		if _, taken := at[dest]; taken {
 			continue
 		}
@@ -130,7 +120,7 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 			d.relocate(g, dest)
 			continue
 		}
-		made := dest.group(group)
+		made := newGroup(dest, group)
 		made.LoadBalancingWeight = group.GetLoadBalancingWeight()
 		v, err := literal.FromMessage(made)
 		if err != nil {
@@ -149,15 +139,19 @@ func (d *draft) addGroup(group *endpointv3.LocalityLbEndpoints, v *literal.Value
 }
 
 // relocate changes the locality and the priority of a group.
-func (d *draft) relocate(g int, to spot) {
+func (d *draft) relocate(g int, to canonical.GroupKey) {
 	old := d.old.Endpoints[g]
-	from := spotOf(old)
+	from := canonical.KeyOf(old)
 	group := d.group(g)
-	if to.region != from.region || to.zone != from.zone || to.subZone != from.subZone {
-		group.Locality = &corev3.Locality{Region: to.region, Zone: to.zone, SubZone: to.subZone}
+	if to.Place != from.Place {
+		group.Locality = &corev3.Locality{Region: to.Place.Region, Zone: to.Place.Zone, SubZone: to.Place.SubZone}
 	}
 	path := groupPath(g)
-	for _, f := range []struct{ name, from, to string }{{"region", from.region, to.region}, {"zone", from.zone, to.zone}, {"sub_zone", from.subZone, to.subZone}} {
+	for _, f := range []struct{ name, from, to string }{
+		{"region", from.Place.Region, to.Place.Region},
+		{"zone", from.Place.Zone, to.Place.Zone},
+		{"sub_zone", from.Place.SubZone, to.Place.SubZone},
+	} {
 		switch {
 		case f.from == f.to:
 		case f.to == "":
@@ -166,15 +160,15 @@ func (d *draft) relocate(g int, to spot) {
 			d.changes.Set(path.Field("locality").Field(f.name), literal.String(f.to))
 		}
 	}
-	if group.Locality != nil && to.region == "" && to.zone == "" && to.subZone == "" {
+	if group.Locality != nil && to.Place == (phrase.Place{}) {
 		group.Locality = nil
 	}
-	if to.priority != from.priority {
-		group.Priority = to.priority
-		if to.priority == 0 {
+	if to.Priority != from.Priority {
+		group.Priority = to.Priority
+		if to.Priority == 0 {
 			d.changes.Set(path.Field("priority"), nil)
 		} else {
-			d.changes.Set(path.Field("priority"), literal.Uint(to.priority))
+			d.changes.Set(path.Field("priority"), literal.Uint(to.Priority))
 		}
 	}
 	d.say("locality-moved", "", "locality moved (%s -> %s)", canonical.Group(old), canonical.Group(group))
@@ -190,8 +184,8 @@ func (d *draft) moveEndpoints(s selector.Selector, to Place, emptied marks) erro
 	var moving []selector.Ref
 	for _, r := range refs {
 		from := d.old.Endpoints[r.Group]
-		g, ok := at[to.from(spotOf(from))]
-		if !ok || spotOf(d.old.Endpoints[g]) == spotOf(from) {
+		g, ok := at[to.from(canonical.KeyOf(from))]
+		if !ok || canonical.KeyOf(d.old.Endpoints[g]) == canonical.KeyOf(from) {
 			continue
 		}
 		e := from.LbEndpoints[r.Index]

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/testsample"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -167,7 +168,7 @@ func endpointExchanges(t *testing.T, r *eds.Resource, ref selector.Ref) []exchan
 		back, _ := ParsePlace("priority=" + strconv.Itoa(int(group.GetPriority())))
 		unique := 0
 		for _, g := range r.Assignment.GetEndpoints() {
-			if spotOf(g) == spotOf(group) {
+			if canonical.KeyOf(g) == canonical.KeyOf(group) {
 				unique++
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -57,7 +57,7 @@ func run(ctx context.Context, env *console.Process, args []string) int {
 		return withRunHints(cmd, args, err)
 	})
 	if err == nil && help.err != nil {
-		err = fmt.Errorf("standard output: %w", atomicfile.BareError(help.err))
+		err = fmt.Errorf("standard output: %w", fserror.Bare(help.err))
 	}
 	if ctx.Err() != nil && (err != nil || !polite) {
 		err = context.Canceled // whatever a command made of it

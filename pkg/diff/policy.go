@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,7 +10,6 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -49,21 +49,11 @@ func shownDrops(p *endpointv3.ClusterLoadAssignment_Policy) string {
 	var parts []string
 	for _, d := range p.GetDropOverloads() {
 		percent := d.GetDropPercentage()
-		if rate := uint64(percent.GetNumerator()) * 1_000_000 / denominator(percent.GetDenominator()); rate > 0 {
+		if rate := uint64(percent.GetNumerator()) * 1_000_000 / cmp.Or(canonical.Denominator(percent.GetDenominator()), 100); rate > 0 {
 			parts = append(parts, fmt.Sprintf("%s %d", d.GetCategory(), rate))
 		}
 	}
 	return strings.Join(parts, ", ")
-}
-
-func denominator(d typev3.FractionalPercent_DenominatorType) uint64 {
-	switch d {
-	case typev3.FractionalPercent_TEN_THOUSAND:
-		return 10_000
-	case typev3.FractionalPercent_MILLION:
-		return 1_000_000
-	}
-	return 100
 }
 
 func numberText(v *wrapperspb.UInt32Value) string {

@@ -25,15 +25,14 @@ func nameInAny(a *anypb.Any) string {
 		}
 		return ""
 	}
-	num, typ, n := protowire.ConsumeTag(a.GetValue())
-	if n < 0 || num != 1 || typ != protowire.BytesType {
-		return ""
-	}
-	name, m := protowire.ConsumeBytes(a.GetValue()[n:])
-	if m < 0 {
-		return ""
-	}
-	return string(name)
+	name := ""
+	decode.EachField(a.GetValue(), func(number protowire.Number, kind protowire.Type, field []byte) bool {
+		if number == 1 && kind == protowire.BytesType {
+			name, _ = protowire.ConsumeString(field)
+		}
+		return false // only the first field is read
+	})
+	return name
 }
 
 // Add adds the resource in an Any.

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 )
 
 // Extensions that a walk over a directory reads.
@@ -80,7 +82,9 @@ type finder struct {
 	errs  []error
 }
 
-func (f *finder) fail(path string, err error) { f.errs = append(f.errs, &PathError{path, bare(err)}) }
+func (f *finder) fail(path string, err error) {
+	f.errs = append(f.errs, &PathError{path, fserror.Bare(err)})
+}
 
 func (f *finder) add(ctx context.Context, arg string) error {
 	if arg == "-" {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 )
 
@@ -58,15 +57,6 @@ func (f *File) Read(ctx context.Context) ([]byte, error) {
 		tree = Disk(nil)
 	}
 	return tree.ReadFile(ctx, f.Name, f.maxBytes)
-}
-
-// bare takes operation and path off an error of package os.
-func bare(err error) error {
-	var pathErr *fs.PathError
-	if errors.As(err, &pathErr) {
-		return pathErr.Err
-	}
-	return err
 }
 
 // clean is filepath.Clean with the slashes that patterns and output use.

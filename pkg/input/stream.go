@@ -13,6 +13,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 )
 
 // Scanner reads some kind of file as a stream, so that no limit on the size applies.
@@ -50,7 +52,7 @@ func (f *File) Scan(ctx context.Context, s *Scanner) (any, error) {
 
 	file, err := os.Open(f.Name)
 	if err != nil {
-		return nil, bare(err)
+		return nil, fserror.Bare(err)
 	}
 	defer func() { _ = file.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })() // ends the scan
@@ -71,7 +73,7 @@ func (s *Scanner) scanBytes(data []byte) (any, error) {
 func (s *Scanner) try(r io.Reader, size int64) (result any, unread io.Reader, err error) {
 	head, err := io.ReadAll(io.LimitReader(r, int64(s.HeadSize)))
 	if err != nil {
-		return nil, nil, bare(err)
+		return nil, nil, fserror.Bare(err)
 	}
 	whole := io.Reader(bytes.NewReader(head))
 	if len(head) == s.HeadSize { // a terminal would wait for a second end of file
@@ -81,7 +83,7 @@ func (s *Scanner) try(r io.Reader, size int64) (result any, unread io.Reader, er
 		return nil, whole, nil
 	}
 	result, err = s.Scan(whole, size)
-	return result, nil, bare(err)
+	return result, nil, fserror.Bare(err)
 }
 
 // content is what remains of a stream: its bytes, or the result of a scan.
@@ -138,7 +140,7 @@ func readSpecial(ctx context.Context, name string, info fs.FileInfo, maxBytes in
 	}
 	file, err := os.OpenFile(name, flags, 0)
 	if err != nil {
-		return content{}, bare(err)
+		return content{}, fserror.Bare(err)
 	}
 	defer func() { _ = file.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })() // ends a read that is waiting

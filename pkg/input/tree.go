@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 )
 
 // Tree is a source of files: the disk, or something that takes its place, such as a git revision. Names are absolute or
@@ -70,7 +72,7 @@ func (d *disk) statFile(name string) (fs.FileInfo, error) {
 	if err == nil && info.Mode()&fs.ModeSocket != 0 {
 		return nil, errors.New("is a socket, not a file")
 	}
-	return info, bare(err)
+	return info, fserror.Bare(err)
 }
 
 func readRegular(name string, size, maxBytes int64) ([]byte, error) {
@@ -81,7 +83,7 @@ func readRegular(name string, size, maxBytes int64) ([]byte, error) {
 	if err == nil && int64(len(data)) > maxBytes { // it grew, or it is in /proc, which reports no sizes
 		return nil, &TooLargeError{maxBytes}
 	}
-	return data, bare(err)
+	return data, fserror.Bare(err)
 }
 
 func readAll(r io.Reader, maxBytes int64) ([]byte, error) {
@@ -89,5 +91,5 @@ func readAll(r io.Reader, maxBytes int64) ([]byte, error) {
 	if err == nil && int64(len(data)) > maxBytes {
 		return nil, &TooLargeError{maxBytes}
 	}
-	return data, bare(err)
+	return data, fserror.Bare(err)
 }

@@ -56,18 +56,14 @@ func dropRatio(d *endpointv3.ClusterLoadAssignment_Policy_DropOverload, path dia
 		Rule: "drop-overload-over-100", Path: path.Field("drop_percentage"),
 		Message: fmt.Sprintf("category %q drops %s, more than 100%%", d.GetCategory(), canonical.Percent(p)),
 		Envoy: EnvoySays(fmt.Sprintf("Cluster drop_overloads config is invalid. drop_ratio=%s(Numerator %d / Denominator %d). The valid range is 0~1.",
-			floatText(r), p.GetNumerator(), denominators[p.GetDenominator()])),
+			floatText(r), p.GetNumerator(), canonical.Denominator(p.GetDenominator()))),
 	})
-}
-
-var denominators = map[typev3.FractionalPercent_DenominatorType]uint32{
-	typev3.FractionalPercent_HUNDRED: 100, typev3.FractionalPercent_TEN_THOUSAND: 10000, typev3.FractionalPercent_MILLION: 1000000,
 }
 
 // ratio is the dropped part as Envoy computes it, in single precision; false for a denominator that does not exist.
 func ratio(p *typev3.FractionalPercent) (float32, bool) {
-	d, ok := denominators[p.GetDenominator()]
-	if !ok {
+	d := canonical.Denominator(p.GetDenominator())
+	if d == 0 {
 		return 0, false
 	}
 	return float32(p.GetNumerator()) / float32(d), true

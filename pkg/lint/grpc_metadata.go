@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 const (
@@ -86,24 +87,11 @@ func proxyReason(value *anypb.Any) string {
 // audienceURL is the field url, number 1, of an Audience: the last one on the wire.
 func audienceURL(value *anypb.Any) []byte {
 	var url []byte
-	for b := value.GetValue(); len(b) > 0; {
-		number, kind, n := protowire.ConsumeTag(b)
-		if n < 0 {
-			return url
-		}
-		b = b[n:]
+	decode.EachField(value.GetValue(), func(number protowire.Number, kind protowire.Type, field []byte) bool {
 		if number == 1 && kind == protowire.BytesType {
-			v, n := protowire.ConsumeBytes(b)
-			if n < 0 {
-				return url
-			}
-			url, b = v, b[n:]
-			continue
+			url, _ = protowire.ConsumeBytes(field)
 		}
-		if n = protowire.ConsumeFieldValue(number, kind, b); n < 0 {
-			return url
-		}
-		b = b[n:]
-	}
+		return true
+	})
 	return url
 }

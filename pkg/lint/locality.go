@@ -18,17 +18,6 @@ var localityRules = []string{
 	"locality-duplicate", "locality-weight-missing", "locality-weight-without-locality", "locality-without-endpoints", "priority-gap", "proximity-ignored",
 }
 
-// localityKey is a locality at a priority. An absent locality and an empty one are the same to Envoy.
-type localityKey struct {
-	priority              uint32
-	region, zone, subZone string
-}
-
-func keyOf(g *endpointv3.LocalityLbEndpoints) localityKey {
-	l := g.GetLocality()
-	return localityKey{g.GetPriority(), l.GetRegion(), l.GetZone(), l.GetSubZone()}
-}
-
 func localityText(l *corev3.Locality) string {
 	return fmt.Sprintf("{region=%q, zone=%q, sub_zone=%q}", l.GetRegion(), l.GetZone(), l.GetSubZone())
 }
@@ -40,10 +29,10 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 	if !c.EndpointsUsed() {
 		return
 	}
-	first := make(map[localityKey]int, len(groups))
-	firstWeighted := make(map[localityKey]int, len(groups)) // those that grpc-go reads
-	served := map[uint32]bool{}                             // priorities with endpoints
-	entries := map[uint32]int{}                             // by priority
+	first := make(map[canonical.GroupKey]int, len(groups))
+	firstWeighted := make(map[canonical.GroupKey]int, len(groups)) // those that grpc-go reads
+	served := map[uint32]bool{}                                    // priorities with endpoints
+	entries := map[uint32]int{}                                    // by priority
 	for _, g := range groups {
 		entries[g.GetPriority()]++
 		if len(g.GetLbEndpoints()) > 0 {
@@ -75,8 +64,8 @@ func groupPath(i int) diag.Path { return diag.Path{{Name: "endpoints"}, {Index: 
 
 // duplicateLocality reports a locality that occurred before in its priority. Entries without locality are no mistake:
 // Envoy merges their hosts and nothing is lost.
-func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWeighted map[localityKey]int, report func(diag.Problem)) {
-	key := keyOf(g)
+func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWeighted map[canonical.GroupKey]int, report func(diag.Problem)) {
+	key := canonical.KeyOf(g)
 	before, found := first[key]
 	if !found {
 		first[key] = i
@@ -92,10 +81,10 @@ func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWei
 	}
 	p := diag.Problem{
 		Rule: "locality-duplicate", Path: groupPath(i).Field("locality"),
-		Message: fmt.Sprintf("locality %q already appears at endpoints[%d] in priority %d: Envoy merges them and uses the last weight", canonical.Place(g.GetLocality()), before, key.priority),
+		Message: fmt.Sprintf("locality %q already appears at endpoints[%d] in priority %d: Envoy merges them and uses the last weight", canonical.Place(g.GetLocality()), before, key.Priority),
 	}
 	if weighted {
-		p.GRPC = GRPCSays(fmt.Sprintf("duplicate locality %s with the same priority %d", localityText(g.GetLocality()), key.priority))
+		p.GRPC = GRPCSays(fmt.Sprintf("duplicate locality %s with the same priority %d", localityText(g.GetLocality()), key.Priority))
 	} else {
 		p.GRPC.Effect = new(diag.None)
 	}

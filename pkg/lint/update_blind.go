@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
@@ -29,7 +30,7 @@ func blindSpots(u *Update, report func(diag.Problem)) {
 		if was.priority == now.priority {
 			order[now.priority] = append(order[now.priority], j)
 		}
-		if !sameLocality(was.group.GetLocality(), now.group.GetLocality()) {
+		if canonical.Place(was.group.GetLocality()) != canonical.Place(now.group.GetLocality()) {
 			continue // a new host takes its place
 		}
 		u.blindFields(was, now, fromProxy, report)

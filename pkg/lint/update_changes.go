@@ -5,6 +5,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
@@ -54,15 +55,11 @@ func (u *Update) findChanges() {
 
 // sees tells whether Envoy sees a difference between two versions of a host at one priority.
 func (u *Update) sees(was, now *updateHost) bool {
-	return !sameLocality(was.group.GetLocality(), now.group.GetLocality()) ||
+	return canonical.Place(was.group.GetLocality()) != canonical.Place(now.group.GetLocality()) ||
 		max(1, was.GetLoadBalancingWeight().GetValue()) != max(1, now.GetLoadBalancingWeight().GetValue()) ||
 		healthClass(was.GetHealthStatus()) != healthClass(now.GetHealthStatus()) ||
 		!eds.SameMetadata(was.GetMetadata(), now.GetMetadata()) ||
 		u.Now.EnvoyVersion >= hostload.HostnameVersion && was.GetEndpoint().GetHostname() != now.GetEndpoint().GetHostname()
-}
-
-func sameLocality(a, b *corev3.Locality) bool {
-	return a.GetRegion() == b.GetRegion() && a.GetZone() == b.GetZone() && a.GetSubZone() == b.GetSubZone()
 }
 
 // healthClass is what Envoy compares: healthy, degraded or unhealthy. DRAINING is unhealthy here.

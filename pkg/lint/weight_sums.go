@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 )
 
 const maxWeightSum = math.MaxUint32
@@ -134,7 +135,7 @@ func localityWeightSums(c *Context) []sumProblem {
 	if total <= maxWeightSum {
 		return nil
 	}
-	last := map[localityKey]uint64{}
+	last := map[canonical.GroupKey]uint64{}
 	envoy, grpc := map[uint32]uint64{}, map[uint32]uint64{}
 	envoyAt, grpcAt := map[uint32]int{}, map[uint32]int{}
 	for i, g := range c.Resource.Assignment.GetEndpoints() {
@@ -148,7 +149,7 @@ func localityWeightSums(c *Context) []sumProblem {
 		if g.GetLocality() == nil {
 			continue
 		}
-		key := keyOf(g)
+		key := canonical.KeyOf(g)
 		envoy[p] += weight - last[key]
 		last[key] = weight
 		if envoy[p] > maxWeightSum {

@@ -2,8 +2,6 @@ package simulate
 
 import (
 	"cmp"
-	"strconv"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -67,7 +65,7 @@ func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Inp
 		in.MaintenancePercent = *percent
 	}
 	if s := config.Picker().SlowStart; s != nil && s.AggressionKey != "" {
-		if aggression, ok := runtimeDouble(c.runtime[s.AggressionKey]); ok {
+		if aggression, ok := eds.RuntimeNumber(c.runtime[s.AggressionKey]); ok {
 			in.Policy.SlowStart.Aggression = &aggression
 		}
 	}
@@ -198,14 +196,6 @@ func envoyRuntime(runtime map[string]*structpb.Value) envoy.Runtime {
 		ForceLocalZoneMinSize: runtimeInteger(runtime, "upstream.zone_routing.force_local_zone.min_size"),
 		LevelByLevel:          off("enable_batch_aware_update") || off("coalesce_lb_rebuilds_on_batch_update"),
 	}
-}
-
-func runtimeDouble(v *structpb.Value) (float64, bool) {
-	if number, ok := v.GetKind().(*structpb.Value_NumberValue); ok {
-		return number.NumberValue, true
-	}
-	number, err := strconv.ParseFloat(strings.TrimSpace(v.GetStringValue()), 64)
-	return number, err == nil
 }
 
 // runtimeInteger is nil for what Envoy does not read as an integer.

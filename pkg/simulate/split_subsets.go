@@ -3,7 +3,6 @@ package simulate
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -111,8 +110,7 @@ func describeSubsets(arrivals []*arrival) string {
 	}
 
 	parts := grouping.Map(arrivals, func(a *arrival) string { return phrase.Share(a.Share) + " " + a.subsetLabel() })
-	last := len(parts) - 1
-	return strings.Join(parts[:last], ", ") + " and " + parts[last]
+	return phrase.And(parts)
 }
 
 func (a *arrival) subsetLabel() string { return cmp.Or(a.subsetName(), "without a match") }

@@ -76,14 +76,8 @@ func block(b *strings.Builder, name string, m protoreflect.Message, depth int) {
 }
 
 func writeMap(b *strings.Builder, fd protoreflect.FieldDescriptor, m protoreflect.Map, depth int) {
-	var keys []protoreflect.MapKey
-	m.Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool {
-		keys = append(keys, k)
-		return true
-	})
-	slices.SortFunc(keys, func(x, y protoreflect.MapKey) int { return cmp.Compare(x.String(), y.String()) })
 	indent := strings.Repeat("  ", depth)
-	for _, k := range keys {
+	for _, k := range envoyapi.SortedKeys(m) {
 		b.WriteString(indent + string(fd.Name()) + " {\n")
 		writeField(b, fd.MapKey(), k.Value(), depth+1)
 		writeField(b, fd.MapValue(), m.Get(k), depth+1)

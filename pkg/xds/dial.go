@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"net/url"
 	"os"
@@ -20,6 +19,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
@@ -71,7 +71,7 @@ func (d *Dial) read(ctx context.Context, what, name string) ([]byte, error) {
 	if read == nil {
 		read = func(_ context.Context, name string) ([]byte, error) {
 			data, err := os.ReadFile(name)
-			return data, bare(err)
+			return data, fserror.Bare(err)
 		}
 	}
 	data, err := read(ctx, name)
@@ -79,15 +79,6 @@ func (d *Dial) read(ctx context.Context, what, name string) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %s: %w", what, name, err)
 	}
 	return data, nil
-}
-
-// bare takes operation and path off an error of package os.
-func bare(err error) error {
-	var pathErr *fs.PathError
-	if errors.As(err, &pathErr) {
-		return pathErr.Err
-	}
-	return err
 }
 
 // DefaultKeepalive is gRPC's own for xDS: servers close connections that are probed more often than they allow, which is

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -80,7 +81,7 @@ func NewRecorder(ctx context.Context, path string, h RecordHeader) (*Recorder, e
 		return nil, fmt.Errorf("open the recording %s: the pipe has no reader", path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open the recording %s: %w", path, bare(err))
+		return nil, fmt.Errorf("open the recording %s: %w", path, fserror.Bare(err))
 	}
 	r := &Recorder{file: f, w: bufio.NewWriter(f)}
 	r.stop = context.AfterFunc(ctx, func() { _ = f.SetWriteDeadline(time.Now()) }) // a regular file needs no deadline, and has none

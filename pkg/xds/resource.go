@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // response is a response of either variant, taken apart but not judged.
@@ -110,26 +111,16 @@ func fromWrapper(w *discoveryv3.Resource) Resource {
 // cluster. The last occurrence counts, as in protobuf. It avoids decoding what nobody asked for.
 func firstString(b []byte) string {
 	out := ""
-	for len(b) > 0 {
-		num, typ, n := protowire.ConsumeTag(b)
-		if n < 0 {
-			return out
-		}
-		b = b[n:]
-		if num == 1 && typ == protowire.BytesType {
-			v, n := protowire.ConsumeBytes(b)
-			if n < 0 || !utf8.Valid(v) {
-				return out
+	decode.EachField(b, func(number protowire.Number, kind protowire.Type, field []byte) bool {
+		if number == 1 && kind == protowire.BytesType {
+			text, _ := protowire.ConsumeString(field)
+			if !utf8.ValidString(text) {
+				return false
 			}
-			out = string(v)
-			b = b[n:]
-			continue
+			out = text
 		}
-		if n = protowire.ConsumeFieldValue(num, typ, b); n < 0 {
-			return out
-		}
-		b = b[n:]
-	}
+		return true
+	})
 	return out
 }
 

@@ -75,7 +75,7 @@ func (w *textWriter) field(fd protoreflect.FieldDescriptor, v protoreflect.Value
 }
 
 func (w *textWriter) entries(fd protoreflect.FieldDescriptor, m protoreflect.Map) error {
-	for _, k := range literal.SortedMapKeys(m) {
+	for _, k := range envoyapi.SortedKeys(m) {
 		err := w.block(string(fd.Name()), func() error {
 			if err := w.value(fd.MapKey(), k.Value()); err != nil {
 				return err

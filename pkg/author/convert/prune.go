@@ -98,7 +98,7 @@ func (p *pruner) field(m protoreflect.Message, fd, target protoreflect.FieldDesc
 
 func (p *pruner) entries(m protoreflect.Message, fd, target protoreflect.FieldDescriptor, at diag.Path) {
 	entries := m.Mutable(fd).Map()
-	for _, key := range literal.SortedMapKeys(entries) {
+	for _, key := range envoyapi.SortedKeys(entries) {
 		k := key.String()
 		entry := at.Key(k)
 		switch {

@@ -3,6 +3,7 @@ package envoy
 import (
 	"math"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/lb"
 )
 
@@ -137,7 +138,7 @@ func (b *balancer) spreadRandom(l list, mass float64, lo, hi int, out []float64)
 	if b.m.in.Policy.Name != Random {
 		lo, hi = 0, 100
 	}
-	g := gcd(100, len(l))
+	g := grouping.GCD(100, len(l))
 	residues := make([]int, g)
 	for t := lo; t < hi; t++ {
 		residues[t%g]++
@@ -145,11 +146,4 @@ func (b *balancer) spreadRandom(l list, mass float64, lo, hi int, out []float64)
 	for i, h := range l {
 		out[h] += mass * float64(residues[i%g]*g) / float64((hi-lo)*len(l))
 	}
-}
-
-func gcd(a, b int) int {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }

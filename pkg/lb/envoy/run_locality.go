@@ -1,6 +1,9 @@
 package envoy
 
-import "github.com/edsctl/edsctl/pkg/lb"
+import (
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/lb"
+)
 
 type localityKey struct {
 	level int
@@ -42,7 +45,7 @@ func (w *worker) zone() (locality int, ok bool) {
 	case w.happens(z.stay, perTenThousand):
 		return 0, true
 	}
-	return weightAt(z.spill, w.rng.Uint64()%total(z.spill)), true
+	return weightAt(z.spill, w.rng.Uint64()%grouping.Sum(z.spill)), true
 }
 
 // happens is true in n of every scale draws. A certainty uses no random number.
@@ -51,7 +54,7 @@ func (w *worker) happens(n, scale uint64) bool { return n >= scale || w.rng.Uint
 // loadAware draws a locality by its weight; -1 when none has an eligible host.
 func (w *worker) loadAware(c cell) int {
 	weights := w.b.loadAwareWeights(&w.b.levels[c.level], w.b.eligible(c))
-	return weightAt(weights, w.rng.Float64()*total(weights))
+	return weightAt(weights, w.rng.Float64()*grouping.Sum(weights))
 }
 
 // weightAt lays the weights end to end and returns the one that covers a point below their total; -1 if all are 0.
@@ -66,11 +69,4 @@ func weightAt[W uint64 | float64](weights []W, point W) int {
 		}
 	}
 	return last
-}
-
-func total[W uint64 | float64](weights []W) (sum W) {
-	for _, weight := range weights {
-		sum += weight
-	}
-	return sum
 }

@@ -3,6 +3,8 @@ package envoy
 import (
 	"cmp"
 	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // zone is how zone-aware routing divides the requests of priority 0.
@@ -104,10 +106,10 @@ func (z *zone) divide(hasLocal, forced bool) {
 	for i, supply := range r.Upstream {
 		surplus[i] = supply - min(supply, r.LocalShare[i])
 	}
-	if z.spill = surplus; total(surplus) == 0 { // then any locality will do, even an empty one
+	if z.spill = surplus; grouping.Sum(surplus) == 0 { // then any locality will do, even an empty one
 		z.spill = slices.Repeat([]uint64{1}, len(surplus))
 	}
-	stay, spilled := float64(z.stay)/perTenThousand, float64(total(z.spill))
+	stay, spilled := float64(z.stay)/perTenThousand, float64(grouping.Sum(z.spill))
 	for _, weight := range z.spill {
 		z.shares = append(z.shares, (1-stay)*float64(weight)/spilled)
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/gofrs/flock"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 )
 
 const (
@@ -35,7 +37,7 @@ func Lock(ctx context.Context, path string, onWait func()) (unlock func(), err e
 		case errors.Is(err, errors.ErrUnsupported): // on such a file system, Replace still detects most conflicts
 			return unlock, nil
 		case err != nil:
-			return nil, BareError(err)
+			return nil, fserror.Bare(err)
 		case locked && isCurrent(lock):
 			return unlock, nil
 		}

@@ -9,6 +9,8 @@ import (
 	"syscall"
 
 	"github.com/google/renameio/v2"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 )
 
 // Pending is a file that stands beside its place until it is complete and on disk.
@@ -44,11 +46,11 @@ func KeepOwner(f *Pending, info fs.FileInfo) error {
 func syncDir(dir *os.Root) error {
 	d, err := dir.Open(".")
 	if err != nil {
-		return BareError(err)
+		return fserror.Bare(err)
 	}
 	err = d.Sync()
 	if closeErr := d.Close(); err == nil {
 		err = closeErr
 	}
-	return BareError(err)
+	return fserror.Bare(err)
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
@@ -24,11 +25,11 @@ var ErrChanged = errors.New("the file was modified by another process after it w
 func Replace(ctx context.Context, path string, old, data []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
-		return BareError(err)
+		return fserror.Bare(err)
 	}
 	dir, err := os.OpenRoot(filepath.Dir(path))
 	if err != nil {
-		return BareError(err)
+		return fserror.Bare(err)
 	}
 	defer func() { _ = dir.Close() }()
 	return ReplaceIn(ctx, dir, filepath.Base(path), old, data)
@@ -57,18 +58,18 @@ func ReplaceIn(ctx context.Context, dir *os.Root, name string, old, data []byte)
 func stage(dir *os.Root, name string, data []byte) (*Pending, error) {
 	info, err := writable(dir, name)
 	if err != nil {
-		return nil, BareError(err)
+		return nil, fserror.Bare(err)
 	}
 	f, err := NewPendingIn(dir, name)
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
-		return nil, hint.With(fmt.Errorf("cannot write to the file's directory: %w", BareError(err)), mountHint)
+		return nil, hint.With(fmt.Errorf("cannot write to the file's directory: %w", fserror.Bare(err)), mountHint)
 	}
 	if err != nil {
-		return nil, BareError(err)
+		return nil, fserror.Bare(err)
 	}
 	if err := fill(f, filepath.Join(dir.Name(), name), info, data); err != nil {
 		_ = f.Cleanup()
-		return nil, BareError(err)
+		return nil, fserror.Bare(err)
 	}
 	return f, nil
 }
@@ -97,7 +98,7 @@ func Commit(f *Pending) error {
 	if errors.Is(err, syscall.EBUSY) {
 		return hint.With(err, mountHint)
 	}
-	return BareError(err)
+	return fserror.Bare(err)
 }
 
 // writable describes a regular file that may be written. The mode counts also for root, whom the system lets
@@ -117,13 +118,4 @@ func writable(dir *os.Root, name string) (fs.FileInfo, error) {
 		return nil, err
 	}
 	return info, f.Close()
-}
-
-// BareError strips the operation and path from a file system error, for callers that name the file themselves.
-func BareError(err error) error {
-	var pathErr *fs.PathError
-	if errors.As(err, &pathErr) {
-		return pathErr.Err
-	}
-	return err
 }

@@ -20,15 +20,23 @@ func Drops(policy *endpointv3.ClusterLoadAssignment_Policy) string {
 
 // Percent writes a fraction as an exact percentage, or as it is if the API does not define its denominator.
 func Percent(p *typev3.FractionalPercent) string {
-	percent := float64(p.GetNumerator())
-	switch p.GetDenominator() {
-	case typev3.FractionalPercent_HUNDRED:
-	case typev3.FractionalPercent_TEN_THOUSAND:
-		percent /= 100
-	case typev3.FractionalPercent_MILLION:
-		percent /= 10_000
-	default:
+	whole := Denominator(p.GetDenominator())
+	if whole == 0 {
 		return fmt.Sprintf("%d/%s", p.GetNumerator(), p.GetDenominator())
 	}
+	percent := 100 * float64(p.GetNumerator()) / float64(whole)
 	return strconv.FormatFloat(percent, 'f', -1, 64) + "%"
+}
+
+// Denominator returns the number that a denominator stands for, or 0 if the API does not define it.
+func Denominator(d typev3.FractionalPercent_DenominatorType) uint64 {
+	switch d {
+	case typev3.FractionalPercent_HUNDRED:
+		return 100
+	case typev3.FractionalPercent_TEN_THOUSAND:
+		return 10_000
+	case typev3.FractionalPercent_MILLION:
+		return 1_000_000
+	}
+	return 0
 }

@@ -21,6 +21,21 @@ func Place(l *corev3.Locality) phrase.Place {
 	return phrase.Place{Region: l.GetRegion(), Zone: l.GetZone(), SubZone: l.GetSubZone()}
 }
 
+// GroupKey is a locality at a priority. An absent locality and an empty one are the same to Envoy.
+type GroupKey struct {
+	Place    phrase.Place
+	Priority uint32
+}
+
+// Placed is a group of endpoints, or the status of a host.
+type Placed interface {
+	GetLocality() *corev3.Locality
+	GetPriority() uint32
+}
+
+// KeyOf returns the locality and priority of a group or host.
+func KeyOf(p Placed) GroupKey { return GroupKey{Place(p.GetLocality()), p.GetPriority()} }
+
 // Group names a locality at a priority in a message.
 func Group(g *endpointv3.LocalityLbEndpoints) string {
 	if place := Place(g.GetLocality()); place != (phrase.Place{}) {

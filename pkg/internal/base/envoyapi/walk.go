@@ -59,14 +59,15 @@ func walk(v Visit, visit func(Visit) bool) {
 		case !fd.IsMap():
 			enter(value, path)
 		case fd.MapValue().Message() != nil:
-			for _, key := range sortedKeys(value.Map()) {
+			for _, key := range SortedKeys(value.Map()) {
 				enter(value.Map().Get(key), path.Key(key.String()))
 			}
 		}
 	}
 }
 
-func sortedKeys(m protoreflect.Map) []protoreflect.MapKey {
+// SortedKeys returns the keys of a map in the order of their text.
+func SortedKeys(m protoreflect.Map) []protoreflect.MapKey {
 	keys := make([]protoreflect.MapKey, 0, m.Len())
 	for key := range m.Range {
 		keys = append(keys, key)

@@ -63,3 +63,19 @@ func Distinct[T comparable](items []T) []T {
 	}
 	return distinct
 }
+
+// Sum adds up the values.
+func Sum[N int64 | uint64 | float64](values []N) (sum N) {
+	for _, value := range values {
+		sum += value
+	}
+	return sum
+}
+
+// GCD returns the greatest common divisor of two counts or weights.
+func GCD[N int | uint32 | uint64](a, b N) N {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}

@@ -34,3 +34,15 @@ func QuotedList(items []string, limit int) string {
 	}
 	return List(quoted, limit)
 }
+
+// Series joins items with commas, and the last two with a conjunction such as " and ".
+func Series(items []string, conjunction string) string {
+	if len(items) < 2 {
+		return strings.Join(items, "")
+	}
+	last := len(items) - 1
+	return strings.Join(items[:last], ", ") + conjunction + items[last]
+}
+
+// And returns "a, b and c".
+func And(items []string) string { return Series(items, " and ") }

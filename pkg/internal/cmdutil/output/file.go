@@ -15,8 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
@@ -97,7 +97,7 @@ func (o *FileOptions) Write(ctx context.Context, env *console.Process, format ed
 	file := o.Path()
 	if file == "" && format != eds.Binary && ctx.Err() == nil {
 		if _, err := env.DocumentOutput().Write(data); err != nil {
-			return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
+			return fmt.Errorf("standard output: %w", fserror.Bare(err))
 		}
 		return nil
 	}

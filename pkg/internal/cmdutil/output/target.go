@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -111,7 +112,7 @@ func WriteTargets(
 			return err
 		}
 		if err := pending.write(env, t.File, func(w io.Writer) error { return write(w, t.Format, options(t)) }); err != nil {
-			return fmt.Errorf("%s: %w", t.File, atomicfile.BareError(err))
+			return fmt.Errorf("%s: %w", t.File, fserror.Bare(err))
 		}
 	}
 	if err := ctx.Err(); err != nil { // what was interrupted leaves what was there
@@ -128,7 +129,7 @@ func WriteTargets(
 	for _, t := range targets {
 		if t.File == "" {
 			if err := write(env.Stdout, t.Format, options(t)); err != nil {
-				return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
+				return fmt.Errorf("standard output: %w", fserror.Bare(err))
 			}
 		}
 	}

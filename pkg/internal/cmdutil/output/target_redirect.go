@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -140,7 +140,7 @@ type eventFile struct {
 func (e *eventFile) Write(b []byte) (int, error) {
 	if e.file == nil {
 		if err := e.open(); err != nil {
-			return 0, fmt.Errorf("%s: %w", e.name, atomicfile.BareError(err))
+			return 0, fmt.Errorf("%s: %w", e.name, fserror.Bare(err))
 		}
 	}
 	return e.file.Write(b)

@@ -12,8 +12,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
@@ -338,7 +338,7 @@ func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c 
 	}
 	if !o.DryRun {
 		if err := os.MkdirAll(o.split, 0o777); err != nil {
-			return fmt.Errorf("%s: %w", o.split, atomicfile.BareError(err))
+			return fmt.Errorf("%s: %w", o.split, fserror.Bare(err))
 		}
 	}
 	for i, out := range outputs {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
@@ -31,7 +31,7 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape, err
 	}
 	data, err := os.ReadFile(o.File)
 	if err != nil && !cmd.Flags().Changed("to-shape") {
-		return nil, "", hint.With(fmt.Errorf("%s: %w", o.File, atomicfile.BareError(err)), "to replace it without reading it, use --to-shape")
+		return nil, "", hint.With(fmt.Errorf("%s: %w", o.File, fserror.Bare(err)), "to replace it without reading it, use --to-shape")
 	}
 	old := eds.NewLoader(eds.Options{}).Load(o.File, data, false)
 	if cmd.Flags().Changed("to-shape") || old.Skipped || len(old.Resources) == 0 {

@@ -15,8 +15,8 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
@@ -62,14 +62,14 @@ func editLoop(ctx context.Context, r *editing.Request, t *editing.OpenFile, copy
 	text, remarks := t.Data, ""
 	for {
 		if err := os.WriteFile(copyPath, append([]byte(remarks), text...), 0o600); err != nil {
-			return !bytes.Equal(text, t.Data), fmt.Errorf("edit: %w", atomicfile.BareError(err))
+			return !bytes.Equal(text, t.Data), fmt.Errorf("edit: %w", fserror.Bare(err))
 		}
 		if err := openEditor(ctx, env, copyPath); err != nil {
 			return copyDiffers(copyPath, t.Data), err
 		}
 		saved, err := os.ReadFile(copyPath)
 		if err != nil {
-			return true, fmt.Errorf("edit: %w", atomicfile.BareError(err))
+			return true, fmt.Errorf("edit: %w", fserror.Bare(err))
 		}
 		saved = withoutRemarks(saved)
 		switch {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
@@ -165,7 +165,7 @@ func openInput(ctx context.Context, env *console.Process, path string) (io.Reade
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, atomicfile.BareError(err))
+		return nil, nil, fmt.Errorf("%s: %w", path, fserror.Bare(err))
 	}
 	return f, func() { _ = f.Close() }, nil
 }

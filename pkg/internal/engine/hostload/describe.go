@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"strconv"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -69,8 +68,5 @@ func (l Loss) nameParts(failed string) string {
 		parts = append(parts, "go to draining endpoints")
 	}
 
-	if last := len(parts) - 1; last > 1 {
-		return strings.Join(parts[:last], ", ") + " or " + parts[last]
-	}
-	return cmp.Or(strings.Join(parts, " or "), failed)
+	return cmp.Or(phrase.Series(parts, " or "), failed)
 }

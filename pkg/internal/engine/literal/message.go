@@ -85,20 +85,9 @@ func oneLiteral(fd protoreflect.FieldDescriptor, v protoreflect.Value) (*Value, 
 	return FromScalar(fd, v), nil
 }
 
-// SortedMapKeys is the order in which the entries of a map are written.
-func SortedMapKeys(m protoreflect.Map) []protoreflect.MapKey {
-	var keys []protoreflect.MapKey
-	m.Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool {
-		keys = append(keys, k)
-		return true
-	})
-	slices.SortFunc(keys, func(a, b protoreflect.MapKey) int { return strings.Compare(a.String(), b.String()) })
-	return keys
-}
-
 func mapFieldLiteral(fd protoreflect.FieldDescriptor, m protoreflect.Map) (*Value, error) {
 	out := &Value{Kind: KindMap, Verbatim: true}
-	for _, k := range SortedMapKeys(m) {
+	for _, k := range envoyapi.SortedKeys(m) {
 		v, err := oneLiteral(fd.MapValue(), m.Get(k))
 		if err != nil {
 			return nil, err

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
@@ -154,13 +155,8 @@ func (w *describer) separate(index int) {
 }
 
 func (w *describer) entries(f protoreflect.FieldDescriptor, m protoreflect.Map) {
-	var keys []protoreflect.MapKey
-	for key := range m.Range {
-		keys = append(keys, key)
-	}
-	slices.SortFunc(keys, func(a, b protoreflect.MapKey) int { return cmp.Compare(a.String(), b.String()) })
 	w.WriteByte('{')
-	for i, key := range keys {
+	for i, key := range envoyapi.SortedKeys(m) {
 		w.separate(i)
 		w.WriteString(key.String() + ": ")
 		if w.scope != nil {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // backOff returns the seconds below which Envoy draws the wait before a retry. The first retry is number 0.
@@ -34,19 +36,19 @@ func (p *Policy) Limited(limit uint32, rate float64, attempts func(*Policy) []fl
 	}
 	first, all := upTo(0), attempts(p)
 	waiting := 0.0 // the mean seconds per request
-	made := sum(first)
+	made := grouping.Sum(first)
 	for retry := 0; retry < p.Retries; retry++ {
 		const millisecond = 0.001 // Envoy draws whole ones
 		wait := max(p.backOff(retry)-millisecond, 0) / 2
 		if p.backOff(retry) == p.backOff(p.Retries-1) {
-			waiting += wait * (sum(all) - made)
+			waiting += wait * (grouping.Sum(all) - made)
 			break
 		}
-		next := sum(upTo(retry + 1))
+		next := grouping.Sum(upTo(retry + 1))
 		waiting += wait * (next - made)
 		made = next
 	}
-	retries = sum(all) - sum(first)
+	retries = grouping.Sum(all) - grouping.Sum(first)
 	refused = erlangLoss(limit, rate*waiting)
 	for i := range all {
 		all[i] -= refused * (all[i] - first[i])
@@ -64,11 +66,4 @@ func erlangLoss(places uint32, load float64) float64 {
 		loss = load * loss / (n + load*loss)
 	}
 	return loss
-}
-
-func sum(values []float64) (total float64) {
-	for _, v := range values {
-		total += v
-	}
-	return total
 }

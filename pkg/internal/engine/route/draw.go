@@ -1,6 +1,7 @@
 package route
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 )
 
 // fraction selects the random numbers n with n % denominator < numerator.
@@ -27,13 +29,7 @@ func readFraction(config *corev3.RuntimeFractionalPercent, runtime map[string]*s
 		numerator, _ = eds.RuntimeInteger(fields["numerator"])
 		kind = typev3.FractionalPercent_DenominatorType(typev3.FractionalPercent_DenominatorType_value[strings.ToUpper(fields["denominator"].GetStringValue())])
 	}
-	switch kind {
-	case typev3.FractionalPercent_TEN_THOUSAND:
-		return fraction{numerator, 10_000}
-	case typev3.FractionalPercent_MILLION:
-		return fraction{numerator, 1_000_000}
-	}
-	return fraction{numerator, 100}
+	return fraction{numerator, cmp.Or(canonical.Denominator(kind), 100)}
 }
 
 // draw is a part of the requests, described by their random number.

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -170,10 +171,6 @@ func opaqueAddress(text string) *corev3.Address {
 	return &corev3.Address{Address: &corev3.Address_Pipe{Pipe: &corev3.Pipe{Path: text}}}
 }
 
-var denominators = map[typev3.FractionalPercent_DenominatorType]float64{
-	typev3.FractionalPercent_HUNDRED: 1e2, typev3.FractionalPercent_TEN_THOUSAND: 1e4, typev3.FractionalPercent_MILLION: 1e6,
-}
-
 // canonicalPolicy keeps the two settings that a config dump shows. Envoy stores the drop rate as a float32, so the last
 // digits that it reports are unreliable.
 func canonicalPolicy(p *endpointv3.ClusterLoadAssignment_Policy) *endpointv3.ClusterLoadAssignment_Policy {
@@ -194,6 +191,6 @@ func canonicalPolicy(p *endpointv3.ClusterLoadAssignment_Policy) *endpointv3.Clu
 
 // dropParts returns the rate of a drop in parts per ten thousand.
 func dropParts(drop *endpointv3.ClusterLoadAssignment_Policy_DropOverload) uint32 {
-	rate := float64(drop.GetDropPercentage().GetNumerator()) / denominators[drop.GetDropPercentage().GetDenominator()]
+	rate := float64(drop.GetDropPercentage().GetNumerator()) / float64(canonical.Denominator(drop.GetDropPercentage().GetDenominator()))
 	return uint32(math.Round(min(rate, 1) * 1e4))
 }

@@ -3,9 +3,8 @@
 package remedy
 
 import (
-	"strings"
-
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // DefaultLocalityWeights is the field that turns on locality weights in a cluster with default settings.
@@ -14,13 +13,7 @@ const DefaultLocalityWeights = "common_lb_config." + weighted
 const weighted = "locality_weighted_lb_config"
 
 // Join lists changes that are all needed.
-func Join(steps []string) string {
-	last := len(steps) - 1
-	if last < 1 {
-		return strings.Join(steps, "")
-	}
-	return strings.Join(steps[:last], ", ") + ", and " + steps[last]
-}
+func Join(steps []string) string { return phrase.Series(steps, ", and ") }
 
 // LocalityWeights returns the changes after which Envoy follows the weights of a cluster's localities.
 func LocalityWeights(policy *eds.PolicyConfig) (steps []string) {

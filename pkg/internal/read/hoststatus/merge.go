@@ -75,22 +75,13 @@ func Merge(cla *endpointv3.ClusterLoadAssignment, hosts []*adminv3.HostStatus, h
 // groupOf finds or adds the group of a host's priority and locality.
 func groupOf(cla *endpointv3.ClusterLoadAssignment, host *adminv3.HostStatus) *endpointv3.LocalityLbEndpoints {
 	for _, g := range cla.GetEndpoints() {
-		if keyOf(g.GetPriority(), g.GetLocality()) == keyOf(host.GetPriority(), host.GetLocality()) {
+		if canonical.KeyOf(g) == canonical.KeyOf(host) {
 			return g
 		}
 	}
 	group := &endpointv3.LocalityLbEndpoints{Priority: host.GetPriority(), Locality: host.GetLocality()}
 	cla.Endpoints = append(cla.Endpoints, group)
 	return group
-}
-
-type groupKey struct {
-	priority              uint32
-	region, zone, subZone string
-}
-
-func keyOf(priority uint32, l *corev3.Locality) groupKey {
-	return groupKey{priority, l.GetRegion(), l.GetZone(), l.GetSubZone()}
 }
 
 func lbEndpoint(host *adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) *endpointv3.LbEndpoint {

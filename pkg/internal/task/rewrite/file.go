@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
@@ -156,7 +157,7 @@ func SaveAll(ctx context.Context, versions []Version) error {
 		}
 		dir, name, err := to.OpenDir()
 		if err != nil {
-			return fmt.Errorf("%s: %w", f.Name, atomicfile.BareError(err))
+			return fmt.Errorf("%s: %w", f.Name, fserror.Bare(err))
 		}
 		defer func() { _ = dir.Close() }()
 		files = append(files, atomicfile.Replacement{Label: f.Name, Dir: dir, Name: name, Old: f.Data, Data: v.Data})

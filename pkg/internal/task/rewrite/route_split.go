@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
@@ -136,13 +137,6 @@ func (f *File) ShiftRoutes(cluster string, share float64, pick func(RouteSplit) 
 	return edited, nil
 }
 
-func sum(weights []int64) (total int64) {
-	for _, w := range weights {
-		total += w
-	}
-	return total
-}
-
 // solve returns weights that give a cluster exactly the share.
 func (s RouteSplit) solve(cluster string, share float64) ([]int64, error) {
 	at := slices.Index(s.clusters, cluster)
@@ -155,9 +149,9 @@ func (s RouteSplit) solve(cluster string, share float64) ([]int64, error) {
 		return nil, &UnreachableError{Reason: "the route lists the cluster more than once"}
 	case len(others) == 1 && share < 1:
 		return nil, &UnreachableError{Reason: "the route has no other cluster"}
-	case sum(others) == 0 && len(others) == 2:
+	case grouping.Sum(others) == 0 && len(others) == 2:
 		others[1-at] = 1
-	case sum(others) == 0 && share < 1:
+	case grouping.Sum(others) == 0 && share < 1:
 		return nil, &UnreachableError{Reason: "all other clusters have a weight of 0, so it is not clear which should get the rest"}
 	}
 
@@ -165,10 +159,10 @@ func (s RouteSplit) solve(cluster string, share float64) ([]int64, error) {
 	rest := new(big.Rat).Sub(big.NewRat(1, 1), target)
 	shares := make([]*big.Rat, len(others))
 	for i, w := range others {
-		shares[i] = new(big.Rat).Mul(rest, big.NewRat(w, max(sum(others), 1)))
+		shares[i] = new(big.Rat).Mul(rest, big.NewRat(w, max(grouping.Sum(others), 1)))
 	}
 	shares[at] = target
-	return wholeWeights(shares, sum(s.weights))
+	return wholeWeights(shares, grouping.Sum(s.weights))
 }
 
 // wholeWeights returns weights with exactly these shares. They keep the old total if possible, and otherwise add up to 100 or
@@ -206,8 +200,8 @@ func (s RouteSplit) patches(weights []int64, scope *textedit.Scope) ([]document.
 			set(diag.Path{}.Field("clusters").Index(i).Field("weight"), w)
 		}
 	}
-	if envoyjson.Has(s.node, "total_weight") && sum(weights) != sum(s.weights) {
-		set(diag.Path{}.Field("total_weight"), sum(weights))
+	if envoyjson.Has(s.node, "total_weight") && grouping.Sum(weights) != grouping.Sum(s.weights) {
+		set(diag.Path{}.Field("total_weight"), grouping.Sum(weights))
 	}
 	patches, err := changes.Patches(s.node)
 	if err != nil {
@@ -218,7 +212,7 @@ func (s RouteSplit) patches(weights []int64, scope *textedit.Scope) ([]document.
 
 func (s RouteSplit) describe(weights []int64) (messages []string) {
 	for i, w := range weights {
-		if before, after := float64(s.weights[i])/float64(max(sum(s.weights), 1)), float64(w)/float64(sum(weights)); w != s.weights[i] || differ(before, after) {
+		if before, after := float64(s.weights[i])/float64(max(grouping.Sum(s.weights), 1)), float64(w)/float64(grouping.Sum(weights)); w != s.weights[i] || differ(before, after) {
 			messages = append(messages, fmt.Sprintf("cluster %s: weight %d -> %d, share of the route %s -> %s", s.clusters[i], s.weights[i], w, phrase.Percent(before), phrase.Percent(after)))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -118,7 +119,7 @@ func scaleSelected(weights []weight, tolerance float64) bool {
 func divisorsByFactor(weights []weight) map[float64]uint32 {
 	divisors := map[float64]uint32{}
 	for _, w := range weights {
-		divisors[w.factor] = gcd(divisors[w.factor], w.value())
+		divisors[w.factor] = grouping.GCD(divisors[w.factor], w.value())
 	}
 	return divisors
 }
@@ -169,11 +170,4 @@ func integerMultiplier(values []float64) float64 {
 		n++
 	}
 	return n / smallest
-}
-
-func gcd(a, b uint32) uint32 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }

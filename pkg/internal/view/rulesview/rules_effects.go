@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -78,13 +79,7 @@ func conditionInWords(qualifiers []string) string {
 		for _, q := range same {
 			words = append(words, conditionOf(q).word)
 		}
-		phrases = append(phrases, fmt.Sprintf(conditionOf(same[0]).format, alternatives(words)))
+		phrases = append(phrases, fmt.Sprintf(conditionOf(same[0]).format, phrase.Series(words, " or ")))
 	}
 	return strings.Join(phrases, ", or ")
-}
-
-// alternatives returns "a, b or c".
-func alternatives(words []string) string {
-	last := len(words) - 1
-	return layout.JoinNonEmpty(" or ", strings.Join(words[:last], ", "), words[last])
 }

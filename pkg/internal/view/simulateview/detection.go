@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -45,12 +46,12 @@ func detectionMeans(r *simulate.Result) string {
 	means := distinct(grouping.Map(detections(r), func(d simulate.Detection) string { return d.By }))
 	delay, requests := detectionDelay(r)
 	if requests == 0 {
-		return joinWithAnd(means)
+		return phrase.And(means)
 	}
 
 	needed := fmt.Sprintf("%.0f requests to each proxy", max(requests, 1))
 	if delay > 0 {
 		needed = delay.String() + " and " + needed
 	}
-	return joinWithAnd(means) + ", which takes about " + needed
+	return phrase.And(means) + ", which takes about " + needed
 }

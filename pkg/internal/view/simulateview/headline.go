@@ -107,14 +107,6 @@ func capitalized(text string) string {
 
 func whatIfLine(whatIfs []string) string { return "what if: " + strings.Join(whatIfs, " ") }
 
-func joinWithAnd(items []string) string {
-	if len(items) < 2 {
-		return strings.Join(items, "")
-	}
-	last := len(items) - 1
-	return strings.Join(items[:last], ", ") + " and " + items[last]
-}
-
 // distinct returns the texts that are not empty, each once.
 func distinct(texts []string) (kept []string) {
 	for _, text := range texts {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -99,13 +100,13 @@ func (s subject) asksForDetails() bool {
 // place names the file, the clients, their policies, and what stands in for the cluster.
 func (s subject) place() string {
 	first := s[0]
-	clients := joinWithAnd(grouping.Map(s, func(a *answer) string { return report.ClientTitle(a.Client) }))
+	clients := phrase.And(grouping.Map(s, func(a *answer) string { return report.ClientTitle(a.Client) }))
 	if first.question.AsDocumented || oldapi.WasFollowed(first.TypedNotes()) {
 		clients = report.DocumentedTitle(clients)
 	}
 
 	policies := distinct(grouping.Map(s, func(a *answer) string { return a.Policy }))
-	parts := []string{filePlace(first.Result), clients, joinWithAnd(policies), first.question.Weighting}
+	parts := []string{filePlace(first.Result), clients, phrase.And(policies), first.question.Weighting}
 	if lacksCluster(first.Result) {
 		parts = append(parts, "no --cluster")
 	}

@@ -2,7 +2,6 @@ package validateview
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -23,9 +22,9 @@ func (v *Validation) hasParts() bool {
 func (v *Validation) checkedParts() string {
 	names := countParts(v.Coverage.Checked, coverage.Counts{})
 	if len(names) > 1 && v.allInBootstraps() {
-		return names[0] + " with " + joinParts(names[1:])
+		return names[0] + " with " + phrase.And(names[1:])
 	}
-	return joinParts(names)
+	return phrase.And(names)
 }
 
 func (v *Validation) allInBootstraps() bool {
@@ -44,11 +43,6 @@ func countParts(some, all coverage.Counts) []string {
 		}
 	}
 	return names
-}
-
-func joinParts(names []string) string {
-	last := len(names) - 1
-	return layout.JoinNonEmpty(" and ", strings.Join(names[:last], ", "), names[last])
 }
 
 // unaccepted counts the parts that a client does not accept, by verdict, and reports whether there are any others. A
@@ -131,7 +125,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 	title := report.ClientTitle(client.String())
 	byVerdict, acceptsRest := v.unaccepted(client)
 	if counts, found := byVerdict[diag.NotApplicable]; found {
-		text = layout.Plain(" There is no " + title + " result for " + joinParts(countParts(counts, v.Coverage.Checked)) + ".")
+		text = layout.Plain(" There is no " + title + " result for " + phrase.And(countParts(counts, v.Coverage.Checked)) + ".")
 	}
 
 	lead, end := " "+title+" ", ""
@@ -144,7 +138,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text layout
 	}
 	for _, verdict := range []diag.VerdictKind{diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {
 		if counts, found := byVerdict[verdict]; found {
-			say(verdict, joinParts(countParts(counts, v.Coverage.Checked)))
+			say(verdict, phrase.And(countParts(counts, v.Coverage.Checked)))
 		}
 	}
 	if counts, found := byVerdict[needsOverride]; found {
@@ -175,7 +169,7 @@ func (v *Validation) nameBootstraps(counts coverage.Counts) string {
 	if v.Files == 1 && v.Coverage.Checked[coverage.Bootstrap] == 1 {
 		return "this file"
 	}
-	return joinParts(countParts(counts, v.Coverage.Checked))
+	return phrase.And(countParts(counts, v.Coverage.Checked))
 }
 
 func (v *Validation) unchecked(client diag.Client) []string {
