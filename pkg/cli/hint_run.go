@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -27,7 +28,7 @@ func withRunHints(cmd *cobra.Command, args []string, err error) error {
 func runHints(cmd *cobra.Command, args []string, err error) []string {
 	if errors.Is(err, unknownFlagError("cluster")) && flagset.CanAdd(cmd, "name") {
 		name := cmp.Or(unparsedValue(args, "--cluster"), "NAME")
-		return []string{"to choose a cluster, use --name " + flagset.ShellQuoted(name), seeHelp(cmd)}
+		return []string{"to choose a cluster, use --name " + cmdline.Quote(name), seeHelp(cmd)}
 	}
 	if exit.NeedsUsage(err) {
 		return append(slices.Clip(hint.Of(err)), usageHint(cmd, args), seeHelp(cmd))
@@ -37,11 +38,11 @@ func runHints(cmd *cobra.Command, args []string, err error) []string {
 	}
 
 	if missing, ok := errors.AsType[workspace.NoClusterFileError](err); ok && flagset.CanAdd(cmd, "name") {
-		return []string{"--cluster takes a file; to choose a cluster, use --name " + flagset.ShellQuoted(missing.Path)}
+		return []string{"--cluster takes a file; to choose a cluster, use --name " + cmdline.Quote(missing.Path)}
 	}
 	if broken, ok := errors.AsType[workspace.BrokenFileError](err); ok {
 		command := slices.Concat([]string{"edsctl", "validate", broken.Path}, flagset.TypedFlags(cmd.Flags(), flagset.ReadingFlags()...))
-		return []string{fmt.Sprintf("run '%s' for details", flagset.ShellWords(command))}
+		return []string{fmt.Sprintf("run '%s' for details", cmdline.Join(command))}
 	}
 	return nil
 }

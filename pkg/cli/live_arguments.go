@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 )
 
@@ -48,5 +48,5 @@ func notAFile(cmd *cobra.Command, arg string) error {
 		return hint.With(fmt.Errorf("%s: no such file, and %s reads only files", arg, cmd.Name()),
 			append(source.SchemeHints(arg), fmt.Sprintf(advice, "SOURCE"))...)
 	}
-	return hint.With(fmt.Errorf("%s: %s reads only files", arg, cmd.Name()), fmt.Sprintf(advice, flagset.ShellQuoted(arg)))
+	return hint.With(fmt.Errorf("%s: %s reads only files", arg, cmd.Name()), fmt.Sprintf(advice, cmdline.Quote(arg)))
 }

@@ -1,4 +1,4 @@
-// Package cmdline splits the command lines that users give edsctl to run.
+// Package cmdline splits the command lines that users give edsctl to run, and quotes those that it suggests.
 package cmdline
 
 import (
@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/mattn/go-shellwords"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // Split returns the program and its arguments. Quotes work as in a shell, but nothing is expanded. If goos is
@@ -29,4 +31,18 @@ func Split(line, goos string) ([]string, error) {
 		}
 	}
 	return words, nil
+}
+
+// Join returns a command line that a shell splits into the given words.
+func Join(words []string) string { return strings.Join(grouping.Map(words, Quote), " ") }
+
+// Quote quotes a word for a shell when it needs that.
+func Quote(w string) string {
+	plain := func(r rune) bool {
+		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:=,@%+", r)
+	}
+	if w != "" && strings.IndexFunc(w, func(r rune) bool { return !plain(r) }) < 0 {
+		return w
+	}
+	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }

@@ -10,6 +10,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -57,7 +58,7 @@ func (c Connector) Identify(ctx context.Context, env *console.Process, say *Rema
 	if !c.BesideControlPlane {
 		same = append(same, c.AccessFlags()...)
 	}
-	say.Note("found an Envoy; this is the same as " + flagset.ShellWords(same))
+	say.Note("found an Envoy; this is the same as " + cmdline.Join(same))
 	return ProbedRef{Ref: ref}, nil
 }
 
@@ -158,5 +159,5 @@ func (f *Flags) proxyCommand(conn *connection, names []string) string {
 	if conn.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
-	return flagset.ShellWords(append(words, "--bootstrap", "FILE"))
+	return cmdline.Join(append(words, "--bootstrap", "FILE"))
 }

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -99,5 +99,5 @@ func bootstrapWarning(file bootstrapFile, envoyVersion int, cause *diag.Finding)
 
 	finding := fmt.Sprintf("%s: %s [%s]", obstacle.Place(cause), redact.InText(file.EnvoyText).Hide(cause.Message), cause.Rule)
 	return fmt.Sprintf("warning: Envoy 1.%d could not get updates with this bootstrap; run '%s'\n  %s\n",
-		envoyVersion, layout.OneLine(flagset.ShellWords(command)), layout.OneLine(finding))
+		envoyVersion, layout.OneLine(cmdline.Join(command)), layout.OneLine(finding))
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/kube"
@@ -45,10 +46,10 @@ func (k *KubeFlags) Session(env *console.Process) *kube.Session {
 func (k *KubeFlags) KubectlArgs() []string {
 	var args []string
 	if k.config.Kubeconfig != "" {
-		args = append(args, "--kubeconfig", flagset.ShellQuoted(k.config.Kubeconfig))
+		args = append(args, "--kubeconfig", cmdline.Quote(k.config.Kubeconfig))
 	}
 	if k.config.Context != "" {
-		args = append(args, "--context", flagset.ShellQuoted(k.config.Context))
+		args = append(args, "--context", cmdline.Quote(k.config.Context))
 	}
 	return args
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -104,7 +105,7 @@ func (f *Flags) foundNote(conn *connection, s *source.Server, p source.Protocol,
 	if s.Focus != "" {
 		words = append(words, "--name", s.Focus)
 	}
-	return "found a control plane; this is the same as " + flagset.ShellWords(append(words, f.clientFlags()...))
+	return "found a control plane; this is the same as " + cmdline.Join(append(words, f.clientFlags()...))
 }
 
 // sameServer returns the arguments that reach some assignments of a server, or all, without a search for TLS.

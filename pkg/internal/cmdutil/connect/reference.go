@@ -7,6 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -35,7 +36,7 @@ func (f *Flags) ControlPlane(
 		return nil, err
 	}
 	if conn.hasFallenBack {
-		say.Note("found a server without TLS; this is the same as " + flagset.ShellWords(f.sameServer(conn, ref.Names)))
+		say.Note("found a server without TLS; this is the same as " + cmdline.Join(f.sameServer(conn, ref.Names)))
 	}
 	if source.IsKuma(f.as, conn.Node) && !allowLockout {
 		return nil, exit.UsageError(drift.ErrLockout)

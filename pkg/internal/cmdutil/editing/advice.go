@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/localityweight"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -44,7 +45,7 @@ func (r *Request) nextEdit(args ...string) flagset.HintCommand {
 func (r *Request) commandLine(verb string, args ...string) string {
 	if r.Scope.IsPreview {
 		words := slices.Concat([]string{verb}, args, flagset.TypedFlags(r.Cmd.Flags(), "name", "all", "allow-invalid"))
-		return r.Previewer.With("edit", flagset.ShellWords(words)).String()
+		return r.Previewer.With("edit", cmdline.Join(words)).String()
 	}
 	return r.nextEdit(slices.Concat(r.Scope.Paths, []string{verb}, args)...).String()
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -64,7 +64,7 @@ func (r *Request) fixCommand(t editTarget) string {
 	if r.DryRun {
 		words = append(words, "--dry-run")
 	}
-	return flagset.ShellWords(words)
+	return cmdline.Join(words)
 }
 
 // apply plans an edit of each file, and calls use if all results are valid. A selector must match in one of them.

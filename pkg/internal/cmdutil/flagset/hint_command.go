@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
@@ -44,7 +45,7 @@ func (c HintCommand) String() string {
 	for _, f := range c.flags {
 		words = append(words, flagWords(f)...)
 	}
-	return ShellWords(append(words, c.added...))
+	return cmdline.Join(append(words, c.added...))
 }
 
 // TypedFlags returns the words for those of the named flags that the user typed, for a hint that proposes another command.
@@ -98,25 +99,6 @@ func PrintableValue(flag, value string) string {
 		}
 	}
 	return redact.Prose(value)
-}
-
-func ShellWords(words []string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = ShellQuoted(word)
-	}
-	return strings.Join(quoted, " ")
-}
-
-// ShellQuoted quotes a word for a shell when it needs that.
-func ShellQuoted(w string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:=,@%+", r)
-	}
-	if w != "" && strings.IndexFunc(w, func(r rune) bool { return !plain(r) }) < 0 {
-		return w
-	}
-	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }
 
 // ReadingFlags are those that decide how a file is read.

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -112,11 +112,11 @@ func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []worksp
 		case isServer && s.Kind == source.Unidentified:
 			continue
 		case isServer:
-			hints = []string{"it is the proxy's control plane: write " + flagset.ShellQuoted(string(source.XDS)+arg)}
+			hints = []string{"it is the proxy's control plane: write " + cmdline.Quote(string(source.XDS)+arg)}
 		case cmd.Flags().Lookup("endpoint") != nil:
 			hints = []string{
-				"to ask about the endpoint, use --endpoint " + flagset.ShellQuoted(address),
-				"if it is the admin interface of an Envoy, write " + flagset.ShellQuoted(string(source.Admin)+arg),
+				"to ask about the endpoint, use --endpoint " + cmdline.Quote(address),
+				"if it is the admin interface of an Envoy, write " + cmdline.Quote(string(source.Admin)+arg),
 			}
 		}
 		return exit.UsageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", s.Address, a.Name), hints...))

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -104,7 +105,7 @@ func (o *Options) WorkloadCommand(command string, paths []string) string {
 		words = append(words, path)
 	}
 	if flags := flagset.TypedFlags(o.Live.FlagSet, append(flagset.ReadingFlags(), "kubeconfig", "context", "include", "exclude")...); len(flags) > 0 {
-		words = append(words, flagset.ShellWords(flags))
+		words = append(words, cmdline.Join(flags))
 	}
 	if renders {
 		words = append(words, "--render COMMAND")

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -32,5 +32,5 @@ func CompileAssertions(env *console.Process, flag string, texts []string) ([]*as
 }
 
 func WarnOfAssertion(env *console.Process, flag, text, warning string) {
-	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(flagset.ShellQuoted(text)), escape.Line(warning))
+	_, _ = fmt.Fprintf(env.Stderr, "warning: %s %s: %s\n", flag, escape.Line(cmdline.Quote(text)), escape.Line(warning))
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -32,7 +32,7 @@ func describeFlags(flags *pflag.FlagSet, names []string) []string {
 		case !f.Changed:
 		case isList:
 			for _, item := range list.GetSlice() {
-				all = append(all, "--"+name+" "+flagset.ShellQuoted(item))
+				all = append(all, "--"+name+" "+cmdline.Quote(item))
 			}
 		case value == "true":
 			all = append(all, "--"+name)

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -17,7 +17,7 @@ func isFile(word string) bool {
 
 func fileHint(name string) string {
 	const advice = "to read a list of hosts, use --csv %[1]s; for Kubernetes EndpointSlices, use --endpoint-slice %[1]s"
-	return fmt.Sprintf(advice, flagset.ShellQuoted(name))
+	return fmt.Sprintf(advice, cmdline.Quote(name))
 }
 
 // parseHost reads a HOST argument or a value of --endpoint.

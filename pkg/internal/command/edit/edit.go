@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
@@ -159,7 +160,7 @@ func verbFirstError(verb, next string) error {
 	if _, statErr := os.Stat(next); statErr != nil {
 		return err
 	}
-	return hint.With(err, flagset.SuggestAny("edsctl edit ", []string{flagset.ShellQuoted(next) + " " + verb + " ..."})...)
+	return hint.With(err, flagset.SuggestAny("edsctl edit ", []string{cmdline.Quote(next) + " " + verb + " ..."})...)
 }
 
 func editVerbsHelp() string {

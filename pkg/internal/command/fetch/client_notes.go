@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -44,7 +44,7 @@ func whyCommand(c *source.Client) string {
 	if !strings.Contains(address, "://") {
 		address = string(source.Admin) + address
 	}
-	return flagset.ShellWords([]string{"edsctl", "why", address})
+	return cmdline.Join([]string{"edsctl", "why", address})
 }
 
 // watchNotes keeps a note about a watched client from being repeated while it applies.

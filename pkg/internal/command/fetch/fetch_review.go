@@ -5,10 +5,10 @@ import (
 	"os"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/fileflags"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 )
 
 // reviewFetched warns of what may go wrong if fetch writes a document to a file.
@@ -32,7 +32,7 @@ func warnIfUnloadable(ctx context.Context, env *console.Process, file string, do
 		return err
 	}
 
-	command := flagset.ShellWords([]string{"edsctl", "convert", file, "--to-shape", string(loader.Shape), "-o", file})
+	command := cmdline.Join([]string{"edsctl", "convert", file, "--to-shape", string(loader.Shape), "-o", file})
 	console.PrintLine(env.Stderr, "warning: %s loads %s, which Envoy cannot read in this shape; run: %s", loader.File, file, command)
 	return nil
 }

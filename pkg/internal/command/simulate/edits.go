@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -162,7 +163,7 @@ func (r *simulateRun) openForEdit(set *inputs.Set) (*workspace.Workspace, error)
 	return workspace.Open(r.cmd.Context(), config)
 }
 
-func editAsTyped(text string) string { return "--edit " + flagset.ShellQuoted(text) }
+func editAsTyped(text string) string { return "--edit " + cmdline.Quote(text) }
 
 // shownNames returns the clusters and assignments that the results have.
 func (l loadedSubjects) shownNames(results []*simulate.Result) map[string]bool {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -33,7 +34,7 @@ func addAccessFlags(gaps []diagnose.Gap, set *inputs.Set) {
 			flags = flagset.TypedFlags(set.Connection.FlagSet, "kubeconfig", "context")
 		}
 		if len(flags) > 0 {
-			gaps[i].Command += " " + flagset.ShellWords(flags)
+			gaps[i].Command += " " + cmdline.Join(flags)
 		}
 	}
 }

@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -69,7 +69,7 @@ func unreadRoutes(set *inputs.Set) (gaps []diagnose.Gap) {
 		if in.Kind == source.ControlPlane {
 			words = append(words, set.Connection.ServerFlags()...)
 		}
-		gaps = append(gaps, diagnose.Gap{What: "routes and filters, because the address ends in a name", Command: flagset.ShellWords(words)})
+		gaps = append(gaps, diagnose.Gap{What: "routes and filters, because the address ends in a name", Command: cmdline.Join(words)})
 	}
 	return gaps
 }
