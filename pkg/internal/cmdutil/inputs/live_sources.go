@@ -254,6 +254,7 @@ func (set *Set) identifySource(ctx context.Context, say *connect.Remarks, s *sou
 }
 
 func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connect.ProbedRef, in *Live) error {
+	need := set.clusterNeed(in.Names) // before the timeout begins, because it may wait for a pipe
 	ctx, cancel := context.WithTimeout(ctx, set.options.Live.Timeout)
 	defer cancel()
 
@@ -266,10 +267,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		return err
 	}
 	sub.ReportsMissing = true
-	sub.ClusterNeed = source.ClustersNeeded
-	if set.options.ClusterFile != "" {
-		sub.ClusterNeed = source.ClustersSupplied
-	}
+	sub.ClusterNeed = need
 	in.GRPC = sub.Client == diag.GRPC
 	if say.Progress != nil {
 		sub.OnSilence = say.Progress.HintAtSilence

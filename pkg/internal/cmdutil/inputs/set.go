@@ -3,6 +3,7 @@ package inputs
 import (
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -52,6 +53,8 @@ type Set struct {
 	HeldServers []*source.Source
 	gaps        []error // what control planes have left unanswered
 	client      string  // the value of --client, or the default that a gRPC source implies
+
+	suppliedNames func() map[string]bool // see readSuppliedNames
 }
 
 // Open resolves the sources and reads the live ones. A failure counts as that of a file, so a workspace reports it.
@@ -61,13 +64,14 @@ func (o *Options) Open(cmd *cobra.Command, env *console.Process, request Request
 		disk: input.Disk(env.Stdin), Istio: request.Istio,
 		OnlyFiles: true, Live: map[string]*Live{}, client: o.Client,
 	}
+	set.suppliedNames = sync.OnceValue(set.readSuppliedNames)
 	if !request.FilesOnly {
 		set.Connection = o.Live.connectionFor(slices.Concat(request.Args, request.Singles))
 		set.readSources()
 	}
 
 	if request.StdinName != "" {
-		set.disk = workspace.StdinAs(input.Disk(env.Stdin), request.StdinName)
+		set.disk = workspace.StdinAs(set.disk, request.StdinName)
 		for i, name := range set.Names {
 			if name == "-" {
 				set.Names[i] = request.StdinName
