@@ -104,6 +104,22 @@ func Extend[K comparable](partners, left []int, oldKey func(int) K, newKey func(
 	})
 }
 
+// Fit is equal for the files between which Match can choose only by their order.
+type Fit struct{ file, dir int }
+
+// FitOf says how well two paths fit each other.
+func FitOf(a, b string) Fit {
+	return Fit{commonSuffix(a, b), commonSuffix(path.Dir(a), path.Dir(b))}
+}
+
+// commonSuffix counts the elements with which both paths end.
+func commonSuffix(a, b string) (elements int) {
+	for elements <= strings.Count(a, "/") && pathSuffix(a, elements+1) == pathSuffix(b, elements+1) {
+		elements++
+	}
+	return elements
+}
+
 func pathSuffix(name string, elements int) string {
 	parts := strings.Split(name, "/")
 	return strings.Join(parts[max(0, len(parts)-elements):], "/")

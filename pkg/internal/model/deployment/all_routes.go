@@ -45,6 +45,19 @@ func (d *Deployment) UsersOf(cluster string) []*Deployment {
 	return grouping.Distinct(users)
 }
 
+// HasHTTPUser reports whether any proxy that was read with d sends HTTP requests to the cluster of an assignment. A proxy that
+// gets that cluster's endpoints from another file does not count.
+func (d *Deployment) HasHTTPUser(r *eds.Resource) bool {
+	cluster := r.ClusterName()
+	users := slices.Clip(d.UsersOf(cluster))
+	for _, other := range d.set.Deployments {
+		if own := other.Assignment(cluster); own != nil && d.set.absolute(own.File) == d.set.absolute(r.File) {
+			users = append(users, other)
+		}
+	}
+	return slices.ContainsFunc(users, func(user *Deployment) bool { return user.Usage(cluster).HTTP })
+}
+
 // LendersOf returns the proxies from BorrowRoutes that have the cluster of an assignment. Those that load different files may be
 // different environments, so then only the ones that load the assignment's own file count, or else the one that supplied the cluster.
 func (s *Set) LendersOf(r *eds.Resource) []*Deployment {

@@ -20,7 +20,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -64,6 +63,7 @@ func (c *comparison) pairAssignments() (updates []*update) {
 		c.compared.recordAssignment(c.now, u.New, u.Old)
 		u.rest = c.remainingDifferences(u.Pair)
 		u.abandonedBy = abandonedLoader(u.was, u.now, c.whole())
+		u.ignoresDrops = !c.whole() && u.staysBehindTCP() // ShareContext may forget a proxy
 		source.AlignClusters(u.Old, u.New)
 		workspace.ShareContext(u.was, u.now, c.Profile)
 		lendCluster(u.Pair, c.Profile)
@@ -171,7 +171,7 @@ func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 // compareAssignment compares two versions of one assignment and simulates both for each client.
 func (c *comparison) compareAssignment(u *update) (*Result, error) {
 	u.before, u.after = c.Simulation(u.was), c.Simulation(u.now)
-	if !c.whole() && u.staysBehindTCP() {
+	if u.ignoresDrops {
 		u.after.Clusters = u.before.Clusters
 	}
 
@@ -200,9 +200,10 @@ type update struct {
 	diff.Pair
 	views
 	groundwork
-	was, now    *workspace.Assignment
-	rest        func() []protodiff.Difference // see remainingDifferences
-	abandonedBy string                        // see abandonedLoader
+	was, now     *workspace.Assignment
+	rest         func() []protodiff.Difference // see remainingDifferences
+	abandonedBy  string                        // see abandonedLoader
+	ignoresDrops bool                          // see staysBehindTCP
 
 	// The comparison of the pair sets the rest.
 	proxies       proxyPair // either may be nil
@@ -226,15 +227,13 @@ func (u *update) staysBehindTCP() bool {
 		return false
 	}
 
-	cluster := u.Old.ClusterName()
-	sendsRequests := func(d *deployment.Deployment) bool { return d.Usage(cluster).HTTP }
 	switch {
-	case !u.was.Deployment.Usage(cluster).OnlyTCP():
+	case !u.was.Deployment.Usage(u.Old.ClusterName()).OnlyTCP():
 		return false
 	case u.now.Deployment == nil:
 		return true
 	}
-	return !u.now.HasOwnCluster() && !slices.ContainsFunc(u.now.Deployment.UsersOf(cluster), sendsRequests)
+	return !u.now.HasOwnCluster() && !u.now.Deployment.HasHTTPUser(u.New)
 }
 
 // listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.

@@ -6,7 +6,8 @@ import (
 	"strconv"
 )
 
-// withoutRepeats keeps the first of the reasons that say the same about a subject, as those of two clients do.
+// withoutRepeats keeps the first of the reasons that say the same about a subject, as those of two clients do. Among the
+// clusters that share an assignment, it keeps the largest.
 func withoutRepeats(reasons []Reason) (kept []Reason) {
 	first := map[[7]string]int{}
 	for _, r := range reasons {
@@ -17,14 +18,26 @@ func withoutRepeats(reasons []Reason) (kept []Reason) {
 		if c := r.Change; c != nil {
 			key = [7]string{r.Accept, r.File, c.Field, c.OldPath + " " + c.NewPath, c.Old, c.New, c.Text}
 		}
-		if i, seen := first[key]; seen {
+
+		i, seen := first[key]
+		switch {
+		case !seen:
+			first[key] = len(kept)
+			kept = append(kept, r)
+		case r.exceedsTwin(kept[i]):
+			kept[i] = r.causedBy(kept[i].edit) // so that one approval still covers that edit
+		default:
 			kept[i].Blocking = kept[i].Blocking || r.Blocking
-			continue
 		}
-		first[key] = len(kept)
-		kept = append(kept, r)
 	}
 	return kept
+}
+
+// exceedsTwin reports whether a reason has a larger figure than an equally serious one of another result.
+func (r Reason) exceedsTwin(other Reason) bool {
+	isAsSerious := bySeverity(r, other) == 0 && r.Blocking == other.Blocking
+	isTwin := r.Display.Subject != other.Display.Subject
+	return isTwin && isAsSerious && r.figure > other.figure+negligible
 }
 
 // group is equal for the reasons that one edit causes, and otherwise for those with one approval.

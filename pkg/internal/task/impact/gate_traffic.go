@@ -125,7 +125,7 @@ func (r *Result) clientClause(t *diff.Traffic) string {
 
 func (r *Result) moreFailuresReason(f hostload.Failures, clause string) Reason {
 	message := fmt.Sprintf("more requests of %s %s%s: %s", theSubject, f.Fate(), clause, f.Figures())
-	return newReason(reasonFailures, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
+	return newReason(reasonFailures, r.Name, r.firstComputedChange(), message).withFigure(f.After).causedBy(r.edit)
 }
 
 func (r *Result) failureReason(h trafficHarm) Reason {
@@ -146,7 +146,7 @@ func (r *Result) shiftReason(h trafficHarm, maxShift *float64) Reason {
 		message = fmt.Sprintf("%s takes requests from route %s, and %s of that traffic moves%s",
 			theSubject, r.takenFrom, phrase.Percent(moved), client)
 	}
-	shift := newReason(reasonShift, r.Name, r.firstComputedChange(), message).causedBy(r.edit)
+	shift := newReason(reasonShift, r.Name, r.firstComputedChange(), message).withFigure(moved).causedBy(r.edit)
 	if moved > 1-negligible && r.takeover.Text != "" { // "100%" would read as all traffic, but means the requests that the route takes
 		shift.Display = r.takeover
 		shift.Display.Text += client

@@ -137,7 +137,7 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	}
 
 	if highest != nil {
-		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "")
+		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "").withFigure(highest.Factor)
 		reason.Load = highest
 		r.addReason(reason) // the policy decides whether it stays one
 	}

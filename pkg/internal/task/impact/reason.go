@@ -132,9 +132,10 @@ type Reason struct {
 	Related []Reason `json:"related,omitempty"`
 	Display Display  `json:"-"`
 
-	alias   string // for a Subject with an index, a name that stays the same when its neighbours change
-	edit    edit   // equal for the reasons of one edit
-	cluster string // the cluster that a reasonUnknown is about
+	alias   string  // for a Subject with an index, a name that stays the same when its neighbours change
+	edit    edit    // equal for the reasons of one edit
+	cluster string  // the cluster that a reasonUnknown is about
+	figure  float64 // the share that fails or moves, or the load factor
 	// advisory marks a kind of review that --max-shift alone did not report when it was released. Only Strict stops for it.
 	advisory bool
 	fromRule bool // it is a finding of validate
@@ -165,6 +166,11 @@ func (r Reason) asAdvice(check string) Reason {
 
 func (r Reason) causedBy(cause edit) Reason {
 	r.edit = cause
+	return r
+}
+
+func (r Reason) withFigure(figure float64) Reason {
+	r.figure = figure
 	return r
 }
 

@@ -25,6 +25,7 @@ type endpointSource struct {
 	start        diag.Position // in a written file
 	path, server string        // from which a running proxy gets them
 	hosts        string        // in place of the file; see replicas
+	fit          pairing.Fit   // of its path to that of a lone file
 	only         *eds.Resource // set for a use that stays apart
 }
 
@@ -54,10 +55,15 @@ func (known replicas) join(own endpointSource, r *eds.Resource) endpointSource {
 		return shared
 	}
 
+	known[own] = endpointSource{name: own.name, path: own.path, server: own.server, hosts: hostsKey(r)}
+	return known[own]
+}
+
+// hostsKey is equal for assignments with the same addresses.
+func hostsKey(r *eds.Resource) string {
 	addresses := grouping.Map(hostload.HostsOf(r), hostload.Host.Address)
 	slices.Sort(addresses)
-	known[own] = endpointSource{name: own.name, path: own.path, server: own.server, hosts: strings.Join(addresses, " ")}
-	return known[own]
+	return strings.Join(addresses, " ")
 }
 
 // groupUses groups the assignments of a side by their source. Clusters that both sides define stay apart, so that the loss of one
@@ -85,6 +91,9 @@ func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignmen
 			return endpointSource{only: a.Resource}
 		case a.Shape == eds.ShapeConfigDump && len(grouping.Set(namesakes[a.Name], other.sourceOf)) == 1:
 			return fleet.join(s.sourceOf(a.Resource), a.Resource)
+		case hasEDSCluster && other.isLoneFile(namesakes[a.Name]): // nothing else says which source the file replaces
+			fit := pairing.FitOf(s.pathOf(a.Resource), other.pathOf(namesakes[a.Name][0]))
+			return endpointSource{name: a.Name, hosts: hostsKey(a.Resource), fit: fit}
 		}
 		return s.sourceOf(a.Resource)
 	}
