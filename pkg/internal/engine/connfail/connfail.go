@@ -37,6 +37,9 @@ const (
 	NoHostName     = "certificate names no host"
 )
 
+// ifSlow follows the advice for a silent server, whose TLS settings may well be right.
+const ifSlow = "; if it is slow, raise --timeout and --connect-timeout"
+
 // HTTPStatus returns the HTTP status other than 200 that gRPC has got in place of a gRPC response, or 0.
 func HTTPStatus(text string) (status int) {
 	_, rest, _ := strings.Cut(text, "unexpected HTTP status code received from server: ")
@@ -166,9 +169,9 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	case has("certificate required", "bad certificate", "unknown certificate", "expired certificate"):
 		return NeedsCertificate, "the server requires a trusted client certificate", giveCertificate
 	case silent && has(InHandshake, "TLS handshake timeout"):
-		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, " + f.UsePlaintext()
+		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, " + f.UsePlaintext() + ifSlow
 	case silent && has(InPreface) && f.Plaintext:
-		return NeedsTLS, "the server accepts connections but does not respond to HTTP/2", "if it has TLS, " + useTLS
+		return NeedsTLS, "the server accepts connections but does not respond to HTTP/2", "if it has TLS, " + useTLS + ifSlow
 	case silent && has(InPreface):
 		return Other, "the server accepts connections but does not respond to HTTP/2: it may not be a gRPC port", ""
 	case silent && has(InDial, "Error while dialing", "dial tcp"):

@@ -1,6 +1,9 @@
 package connfail
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestWindowsErrorsHaveTheSameCauses(t *testing.T) {
 	t.Parallel()
@@ -35,6 +38,19 @@ func TestCodes(t *testing.T) {
 	} {
 		if got, cause, _ := failure.Explain(); got != want {
 			t.Errorf("%+v: code %d (%s), want %d", failure, got, cause, want)
+		}
+	}
+}
+
+func TestOnlySilenceLeadsToTheTimeouts(t *testing.T) {
+	t.Parallel()
+	for failure, want := range map[Failure]bool{
+		{Text: InHandshake + ": " + NoAnswer}:                true,
+		{Text: InPreface + ": " + NoAnswer, Plaintext: true}: true,
+		{Text: InPreface + ": EOF", Plaintext: true}:         false,
+	} {
+		if _, _, advice := failure.Explain(); strings.Contains(advice, "--timeout and --connect-timeout") != want {
+			t.Errorf("%s: the advice is %q", failure.Text, advice)
 		}
 	}
 }

@@ -241,11 +241,12 @@ func (f *fetch) reportSilence() (cancel func()) {
 	timer := time.AfterFunc(silenceAfter, func() {
 		defer close(done)
 		names, _ := f.requests.pending()
-		what, isAwaited := f.awaited.Load().(string)
+		what, _ := f.awaited.Load().(string)
 		if s.AwaitsClusters() {
 			names = nil
-			what, isAwaited = "clusters", true
+			what = "clusters"
 		}
+		isAwaited := what != ""
 
 		switch {
 		case !s.WasAsked():

@@ -19,6 +19,11 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 	s, q := f.server, f.newRequester()
 	defer f.finish(q)
 
+	if len(s.Targets) == 0 { // the server owes no listener, so its silence says nothing about the node
+		f.awaited.Store("listeners")
+		defer f.awaited.CompareAndSwap("listeners", "")
+	}
+
 	switch {
 	case len(s.Targets) > 0:
 		listeners, missing := q.named(ctx, served.Listeners, s.Targets, true)

@@ -21,12 +21,17 @@ const codeNotRead = "not-read"
 
 // Notes names what was not read from the source with the given name, in one note for each reason.
 func (s *Snapshot) Notes(name string, except ...served.Type) (notes diag.Notes) {
-	byReason := map[string][]string{}
+	byReason := map[string][]served.Type{}
 	for _, t := range s.unreadInScope(except) {
-		byReason[s.Unread[t]] = append(byReason[s.Unread[t]], s.unreadNoun(t))
+		byReason[s.Unread[t]] = append(byReason[s.Unread[t]], t)
 	}
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
-		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: strings.Join(byReason[why], " and ") + " were not read: " + why})
+		types := byReason[why]
+		text := strings.Join(grouping.Map(types, s.unreadNoun), " and ") + " were not read: " + why
+		if slices.Contains(types, served.Clusters) && s.IsLate(served.Clusters) {
+			text += "; if the clusters are static, pass --bootstrap"
+		}
+		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: text})
 	}
 	if s.StatsError != nil {
 		notes = append(notes, statsNote(name, s.StatsError))

@@ -205,6 +205,21 @@ func TestWaits(t *testing.T) {
 	}
 }
 
+func TestIgnoredListenersDoNotBlameTheNode(t *testing.T) {
+	t.Parallel()
+	for _, names := range [][]string{nil, {"web"}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := (&slowServer{delays: delays{lds: ignores}}).start(t, xds.SotW, names...)
+			s.Client, s.IsGRPCNode = diag.GRPC, true
+			s.OnWait = func(text string) { t.Errorf("%q: unexpected note: %s", names, text) }
+
+			if _, took, err := fetchWithin(t, s, 15*time.Second); err != nil || took < silenceAfter {
+				t.Errorf("%q: got the error %v after %s, want none after a long wait", names, err, took)
+			}
+		})
+	}
+}
+
 func TestHeldAssignmentIsAnAnswer(t *testing.T) {
 	t.Parallel()
 	for _, transport := range []xds.Transport{xds.SotW, xds.REST} {
