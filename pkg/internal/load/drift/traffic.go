@@ -48,7 +48,11 @@ func (s *snapshot) impact(c comparison) impact {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
 	share := math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9
-	return impact{share: &share, notes: notes, failsMore: hostload.CompareFailures(now, updated).Rise()}
+	result := impact{notes: notes, failsMore: hostload.CompareFailures(now, updated).Rise()}
+	if share > 0 || now.Subset == nil { // requests that select a subset may move although the others do not
+		result.share = &share
+	}
+	return result
 }
 
 // updated returns the proxy's endpoints after it has applied the expected ones. What was not compared stays as it is, and
