@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 )
@@ -24,7 +23,7 @@ func footprint(ctx context.Context, w io.Writer, o options, p programs) (missed 
 		return missed, nil
 	}
 	if o.envoy == "" {
-		fmt.Fprintf(w, "%s\t-\t-\t-\t%.1f\tskipped: no Envoy\n", r.name, r.bar)
+		r.skip(w)
 		return missed, nil
 	}
 	r.edsctl = command{p.edsctl, "validate", smallBootstrap}

@@ -5,7 +5,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -15,7 +14,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"text/tabwriter"
 )
 
 type options struct {
@@ -29,7 +27,7 @@ type options struct {
 // wants tells whether a row is to be measured.
 func (o options) wants(name string) bool { return o.only == nil || o.only.MatchString(name) }
 
-// begins tells on standard error what is measured, since the table comes at the end.
+// begins tells on standard error what is measured, because a row can take minutes.
 func (o options) begins(name string) { fmt.Fprintln(os.Stderr, "bench:", name) }
 
 func main() {
@@ -77,6 +75,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	fmt.Fprintln(os.Stderr, "bench: generating the inputs")
 	in, err := inputsIn(ctx, programs.generate, o.dir)
 	if err != nil {
 		return 0, fmt.Errorf("generate the inputs: %w", err)
@@ -113,8 +112,8 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "WHAT\tEDSCTL\tBASELINE\tRATIO\tBAR\t")
+	w := os.Stdout
+	fmt.Fprintf(w, rowFormat, "EDSCTL", "BASELINE", "RATIO", "BAR", "RESULT", "WHAT")
 	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, repository, manifests, site) {
 		if !o.wants(r.name) {
 			continue
@@ -125,7 +124,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		}
 		more, err := measureWithRepeat(w, o, r.name, func(w io.Writer, o options) (int, error) { return r.measure(ctx, w, o.runs) })
 		if err != nil {
-			return 0, errors.Join(err, w.Flush())
+			return 0, err
 		}
 		missed += more
 	}
@@ -139,11 +138,11 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	} {
 		more, err := measure()
 		if err != nil {
-			return missed, errors.Join(err, w.Flush())
+			return missed, err
 		}
 		missed += more
 	}
-	return missed, w.Flush()
+	return missed, nil
 }
 
 // editCopyScript takes edsctl, a file, the name of its copy, and the edit to make in that copy.
@@ -194,12 +193,15 @@ func (r row) measure(ctx context.Context, w io.Writer, runs int) (missed int, er
 	return missed, nil
 }
 
+// rowFormat has fixed widths and the name last, so that each row can be printed as soon as it is measured.
+const rowFormat = "%12s %12s %7s %5v  %-7s  %s\n"
+
 func (r row) print(w io.Writer, suffix string, a, b float64, unit string, bar float64) (missed int) {
 	verdict := "ok"
 	if a/b > bar {
 		verdict, missed = "MISSED", 1
 	}
-	fmt.Fprintf(w, "%s%s\t"+unit+"\t"+unit+"\t%.2f\t%g\t%s\n", r.name, suffix, a, b, a/b, bar, verdict)
+	fmt.Fprintf(w, rowFormat, fmt.Sprintf(unit, a), fmt.Sprintf(unit, b), fmt.Sprintf("%.2f", a/b), bar, verdict, r.name+suffix)
 	return missed
 }
 
@@ -252,6 +254,7 @@ func buildAsReleased(ctx context.Context, dir, output string) error {
 	if err != nil {
 		return err
 	}
+	fmt.Fprintln(os.Stderr, "bench: compiling", dir)
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-gcflags=all=-dwarf=false", "-tags=grpcnotrace", "-ldflags=-s -w", "-o", output)
 	cmd.Dir = dir
 	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")

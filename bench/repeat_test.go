@@ -15,9 +15,9 @@ func TestMissedRowIsMeasuredAgain(t *testing.T) {
 		wantMissed int
 		wantRow    string
 	}{
-		{"met", []float64{1}, []int{5}, 0, "row\t1\t1\t1.00\t2\tok\n"},
-		{"missed by chance", []float64{3, 1}, []int{5, 15}, 0, "row\t1\t1\t1.00\t2\tok (measured again with -runs 15)\n"},
-		{"missed twice", []float64{3, 4}, []int{5, 15}, 1, "row\t4\t1\t4.00\t2\tMISSED (measured again with -runs 15)\n"},
+		{"met", []float64{1}, []int{5}, 0, "1 1 1.00 2 ok row"},
+		{"missed by chance", []float64{3, 1}, []int{5, 15}, 0, "1 1 1.00 2 ok row (measured again with -runs 15)"},
+		{"missed twice", []float64{3, 4}, []int{5, 15}, 1, "4 1 4.00 2 MISSED row (measured again with -runs 15)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var table strings.Builder
@@ -30,7 +30,8 @@ func TestMissedRowIsMeasuredAgain(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if missed != c.wantMissed || !slices.Equal(runs, c.wantRuns) || table.String() != c.wantRow {
+			written := strings.Join(strings.Fields(table.String()), " ")
+			if missed != c.wantMissed || !slices.Equal(runs, c.wantRuns) || written != c.wantRow {
 				t.Errorf("missed %d with runs %v and wrote %q, want %d, %v and %q", missed, runs, &table, c.wantMissed, c.wantRuns, c.wantRow)
 			}
 		})

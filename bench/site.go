@@ -150,5 +150,5 @@ func isReady(address string) bool {
 }
 
 func (r row) skip(w io.Writer) {
-	fmt.Fprintf(w, "%s\t-\t-\t-\t%g\tskipped: no Envoy\n", r.name, r.bar)
+	fmt.Fprintf(w, rowFormat, "-", "-", "-", r.bar, "skipped", r.name+" (no Envoy)")
 }
