@@ -3,6 +3,7 @@ package impact
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -20,6 +21,8 @@ func (c *comparison) checkNewVersion(p filePair) {
 	if len(errors) == 0 {
 		r.Changes = c.largeExpressions(p)
 	}
+
+	watched := sync.OnceValues(func() (before, after []watchedFile) { return c.was.watchedFiles(p.Old), c.now.watchedFiles(p.New) })
 	for _, f := range newlyTolerated(c.was, c.now, p) {
 		use := pathUse{p.New, f.text}
 		switch isMissingFile := f.Rule != ruleUnknownField; {
@@ -28,7 +31,11 @@ func (c *comparison) checkNewVersion(p filePair) {
 		case isMissingFile && p.Old != nil:
 			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 			r.Changes = append(r.Changes, change)
-			r.fail(reasonMissing, change, "%s", f.Message)
+			reason := newReason(reasonMissing, r.Name, change, f.Message)
+			if before, after := watched(); seemsGenerated(f.text, before, after) {
+				reason = reason.asAdvice("it is generated like the other files of its directory, before Envoy needs it").withCheckShown()
+			}
+			r.addReason(reason)
 		case !isMissingFile && len(errors) == 0:
 			c.note(f.Rule, "%s:%d: Envoy ignores this field: %s", f.File, f.Span.Start.Line, f.Message)
 		}
