@@ -21,8 +21,7 @@ const (
 	ruleRegexInvalid  = "regex-invalid"
 	ruleRegexTooLarge = "regex-too-large"
 
-	programSizeKey     = "re2.max_program_size.error_level"
-	defaultProgramSize = 100
+	programSizeKey = "re2.max_program_size.error_level"
 	// latin1Since is the first minor version in which regular expressions match bytes instead of UTF-8.
 	latin1Since = 39
 )
@@ -60,7 +59,7 @@ func (k configCheck) compile(pattern string, at diag.Path) int {
 }
 
 func (k configCheck) programSize(size int, m *matcherv3.RegexMatcher, at diag.Path) {
-	limit := uint64(defaultProgramSize)
+	limit := uint64(re2.DefaultLimit)
 	if value := k.c.Bootstrap.Runtime()[programSizeKey]; value != nil {
 		var isNumber bool
 		limit, isNumber = eds.RuntimeInteger(value)

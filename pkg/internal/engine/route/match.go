@@ -146,12 +146,16 @@ func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 			n, err := strconv.ParseInt(value, 10, 64)
 			return err == nil && n >= span.GetStart() && n < span.GetEnd()
 		}
-		_, legacyExact := h.GetHeaderMatchSpecifier().(*routev3.HeaderMatcher_ExactMatch)
-		matchesAnyValue := legacyExact && m.client == diag.Envoy && pattern.GetExact() == ""
-		return matchesAnyValue || m.text(pattern, value)
+		return matchesAnyValue(h, m.client) || m.text(pattern, value)
 	}
 	// A missing header fails a test of its value even if the test is inverted.
 	return present && m.invert(h.GetInvertMatch(), func() bool { return slices.ContainsFunc(values, passes) })
+}
+
+// matchesAnyValue reports whether a condition is an empty exact_match, which Envoy takes for a wildcard.
+func matchesAnyValue(h *routev3.HeaderMatcher, client diag.Client) bool {
+	_, legacyExact := h.GetHeaderMatchSpecifier().(*routev3.HeaderMatcher_ExactMatch)
+	return legacyExact && client == diag.Envoy && headerPattern(h).GetExact() == ""
 }
 
 func wantsPresent(h *routev3.HeaderMatcher) bool {

@@ -19,11 +19,13 @@ type Handover struct {
 	To   int // index in the new routes, or -1 if the requests may match none
 	// All is set if it is certain that every request of the old route meets the conditions of the new one, runtime_fraction aside.
 	All bool
+	// Undecided is set if an edited route may take these requests first, because it may have only widened a condition.
+	Undecided bool
 }
 
 // Handovers compares two versions of the routes of a virtual host. origins has, for each new route, the index of the old
 // route with the same conditions, or -1. The result errs towards listing a handover that no request makes.
-func Handovers(before, after []*routev3.Route, origins []int) (handovers []Handover) {
+func Handovers(before, after []*routev3.Route, origins []int, clients []diag.Client) (handovers []Handover) {
 	successors := slices.Repeat([]int{-1}, len(before))
 	for j, i := range origins {
 		if i >= 0 {
@@ -35,6 +37,17 @@ func Handovers(before, after []*routev3.Route, origins []int) (handovers []Hando
 	}
 
 	was, now := requestSets(before), requestSets(after)
+	var edited []*requestSet
+	for j, set := range now {
+		if origins[j] < 0 {
+			edited = append(edited, set)
+		}
+	}
+	for i, set := range was {
+		if successors[i] < 0 {
+			set.implied, set.undecided = widenedConditions(set, edited, clients)
+		}
+	}
 	for _, set := range slices.Concat(was, now) {
 		set.lastOld, set.lastNew = lastChance(was, set), lastChance(now, set)
 	}
@@ -52,16 +65,17 @@ func Handovers(before, after []*routev3.Route, origins []int) (handovers []Hando
 		if from.lastOld < i {
 			continue // it takes no requests
 		}
+		lastCertain := from.lastChanceAtBest(now)
 		for j, to := range now[:min(from.lastNew+1, len(now))] {
 			isReachable := to.lastOld >= i && to.lastNew >= j
 			if isReachable && !keepOrder(i, j) && from.overlaps(to) {
-				handovers = append(handovers, Handover{i, j, to.contains(from)})
+				handovers = append(handovers, Handover{From: i, To: j, All: to.contains(from), Undecided: j > lastCertain})
 			}
 		}
 
 		keepsFraction := successors[i] >= 0 && from.partial
 		if from.lastNew == len(now) && !keepsFraction && !from.isSharedAmong(now) {
-			handovers = append(handovers, Handover{From: i, To: -1})
+			handovers = append(handovers, Handover{From: i, To: -1, Undecided: lastCertain < len(now)})
 		}
 	}
 	return handovers
@@ -72,9 +86,12 @@ type requestSet struct {
 	path       *routev3.RouteMatch // only the conditions on the path
 	start      string              // what every matching path starts with
 	conditions []string            // the others, encoded
+	values     []valueCondition    // those of them that test a header or a query parameter
 	exact      map[string]string   // the required values of headers, and after a "?" those of query parameters
 	paths      func() *pathSet     // may return nil
 	partial    bool                // the route takes only a fraction of the set
+	// implied and undecided are conditions of other routes; see widenedConditions.
+	implied, undecided []string
 	// lastOld and lastNew are the indexes of the last routes that can get any of the requests.
 	lastOld, lastNew int
 }
@@ -102,18 +119,21 @@ func newRequestSet(r *routev3.Route) *requestSet {
 	}
 
 	for _, h := range match.GetHeaders() {
-		s.conditions = append(s.conditions, "header"+encode(h))
+		s.values = append(s.values, valueCondition{h, "header" + encode(h)})
 		if p := headerPattern(h); p.GetExact() != "" && !p.GetIgnoreCase() && !h.GetInvertMatch() {
 			s.exact[strings.ToLower(h.GetName())] = p.GetExact()
 		}
 	}
 	for _, q := range match.GetQueryParameters() {
-		s.conditions = append(s.conditions, "query"+encode(q))
+		s.values = append(s.values, valueCondition{queryAsHeader(q), "query" + encode(q)})
 		if value := q.GetStringMatch().GetExact(); value != "" {
 			s.exact["?"+q.GetName()] = strings.ToLower(value) // either side may ignore case
 		}
 	}
 
+	for _, c := range s.values {
+		s.conditions = append(s.conditions, c.encoded)
+	}
 	match.PathSpecifier, match.CaseSensitive, match.Headers, match.QueryParameters = nil, nil, nil, nil
 	if proto.Size(match) > 0 {
 		s.conditions = append(s.conditions, encode(match))
@@ -127,6 +147,16 @@ func lastChance(routes []*requestSet, set *requestSet) int {
 		return i
 	}
 	return len(routes)
+}
+
+// lastChanceAtBest returns what lastNew would be if the requests met all undecided conditions.
+func (s *requestSet) lastChanceAtBest(routes []*requestSet) int {
+	if len(s.undecided) == 0 {
+		return s.lastNew
+	}
+	best := *s
+	best.implied = slices.Concat(s.implied, s.undecided)
+	return lastChance(routes, &best)
 }
 
 // contains reports whether it is certain that every request of other is in s.
@@ -173,7 +203,9 @@ func (s *requestSet) contains(other *requestSet) bool {
 
 // asksMoreThan reports whether s has a condition, besides those on the path, that other lacks.
 func (s *requestSet) asksMoreThan(other *requestSet) bool {
-	return slices.ContainsFunc(s.conditions, func(c string) bool { return !slices.Contains(other.conditions, c) })
+	return slices.ContainsFunc(s.conditions, func(c string) bool {
+		return !slices.Contains(other.conditions, c) && !slices.Contains(other.implied, c)
+	})
 }
 
 // needsAutomata reports whether one of two sets has a regular expression, and both have a pathSet.

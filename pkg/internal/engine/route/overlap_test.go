@@ -7,6 +7,8 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/encoding/prototext"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 func TestHandovers(t *testing.T) {
@@ -76,7 +78,11 @@ func TestHandovers(t *testing.T) {
 		for j, match := range c.after {
 			origins[j] = slices.Index(c.before, match)
 		}
-		if got := fmt.Sprint(Handovers(routes(c.before), routes(c.after), origins)); got != c.want {
+		var handovers []string
+		for _, h := range Handovers(routes(c.before), routes(c.after), origins, []diag.Client{diag.Envoy}) {
+			handovers = append(handovers, fmt.Sprintf("{%d %d %t}", h.From, h.To, h.All))
+		}
+		if got := fmt.Sprint(handovers); got != c.want {
 			t.Errorf("%q to %q: got %s, want %s", c.before, c.after, got, c.want)
 		}
 	}

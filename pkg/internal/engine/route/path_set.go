@@ -17,13 +17,14 @@ var pathCharacters = []rune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXY
 // maxPathSearch bounds the combinations of states that one search visits.
 const maxPathSearch = 5000
 
-// pathSet is the paths that a route matches, as a deterministic automaton whose states are built when they are needed.
+// pathSet is the paths or header values that a route matches, as a deterministic automaton whose states are built when they are needed.
 type pathSet struct {
-	program *syntax.Prog
-	states  map[string]*pathState
-	root    *pathState // after the leading slash
-	none    *pathState // from which no path matches
-	example string     // one of the paths
+	program  *syntax.Prog
+	alphabet []rune
+	states   map[string]*pathState
+	root     *pathState // for paths, after the leading slash
+	none     *pathState // from which no path matches
+	example  string     // one of the paths
 }
 
 // pathState is what a pathSet knows after the start of a path.
@@ -32,7 +33,7 @@ type pathState struct {
 	waiting []uint32     // the instructions that depend on what follows; empty if no path can match
 	last    rune         // stands for the last character, or is -1 at the start
 	matches bool         // if the path ends here
-	next    []*pathState // by the index in pathCharacters; nil until it is needed
+	next    []*pathState // by the index in the alphabet; nil until it is needed
 }
 
 // newPathSet returns nil if the condition on the path cannot be expressed exactly, or if no path meets it.
@@ -54,23 +55,35 @@ func newPathSet(match *routev3.RouteMatch, ignoreCase bool) *pathSet {
 		expr = "(?i)" + expr
 	}
 
-	parsed, err := syntax.Parse(expr, syntax.Perl)
-	if err != nil {
+	s := newAutomaton(expr, pathCharacters)
+	if s == nil || !s.isExact() {
 		return nil
 	}
-	program, err := syntax.Compile(parsed.Simplify())
-	if err != nil || slices.ContainsFunc(program.Inst, isUnsupported) {
-		return nil
-	}
-
-	s := &pathSet{program: program, states: map[string]*pathState{}, none: &pathState{}}
-	s.root = s.step(s.state([]uint32{uint32(program.Start)}, -1), slices.Index(pathCharacters, '/'))
+	s.root = s.step(s.root, slices.Index(pathCharacters, '/'))
 	s.example, _ = findPath([]*pathSet{s}, nil)
 	if s.example == "" {
 		return nil
 	}
 	return s
 }
+
+// newAutomaton returns the set of any texts that match an expression, or nil if that is invalid.
+func newAutomaton(expr string, alphabet []rune) *pathSet {
+	parsed, err := syntax.Parse(expr, syntax.Perl)
+	if err != nil {
+		return nil
+	}
+	program, err := syntax.Compile(parsed.Simplify())
+	if err != nil {
+		return nil
+	}
+
+	s := &pathSet{program: program, alphabet: alphabet, states: map[string]*pathState{}, none: &pathState{}}
+	s.root = s.state([]uint32{uint32(program.Start)}, -1)
+	return s
+}
+
+func (s *pathSet) isExact() bool { return !slices.ContainsFunc(s.program.Inst, isUnsupported) }
 
 // isUnsupported reports whether an instruction tells apart characters that are not ASCII.
 func isUnsupported(inst syntax.Inst) bool {
@@ -114,7 +127,7 @@ func (s *pathSet) state(from []uint32, last rune) *pathState {
 	return s.states[key]
 }
 
-// step returns the state after the character at an index of pathCharacters.
+// step returns the state after the character at an index of the alphabet.
 func (s *pathSet) step(from *pathState, index int) *pathState {
 	if from.next == nil {
 		s.expand(from)
@@ -124,12 +137,12 @@ func (s *pathSet) step(from *pathState, index int) *pathState {
 
 // expand finds the successors of a state.
 func (s *pathSet) expand(from *pathState) {
-	from.next = make([]*pathState, len(pathCharacters))
+	from.next = make([]*pathState, len(s.alphabet))
 	for _, kind := range []rune{'a', '/'} { // a word boundary sees only these two kinds of character
 		ready := s.follow(from.waiting, syntax.EmptyOpContext(from.last, kind))
 		var reached, previous []uint32
 		next := s.none
-		for i, c := range pathCharacters {
+		for i, c := range s.alphabet {
 			if syntax.IsWordChar(c) != syntax.IsWordChar(kind) {
 				continue
 			}
@@ -160,12 +173,21 @@ func (s *pathSet) has(path string) bool {
 // findPath returns a shortest path that is in all of some sets and in none of the others, or "". If complete is false,
 // the search gave up and there may be one.
 func findPath(in, notIn []*pathSet) (path string, complete bool) {
+	rest, found, complete := findText(in, notIn)
+	if !found {
+		return "", complete
+	}
+	return "/" + rest, true
+}
+
+// findText is like findPath for what follows the roots of the sets, which must have the same alphabet.
+func findText(in, notIn []*pathSet) (text string, found, complete bool) {
 	type position struct {
-		path   string
+		text   string
 		states []*pathState
 	}
 	sets := slices.Concat(in, notIn)
-	start := position{path: "/"}
+	var start position
 	for _, s := range sets {
 		start.states = append(start.states, s.root)
 	}
@@ -175,15 +197,15 @@ func findPath(in, notIn []*pathSet) (path string, complete bool) {
 		at := queue[0]
 		isInAll := !slices.ContainsFunc(at.states[:len(in)], func(s *pathState) bool { return !s.matches })
 		if isInAll && !slices.ContainsFunc(at.states[len(in):], func(s *pathState) bool { return s.matches }) {
-			return at.path, true
+			return at.text, true, true
 		}
 		if len(seen) > maxPathSearch {
-			return "", false
+			return "", false, false
 		}
 
 		states := make([]*pathState, len(sets))
 		var ids []byte
-		for index, c := range pathCharacters {
+		for index, c := range sets[0].alphabet {
 			ids = ids[:0]
 			for i, s := range sets {
 				states[i] = s.step(at.states[i], index)
@@ -192,11 +214,11 @@ func findPath(in, notIn []*pathSet) (path string, complete bool) {
 			hopeless := slices.ContainsFunc(states[:len(in)], func(s *pathState) bool { return len(s.waiting) == 0 })
 			if !hopeless && !seen[string(ids)] {
 				seen[string(ids)] = true
-				queue = append(queue, position{at.path + string(c), slices.Clone(states)})
+				queue = append(queue, position{at.text + string(c), slices.Clone(states)})
 			}
 		}
 	}
-	return "", true
+	return "", false, true
 }
 
 // isWithin reports whether it is certain that each path of s is in one of the others.

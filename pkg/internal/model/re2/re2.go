@@ -9,6 +9,9 @@ import (
 	"unicode/utf8"
 )
 
+// DefaultLimit is the largest program size that Envoy accepts by default.
+const DefaultLimit = 100
+
 // Encoding is how RE2 reads the pattern and the text.
 type Encoding int
 

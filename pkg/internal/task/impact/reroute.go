@@ -28,7 +28,8 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 	origins := grouping.Map(after, func(n *node) int { return slices.Index(before, same[n]) })
 
 	reported := map[string]*Result{}
-	for _, h := range route.Handovers(grouping.Map(before, (*node).route), grouping.Map(after, (*node).route), origins) {
+	oldRoutes, newRoutes := grouping.Map(before, (*node).route), grouping.Map(after, (*node).route)
+	for _, h := range route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies)) {
 		was, now := before[h.From], &node{}
 		if h.To >= 0 {
 			now = after[h.To]
@@ -50,6 +51,9 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 				return err
 			}
 			r.describeHandover(was, now, pairs)
+			if h.Undecided {
+				r.doubt = "the new conditions accept every request that the old ones did"
+			}
 
 			isNewMatch := h.To >= 0 && origins[h.To] < 0
 			isNarrower := isNewMatch && !h.All && slices.Contains(origins, h.From)
@@ -64,7 +68,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			}
 		}
 
-		key := fmt.Sprint(r.Name, h.To, destination(*was), len(r.Changes))
+		key := fmt.Sprint(r.Name, h.To, h.Undecided, destination(*was), len(r.Changes))
 		if reported[key] == nil {
 			reported[key] = r
 			c.add(r)
