@@ -15,3 +15,29 @@ func TestExpiredWaitDoesNotShowThatAClusterIsGone(t *testing.T) {
 	expectRun(t, exit.OK, "PASS.*not checked: clusters", "diff", resources.asFiles(t), silent, "--name=web", "--gate=strict", wait)
 	expectRun(t, exit.Failure, "--cluster-wait", "validate", silent, "--name=web", wait)
 }
+
+func TestClusterFileStandsInOnlyForItsOwnClusters(t *testing.T) {
+	t.Parallel()
+	invalid := shopResources(socketListener).with(edsOverADS, edsOverADS+", connect_timeout: 0s")
+	server := invalid.atAddress(t, slowWithClusters) + "/web"
+	const settings = ", type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}"
+
+	for name, want := range map[string]int{"web": exit.OK, "api": exit.Findings} {
+		file := saveIn(t, t.TempDir(), "clusters.yaml", "{name: "+name+settings+"\n---\n{name: db"+settings)
+		stdout, stderr, code := runMainWithEnv(t, map[string]string{waitVariable: ""}, "validate", server, "--cluster", file)
+		if code != want {
+			t.Errorf("with a cluster for %s: exit code %d, want %d:\n%s%s", name, code, want, stdout, stderr)
+		}
+	}
+}
+
+func TestOnlyLateClustersLeadToTheBootstrap(t *testing.T) {
+	t.Parallel()
+	resources := shopResources(socketListener)
+	expectRun(t, exit.OK, "--cluster-wait.*--bootstrap", "validate", resources.without("cds").atAddress(t, ordinaryADS)+"/web", shortWait)
+
+	screen, _ := screenOf(t, "validate", resources.without("lds", "rds").atAddress(t, ordinaryADS), shortWait)
+	if !matchesUnwrapped("listeners were not read", screen) || matchesUnwrapped("pass --bootstrap", screen) {
+		t.Errorf("want a note about the listeners, without --bootstrap:\n%s", screen)
+	}
+}

@@ -90,9 +90,7 @@ func TestPortMayBeForwardedToNothing(t *testing.T) {
 	t.Parallel()
 	address := serveConnections(t, func(net.Conn) {})
 	for _, command := range []string{"fetch ", "fetch --plaintext xds://", "validate admin://", "why ", "status "} {
-		if screen, code := screenOf(t, strings.Fields(command+address)...); code == exit.OK || !strings.Contains(screen, "forwarded") {
-			t.Errorf("%s: exit code %d:\n%s", command, code, screen)
-		}
+		expectRun(t, exit.Failure, "port (is|may be) forwarded", strings.Fields(command+address)...)
 	}
 }
 

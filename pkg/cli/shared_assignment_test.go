@@ -138,8 +138,9 @@ func TestCopyHasTheRoutesOfItsEnvironment(t *testing.T) {
 	staging.withHosts("v1 v2").write(t, "envs/staging")
 	repository{"v1.yaml": prod.withHosts("v1")["eds.yaml"], "v2.yaml": prod.withHosts("v2")["eds.yaml"]}.write(t, "next")
 
+	const removed = "^REVIEW: 1 edit that edsctl cannot judge .* 192.0.2.2:80 removed"
 	expectRun(t, exit.Findings, "^FAIL", "diff", "envs/staging/eds.yaml", "next/v2.yaml", "--cluster=envs", "--gate=harm")
-	expectRun(t, exit.OK, "^REVIEW", "diff", "envs/staging/eds.yaml", "next/v1.yaml", "--cluster=envs", "--gate=harm")
+	expectRun(t, exit.OK, removed, "diff", "envs/staging/eds.yaml", "next/v1.yaml", "--cluster=envs", "--gate=harm")
 }
 
 func TestDumpsWithTheSameHostsShareALoneFile(t *testing.T) {
@@ -158,14 +159,81 @@ func TestDumpsWithTheSameHostsShareALoneFile(t *testing.T) {
 	}
 }
 
+const dropsOnlyReviewed = "^REVIEW: 1 edit .* only drop_overloads changes .* does not apply to a TCP proxy"
+
 func TestLoneFileStaysBehindATCPProxy(t *testing.T) {
 	site := subsetSite{route: toWeb}
 	dropping := site.withHosts("v1 v2")
 	dropping["eds.yaml"] += "\n  policy: {drop_overloads: [{category: shed, drop_percentage: {numerator: 10}}]}"
 
 	enterSides(t, overTCP(site.withHosts("v1 v2")), dropping)
-	expectRun(t, exit.OK, "^REVIEW", "diff", "old", "lone/eds.yaml", "--gate=harm")
+	expectRun(t, exit.OK, dropsOnlyReviewed, "diff", "old", "lone/eds.yaml", "--gate=harm")
 	expectRun(t, exit.Findings, "^FAIL.* dropped", "diff", "old", "new/eds.yaml", "--gate=harm") // its neighbour has HTTP routes
+}
+
+func TestTCPProxyDoesNotHideTheDropsOfAnHTTPProxy(t *testing.T) {
+	site := subsetSite{route: toWeb}.withHosts("v1 v2")
+	tcp := overTCP(site)
+	dropping := site["eds.yaml"] + "\n  policy: {drop_overloads: [{category: shed, drop_percentage: {numerator: 10}}]}"
+	rename := strings.NewReplacer(toWeb, "cluster: front", "name: web", "name: front", "{eds_config", "{service_name: web, eds_config")
+
+	for name, tt := range map[string]struct {
+		proxies repository
+		code    int
+		want    string
+	}{
+		"TCP first":    {repository{"a.yaml": tcp["envoy.yaml"], "b.yaml": site["envoy.yaml"]}, exit.Findings, "dropped.*: 0% -> 10%"},
+		"TCP last":     {repository{"a.yaml": site["envoy.yaml"], "b.yaml": tcp["envoy.yaml"]}, exit.Findings, "dropped.*: 0% -> 10%"},
+		"another name": {repository{"a.yaml": rename.Replace(site["envoy.yaml"])}, exit.Findings, "dropped.*: 0% -> 10%"},
+		"only TCP":     {repository{"a.yaml": tcp["envoy.yaml"]}, exit.OK, dropsOnlyReviewed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tt.proxies["eds.yaml"] = dropping
+			enterSides(t, tcp, tt.proxies)
+			expectRun(t, tt.code, tt.want, "diff", "old/envoy.yaml", "new/eds.yaml", "--gate=harm")
+		})
+	}
+}
+
+func TestGateShowsTheLargestHarmOfAnyProxy(t *testing.T) {
+	for _, worst := range []string{"batch.yaml", "front.yaml"} {
+		mild := subsetSite{route: toBoth, cluster: noFallback}
+		before := mild.withHosts("v1 v2")
+		before[worst] = subsetSite{route: toV2, cluster: noFallback}.withHosts("")["envoy.yaml"]
+		enterSides(t, before, mild.withHosts("v1"))
+
+		expectRun(t, exit.Findings, "^FAIL: 1 harmful edit - [^%]* fail: 0% -> 100%", "diff", "old", "lone/eds.yaml", "--gate=harm")
+		expectRun(t, exit.OK, "approved", "diff", "old", "lone/eds.yaml", "--gate=harm", "--accept=failures:web")
+	}
+}
+
+func TestSourcesWithTheSameHostsShareALoneFile(t *testing.T) {
+	for harmed, unharmed := range map[string]string{"east": "west", "west": "east"} {
+		t.Chdir(t.TempDir())
+		site := subsetSite{route: toV2, cluster: noFallback}
+		site.withHosts("v1 v2").write(t, "old/"+harmed)
+		subsetSite{route: toV1, cluster: noFallback}.withHosts("v1 v2").write(t, "old/"+unharmed)
+		lost := site.withHosts("v1")["eds.yaml"]
+		repository{"lost.yaml": lost, "same.yaml": site.withHosts("v1 v2")["eds.yaml"]}.write(t, "next")
+		repository{"eds.yaml": lost}.write(t, "next/"+unharmed)
+
+		expectRun(t, exit.Findings, "^FAIL.* fail: 0% -> 100%", "diff", "old", "next/lost.yaml", "--gate=harm")
+		expectRun(t, exit.OK, "^PASS: no change", "diff", "old", "next/same.yaml", "--gate=strict")
+		expectRun(t, exit.OK, "web is removed.*old/"+harmed, "diff", "old", "next/"+unharmed+"/eds.yaml", "--gate=harm")
+	}
+}
+
+func TestStatusHasNoFigureOfZeroForSubsets(t *testing.T) {
+	t.Parallel()
+	for site, hasFigure := range map[subsetSite]bool{{route: toWeb}: true, {route: toV2, cluster: noFallback}: false} {
+		proxy := "admin://" + serveSite(t, site.withHosts("v1 v2"))
+		file := saveIn(t, t.TempDir(), "eds.yaml", site.withHosts("v1")["eds.yaml"])
+
+		report := expectRun(t, exit.Findings, "192.0.2.2", "status", proxy, "--against", file, "-o", "json")
+		if strings.Contains(report, "traffic_affected") != hasFigure {
+			t.Errorf("want a figure: %t, got:\n%s", hasFigure, report)
+		}
+	}
 }
 
 func TestSimulateUsesTheRoutesOfANamedProxy(t *testing.T) {
