@@ -13,6 +13,27 @@ import (
 // draws, so that the test only errs on the side of agreement.
 const leastP = 1e-6
 
+// freshRequests is the size of a second sample.
+const freshRequests = 20_000
+
+// sample has send count the requests. If the counts are unlikely, a larger sample replaces them, because chi-square understates
+// the chance of a few extra requests to a host that expects about one. Impossible counts get no second sample.
+func (out *outcome) sample(send func() error) error {
+	if err := send(); err != nil {
+		return err
+	}
+	if out.attempts != nil || out.impossibleCount() != "" {
+		return nil
+	}
+	if _, agrees := out.judgeShares(); agrees {
+		return nil
+	}
+
+	clear(out.counts)
+	out.requests = freshRequests
+	return send()
+}
+
 // judge compares counts with shares, and for hash policies key by key.
 func (out *outcome) judge() (verdict string, ok bool) {
 	if out.attempts != nil {
@@ -27,25 +48,43 @@ func (out *outcome) judge() (verdict string, ok bool) {
 		}
 		return fmt.Sprintf("%d keys go where they were predicted", out.requests), true
 	}
+	if problem := out.impossibleCount(); problem != "" {
+		return problem, false
+	}
+	return out.judgeShares()
+}
+
+func (out *outcome) expectedShares() map[string]float64 {
 	shares := map[string]float64{dropped: out.expected.Dropped, unavailable: out.expected.Unavailable, localReply: out.expected.LocalReply}
 	for _, e := range out.expected.Endpoints {
 		shares[e.Address] += e.Share
 	}
-	for got := range out.counts {
-		if _, known := shares[got]; !known {
-			return "requests went to " + got, false
+	return shares
+}
+
+// impossibleCount describes requests that went where none should go, or returns "".
+func (out *outcome) impossibleCount() string {
+	shares := out.expectedShares()
+	for _, name := range slices.Sorted(maps.Keys(out.counts)) {
+		switch share, known := shares[name]; {
+		case !known:
+			return "requests went to " + name
+		case share < 1e-12 && out.counts[name] > 0:
+			return fmt.Sprintf("%s got %d requests and should get none", name, out.counts[name])
 		}
 	}
+	return ""
+}
+
+func (out *outcome) judgeShares() (verdict string, ok bool) {
+	shares := out.expectedShares()
 	statistic, bins, rest, restCount := 0.0, 0, 0.0, 0.0
 	for _, name := range slices.Sorted(maps.Keys(shares)) {
 		share, count := shares[name], float64(out.counts[name])
 		want := share * float64(out.requests)
-		switch {
-		case share < 1e-12 && count > 0:
-			return fmt.Sprintf("%s got %v requests and should get none", name, count), false
-		case want < 5:
+		if want < 5 {
 			rest, restCount = rest+want, restCount+count
-		default:
+		} else {
 			statistic += (count - want) * (count - want) / want
 			bins++
 		}

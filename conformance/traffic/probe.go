@@ -128,7 +128,7 @@ func (s *routedScenario) compare(ctx context.Context, o options, client string, 
 		} else if s.isTCP() {
 			out.requests /= 4 // each needs two new connections
 		}
-		if err := send(p, &out); err != nil {
+		if err := out.sample(func() error { return send(p, &out) }); err != nil {
 			return outcomes, fmt.Errorf("%s %q: %w", s.name, p, err)
 		}
 		outcomes = append(outcomes, out)
