@@ -32,6 +32,8 @@ func (c *comparison) compare(p Pair) {
 	}
 	c.dumped = p.Old.Reported() != p.New.Reported() || structure(p.Old) != structure(p.New) || asConfigured(p.Old) != asConfigured(p.New)
 	c.coarse = !(p.Old.Shows() & p.New.Shows()).Has(eds.ShowsDraining)
+
+	p = fillUnknowns(p)
 	c.policy(p.Old.Assignment.GetPolicy(), p.New.Assignment.GetPolicy())
 	c.cluster(p)
 	c.localities(p.Old.Assignment, p.New.Assignment)

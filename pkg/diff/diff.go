@@ -127,7 +127,7 @@ func Compare(p Pair) *Result {
 		out.Changes = append(out.Changes, Change{Kind: AssignmentRemoved, Old: p.Old.Name})
 	default:
 		c := &comparison{redacted: map[string]string{}}
-		c.compare(fillUnknowns(p))
+		c.compare(p)
 		if text := notCompared(p); text != "" {
 			out.AddNotes(diag.Note{Code: "fields-not-shown", Text: text})
 		}

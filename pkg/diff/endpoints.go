@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"strconv"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -155,14 +155,11 @@ func (c *comparison) endpoint(was, now *located) {
 	if was.GetEndpoint() == nil && now.GetEndpoint() == nil {
 		return
 	}
-	if !sameAdditional(was.GetEndpoint().GetAdditionalAddresses(), now.GetEndpoint().GetAdditionalAddresses()) {
+	if !canonical.SameAdditional(was.GetEndpoint(), now.GetEndpoint()) {
 		report(Endpoint, "additional_addresses", additionalText(was.GetEndpoint()), additionalText(now.GetEndpoint()))
 	}
-	if o, n := c.healthCheck(was), c.healthCheck(now); !isEmpty(o) && !isEmpty(n) && !proto.Equal(o, n) || isEmpty(o) != isEmpty(n) {
+	if o, n := was.GetEndpoint().GetHealthCheckConfig(), now.GetEndpoint().GetHealthCheckConfig(); !isEmpty(o) && !isEmpty(n) && !proto.Equal(o, n) || isEmpty(o) != isEmpty(n) {
 		report(Endpoint, "health_check_config", "", "")
-	}
-	if o, n := protocol(was.LbEndpoint), protocol(now.LbEndpoint); o != n {
-		report(Endpoint, "protocol", o, n)
 	}
 	if c.dumped {
 		return
@@ -178,9 +175,10 @@ func (c *comparison) endpoint(was, now *located) {
 type fieldValue struct{ name, value string }
 
 // unreportedFields returns the settings of an endpoint that a running Envoy may not show.
-func unreportedFields(e *endpointv3.Endpoint) [4]fieldValue {
+func unreportedFields(e *endpointv3.Endpoint) [5]fieldValue {
 	socket := e.GetAddress().GetSocketAddress()
 	return [...]fieldValue{
+		{"protocol", protocol(socket)},
 		{"observability_name", e.GetObservabilityName()},
 		{"resolver_name", socket.GetResolverName()},
 		{"network_namespace_filepath", socket.GetNetworkNamespaceFilepath()},
@@ -195,20 +193,6 @@ func (c *comparison) hostname(e *located) string {
 		return ""
 	}
 	return name
-}
-
-// healthCheck returns the part of an endpoint's health check settings that both sides show.
-func (c *comparison) healthCheck(e *located) *endpointv3.Endpoint_HealthCheckConfig {
-	config := e.GetEndpoint().GetHealthCheckConfig()
-	if !c.dumped || config == nil {
-		return config
-	}
-	shown := &endpointv3.Endpoint_HealthCheckConfig{Hostname: config.GetHostname()}
-	port := cmp.Or(config.GetPortValue(), config.GetAddress().GetSocketAddress().GetPortValue())
-	if port != e.GetEndpoint().GetAddress().GetSocketAddress().GetPortValue() {
-		shown.PortValue = port
-	}
-	return shown
 }
 
 // shown is the health that a running Envoy shows for a status.
@@ -232,8 +216,8 @@ func weightText(e *endpointv3.LbEndpoint) string {
 	return ""
 }
 
-func protocol(e *endpointv3.LbEndpoint) string {
-	if s := e.GetEndpoint().GetAddress().GetSocketAddress(); s != nil && s.GetProtocol() != corev3.SocketAddress_TCP {
+func protocol(s *corev3.SocketAddress) string {
+	if s.GetProtocol() != corev3.SocketAddress_TCP {
 		return s.GetProtocol().String()
 	}
 	return ""
@@ -270,18 +254,6 @@ func jsonOf(m proto.Message) (string, error) {
 	var out bytes.Buffer
 	err = json.Compact(&out, text)
 	return out.String(), err
-}
-
-func sameAdditional(a, b []*endpointv3.Endpoint_AdditionalAddress) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if !proto.Equal(a[i], b[i]) {
-			return false
-		}
-	}
-	return true
 }
 
 func additionalText(e *endpointv3.Endpoint) string {

@@ -1,12 +1,9 @@
 package diff
 
 import (
-	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -26,9 +23,7 @@ func (c *comparison) policy(was, now *endpointv3.ClusterLoadAssignment_Policy) {
 			c.add(Change{Kind: Policy, Field: field, Old: old, New: new, OldPath: "policy." + field, NewPath: "policy." + field})
 		}
 	}
-	if !c.dumped || shownDrops(was) != shownDrops(now) {
-		report("drop_overloads", canonical.Drops(was), canonical.Drops(now))
-	}
+	report("drop_overloads", canonical.Drops(was), canonical.Drops(now))
 	factor := func(p *endpointv3.ClusterLoadAssignment_Policy) string {
 		if text := numberText(p.GetOverprovisioningFactor()); text != "" || !c.dumped {
 			return text
@@ -42,18 +37,6 @@ func (c *comparison) policy(was, now *endpointv3.ClusterLoadAssignment_Policy) {
 	report("endpoint_stale_after", durationText(was), durationText(now))
 	report("disable_overprovisioning", strconv.FormatBool(envoyapi.DisablesOverprovisioning(was)), strconv.FormatBool(envoyapi.DisablesOverprovisioning(now)))
 	report("weighted_priority_health", strconv.FormatBool(was.GetWeightedPriorityHealth()), strconv.FormatBool(now.GetWeightedPriorityHealth()))
-}
-
-// shownDrops are the categories as a running Envoy shows them: in millionths, and none that drops nothing.
-func shownDrops(p *endpointv3.ClusterLoadAssignment_Policy) string {
-	var parts []string
-	for _, d := range p.GetDropOverloads() {
-		percent := d.GetDropPercentage()
-		if rate := uint64(percent.GetNumerator()) * 1_000_000 / cmp.Or(canonical.Denominator(percent.GetDenominator()), 100); rate > 0 {
-			parts = append(parts, fmt.Sprintf("%s %d", d.GetCategory(), rate))
-		}
-	}
-	return strings.Join(parts, ", ")
 }
 
 func numberText(v *wrapperspb.UInt32Value) string {

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -22,9 +23,9 @@ func notCompared(p Pair) string {
 	case !both.Has(eds.ShowsPolicy):
 		return "not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"
 	case !both.Has(eds.ShowsDraining):
-		return "not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"
+		return "not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, protocols, health check addresses, disable_active_health_check, endpoint_stale_after and weighted_priority_health"
 	case p.Old.Reported() != p.New.Reported():
-		return "not compared, because Envoy does not report them: locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"
+		return "not compared, because Envoy does not report them: locality metadata, proximity, protocols, health check addresses, disable_active_health_check, endpoint_stale_after and weighted_priority_health"
 	}
 	return ""
 }
@@ -48,8 +49,20 @@ func fillUnknowns(p Pair) Pair {
 		p.Old = completeHosts(p.Old, p.New)
 	case structure(p.New) < structure(p.Old):
 		p.New = completeHosts(p.New, p.Old)
+	case isRebuiltFrom(p.Old, p.New):
+		p.Old = failover.AsSent(p.Old, p.New)
+	case isRebuiltFrom(p.New, p.Old):
+		p.New = failover.AsSent(p.New, p.Old)
 	}
 	return p
+}
+
+// isRebuiltFrom reports whether r is in Envoy's spelling, and the other side in that of its author.
+func isRebuiltFrom(r, other *eds.Resource) bool {
+	if !other.Reported() {
+		return r.Reported()
+	}
+	return r.Reported() && asConfigured(other) && !asConfigured(r)
 }
 
 // mergedAddresses returns the addresses that a proxy lists exactly once, if the other side is its configuration. Envoy keeps

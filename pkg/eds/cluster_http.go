@@ -1,7 +1,7 @@
 package eds
 
 import (
-	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // HTTPOptions is what edsctl reads of the HttpProtocolOptions of a cluster (upstreams/http/v3/http_protocol_options.proto).
@@ -17,12 +17,10 @@ type HTTPOptions struct {
 
 // HTTPOptions reads the HttpProtocolOptions of the cluster; false when it has none.
 func (c *Cluster) HTTPOptions() (HTTPOptions, bool) {
-	config, ok := c.Message.GetTypedExtensionProtocolOptions()[HTTPOptionsName]
-	if !ok {
+	if _, ok := c.Message.GetTypedExtensionProtocolOptions()[HTTPOptionsName]; !ok {
 		return HTTPOptions{}, false
 	}
-	var m httpv3.HttpProtocolOptions
-	_ = config.UnmarshalTo(&m) // another type or damaged bytes count as empty options, which Envoy rejects too
+	m := envoyapi.HTTPOptions(c.Message) // another type or damaged bytes count as empty options, which Envoy rejects too
 	explicit := m.GetExplicitHttpConfig()
 	return HTTPOptions{
 		Upstream:    m.GetUpstreamProtocolOptions() != nil,

@@ -70,6 +70,9 @@ func (b *build) protocolOptions() *refusal {
 	plain := len(b.m.GetTransportSocketMatches()) == 0 && (socket == "" || strings.HasSuffix(socket, "/envoy.extensions.transport_sockets.raw_buffer.v3.RawBuffer"))
 	switch {
 	case !ok:
+	case hasUnreadableOptions(b.m):
+		return &refusal{at, "the TypedStruct does not hold valid HTTP options; to see why, write them with their own @type",
+			"Protobuf message (type " + eds.HTTPOptionsName + " reason <dump>"}
 	case !o.Upstream:
 		return &refusal{at, "one of explicit_http_config, use_downstream_protocol_config and auto_config is required",
 			`Proto constraint validation failed (field: "upstream_protocol_options", reason: is required)`}
@@ -84,6 +87,12 @@ func (b *build) protocolOptions() *refusal {
 			fmt.Sprintf("HTTP3 requires a QuicUpstreamTransport transport socket: %s <dump>", b.m.GetName())}
 	}
 	return nil
+}
+
+// hasUnreadableOptions reports whether a cluster's HTTP options are a TypedStruct that cannot be converted.
+func hasUnreadableOptions(c *clusterv3.Cluster) bool {
+	packed := c.GetTypedExtensionProtocolOptions()[eds.HTTPOptionsName]
+	return packed.MessageName().Name() == "TypedStruct" && envoyapi.HTTPOptions(c) == nil
 }
 
 // httpOptions checks the HTTP fields of the cluster itself, which count only when it has no typed HTTP options.

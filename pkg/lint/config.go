@@ -90,7 +90,9 @@ type configCheck struct {
 	prefix   string      // that Envoy puts before its errors
 	lenient  bool        // Envoy may never look at the part, so its mistakes are only warnings
 
-	enclosing proto.Message // the innermost extension around the part, or nil
+	enclosing  proto.Message           // the innermost extension around the part, or nil
+	inListener *listenerv3.Listener    // the last one that the walk has entered, or nil
+	inChain    *listenerv3.FilterChain // likewise
 
 	ownOperators  bool // an extension may add command operators for format strings
 	beforeRuntime bool // Envoy reads the part before it has a runtime
@@ -166,9 +168,11 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			early.walk(m.GetStatsMatcher(), v.Path.Field("stats_matcher"))
 			return false
 		case *listenerv3.Listener:
+			k.inListener = m
 			k.listener(m, v.Path)
 			k.grpcTarget(m, v.Path)
 		case *listenerv3.FilterChain:
+			k.inChain = m
 			filterOrder(k, "network", m.GetFilters(), v.Path.Field("filters"))
 		case *hcmv3.HttpConnectionManager:
 			filterOrder(k, "http", m.GetHttpFilters(), v.Path.Field("http_filters"))
@@ -182,6 +186,8 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			k.routeConfig(m, v)
 			k.grpcRDS(m, v.Path)
 			k.perFilterConfigs(m, v.Path, k.managersOf(m)...)
+		case *routev3.RetryPolicy_RetryBackOff:
+			k.backOff(m, v.Path)
 		case *tcpv3.TcpProxy:
 			k.tcpProxy(m, v.Path)
 		}

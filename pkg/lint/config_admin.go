@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // adminPort reports a listener that cannot bind because the admin interface has taken its port.
@@ -24,19 +25,16 @@ func (k configCheck) adminPort(l *listenerv3.Listener, at diag.Path) {
 		return
 	}
 	taken := admin.GetAddress().GetSocketAddress()
-	check := func(a *corev3.SocketAddress, at diag.Path) {
+	for i, address := range envoyapi.Addresses(l) {
+		a := address.GetSocketAddress()
 		samePort := a.GetPortValue() != 0 && a.GetPortValue() == taken.GetPortValue() && a.GetProtocol() == corev3.SocketAddress_TCP
 		if !samePort || a.GetNetworkNamespaceFilepath() != taken.GetNetworkNamespaceFilepath() {
-			return
+			continue
 		}
 		if coversAddress(a, taken) || coversAddress(taken, a) {
-			k.reject(problemf("listener-invalid", at.Field("address"), "the admin interface already listens on %s", canonical.SocketAddress(taken)),
+			k.reject(problemf("listener-invalid", addressPath(at, i), "the admin interface already listens on %s", canonical.SocketAddress(taken)),
 				fmt.Sprintf("cannot bind '%s': Address already in use", canonical.SocketAddress(a)))
 		}
-	}
-	check(l.GetAddress().GetSocketAddress(), at)
-	for i, additional := range l.GetAdditionalAddresses() {
-		check(additional.GetAddress().GetSocketAddress(), at.Field("additional_addresses").Index(i))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -25,8 +26,12 @@ func isValidated(v envoyapi.Visit) bool {
 	return typedKinds[v.Field.ContainingMessage().FullName()] != "" || name == eds.HTTPOptionsName || name.Parent().Parent().Name() == "compressor"
 }
 
-// extension checks the content of an Any.
+// extension checks the content of an Any. Of the messages that a TypedStruct can stand for, it checks only HTTP options.
 func (k configCheck) extension(v envoyapi.Visit) {
+	if options, isHTTP := envoyapi.FromTypedStruct(v.Message).(*httpv3.HttpProtocolOptions); isHTTP && options != v.Message {
+		v.Message, v.Path = options, v.Path.Field("value")
+	}
+
 	k.enclosing = v.Message
 	k.lenient = k.lenient || !isValidated(v)
 	k.ownOperators = k.ownOperators || proto.MessageName(v.Message).Name() == "GenericProxy"

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -93,7 +94,7 @@ func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
 	return len(managers) > 0 && !slices.ContainsFunc(managers, fieldclass.MayChooseSubset)
 }
 
-// destination checks that the requests of a route find a host in a cluster.
+// destination checks that the requests of a route, or the connections of a TCP proxy, find a host in a cluster.
 func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Metadata) {
 	r.hasHosts(name, at)
 	target := r.c.Deployment.Assignment(name)
@@ -106,22 +107,25 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	criteria := route.SubsetCriteria(matches...)
 	key := fmt.Sprintf("%s %#v", name, criteria)
 	if _, known := r.emptySubsets[key]; !known {
-		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria)
+		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria, r.isTCP)
 	}
 	if r.emptySubsets[key] {
 		p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
+		if r.isTCP { // with the labels in the message, a template's samples cause no finding
+			p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
+		}
 		p.Hint = "make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy"
 		r.warnOfFailures(p)
 	}
 }
 
-func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any) bool {
+func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP bool) bool {
 	hasKnownHosts := coverage.IsDecoded(r) && hasEndpoints(r)
 	if !hasKnownHosts || !r.HasSubsets() || plainlyMatches(r, criteria) {
 		return false
 	}
 
-	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria}
+	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria, TCP: isTCP}
 	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, &simulate.Options{Clusters: c.Deployment})
 	return err == nil && result.Unavailable == 1
 }

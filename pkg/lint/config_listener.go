@@ -11,12 +11,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // staticListeners checks the listeners of a bootstrap, and that they have different names and addresses.
 func (k configCheck) staticListeners(listeners []*listenerv3.Listener, at diag.Path) {
-	names, bound := map[string]bool{}, map[boundSocket]bool{}
+	names, bound := map[string]bool{}, boundSockets{}
 	for i, l := range listeners {
 		if l.GetName() != "" && names[l.GetName()] {
 			k.warn(problemf("listener-invalid", at.Index(i).Field("name"), "an earlier listener is also named %q, so Envoy ignores this one", l.GetName()))
@@ -24,11 +25,8 @@ func (k configCheck) staticListeners(listeners []*listenerv3.Listener, at diag.P
 		}
 		names[l.GetName()] = true
 		k.walk(l, at.Index(i))
-		s, ok := socketOf(l)
-		if ok && bound[s] {
-			k.duplicateAddress(l, s, at.Index(i))
-		}
-		bound[s] = true
+		k.duplicateAddress(l, bound, at.Index(i))
+		bound.add(l)
 	}
 }
 
@@ -38,44 +36,87 @@ type boundSocket struct {
 	protocol           corev3.SocketAddress_Protocol
 }
 
-func socketOf(l *listenerv3.Listener) (_ boundSocket, ok bool) {
-	a := l.GetAddress().GetSocketAddress()
-	if a.GetPortValue() == 0 || l.GetApiListener() != nil {
-		return boundSocket{}, false
-	}
-	return boundSocket{canonical.SocketAddress(a), a.GetNetworkNamespaceFilepath(), a.GetProtocol()}, true
+func socketOf(address *corev3.Address) boundSocket {
+	a := address.GetSocketAddress()
+	return boundSocket{canonical.SocketAddress(a), a.GetNetworkNamespaceFilepath(), a.GetProtocol()}
 }
 
-func (k configCheck) duplicateAddress(l *listenerv3.Listener, s boundSocket, at diag.Path) {
-	k.reject(problemf("listener-invalid", at.Field("address"), "an earlier listener also has the address %s", s.address),
-		fmt.Sprintf("error adding listener: '%s' has duplicate address '%s' as existing listener", l.GetName(), s.address))
+type boundSockets map[boundSocket]bool
+
+// add records the sockets of a listener. Port 0 stands for any free port, so it can be repeated.
+func (bound boundSockets) add(l *listenerv3.Listener) {
+	for _, a := range envoyapi.Addresses(l) {
+		if a.GetSocketAddress().GetPortValue() != 0 && l.GetApiListener() == nil {
+			bound[socketOf(a)] = true
+		}
+	}
+}
+
+// addressPath returns the path of the address that has an index in envoyapi.Addresses.
+func addressPath(listener diag.Path, index int) diag.Path {
+	if index == 0 {
+		return listener.Field("address")
+	}
+	return listener.Field("additional_addresses").Index(index - 1).Field("address")
+}
+
+// duplicateAddress reports the first address of a listener that earlier ones have bound. It may repeat its own.
+func (k configCheck) duplicateAddress(l *listenerv3.Listener, bound boundSockets, at diag.Path) {
+	if l.GetApiListener() != nil {
+		return
+	}
+	for i, a := range envoyapi.Addresses(l) {
+		if s := socketOf(a); bound[s] {
+			k.reject(problemf("listener-invalid", addressPath(at, i), "an earlier listener also has the address %s", s.address),
+				fmt.Sprintf("error adding listener: '%s' has duplicate address '%s' as existing listener", l.GetName(), addressList(l)))
+			return
+		}
+	}
+}
+
+// addressList names the addresses of a listener as Envoy's errors do.
+func addressList(l *listenerv3.Listener) string {
+	var texts []string
+	for _, a := range envoyapi.Addresses(l) {
+		texts = append(texts, canonical.Address(a))
+	}
+	return strings.Join(texts, ",")
+}
+
+// mayShareSocket spares most pairs of listeners the formatting of their addresses.
+func mayShareSocket(l, other *listenerv3.Listener) bool {
+	for _, a := range envoyapi.Addresses(l) {
+		for _, b := range envoyapi.Addresses(other) {
+			x, y := a.GetSocketAddress(), b.GetSocketAddress()
+			if x.GetPortValue() == y.GetPortValue() && x.GetAddress() == y.GetAddress() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // dynamicAddress checks that a listener from LDS has another address than those before it in its response and its bootstrap.
 func (k configCheck) dynamicAddress(l *listenerv3.Listener, at diag.Path) {
-	own, ok := socketOf(l)
 	node := k.c.Resource.Node
 	isInResponse := !node.IsValid() || envoyjson.Has(node.Document().Root, "resources", "configs")
 	isFromLDS := !k.static && isInResponse
-	if !ok || !isFromLDS || k.c.Deployment == nil {
+	if !isFromLDS || k.c.Deployment == nil {
 		return
 	}
 
+	bound := boundSockets{}
 	for _, earlier := range k.c.Deployment.Listeners() {
 		if earlier.Message == l {
-			return
+			break
 		}
 		sharesBootstrap := k.c.Bootstrap != nil && earlier.Bootstrap == k.c.Bootstrap
 		isSameProxy := sharesBootstrap || earlier.File == k.c.Resource.File
-		hasSameHost := earlier.Message.GetAddress().GetSocketAddress().GetAddress() == l.GetAddress().GetSocketAddress().GetAddress()
-		if !isSameProxy || !hasSameHost || earlier.Message.GetName() == l.GetName() {
-			continue
-		}
-		if other, _ := socketOf(earlier.Message); other == own {
-			k.duplicateAddress(l, own, at)
-			return
+		if isSameProxy && earlier.Message.GetName() != l.GetName() && mayShareSocket(l, earlier.Message) {
+			bound.add(earlier.Message)
 		}
 	}
+	k.duplicateAddress(l, bound, at)
 }
 
 // listener checks that a listener can accept connections and choose a filter chain for them.
@@ -87,7 +128,9 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	if l.GetAddress() == nil {
 		k.reject(problemf("listener-invalid", at, "the listener has no address"), fmt.Sprintf("error adding listener named '%s': address is necessary", l.GetName()))
 	}
-	k.listenAddress(l.GetAddress(), at.Field("address"))
+	for i, a := range envoyapi.Addresses(l) {
+		k.listenAddress(a, addressPath(at, i))
+	}
 	k.adminPort(l, at)
 	k.dynamicAddress(l, at)
 
@@ -95,7 +138,7 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	if socket == nil || socket.GetProtocol() != corev3.SocketAddress_TCP || l.GetFcdsConfig() != nil {
 		return
 	}
-	says := "error adding listener '" + canonical.SocketAddress(socket) + "': "
+	says := "error adding listener '" + addressList(l) + "': "
 	if len(l.GetFilterChains()) == 0 && l.GetDefaultFilterChain() == nil {
 		k.reject(problemf("listener-invalid", at, "the listener has no filter_chains"), says+"no filter chains specified")
 	}

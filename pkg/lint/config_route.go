@@ -16,11 +16,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
-// routeCheck checks one route configuration.
+// routeCheck checks one route configuration or TCP proxy.
 type routeCheck struct {
 	configCheck
+	isTCP     bool
 	validated bool // Envoy requires the clusters to exist when it loads the routes
 	// emptySubsets caches results by cluster and criteria. It is nil if a filter may choose the subset.
 	emptySubsets map[string]bool
@@ -105,7 +108,7 @@ func (r routeCheck) action(a *routev3.RouteAction, at diag.Path) {
 		r.cluster(name, "cluster", field)
 		r.destination(name, field, a.GetMetadataMatch())
 	}
-	if weighted := a.GetWeightedClusters().GetClusters(); len(weighted) > 0 {
+	if weighted := a.GetWeightedClusters(); len(weighted.GetClusters()) > 0 {
 		r.weightedClusters(weighted, a.GetMetadataMatch(), at.Field("weighted_clusters.clusters"))
 	}
 	r.mirrors(a.GetRequestMirrorPolicies(), at)
@@ -124,10 +127,11 @@ func (r routeCheck) mirrors(policies []*routev3.RouteAction_RequestMirrorPolicy,
 	}
 }
 
-func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_ClusterWeight, match *corev3.Metadata, at diag.Path) {
+func (r routeCheck) weightedClusters(config *routev3.WeightedCluster, match *corev3.Metadata, at diag.Path) {
+	runtime := deployment.FixedRuntime(r.c.nearestBootstrap())
 	var sum uint64
 	complete := true
-	for i, c := range clusters {
+	for i, c := range config.GetClusters() {
 		if c.GetWeight() == nil {
 			complete = false
 			r.reject(problemf("route-invalid", at.Index(i), "a weighted cluster needs a weight"), "Field 'weight' is missing in: <dump>")
@@ -140,9 +144,11 @@ func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_Cluster
 		}
 
 		sum += uint64(c.GetWeight().GetValue())
-		getsTraffic := c.GetWeight().GetValue() > 0
+		weight, _ := route.RuntimeWeight(config, c, runtime)
+		getsTraffic := weight > 0
+		hasWrittenWeight := c.GetWeight().GetValue() > 0
 		isLookedUpAtLoad := r.validated && !r.c.onlyGRPC()
-		if getsTraffic || isLookedUpAtLoad {
+		if getsTraffic || hasWrittenWeight || isLookedUpAtLoad {
 			r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
 		}
 		if getsTraffic {
@@ -163,13 +169,18 @@ func (k configCheck) tcpProxy(proxy *tcpv3.TcpProxy, at diag.Path) {
 	if proxy.GetOnDemand() != nil {
 		return
 	}
-	r := routeCheck{configCheck: k}
+
+	r := routeCheck{configCheck: k, isTCP: true}
+	if !fieldclass.MayChooseTCPSubset(k.inListener, k.inChain) {
+		r.emptySubsets = map[string]bool{}
+	}
+
 	r.cluster(proxy.GetCluster(), "cluster", at.Field("cluster"))
-	k.hasHosts(proxy.GetCluster(), at.Field("cluster"))
+	r.destination(proxy.GetCluster(), at.Field("cluster"), proxy.GetMetadataMatch())
 	for i, c := range proxy.GetWeightedClusters().GetClusters() {
 		field := at.Field("weighted_clusters.clusters").Index(i).Field("name")
 		r.cluster(c.GetName(), "weighted cluster", field)
-		k.hasHosts(c.GetName(), field)
+		r.destination(c.GetName(), field, proxy.GetMetadataMatch(), c.GetMetadataMatch())
 	}
 }
 

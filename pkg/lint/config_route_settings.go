@@ -7,6 +7,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -47,10 +48,6 @@ func (k configCheck) routeSettings(rc *routev3.RouteConfiguration, r *routev3.Ro
 		k.reject(problemf("route-invalid", at.Field("route"), "only one of prefix_rewrite, regex_rewrite, path_rewrite and path_rewrite_policy can be set"),
 			"Specify only one of prefix_rewrite, regex_rewrite or path_rewrite_policy")
 	}
-	if b := a.GetRetryPolicy().GetRetryBackOff(); b.GetMaxInterval() != nil && b.GetMaxInterval().AsDuration().Milliseconds() < b.GetBaseInterval().AsDuration().Milliseconds() {
-		k.reject(problemf("route-invalid", at.Field("route.retry_policy.retry_back_off"), "max_interval is shorter than base_interval"),
-			"retry_policy.max_interval must greater than or equal to the base_interval")
-	}
 	limit, body := defaultBodyLimit, r.GetDirectResponse().GetBody()
 	if own := rc.GetMaxDirectResponseBodySizeBytes(); own != nil {
 		limit = int(own.GetValue())
@@ -59,5 +56,14 @@ func (k configCheck) routeSettings(rc *routev3.RouteConfiguration, r *routev3.Ro
 		p := problemf("route-invalid", at.Field("direct_response.body"), "the body has %d bytes, and the limit is %d", size, limit)
 		p.Hint = "raise max_direct_response_body_size_bytes in the route configuration"
 		k.reject(p, fmt.Sprintf("response body size is %d bytes; maximum is %d", size, limit))
+	}
+}
+
+// backOff checks the intervals of a retry policy. Envoy reads them in whole milliseconds, and as at least one.
+func (k configCheck) backOff(b *routev3.RetryPolicy_RetryBackOff, at diag.Path) {
+	base, limit := b.GetBaseInterval(), b.GetMaxInterval()
+	if limit != nil && max(limit.AsDuration().Milliseconds(), 1) < base.AsDuration().Milliseconds() {
+		k.reject(problemf("route-invalid", at, "max_interval is shorter than base_interval (%s and %s)", canonical.Duration(limit), canonical.Duration(base)),
+			"retry_policy.max_interval must greater than or equal to the base_interval")
 	}
 }

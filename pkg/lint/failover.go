@@ -71,12 +71,13 @@ func checkAggregateMembers(c *Context, report func(diag.Problem)) {
 
 // retriesOtherPriorities reports whether a route reaches lower priorities of the cluster by retrying.
 func (c *Context) retriesOtherPriorities() bool {
-	return c.Deployment.Usage(c.ClusterName()).RetriesOtherPriorities
+	return c.Deployment.RetriesOtherPriorities(c.ClusterName())
 }
 
 func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
+	boot := c.Resource.Surroundings()
 	for _, priority := range []corev3.RoutingPriority{corev3.RoutingPriority_DEFAULT, corev3.RoutingPriority_HIGH} {
-		for _, b := range failover.ClosedBreakers(c.Cluster.Message, priority, c.Resource.Surroundings().Runtime()) {
+		for _, b := range failover.ClosedBreakers(c.Cluster.Message, priority, boot, boot.Runtime()) {
 			usage, high := c.Deployment.Usage(c.ClusterName()), priority == corev3.RoutingPriority_HIGH
 			stopsHTTP := b.HTTP && usage.HTTP
 			stopsTCP := b.TCP && usage.TCP
@@ -89,11 +90,17 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 				continue
 			}
 
-			p := diag.Problem{Rule: "circuit-breaker-zero", Path: inCluster("circuit_breakers.thresholds").Index(b.Index).Field(b.Field), Message: b.String()}
+			p := diag.Problem{Rule: "circuit-breaker-zero", Path: inCluster("name"), Message: b.String()}
+			if b.Index >= 0 {
+				p.Path = inCluster("circuit_breakers.thresholds").Index(b.Index).Field(b.Field)
+			}
+			if b.RuntimeKey != "" {
+				p.Hint = "remove the key from layered_runtime, or raise its value"
+			}
 			if high {
 				p.Message += " on routes with priority HIGH"
 			}
-			if high || b.Field != "max_requests" {
+			if high || b.Field != "max_requests" || b.RuntimeKey != "" {
 				p.GRPC.Effect = new(diag.None)
 			}
 			report(p)
@@ -122,10 +129,10 @@ func checkEjectionLimit(c *Context, report func(diag.Problem)) {
 	p := diag.Problem{Rule: "outlier-ejection-limit", Path: inCluster("outlier_detection"), Message: ejection.String()}
 	needed := 1
 	switch {
-	case usage.FailsOver && !usage.RetriesOtherPriorities:
+	case usage.FailsOver && !c.retriesOtherPriorities():
 		needed = hosts
 		p.Message += ", too few to fail over to the next member of the aggregate cluster"
-	case len(byPriority) > 1 && ejection.Limit < byPriority[first] && !usage.RetriesOtherPriorities:
+	case len(byPriority) > 1 && ejection.Limit < byPriority[first] && !c.retriesOtherPriorities():
 		needed = byPriority[first]
 		p.Message += fmt.Sprintf(", too few to fail over from priority %d", first)
 	case ejection.Limit == 0 && hosts > 1:

@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"slices"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 )
@@ -74,15 +77,15 @@ func (t *traffic) count(c *lbenvoy.Counts, health corev3.HealthStatus, weight ui
 	}
 }
 
-// defaultPanicThreshold is the healthy_panic_threshold of a cluster that has none, in percent.
-const defaultPanicThreshold = 50
-
-// PanicThreshold is the healthy_panic_threshold in whole percent, as Envoy truncates it.
+// PanicThreshold is the healthy_panic_threshold in whole percent, as Envoy truncates it. A static runtime key wins over the field,
+// unless a disk or RTDS layer follows.
 func (c *Context) PanicThreshold() uint64 {
-	if t := c.Policy(diag.Envoy).HealthyPanicThreshold; t != nil {
-		return lbenvoy.TruncatePercent(*t)
+	var cluster *clusterv3.Cluster
+	if c.Cluster != nil {
+		cluster = c.Cluster.Message
 	}
-	return defaultPanicThreshold
+	percent, _ := hostload.PanicThreshold(cluster, deployment.FixedRuntime(zoneBootstrap(c)))
+	return percent
 }
 
 // trafficChecks reports what the health in the file does to the traffic (load_balancer_impl.cc, through pkg/lb/envoy).

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -47,7 +46,7 @@ func (u *Update) blindFields(was, now *updateHost, fromProxy bool, report func(d
 			Hint:    blindSpotHint,
 		})
 	}
-	if !slices.EqualFunc(was.GetEndpoint().GetAdditionalAddresses(), now.GetEndpoint().GetAdditionalAddresses(), func(a, b *endpointv3.Endpoint_AdditionalAddress) bool { return proto.Equal(a, b) }) {
+	if !canonical.SameAdditional(was.GetEndpoint(), now.GetEndpoint()) {
 		say("endpoint.additional_addresses", "a change of additional_addresses is not applied to an existing endpoint")
 	}
 	if a, b := was.GetEndpoint().GetObservabilityName(), now.GetEndpoint().GetObservabilityName(); a != b && !fromProxy {

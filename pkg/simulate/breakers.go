@@ -4,15 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
 // breaker is a circuit breaker that bounds the requests in flight.
@@ -55,10 +53,10 @@ func (s *run) clientNoun() string {
 
 // breakers returns the limits that apply to the client and the protocol.
 func (s *run) breakers() []breaker {
-	cluster := s.cluster()
-	limits := thresholds(cluster, s.arrival.routingPriority())
+	cluster, priority := s.cluster(), s.arrival.routingPriority()
+	limits := failover.Thresholds(cluster, priority)
 	read := func(field string, configured *wrapperspb.UInt32Value) breaker {
-		limit := s.threshold(cluster, field, configured).GetValue()
+		limit := failover.Limit(cluster, priority, field, configured, s.runtime()).GetValue()
 		return breaker{setting: fmt.Sprintf("%s: %d", field, limit), inFlight: float64(limit)}
 	}
 
@@ -88,21 +86,12 @@ func (s *run) breakers() []breaker {
 
 	all := []breaker{connections, requests}
 	for _, t := range cluster.GetCircuitBreakers().GetPerHostThresholds() {
-		if t.GetPriority() == s.arrival.routingPriority() {
+		if t.GetPriority() == priority {
 			limit := t.GetMaxConnections().GetValue()
 			return append(all, breaker{fmt.Sprint("per_host_thresholds.max_connections: ", limit), float64(limit) * hosts * streams, protocol})
 		}
 	}
 	return all
-}
-
-// threshold returns a circuit breaker's value from Envoy's runtime, or else the configured one, which may be nil.
-func (s *run) threshold(c *clusterv3.Cluster, field string, configured *wrapperspb.UInt32Value) *wrapperspb.UInt32Value {
-	key := fmt.Sprintf("circuit_breakers.%s.%s.%s", c.GetName(), strings.ToLower(s.arrival.routingPriority().String()), field)
-	if n, ok := eds.RuntimeInteger(s.runtime()[key]); ok && s.client == diag.Envoy {
-		return wrapperspb.UInt32(uint32(min(n, math.MaxUint32)))
-	}
-	return configured
 }
 
 // streamsPerConnection returns how many requests one connection carries at once, and a remark if that is not certain.
@@ -123,16 +112,6 @@ func streamsPerConnection(c *clusterv3.Cluster) (streams float64, remark string)
 	}
 	const defaultStreams = 1024 // measured on Envoy 1.36 and 1.40, with a host that allows more
 	return float64(cmp.Or(http2.GetMaxConcurrentStreams().GetValue(), defaultStreams)), ""
-}
-
-// thresholds returns the circuit breakers of a routing priority, or nil.
-func thresholds(c *clusterv3.Cluster, priority corev3.RoutingPriority) *clusterv3.CircuitBreakers_Thresholds {
-	for _, t := range c.GetCircuitBreakers().GetThresholds() {
-		if t.GetPriority() == priority {
-			return t
-		}
-	}
-	return nil
 }
 
 func milliseconds(seconds float64) string { return roundedNumber(1000*seconds) + " ms" }

@@ -12,11 +12,11 @@ import (
 // closedBreakers returns the circuit breakers of zero that apply to the simulated traffic.
 func (s *run) closedBreakers(runtime map[string]*structpb.Value) []failover.Breaker {
 	a := &s.arrival
-	priority := a.routingPriority()
-	closed := failover.ClosedBreakers(s.cluster(), priority, runtime)
+	priority, boot := a.routingPriority(), s.resource.Surroundings()
+	closed := failover.ClosedBreakers(s.cluster(), priority, boot, runtime)
 	if a.aggregate != nil { // a TCP proxy checks max_connections of the cluster that it names
 		closed = slices.DeleteFunc(closed, func(b failover.Breaker) bool { return !b.HTTP })
-		closed = append(closed, failover.ClosedBreakers(a.aggregate, priority, runtime)...)
+		closed = append(closed, failover.ClosedBreakers(a.aggregate, priority, boot, runtime)...)
 	}
 
 	switch {

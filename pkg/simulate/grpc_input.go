@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
@@ -158,14 +159,8 @@ func grpcPolicy(cluster *clusterv3.Cluster, env grpcEnv) grpc.Policy {
 
 // maxRequests of the first DEFAULT threshold (unmarshal_cds.go, circuitBreakersFromCluster); nil when absent.
 func maxRequests(cluster *clusterv3.Cluster) *uint32 {
-	for _, t := range cluster.GetCircuitBreakers().GetThresholds() {
-		if t.GetPriority() != corev3.RoutingPriority_DEFAULT {
-			continue
-		}
-		if t.GetMaxRequests() == nil {
-			return nil
-		}
-		return new(t.GetMaxRequests().GetValue())
+	if limit := failover.Thresholds(cluster, corev3.RoutingPriority_DEFAULT).GetMaxRequests(); limit != nil {
+		return new(limit.GetValue())
 	}
 	return nil
 }

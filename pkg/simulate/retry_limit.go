@@ -8,6 +8,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
 // defaultRetryLimit is the default of both max_retries and min_retry_concurrency.
@@ -38,7 +39,7 @@ func (l retryLimit) String() string {
 // retryLimit returns that of the cluster that the route names. A budget has its minimum while hosts answer at once.
 func (s *run) retryLimit() retryLimit {
 	cluster, priority := cmp.Or(s.arrival.aggregate, s.cluster()), s.arrival.routingPriority()
-	limits := thresholds(cluster, priority)
+	limits := failover.Thresholds(cluster, priority)
 	limit := retryLimit{count: defaultRetryLimit, setting: "max_retries"}
 	configured := limits.GetMaxRetries()
 	if budget := limits.GetRetryBudget(); budget != nil {
@@ -46,7 +47,7 @@ func (s *run) retryLimit() retryLimit {
 		limit.isBudget = true
 		configured = budget.GetMinRetryConcurrency()
 	}
-	if value := s.threshold(cluster, limit.setting, configured); value != nil {
+	if value := failover.Limit(cluster, priority, limit.setting, configured, s.runtime()); value != nil {
 		limit.count = value.GetValue()
 		limit.isSet = true
 	}
@@ -56,7 +57,7 @@ func (s *run) retryLimit() retryLimit {
 // limitRetries returns the attempts by host without the retries that the circuit breaker refuses, and notes them in r.
 func (s *run) limitRetries(r *Result, policy *RetryPolicy, attempts func(*RetryPolicy) []float64) []float64 {
 	limit := s.retryLimit()
-	budget := thresholds(cmp.Or(s.arrival.aggregate, s.cluster()), s.arrival.routingPriority()).GetRetryBudget()
+	budget := failover.Thresholds(cmp.Or(s.arrival.aggregate, s.cluster()), s.arrival.routingPriority()).GetRetryBudget()
 	rate := s.requestRate() * (1 - r.Dropped)
 	canModelBudget := rate != 0 && limit.count != 0 && budget.GetBudgetInterval().AsDuration() <= 0
 

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 )
 
 // Address returns the text by which Envoy knows an address, which is also what hash policies hash
@@ -39,6 +41,13 @@ func SocketAddress(s *corev3.SocketAddress) string {
 	}
 	var digits [10]byte // on the stack, since this runs for every endpoint
 	return host + ":" + string(strconv.AppendUint(digits[:0], uint64(s.GetPortValue()), 10))
+}
+
+// SameAdditional reports whether two endpoints have the same additional addresses in the same order, however they are spelled.
+func SameAdditional(a, b *endpointv3.Endpoint) bool {
+	return slices.EqualFunc(a.GetAdditionalAddresses(), b.GetAdditionalAddresses(), func(x, y *endpointv3.Endpoint_AdditionalAddress) bool {
+		return Address(x.GetAddress()) == Address(y.GetAddress())
+	})
 }
 
 // ip6Text is glibc's inet_ntop, which writes the last 32 bits of ::/96 in dotted form when the first 16 of them are not

@@ -5,11 +5,8 @@ import (
 	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 )
 
-// HTTPOptions returns the HTTP settings of a cluster, or nil.
+// HTTPOptions returns the HTTP settings of a cluster, or nil if it has none that can be read.
 func HTTPOptions(c *clusterv3.Cluster) *httpv3.HttpProtocolOptions {
-	options := new(httpv3.HttpProtocolOptions)
-	if packed := c.GetTypedExtensionProtocolOptions()[HTTPOptionsName]; packed == nil || packed.UnmarshalTo(options) != nil {
-		return nil
-	}
+	options, _ := Settings(c.GetTypedExtensionProtocolOptions()[HTTPOptionsName]).(*httpv3.HttpProtocolOptions)
 	return options
 }

@@ -135,7 +135,7 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 // weights returns the weights of the clusters after runtime overrides.
 func (s *splitter) weights(config *routev3.WeightedCluster) (weights []uint64, total uint64) {
 	for _, c := range config.GetClusters() {
-		weight, isOverridden := runtimeWeight(config, c, s.runtime)
+		weight, isOverridden := RuntimeWeight(config, c, s.runtime)
 		if prefix := config.GetRuntimeKeyPrefix(); prefix != "" && s.client == diag.Envoy && !isOverridden {
 			s.ask(diag.NeedsRuntime, "runtime-default", "clusters without the runtime key %s.CLUSTER have their configured weight", prefix)
 		}
@@ -144,8 +144,8 @@ func (s *splitter) weights(config *routev3.WeightedCluster) (weights []uint64, t
 	return weights, total
 }
 
-// runtimeWeight returns the weight that the runtime gives one of the clusters, or else its configured one.
-func runtimeWeight(config *routev3.WeightedCluster, c *routev3.WeightedCluster_ClusterWeight, runtime map[string]*structpb.Value) (weight uint64, isOverridden bool) {
+// RuntimeWeight returns the weight that the runtime gives one of the clusters, or else its configured one.
+func RuntimeWeight(config *routev3.WeightedCluster, c *routev3.WeightedCluster_ClusterWeight, runtime map[string]*structpb.Value) (weight uint64, isOverridden bool) {
 	if prefix := config.GetRuntimeKeyPrefix(); prefix != "" {
 		if n, ok := eds.RuntimeInteger(runtime[prefix+"."+c.GetName()]); ok {
 			return uint64(uint32(n)), true
@@ -256,7 +256,11 @@ func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
 			s.note("request_mirror_policies", "requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
 		}
 	}
-	if deployment.RetriesOtherPriorities(s.host, action) {
+
+	retriesOtherPriorities := func(cluster string) bool {
+		return deployment.RetryPolicy(s.host, action, s.definition(cluster)).GetRetryPriority() != nil
+	}
+	if slices.ContainsFunc(s.clustersOf(action), retriesOtherPriorities) {
 		s.note("retry_priority", "the shares are those of first attempts; retry_priority sends retries to other priorities")
 	}
 }
@@ -269,7 +273,7 @@ func (s *splitter) clustersOf(action *routev3.RouteAction) (names []string) {
 	}
 
 	for _, c := range config.GetClusters() {
-		if weight, _ := runtimeWeight(config, c, s.runtime); weight > 0 {
+		if weight, _ := RuntimeWeight(config, c, s.runtime); weight > 0 {
 			names = append(names, c.GetName())
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
@@ -64,9 +65,9 @@ func isUDP(l *listenerv3.Listener) bool {
 
 // listenerPorts returns the port of each address. It is 0 for an address without one.
 func listenerPorts(l *listenerv3.Listener) []uint32 {
-	ports := []uint32{l.GetAddress().GetSocketAddress().GetPortValue()}
-	for _, a := range l.GetAdditionalAddresses() {
-		ports = append(ports, a.GetAddress().GetSocketAddress().GetPortValue())
+	var ports []uint32
+	for _, a := range envoyapi.Addresses(l) {
+		ports = append(ports, a.GetSocketAddress().GetPortValue())
 	}
 	return ports
 }

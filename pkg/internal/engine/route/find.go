@@ -43,7 +43,12 @@ func (f *Flow) Known() bool { return f.chain.TCP != nil || f.chain.Config != nil
 func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteConfigName() }
 
 // FilterMayChooseSubset reports whether the flow's requests may select another subset than their route does.
-func (f *Flow) FilterMayChooseSubset() bool { return fieldclass.MayChooseSubset(f.chain.HTTP) }
+func (f *Flow) FilterMayChooseSubset() bool {
+	if f.chain.TCP != nil {
+		return fieldclass.MayChooseTCPSubset(f.chain.Listener, f.chain.Filters)
+	}
+	return fieldclass.MayChooseSubset(f.chain.HTTP)
+}
 
 // IsMonitoring reports whether the flow leads to the proxy's own readiness, statistics or admin pages.
 func (f *Flow) IsMonitoring() bool { return deployment.IsMonitoring(f.chain.HTTP) }

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
@@ -62,7 +63,7 @@ func (f *Front) addRetries(s *splitter, to destination) {
 func (f *Front) addConnectionFilters(s *splitter) {
 	examine := func(name string, packed *anypb.Any) {
 		purpose := fieldclass.FilterPurpose(name, packed)
-		if purpose != "" && s.isInEffect(unpackSettings(packed), destination{}) {
+		if purpose != "" && s.isInEffect(envoyapi.Settings(packed), destination{}) {
 			f.add(purpose, name)
 		}
 	}

@@ -11,10 +11,7 @@ import (
 	ratelimitv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ratelimit/v3"
 	sessionv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/stateful_session/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/anypb"
-	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
@@ -28,8 +25,8 @@ func (s *splitter) isHTTPFilterInEffect(f *hcmv3.HttpFilter, to destination) boo
 		return false
 	}
 
-	config = fromTypedStruct(config)
-	if limiter, isGlobal := unpackSettings(f.GetTypedConfig()).(*ratelimitv3.RateLimit); isGlobal {
+	config = envoyapi.FromTypedStruct(config)
+	if limiter, isGlobal := envoyapi.Settings(f.GetTypedConfig()).(*ratelimitv3.RateLimit); isGlobal {
 		perRoute, _ := config.(*ratelimitv3.RateLimitPerRoute) // it adds to the filter's settings
 		return s.isEnforced(limiter) && s.hasRateLimits(limiter, perRoute, to)
 	}
@@ -56,7 +53,7 @@ func (s *splitter) isInEffect(config proto.Message, to destination) bool {
 // isStrictSession reports whether a filter fails a request whose pinned host cannot be used, instead of choosing another.
 func (s *splitter) isStrictSession(f *hcmv3.HttpFilter, to destination) bool {
 	config, _ := s.filterConfig(f, to)
-	switch c := fromTypedStruct(config).(type) {
+	switch c := envoyapi.FromTypedStruct(config).(type) {
 	case *sessionv3.StatefulSession:
 		return c.GetStrict()
 	case *sessionv3.StatefulSessionPerRoute:
@@ -105,39 +102,4 @@ func (s *splitter) isOn(flag *corev3.RuntimeFeatureFlag) bool {
 		return on
 	}
 	return flag.GetDefaultValue() == nil || flag.GetDefaultValue().GetValue()
-}
-
-// unpackSettings returns the settings of a filter, or nil if they cannot be read.
-func unpackSettings(packed *anypb.Any) proto.Message {
-	config, err := envoyapi.Unpack(packed)
-	if err != nil {
-		return nil
-	}
-	return fromTypedStruct(config)
-}
-
-// fromTypedStruct returns the message that a TypedStruct stands for, or nil if it cannot be read. Other messages are unchanged.
-func fromTypedStruct(config proto.Message) proto.Message {
-	wrapper, isWrapper := config.(interface {
-		GetTypeUrl() string
-		GetValue() *structpb.Struct
-	})
-	if !isWrapper {
-		return config
-	}
-
-	kind, err := envoyapi.Types.FindMessageByURL(wrapper.GetTypeUrl())
-	if err != nil {
-		return nil
-	}
-	text, err := protojson.Marshal(wrapper.GetValue())
-	if err != nil {
-		return nil
-	}
-
-	content := kind.New().Interface()
-	if err := (protojson.UnmarshalOptions{Resolver: envoyapi.Types, DiscardUnknown: true}).Unmarshal(text, content); err != nil {
-		return nil
-	}
-	return content
 }

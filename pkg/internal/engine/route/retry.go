@@ -7,8 +7,8 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 const (
@@ -16,11 +16,10 @@ const (
 	maxRetriesHeader = "x-envoy-max-retries"
 )
 
-// retryPolicy returns what Envoy does when a host of the destination refuses the connection. The policy of the cluster
-// replaces that of the route, which replaces that of the virtual host.
+// retryPolicy returns what Envoy does when a host of the destination refuses the connection.
 func (s *splitter) retryPolicy(to destination) retry.Policy {
 	action := to.route.GetRoute()
-	config := cmp.Or(envoyapi.HTTPOptions(s.definition(to.cluster)).GetRetryPolicy(), action.GetRetryPolicy(), s.host.GetRetryPolicy())
+	config := deployment.RetryPolicy(s.host, action, s.definition(to.cluster))
 	if why := s.notRetriable(config.GetRetriableRequestHeaders()); why != "" {
 		return retry.Policy{Inactive: why}
 	}

@@ -210,7 +210,7 @@ func matchOf(s deployment.Sender) map[string]any {
 func weightOf(s deployment.Sender, runtime map[string]*structpb.Value) uint64 {
 	switch {
 	case s.Weighted != nil:
-		weight, _ := runtimeWeight(s.Route.GetRoute().GetWeightedClusters(), s.Weighted, runtime)
+		weight, _ := RuntimeWeight(s.Route.GetRoute().GetWeightedClusters(), s.Weighted, runtime)
 		return weight
 	case s.WeightedTCP != nil:
 		return uint64(s.WeightedTCP.GetWeight())

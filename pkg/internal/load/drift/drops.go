@@ -1,9 +1,11 @@
 package drift
 
 import (
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
 const dropsUnconfirmed = "Envoy applies a new drop rate only once an endpoint changes too, so the rate that it shows may not be in effect; " +
@@ -18,28 +20,22 @@ func (s *snapshot) noteDrops() {
 	}
 }
 
-// withDropLimit returns what is expected of a cluster that shows the highest drop rate that the proxy's runtime allows. A dump
-// has that limit in place of any higher rate, so the difference is no missed update.
-func (s *snapshot) withDropLimit(expected *endpointSet, actual *cluster) *endpointSet {
-	sent := dropRate(expected)
-	if sent == 0 {
-		return expected
+// withSentPolicy gives a cluster the parts of the expected policy that its dump alters or omits: a drop rate that is rounded or
+// limited by the runtime, and the weighted_priority_health of EDS. Results are cached by pointer, so it copies no other cluster.
+func (s *snapshot) withSentPolicy(c *cluster, sent *endpointv3.ClusterLoadAssignment_Policy) *cluster {
+	policy := c.policy
+	if len(sent.GetDropOverloads()) > 0 {
+		policy = failover.SentPolicy(policy, sent, (&eds.Bootstrap{StaticLayers: s.runtime}).Runtime())
 	}
-	runtime := (&eds.Bootstrap{StaticLayers: s.runtime}).Runtime()
-	percent, isSet := eds.RuntimeInteger(runtime["load_balancing_policy.drop_overload_limit"])
-	if limit := 100 * percent; !isSet || sent <= limit || dropRate(actual.endpointSet) != limit {
-		return expected
+	if policy != nil && c.kind == kindEDS && sent.GetWeightedPriorityHealth() {
+		policy = proto.CloneOf(policy)
+		policy.WeightedPriorityHealth = true
 	}
-	limited := *expected
-	limited.policy = proto.CloneOf(expected.policy)
-	limited.policy.DropOverloads = actual.policy.GetDropOverloads()
-	return &limited
-}
+	if policy == c.policy {
+		return c
+	}
 
-// dropRate returns the drop rate in parts per ten thousand. It is 0 for several categories, which Envoy rejects.
-func dropRate(s *endpointSet) uint64 {
-	if len(s.policy.GetDropOverloads()) != 1 {
-		return 0
-	}
-	return uint64(dropParts(s.policy.GetDropOverloads()[0]))
+	endpoints := *c.endpointSet
+	endpoints.policy = policy
+	return &cluster{c.clusterConfig, &endpoints}
 }

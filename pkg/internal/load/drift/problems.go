@@ -100,7 +100,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 		})
 	default:
 		s.noteLimits(name, actual.detail&expected.detail)
-		expected = s.withDropLimit(expected, actual)
+		actual = s.withSentPolicy(actual, expected.policy)
 	}
 
 	c := comparison{actual, expected}

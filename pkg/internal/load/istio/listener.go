@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -74,12 +74,12 @@ func listenerFor(listeners []eds.Listener, addresses []string, port string) stri
 }
 
 func listensAt(l *listenerv3.Listener, address, port string) bool {
-	matches := func(a *corev3.Address) bool {
-		socket := a.GetSocketAddress()
-		return socket.GetAddress() == address && strconv.Itoa(int(socket.GetPortValue())) == port
+	for _, a := range envoyapi.Addresses(l) {
+		if socket := a.GetSocketAddress(); socket.GetAddress() == address && strconv.Itoa(int(socket.GetPortValue())) == port {
+			return true
+		}
 	}
-	isAdditional := func(a *listenerv3.AdditionalAddress) bool { return matches(a.GetAddress()) }
-	return matches(l.GetAddress()) || slices.ContainsFunc(l.GetAdditionalAddresses(), isAdditional)
+	return false
 }
 
 // IsGateway reports whether the proxy is a gateway.

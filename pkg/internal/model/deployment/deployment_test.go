@@ -126,11 +126,14 @@ static_resources:
 		t.Errorf("got the chains %+v", chains)
 	}
 	for cluster, want := range map[string]deployment.Usage{
-		"retried": {HTTP: true, RetriesOtherPriorities: true},
+		"retried": {HTTP: true},
 		"primary": {TCP: true, FailsOver: true},
 		"both":    {HTTP: true, TCP: true, HighPriority: true, Hashed: true},
 		"unused":  {},
 	} {
+		if got := d.RetriesOtherPriorities(cluster); got != (cluster == "retried") {
+			t.Errorf("%s: RetriesOtherPriorities is %t", cluster, got)
+		}
 		if got := d.Usage(cluster); got != want {
 			t.Errorf("%s: got %+v, want %+v", cluster, got, want)
 		}

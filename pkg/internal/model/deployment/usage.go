@@ -1,10 +1,7 @@
 package deployment
 
 import (
-	"cmp"
-
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -14,8 +11,6 @@ type Usage struct {
 	HTTP, TCP bool
 	// HighPriority is set if a route has priority HIGH, which has its own circuit breakers.
 	HighPriority bool
-	// RetriesOtherPriorities is set if a route has a retry_priority such as previous_priorities.
-	RetriesOtherPriorities bool
 	// Hashed is set if a route or TCP proxy has a hash_policy.
 	Hashed bool
 	// FailsOver is set for a member of an aggregate cluster that other members follow.
@@ -27,7 +22,7 @@ type Usage struct {
 func (u Usage) union(v Usage) Usage {
 	return Usage{
 		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority, Hashed: u.Hashed || v.Hashed,
-		RetriesOtherPriorities: u.RetriesOtherPriorities || v.RetriesOtherPriorities, FailsOver: u.FailsOver || v.FailsOver,
+		FailsOver:    u.FailsOver || v.FailsOver,
 		RewritesHost: u.RewritesHost || v.RewritesHost,
 	}
 }
@@ -71,12 +66,6 @@ func (s Sender) usage() Usage {
 	return Usage{
 
 		HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
-		RetriesOtherPriorities: RetriesOtherPriorities(s.Host, action),
-		RewritesHost:           action.GetAutoHostRewrite().GetValue() && s.Weighted.GetHostRewriteLiteral() == "",
+		RewritesHost: action.GetAutoHostRewrite().GetValue() && s.Weighted.GetHostRewriteLiteral() == "",
 	}
-}
-
-// RetriesOtherPriorities looks at the route's retry policy, which replaces that of the virtual host entirely.
-func RetriesOtherPriorities(host *routev3.VirtualHost, action *routev3.RouteAction) bool {
-	return cmp.Or(action.GetRetryPolicy(), host.GetRetryPolicy()).GetRetryPriority() != nil
 }

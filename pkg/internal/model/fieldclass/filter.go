@@ -1,10 +1,12 @@
 package fieldclass
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -80,14 +82,28 @@ func UnmodelledFilters[F interface {
 	return names
 }
 
-// metadataFilter matches the HTTP filters that write metadata to any namespace, run the user's code or wrap other filters.
+// metadataFilter matches the filters that write metadata to any namespace, run the user's code or wrap other filters.
 var metadataFilter = regexp.MustCompile(`metadata|lua|wasm|ext_proc|golang|dynamic_modules|composite|filter_chain`)
 
 // MayChooseSubset reports whether a filter of a connection manager, which may be nil, can give a request the envoy.lb metadata
 // that selects a subset. A filter of an unknown type can.
 func MayChooseSubset(m *hcmv3.HttpConnectionManager) bool {
 	return slices.ContainsFunc(m.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
-		kind, isKnown := strings.CutPrefix(FilterKind(f.GetName(), f.GetTypedConfig()), "extensions.filters.http.")
-		return Filter(f.GetName(), f.GetTypedConfig()) == Shares && (!isKnown || metadataFilter.MatchString(kind))
+		return writesMetadata("http", f.GetName(), f.GetTypedConfig())
 	})
+}
+
+// MayChooseTCPSubset is MayChooseSubset for the listener filters and network filters before a TCP proxy.
+func MayChooseTCPSubset(l *listenerv3.Listener, chain *listenerv3.FilterChain) bool {
+	inListener := func(f *listenerv3.ListenerFilter) bool {
+		namesLabels := bytes.Contains(f.GetTypedConfig().GetValue(), []byte("envoy.lb")) // as a rule of proxy_protocol can
+		return namesLabels || writesMetadata("listener", f.GetName(), f.GetTypedConfig())
+	}
+	inChain := func(f *listenerv3.Filter) bool { return writesMetadata("network", f.GetName(), f.GetTypedConfig()) }
+	return slices.ContainsFunc(l.GetListenerFilters(), inListener) || slices.ContainsFunc(chain.GetFilters(), inChain)
+}
+
+func writesMetadata(layer, name string, config *anypb.Any) bool {
+	kind, isKnown := strings.CutPrefix(FilterKind(name, config), "extensions.filters."+layer+".")
+	return Filter(name, config) == Shares && (!isKnown || metadataFilter.MatchString(kind))
 }

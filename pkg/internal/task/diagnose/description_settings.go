@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
@@ -129,13 +130,7 @@ func policySettings(c *clusterv3.Cluster) []Setting {
 
 // healthSettings returns those that decide what happens when hosts are unhealthy.
 func healthSettings(r *eds.Resource) []Setting {
-	threshold, isDefault := uint64(envoy.DefaultHealthyPanicThreshold), true
-	if own := r.Cluster.Message.GetCommonLbConfig().GetHealthyPanicThreshold(); own != nil {
-		threshold, isDefault = envoy.TruncatePercent(own.GetValue()), false
-	}
-	if override, ok := eds.RuntimeInteger(r.Surroundings().Runtime()["upstream.healthy_panic_threshold"]); ok {
-		threshold, isDefault = min(override, 100), false
-	}
+	threshold, isDefault := hostload.PanicThreshold(r.Cluster.Message, r.Surroundings().Runtime())
 	out := []Setting{{"healthy_panic_threshold", fmt.Sprint(threshold, "%"), isDefault}}
 	if countHosts(r.Assignment) == 0 || !r.Shows().Has(eds.ShowsPolicy) {
 		return out

@@ -6,9 +6,12 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
+	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 const (
@@ -36,8 +39,7 @@ func (a *auditor) explainShortEjections(c *Cause, r *reason, blamed []hostCounts
 	if !isRepeated || !checksEndEjections(q.settings()) {
 		return false
 	}
-	wouldPanic := 2*failing > countHosts(q.assignment.Assignment)
-	if wouldPanic || q.stats.of(ejectionsRefused) > 0 {
+	if panicsWithout(q.assignment.Resource, failing, countHosts(q.assignment.Assignment)) || q.stats.of(ejectionsRefused) > 0 {
 		return false
 	}
 
@@ -118,8 +120,7 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 	if limit := failover.MaxEjections(cluster, hosts, runtime); needed > limit.Limit {
 		add(limit.String(), fmt.Sprintf("set %s to at least %d", remedy.MaxEjectionPercent(q.assignment.Resource), (100*needed+hosts-1)/hosts))
 	}
-	wouldPanic := 2*needed > hosts && cluster.GetCommonLbConfig().GetHealthyPanicThreshold() == nil
-	if wouldPanic && len(steps) > 0 {
+	if panicsWithout(q.assignment.Resource, needed, hosts) && len(steps) > 0 {
 		steps = append(steps, "set "+remedy.PanicThreshold(q.assignment.Resource)+" to 0, since Envoy uses ejected hosts in panic")
 	}
 
@@ -137,6 +138,14 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 		add(fmt.Sprintf("outlier detection waits for %.0f errors in a row", trigger.Failures), "lower "+trigger.Name)
 	}
 	return obstacles[0], steps
+}
+
+// panicsWithout reports whether a cluster with known settings is in panic once some of its hosts are ejected.
+func panicsWithout(r *eds.Resource, ejected, hosts int) bool {
+	threshold, _ := hostload.PanicThreshold(r.Cluster.Message, r.Surroundings().Runtime())
+	config := lbenvoy.LoadConfig{PanicThreshold: threshold, OverprovisioningFactor: r.Assignment.GetPolicy().GetOverprovisioningFactor().GetValue()}
+	left := lbenvoy.Counts{Hosts: uint64(hosts), Healthy: uint64(max(hosts-ejected, 0))}
+	return lbenvoy.PriorityLoads([]lbenvoy.Counts{left}, config).Panic[0]
 }
 
 func lengthenEjections(cluster *clusterv3.Cluster) string {

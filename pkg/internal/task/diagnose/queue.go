@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
 const fixConnectionLimit = "raise max_connections in the cluster's circuit_breakers; in Istio, connectionPool.tcp.maxConnections"
@@ -26,17 +28,17 @@ func (a *accounts) queuesRequests(l *ledger) bool {
 	return known && now(hostConnected) >= limit && now(hostPending) > 0
 }
 
-// connectionLimit returns the max_connections that a cluster sets.
+// connectionLimit returns the max_connections that a cluster or the static runtime sets.
 func (p *proxy) connectionLimit(cluster string) (limit int64, known bool) {
 	if !p.knowsSettings(cluster) {
 		return 0, false
 	}
-	for _, t := range p.resource(cluster).Cluster.Message.GetCircuitBreakers().GetThresholds() {
-		if t.GetPriority() == corev3.RoutingPriority_DEFAULT {
-			return int64(t.GetMaxConnections().GetValue()), t.GetMaxConnections() != nil
-		}
-	}
-	return 0, false
+
+	const priority = corev3.RoutingPriority_DEFAULT
+	r := p.resource(cluster)
+	configured := failover.Thresholds(r.Cluster.Message, priority).GetMaxConnections()
+	value := failover.Limit(r.Cluster.Message, priority, "max_connections", configured, r.Surroundings().Runtime())
+	return int64(value.GetValue()), value != nil
 }
 
 // recordUnsent gives their own reason to the requests whose time was up before they had a connection.

@@ -40,7 +40,7 @@ func (p *proxy) clusterCounts(name string) counts {
 func (d *diagnosis) addTraffic() (err error) {
 	for _, configured := range d.inv.Proxies() {
 		if p := d.proxies[configured.File]; p != nil {
-			p.addChains(configured.Chains())
+			p.addRoutes(configured.Deployment)
 		}
 	}
 

@@ -74,21 +74,10 @@ func (w *wiring) useOf(clusters []string) use {
 	return u
 }
 
-// addChains takes in the filter chains of the proxy.
-func (w *wiring) addChains(chains []*deployment.Chain) {
-	w.chains = append(w.chains, chains...)
-	for _, chain := range chains {
-		for _, host := range chain.Config.GetVirtualHosts() {
-			for _, r := range host.GetRoutes() {
-				if cmp.Or(r.GetRoute().GetRetryPolicy(), host.GetRetryPolicy()).GetRetryOn() == "" {
-					continue
-				}
-				for _, name := range destinations(r.GetRoute()) {
-					w.retried[name] = true
-				}
-			}
-		}
-	}
+// addRoutes takes in the filter chains of the proxy, and their retry policies.
+func (w *wiring) addRoutes(d *deployment.Deployment) {
+	w.chains = append(w.chains, d.Chains()...)
+	maps.Copy(w.retried, d.RetriedClusters())
 }
 
 // destinations returns the clusters of a route. An empty name stands for one that is chosen at run time.

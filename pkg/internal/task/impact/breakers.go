@@ -54,7 +54,7 @@ func (p *proxy) isClosedFor(cluster string, t simulate.Target) bool {
 	if t.HighPriority {
 		priority = corev3.RoutingPriority_HIGH
 	}
-	return slices.ContainsFunc(failover.ClosedBreakers(clusterOf(p.Assignment(cluster)), priority, p.runtime), func(b failover.Breaker) bool {
+	return slices.ContainsFunc(failover.ClosedBreakers(clusterOf(p.Assignment(cluster)), priority, p.Bootstrap, p.runtime), func(b failover.Breaker) bool {
 		if t.TCP {
 			return b.TCP
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -46,6 +47,9 @@ func viewsOf(p diff.Pair) views {
 		v.routed = v.sent
 		return v
 	}
+
+	*proxy = failover.AsSent(*proxy, *config)
+	v.routed = v.sent
 
 	hosts := (*proxy).Hosts
 	failing := map[string]bool{}
