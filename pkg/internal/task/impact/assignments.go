@@ -283,12 +283,22 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 
 	u.isApplied = !isKept && slices.ContainsFunc(r.Traffic, envoyAcceptsBoth)
 	u.routes = c.subsetRoutesOf(u)
-	if c.comparesAll() && u.routes != nil {
+	switch {
+	case c.routesShowFailures(r, u):
+		u.subsets = allRoutes
+		r.applySubsets(u.subsets)
+		r.reviewSubsetOrder(u)
+	case c.comparesAll() && u.routes != nil:
 		u.subsets = c.subsetUseOf(u)
 		r.applySubsets(u.subsets)
 		if !u.routes.areLent && u.routes.now.FilterChoosesAll() {
 			r.doubtSubsets(func(*diff.Traffic) bool { return lacksOnlySubset(u.New) })
 		}
+	}
+
+	var err error
+	if r.failover, err = c.findFailover(r, u); err != nil {
+		return err
 	}
 	return c.judgeHosts(r, u)
 }

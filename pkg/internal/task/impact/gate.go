@@ -89,7 +89,8 @@ type circumstances struct {
 	destinations string     // see destinationChange
 	// reviewedShift is set if a shift of any size needs review instead of failing.
 	reviewedShift *shiftReview
-	subsetHarm    *subsetHarm // see checkSubsets
+	subsetHarm    *subsetHarm     // see checkSubsets
+	failover      *memberFailover // see findFailover
 	// doubt is set if the result rests on a guess, and so cannot fail the gate. It completes the words "check that".
 	doubt string
 	wording

@@ -129,6 +129,10 @@ func (r *Result) moreFailuresReason(f hostload.Failures, clause string) Reason {
 }
 
 func (r *Result) failureReason(h trafficHarm) Reason {
+	if r.failover != nil && clientOf(h.traffic) == diag.Envoy {
+		return r.failoverReason(h.traffic)
+	}
+
 	failing := r.moreFailuresReason(h.failures, r.clientClause(h.traffic))
 	failing.Display.Text = r.unmatched
 

@@ -50,6 +50,7 @@ type proxy struct {
 	changed  bool                     // one of its assignments or clusters differs
 	splits   func() []*simulate.Split // Envoy's, one for each route; only Targets and Untraced are valid
 	texts    func() map[string]bool   // see mentionedTexts
+	calls    func() calls
 	// lacksFactors is true for the changed clusters whose hosts have no load factors.
 	lacksFactors map[string]bool
 	running      map[string]*eds.Resource // the assignments from which Envoy keeps removed hosts, with those hosts, by cluster
@@ -100,6 +101,7 @@ func (s *side) addProxies(routing *simulate.Options) {
 			continue
 		}
 		p.splits, p.texts = sync.OnceValue(p.splitRoutes), sync.OnceValue(p.mentionedTexts)
+		p.calls = sync.OnceValue(func() calls { return findCalls(p) })
 		s.proxies = append(s.proxies, p)
 		s.proxyOf[d] = p
 	}

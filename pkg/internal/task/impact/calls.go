@@ -1,0 +1,78 @@
+package impact
+
+import (
+	"slices"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
+)
+
+// calls are the requests of a proxy that no route's destination shows, such as those of filters, mirrors and tracers.
+type calls struct {
+	toAnyCluster bool
+	clusters     []string
+}
+
+func findCalls(p *proxy) (found calls) {
+	messages := p.settings()
+	for _, l := range p.Listeners() { // a UDP listener has no filter chain
+		messages[l.Message] = true
+	}
+	for _, r := range p.clusters {
+		messages[r.Cluster.Message] = true
+	}
+	for m := range messages {
+		walkSettings(m, found.add)
+	}
+	return found
+}
+
+func (c *calls) add(message proto.Message) {
+	switch m := message.(type) {
+	case *routev3.RouteAction, *tcpv3.TcpProxy:
+		return
+	case *routev3.RouteAction_RequestMirrorPolicy:
+		c.toAnyCluster = c.toAnyCluster || m.GetClusterHeader() != ""
+	case fieldclass.Extension:
+		c.toAnyCluster = c.toAnyCluster || fieldclass.MayCallAnyCluster(m)
+	}
+	for _, ref := range clusterref.At(envoyapi.Visit{Message: message}) {
+		c.clusters = append(c.clusters, ref.Cluster)
+	}
+}
+
+// mayCall reports whether anything but a route's destination may use a cluster, or an aggregate cluster that it is a member of.
+func (p *proxy) mayCall(cluster string) bool {
+	reaches := func(name string) bool { return name == cluster || slices.Contains(p.membersOf(name), cluster) }
+	return p.calls().toAnyCluster || slices.ContainsFunc(p.calls().clusters, reaches)
+}
+
+// membersOf returns nil unless a cluster is an aggregate.
+func (p *proxy) membersOf(cluster string) []string {
+	return eds.AggregateMembers(clusterOf(p.Assignment(cluster)))
+}
+
+// onlyRoutesReach reports whether all requests to the new version of a cluster come from routes that are compared.
+func (c *comparison) onlyRoutesReach(u *update) bool {
+	switch {
+	case !c.comparesAll(), len(u.after.MetadataMatch) > 0:
+		return false
+	case u.proxies.Old == nil, u.proxies.New == nil, !u.proxies.Old.HasAllSenders():
+		return false
+	}
+
+	cluster := clusterOf(u.New).GetName()
+	for _, d := range u.now.Deployment.UsersOf(cluster) {
+		p := c.now.proxyOf[d]
+		if p == nil || !p.HasAllSenders() || p.mayCall(cluster) {
+			return false
+		}
+	}
+	return true
+}

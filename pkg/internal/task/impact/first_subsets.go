@@ -1,0 +1,50 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+)
+
+// routesShowFailures reports whether requests without metadata would fail more often, but do not count because every new
+// route selects a subset. Where such requests do not fail, their shares still give the load factors.
+func (c *comparison) routesShowFailures(r *Result, u *update) bool {
+	usesMetadata := u.New.HasSubsets() || u.New.IsAggregate()
+	if !usesMetadata || !slices.ContainsFunc(r.Traffic, failsMoreInEnvoy) {
+		return false
+	}
+
+	routes := route.SelectedSubsets(u.now.Deployment, clusterOf(u.New).GetName(), u.after).Routes
+	switch {
+	case len(routes) == 0, slices.ContainsFunc(routes, sendsWithoutMetadata):
+		return false
+	case slices.ContainsFunc(routes, route.Selection.FilterMayChooseSubset):
+		return false
+	}
+	return c.onlyRoutesReach(u)
+}
+
+func failsMoreInEnvoy(t diff.Traffic) bool {
+	return envoyAcceptsBoth(t) && hostload.CompareFailures(t.Before, t.After).Rise()
+}
+
+func sendsWithoutMetadata(s route.Selection) bool {
+	return slices.ContainsFunc(s.Subsets, func(subset route.Subset) bool { return len(subset.Match) == 0 })
+}
+
+// reviewSubsetOrder reports a cluster or assignment that a running proxy may get while it still has the old routes.
+func (r *Result) reviewSubsetOrder(u *update) {
+	bootstrap := u.proxies.New.Bootstrap
+	isStatic := bootstrap != nil && len(bootstrap.Named(clusterOf(u.New).GetName())) > 0
+	needsRestart := isStatic && !u.inPlace && !u.New.IsAggregate()
+	oldRoutes := route.SelectedSubsets(u.was.Deployment, clusterOf(u.Old).GetName(), u.before).Routes
+	if needsRestart || !slices.ContainsFunc(oldRoutes, sendsWithoutMetadata) {
+		return
+	}
+
+	message := "requests of " + theSubject + " fail if a proxy gets this change before the routes that select its subsets"
+	reason := newReason(reasonFailures, r.Name, r.firstComputedChange(), message)
+	r.addReason(reason.asAdvice("the labels and the routes arrive first, or the proxies restart").withCheckShown())
+}

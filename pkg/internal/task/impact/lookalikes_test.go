@@ -1,0 +1,124 @@
+package impact
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/internal/gatecases"
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+func TestSoundChangesAndSimilarOutages(t *testing.T) {
+	t.Parallel()
+	cases, err := gatecases.All()
+	must(t, err)
+	for _, c := range cases {
+		t.Run(c.Name, func(t *testing.T) {
+			before, after := c.Bootstraps()
+			v := compareFiles(t, files{"envoy.yaml": before}, files{"envoy.yaml": after}).Gate(Policy{Mode: Harm, MaxShift: new(1.0)})
+			if string(v.Level) != c.Verdict {
+				t.Errorf("got %q, want %s", summarized(v), c.Verdict)
+			}
+			if c.Reason != "" && !slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Message == c.Reason }) {
+				t.Errorf("no reason says %q: %+v", c.Reason, v.Reasons)
+			}
+		})
+	}
+}
+
+func TestFailoverKeepsOtherChecks(t *testing.T) {
+	t.Parallel()
+	const both = `{name: both, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: envoy.clusters.aggregate, typed_config: {
+    "@type": type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig, clusters: [web, spare]}}}`
+	emptyWeb := func(action, spare string, flags ...func(*invocation)) *Report {
+		before := proxyWith(to("/", action), both, cluster("web", "", group("", "1")), spare)
+		return compareFiles(t, before, proxyWith(to("/", action), both, cluster("web", ""), spare), flags...)
+	}
+	spare := cluster("spare", "", group("", "2"))
+	if r := reasonOf(t, emptyWeb("cluster: both", spare), reasonShift); r.Level != Fail {
+		t.Errorf("a failover does not exceed a limit of 10%%: %+v", r)
+	}
+
+	for name, report := range map[string]*Report{
+		"mirror":           emptyWeb("cluster: both, request_mirror_policies: [{cluster: web}]", spare),
+		"mirror by header": emptyWeb("cluster: both, request_mirror_policies: [{cluster_header: x-copy}]", spare),
+		"unknown hosts":    emptyWeb("cluster: both", "{name: spare, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}"),
+		"one name":         emptyWeb("cluster: both", spare, func(in *invocation) { in.Name = "web" }),
+	} {
+		if r := reasonOf(t, report, reasonFailures); r.Level != Fail {
+			t.Errorf("%s: got %+v, want a failure", name, r)
+		}
+	}
+}
+
+func TestFirstSubsetsMayArriveBeforeTheirRoutes(t *testing.T) {
+	t.Parallel()
+	const v1 = "{filter_metadata: {envoy.lb: {version: v1}}}"
+	with := func(action, settings string) files {
+		f := proxyWith(to("/", action))
+		f["e.yaml"] += "node: {id: a, cluster: a}\ndynamic_resources: {cds_config: {path_config_source: {path: ./cds.yaml}}}\n"
+		f["cds.yaml"] = response("cluster.v3.Cluster", cluster("web", settings, group("", "1 metadata: "+v1)))
+		return f
+	}
+	after := with("cluster: web, metadata_match: "+v1, "lb_subset_config: {subset_selectors: [{keys: [version]}]}")
+	checkVerdict(t, "CDS", compareFiles(t, with("cluster: web", ""), after), "review failures")
+}
+
+func TestMissingFileBesideCommittedOnes(t *testing.T) {
+	t.Parallel()
+	const template = "{name: NAME, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: /etc/envoy/NAME.yaml}}}}"
+	with := func(committed files, names ...string) files {
+		var clusters []string
+		for _, name := range names {
+			clusters = append(clusters, strings.ReplaceAll(template, "NAME", name))
+		}
+		f := proxyWith(to("/", "cluster: web"), clusters...)
+		f["e.yaml"] += "node: {id: a, cluster: a}\n"
+		maps.Copy(f, committed)
+		return f
+	}
+	web := response("endpoint.v3.ClusterLoadAssignment", assignmentOf("web", group("", "1")))
+	checkVerdicts(t, []verdictCase{
+		{"none is committed", with(nil, "web", "api"), with(nil, "web", "cart"), "review missing-file"},
+		{"one is committed", with(files{"web.yaml": web}, "web", "api"), with(files{"web.yaml": web}, "web", "api", "cart"), "fail missing-file"},
+		{"one has another name", with(files{"eds.yaml": web}, "web"), with(files{"eds.yaml": web}, "web", "cart"), "fail missing-file"},
+	})
+}
+
+func TestOneMoreGeneratedRouteFile(t *testing.T) {
+	t.Parallel()
+	const listener = `
+  - name: in-PORT
+    address: {socket_address: {address: 0.0.0.0, port_value: PORT}}
+    filter_chains:
+    - filters:
+      - name: http
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          stat_prefix: in
+          http_filters: [{name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}]
+          rds: {route_config_name: routes-PORT, config_source: {path_config_source: {path: /etc/envoy/PORT.yaml}}}`
+	one := files{"e.yaml": "node: {id: a, cluster: a}\nstatic_resources:\n  listeners:" + listener}.edited("PORT", "80")
+	two := files{"e.yaml": one["e.yaml"] + listener}.edited("PORT", "81")
+	for want, after := range map[Level]files{Review: two, Fail: one.edited("80.yaml", "8.yaml")} {
+		if r := reasonOf(t, compareFiles(t, one, after), reasonMissing); r.Level != want {
+			t.Errorf("got %+v, want %s", r, want)
+		}
+	}
+}
+
+// gRPC ignores treat_missing_header_as_empty.
+func TestConditionWidensOnlyForEnvoy(t *testing.T) {
+	t.Parallel()
+	before := files{"rds.yaml": response("route.v3.RouteConfiguration", `{name: main, virtual_hosts: [{name: all, domains: ["*"], routes: [
+    {match: {prefix: /, headers: [{name: x-a, present_match: false}]}, route: {cluster: web}}]}]}`)}
+	after := before.edited("present_match: false", "string_match: {exact: a}, invert_match: true, treat_missing_header_as_empty: true")
+	for client, want := range map[diag.Client]Level{diag.Envoy: Pass, diag.GRPC: Fail} {
+		v := compareFiles(t, before, after, func(in *invocation) { in.Profile = profileFor(client) }).Gate(Policy{Mode: Harm})
+		if v.Level != want {
+			t.Errorf("%s: got %q, want %s", client, summarized(v), want)
+		}
+	}
+}
