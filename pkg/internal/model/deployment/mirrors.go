@@ -13,7 +13,7 @@ type Mirror struct {
 	Policy *routev3.RouteAction_RequestMirrorPolicy
 }
 
-// Mirrors returns the routes that copy their requests to a cluster.
+// Mirrors returns the routes that copy their requests to a cluster. Copies that reach it through an aggregate do not count.
 func (d *Deployment) Mirrors(cluster string) []Mirror { return d.allMirrors()[cluster] }
 
 func (d *Deployment) allMirrors() map[string][]Mirror {
