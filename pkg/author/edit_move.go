@@ -78,7 +78,7 @@ func newGroup(s canonical.GroupKey, models ...*endpointv3.LocalityLbEndpoints) *
 
 // Move puts the selected endpoints into another locality or priority: into the group that is there, else a new one with
 // the weight and socket labels of theirs. A group that moves as a whole to a place where none is changes its
-// locality and priority.
+// locality and priority. If zones are named after their regions, a zone brings its region.
 func Move(s selector.Selector, to Place, prune bool) Verb {
 	emptied := newMarks()
 	verb := Verb{Steps: []Step{
@@ -109,13 +109,17 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 		return err
 	}
 	at := targets(d.old)
+	destinations := destinationsOf(d.old, refs, to)
 	for g, part := range byGroup(refs) {
 		group := d.old.Endpoints[g]
-		dest := to.from(canonical.KeyOf(group))
+		dest := destinations[g]
 		if _, taken := at[dest]; taken {
 			continue
 		}
 		at[dest] = g
+		if to.namesOnlyZone() {
+			d.pointToNamesake(dest.Place)
+		}
 		if len(part) == len(group.GetLbEndpoints()) {
 			d.relocate(g, dest)
 			continue
@@ -181,10 +185,11 @@ func (d *draft) moveEndpoints(s selector.Selector, to Place, emptied marks) erro
 		return nil //nolint:nilerr // the whole selection went with its groups, whose place is part of the selector
 	}
 	at := targets(d.old)
+	destinations := destinationsOf(d.old, refs, to)
 	var moving []selector.Ref
 	for _, r := range refs {
 		from := d.old.Endpoints[r.Group]
-		g, ok := at[to.from(canonical.KeyOf(from))]
+		g, ok := at[destinations[r.Group]]
 		if !ok || canonical.KeyOf(d.old.Endpoints[g]) == canonical.KeyOf(from) {
 			continue
 		}
