@@ -3,7 +3,6 @@ package whatif
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -12,19 +11,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Flags are the flags that change what is simulated.
 type Flags struct {
-	policy                                       string
-	setHealth, setWeight, fail, unreachable, age []simulate.Change
-	setLocalityWeight                            []simulate.Change
-	setDrop                                      []author.DropSetting
-	panicThreshold                               float64
-	overprovisioningFactor                       uint32
-	localityWeighted, asDocumented, force        bool
+	policy                                 string
+	setHealth, setWeight, unreachable, age []simulate.Change
+	setLocalityWeight                      []simulate.Change
+	fail                                   []failure
+	setDrop                                []author.DropSetting
+	panicThreshold                         float64
+	overprovisioningFactor                 uint32
+	localityWeighted, asDocumented, force  bool
 	CallerFlags
 }
 
@@ -37,7 +36,7 @@ func (o *Flags) Bind(cmd *cobra.Command) {
 		"set the load_balancing_weight of the endpoints' localities (repeatable)", simulate.ParseSetLocalityWeight)
 	flagset.ListVar(flags, &o.setDrop, "set-drop", "CATEGORY=PERCENT|none",
 		"set or remove a category of drop_overloads (repeatable)", author.ParseDrop)
-	flags.Var(&flagset.List[simulate.Change]{Items: &o.fail, Parse: simulate.ParseFail, Expand: expandFail, Kind: "SELECTOR[=N|P%]"},
+	flags.Var(&flagset.List[failure]{Items: &o.fail, Parse: parseFailure, Expand: expandFail, Kind: "SELECTOR[=N|P%]"},
 		"fail", "mark endpoints, or N or P% of them, as unhealthy; P% alone means all=P% (repeatable)")
 	flagset.ListVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that refuse connections; shows detection and retries (repeatable)", simulate.ParseUnreachable)
 	flagset.ListVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
@@ -48,14 +47,6 @@ func (o *Flags) Bind(cmd *cobra.Command) {
 	flagset.HasCommas(flags, "set-health", "set-weight", "set-locality-weight", "fail", "unreachable", "age")
 	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
 	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
-}
-
-// expandFail applies a percentage without a selector to all endpoints.
-func expandFail(text string) string {
-	if strings.HasSuffix(text, "%") && !strings.Contains(text, "=") {
-		return "all=" + text
-	}
-	return text
 }
 
 // Simulation turns the flags into options, but for the verdicts, which depend on the file. c says how to read --local-cluster.
@@ -71,10 +62,8 @@ func (o *Flags) Simulation(cmd *cobra.Command, env *console.Process, c workspace
 func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
 	out := &simulate.Options{
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: flagset.AdviceFor(cmd),
-		Cache: &simulate.Cache{},
+		Cache: &simulate.Cache{}, Changes: o.Changes(),
 	}
-	// A partial failure passes over the endpoints that are unreachable by then.
-	out.Changes = slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.unreachable, partialLast(o.fail), o.age)
 	for _, d := range o.setDrop {
 		out.Drops = append(out.Drops, simulate.DropChange(d))
 	}
@@ -94,15 +83,8 @@ func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simula
 	return out, nil
 }
 
-// partialLast orders failures so that a partial one is not spent on an endpoint that another names.
-func partialLast(failures []simulate.Change) []simulate.Change {
-	var whole, partial []simulate.Change
-	for _, c := range failures {
-		if scenario.IsPartialFailure(c) {
-			partial = append(partial, c)
-		} else {
-			whole = append(whole, c)
-		}
-	}
-	return append(whole, partial...)
+// Changes returns the what-ifs for endpoints, in the order in which they apply.
+func (o *Flags) Changes() []simulate.Change {
+	// A partial failure passes over the endpoints that are unreachable by then.
+	return slices.Concat(o.setHealth, o.setWeight, o.setLocalityWeight, o.unreachable, partialLast(o.failures()), o.age)
 }

@@ -73,7 +73,7 @@ func (o *Flags) whatIfsInWords(flags *pflag.FlagSet) []string {
 		}
 		clauses = append(clauses, drop.Category+" drops "+amount)
 	}
-	clauses = append(clauses, grouping.Map(slices.Concat(o.fail, o.unreachable, o.age), changeInWords)...)
+	clauses = append(clauses, grouping.Map(slices.Concat(o.failures(), o.unreachable, o.age), changeInWords)...)
 
 	if o.policy != "" {
 		clauses = append(clauses, "the policy is "+o.policy)

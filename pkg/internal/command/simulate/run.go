@@ -18,7 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// simulateRun is the checked flags of simulate. Nothing changes it once it is built.
+// simulateRun is the checked flags of simulate. Only settleChanges changes it once it is built.
 type simulateRun struct {
 	*simulateOptions
 	cmd      *cobra.Command
@@ -50,6 +50,9 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 	loaded, err := r.loadEdited(set)
 	if err == nil {
 		err = r.checkAgainstFiles(set.Names, loaded.involved)
+	}
+	if err == nil {
+		err = r.settleChanges(loaded)
 	}
 	if err != nil {
 		return r.finish(loaded.gaps, loaded.result, err)
@@ -100,6 +103,22 @@ func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions
 		return nil, hint.With(exit.Usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
 	}
 	return &simulateRun{simulateOptions: o, cmd: cmd, env: env, compiled: compiled, previews: previews, settings: settings}, nil
+}
+
+// settleChanges decides what each --fail means, once for all subjects.
+func (r *simulateRun) settleChanges(loaded loadedSubjects) error {
+	if err := r.SettleFailures(loaded.involved); err != nil {
+		return err
+	}
+
+	r.settings.Changes = r.Changes()
+	for _, s := range loaded.subjects {
+		s.Options.Changes = r.settings.Changes
+		if s.Unedited != nil {
+			s.Unedited.Options.Changes = r.settings.Changes
+		}
+	}
+	return nil
 }
 
 // manyRequests is a number of simulated requests that takes several seconds.
