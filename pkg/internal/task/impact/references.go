@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -81,6 +82,8 @@ func (c *comparison) unfollowedPaths(p filePair) []string {
 	if len(names) == 0 {
 		return nil
 	}
+	borrowed := borrowedPaths(p.New)
+	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(borrowed, name) })
 	if !sameText(p.Old, p.New) {
 		before := c.was.references(p.Old)
 		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
@@ -93,6 +96,28 @@ func (c *comparison) unfollowedPaths(p filePair) []string {
 		isInOtherInputs := c.now.Workspace.IsAmbiguous(p.New, name) && len(keyTexts(p.Old.File, name)) == 0
 		return isStillFollowed || isInOtherInputs || c.unlinked.paths[pathUse{p.New, name}]
 	})
+}
+
+// borrowedPaths returns the paths in the cluster of a lone assignment that need not exist beside it: that of the assignment
+// itself, which may be a copy, and all those of a cluster from another directory.
+func borrowedPaths(f *workspace.File) (paths []string) {
+	for _, r := range f.Resources {
+		switch c := r.Cluster; {
+		case c == nil || !c.FromFlag:
+		case !isLone(r, f):
+		case filepath.Dir(workspace.AbsPath(c.File)) == filepath.Dir(workspace.AbsPath(f.Name)):
+			paths = append(paths, envoyapi.SourceFile(c.Message.GetEdsClusterConfig().GetEdsConfig()))
+		default:
+			paths = append(paths, pathsIn(c.Message)...)
+		}
+	}
+	return paths
+}
+
+// isLone reports whether a file holds an assignment by itself, and not through a cluster or in a ConfigMap.
+func isLone(r *eds.Resource, f *workspace.File) bool {
+	isInCluster := slices.Contains([]eds.Shape{eds.ShapeBootstrap, eds.ShapeCDS, eds.ShapeCluster}, r.Shape)
+	return r.File == f.Name && !r.Embedded && !isInCluster
 }
 
 // loadedEDSPaths returns the paths, as the clusters write them, of the EDS files that the loader has read. A site has hundreds,
@@ -170,6 +195,10 @@ func (s *side) references(f *workspace.File) []string {
 	if !slices.ContainsFunc(texts, mayHaveReferences) { // most do not, and looking inside every Any is slow
 		return nil
 	}
+	return pathsIn(settingsOf(s.namedPart(f))...)
+}
+
+func pathsIn(settings ...proto.Message) []string {
 	names := map[string]bool{}
 	collect := func(m proto.Message) {
 		switch m := m.(type) {
@@ -183,7 +212,7 @@ func (s *side) references(f *workspace.File) []string {
 			names[m.GetProtoDescriptor()] = true
 		}
 	}
-	for _, m := range settingsOf(s.namedPart(f)) {
+	for _, m := range settings {
 		walkSettings(m, collect)
 	}
 	delete(names, "")
