@@ -27,12 +27,15 @@ type LocalityWeight struct {
 	Place  Place
 	Weight uint32 // 0: the number of endpoints of the locality
 	text   string
+	// region is the other reading of a bare name, which applies if no zone has that name.
+	region *Place
 }
 
 // autoWeight makes the weight of a locality the number of its endpoints.
 const autoWeight = "auto"
 
 // ParseLocalityWeight reads "ZONE=N", "zone=ZONE=N", "REGION/ZONE/SUB_ZONE=N", "ZONE=auto" and "auto", which is for all localities.
+// A name that no zone has stands for the locality with only that region.
 func ParseLocalityWeight(text string) (LocalityWeight, error) {
 	w := LocalityWeight{text: text}
 	if text == autoWeight {
@@ -54,10 +57,13 @@ func ParseLocalityWeight(text string) (LocalityWeight, error) {
 	switch {
 	case strings.Contains(locality, "="):
 		w.Place, err = ParsePlace(locality)
+	case strings.Count(locality, "/") > 2: // as in the regions of Envoy Gateway
+		w.Place.Region = &locality
 	case strings.Contains(locality, "/"):
 		_, err = w.Place.set("locality", locality)
 	default:
 		w.Place.Zone = &locality
+		w.region = &Place{Region: &locality, Zone: new(""), SubZone: new("")}
 	}
 	return w, err
 }
@@ -103,6 +109,10 @@ func setLocalityWeight(group *endpointv3.LocalityLbEndpoints, spec *EndpointSpec
 
 func weighLocalities(cla *endpointv3.ClusterLoadAssignment, weights []LocalityWeight) error {
 	for _, w := range weights {
+		if w.region != nil && !slices.ContainsFunc(cla.GetEndpoints(), w.Place.matches) {
+			w.Place = *w.region
+		}
+
 		found := false
 		for _, g := range cla.GetEndpoints() {
 			if !w.Place.matches(g) {

@@ -36,7 +36,7 @@ In endpoints.all(e, e.share < 0.2) or endpoints.exists(e, ...), an endpoint has 
 `
 
 const assertionComparisons = `
-An IP equals that IP with any port, a locality equals its name, such as "eu/b", and class and health_status compare in any
+An IP or DNS name matches with any port, a locality equals its name, such as "eu/b", and class and health_status compare in any
 case. A healthy endpoint often has the health_status UNKNOWN, so test its class. For Envoy, a DRAINING endpoint has the
 class "excluded". Without health checks, healthy does not mean ready.`
 

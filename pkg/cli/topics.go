@@ -8,7 +8,8 @@ const selectorsHelp = `A selector picks endpoints of an assignment:
   192.0.2.1:80  eu/a             an address or a locality, as tables print it
   locality=eu/a                  those of exactly this locality
   region=r  zone=z  sub_zone=s   by one part of the locality
-  address=192.0.2.0/24           by address: a CIDR, an IP, IP:port, or what stands in the address as written
+  address=192.0.2.0/24           by address: a CIDR, an IP, IP:port, or what stands in the address as written;
+                                 a proxy's host also by the name that its DNS cluster lists
   hostname=h                     by the endpoint's hostname
   health=DEGRADED                by health_status, in any case
   metadata.envoy.lb.version=v1   by metadata: namespace, key, value

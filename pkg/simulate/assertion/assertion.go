@@ -85,7 +85,7 @@ func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome
 	}
 	var out []Outcome
 	for _, a := range assertions {
-		outcome, err := a.evaluate(s.functions(a, r), fields)
+		outcome, err := a.evaluate(s.functions(a, r), nameTestOf(r), fields)
 		if err != nil {
 			return nil, fmt.Errorf("assertion %q: %w", a.text, oneLine(err))
 		}
@@ -94,12 +94,12 @@ func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome
 	return out, nil
 }
 
-func (a *Assertion) evaluate(functions selectorFunctions, fields map[string]any) (Outcome, error) {
+func (a *Assertion) evaluate(functions selectorFunctions, answersTo expression.NameTest, fields map[string]any) (Outcome, error) {
 	env, err := newEnvironment(functions)
 	if err != nil {
 		return Outcome{}, err
 	}
-	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), a.analysis.Operators())
+	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState), a.analysis.Operators(answersTo))
 	if err != nil {
 		return Outcome{}, err
 	}

@@ -3,6 +3,8 @@ package assertion
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -48,4 +50,20 @@ func count(r *simulate.Result, s selector.Selector) (all, healthy int) {
 		}
 	}
 	return len(selected), healthy
+}
+
+// nameTestOf lets a DNS name stand for the addresses of the endpoints that it selects.
+func nameTestOf(r *simulate.Result) expression.NameTest {
+	addressesByName := map[string]map[string]bool{}
+	return func(address, name string) bool {
+		addresses, isKnown := addressesByName[name]
+		if !isKnown {
+			if s, isName := hostselect.ByDNSName(name); isName {
+				selected, _ := selectEndpoints(r, s) // the scope warns if there are none
+				addresses = grouping.Set(selected, func(e *simulate.Endpoint) string { return e.Address })
+			}
+			addressesByName[name] = addresses
+		}
+		return addresses[address]
+	}
 }

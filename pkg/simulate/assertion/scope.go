@@ -17,7 +17,7 @@ import (
 // A Scope is not safe for concurrent use.
 type Scope struct {
 	matched map[string]bool // by the text of a selector of share
-	// misses says why each term of count and healthy has never matched. The error is nil once it has.
+	// misses says why each DNS name and each term of count and healthy has never matched. The error is nil once it has.
 	misses map[*Assertion]map[string]error
 }
 
@@ -35,6 +35,11 @@ func (s *Scope) Add(assertions []*Assertion, r *simulate.Result) {
 		for _, text := range a.analysis.Arguments(expression.CountFunction, expression.HealthyFunction) {
 			selection, _ := selector.Parse(text) // Compile has checked it
 			s.recordTerms(a, selection, r)
+		}
+		for _, text := range a.analysis.ComparedAddresses() {
+			if selection, isName := hostselect.ByDNSName(text); isName {
+				s.recordTerms(a, selection, r)
+			}
 		}
 	}
 }
@@ -69,7 +74,7 @@ func (s *Scope) recordTerms(a *Assertion, selection selector.Selector, r *simula
 }
 
 // Unmatched returns warnings for an assertion that holds for the results, but perhaps only because it found no endpoint: a
-// term of count or healthy has never matched in the scope, or all or exists had nothing to test.
+// DNS name or a term of count or healthy has never matched in the scope, or all or exists had nothing to test.
 func (s *Scope) Unmatched(a *Assertion, results []*simulate.Result) (warnings []string) {
 	for _, term := range slices.Sorted(maps.Keys(s.misses[a])) {
 		if miss := s.misses[a][term]; miss != nil {

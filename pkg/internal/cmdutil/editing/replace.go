@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -18,6 +19,11 @@ import (
 
 // runReplace replaces one address with another. It is meant to be repeated, so it also succeeds if only the new one is left.
 func (r *Request) runReplace(ctx context.Context, old, next string, use editConsumer) error {
+	mayBeZone := strings.HasPrefix(old, "/") && !hostselect.IsSocket(old)
+	old = withUnixScheme(old)
+	if hostselect.IsSocket(next) {
+		next = withUnixScheme(next)
+	}
 	for _, address := range []string{old, next} {
 		isSelector := address == "all" || strings.ContainsAny(address, "=,/*")
 		if isSelector && !strings.HasPrefix(address, "unix:") {
@@ -41,7 +47,7 @@ func (r *Request) runReplace(ctx context.Context, old, next string, use editCons
 		return e, err
 	}
 	err = r.applyTo(ctx, "replace", selectors[:1], replace, use)
-	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok {
+	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok || mayBeZone {
 		return err
 	}
 
@@ -54,4 +60,12 @@ func (r *Request) runReplace(ctx context.Context, old, next string, use editCons
 		return err
 	}
 	return nil
+}
+
+// withUnixScheme turns the path of a socket, as reports print it, into an address.
+func withUnixScheme(text string) string {
+	if strings.HasPrefix(text, "/") && !strings.ContainsAny(text, "=,*") {
+		return "unix:" + text
+	}
+	return text
 }

@@ -97,6 +97,28 @@ func (a *Analysis) Arguments(functions ...string) (literals []string) {
 	return literals
 }
 
+// ComparedAddresses returns the quoted strings that the expression compares with an address, and that can be one.
+func (a *Analysis) ComparedAddresses() (literals []string) {
+	for _, e := range a.parts {
+		switch call := e.AsCall(); call.FunctionName() {
+		case operators.Equals, operators.NotEquals, operators.In:
+			left, right := innermost(a.of(call.Args()[0])), innermost(a.of(call.Args()[1]))
+			if left.role == addressRole || right.role == addressRole {
+				literals = slices.Concat(literals, left.literals, right.literals)
+			}
+		}
+	}
+	return slices.DeleteFunc(literals, func(text string) bool { return !canNameAddress(text) })
+}
+
+// innermost describes the items of a list, or else the value itself.
+func innermost(d description) description {
+	for d.kind == listKind {
+		d = d.element()
+	}
+	return d
+}
+
 func (a *Analysis) of(e ast.Expr) description { return a.descriptions[e.ID()] }
 
 func (a *Analysis) visit(e ast.Expr, variables map[string]description) (d description) {
@@ -200,7 +222,7 @@ func describeCall(function string, args []description) description {
 		item.literals = nil // only one of them is meant
 		return item
 	case operators.Add, operators.Subtract, operators.Multiply, operators.Divide:
-		if (operands{args[0], args[1]}).hasCount() {
+		if (operands{left: args[0], right: args[1]}).hasCount() {
 			return description{kind: numberKind, role: countRole}
 		}
 		both := either(args[0], args[1])

@@ -62,9 +62,9 @@ func (o operands) equal(a, b ref.Val) bool {
 	left, leftIsList := a.(traits.Lister)
 	right, rightIsList := b.(traits.Lister)
 	if leftIsList && rightIsList {
-		return slices.EqualFunc(itemsOf(left), itemsOf(right), operands{o.left.element(), o.right.element()}.equal)
+		return slices.EqualFunc(itemsOf(left), itemsOf(right), operands{o.left.element(), o.right.element(), o.answersTo}.equal)
 	}
-	if o.left.isNamedBy(a, b) || o.right.isNamedBy(b, a) {
+	if o.left.isNamedBy(a, b, o.answersTo) || o.right.isNamedBy(b, a, o.answersTo) {
 		return true
 	}
 	return areClose(a, b) || types.Equal(a, b) == types.True
@@ -75,7 +75,7 @@ func (o operands) isIn(item, container ref.Val) ref.Val {
 	if !ok {
 		return types.NoSuchOverloadErr()
 	}
-	sides := operands{o.left, o.right.element()}
+	sides := operands{o.left, o.right.element(), o.answersTo}
 	return types.Bool(slices.ContainsFunc(itemsOf(members), func(member ref.Val) bool { return sides.equal(item, member) }))
 }
 

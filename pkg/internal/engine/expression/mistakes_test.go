@@ -18,7 +18,7 @@ func TestWarningsNameTheValidForms(t *testing.T) {
 		`endpoints[0].address == ""`:                                "IP:PORT",
 		`endpoints[0].address == "192.0.2.0/24"`:                    "IP:PORT",
 		`endpoints[0].address == "192.0.2.256:80"`:                  "IP:PORT",
-		`endpoints[0].address == "web-1"`:                           "NAME:PORT",
+		`endpoints[0].address == "web-1:http"`:                      "NAME:PORT",
 		`"$HOST:80" in endpoints.map(e, e.address)`:                 "IP:PORT",
 		`"192.0.2.1:80" in endpoints`:                               "address",
 		`endpoints.exists(e, e.locality == "b")`:                    "locality.zone or locality.region",

@@ -16,8 +16,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 )
 
+// NameTest reports whether the host at an address answers to a DNS name, which may have a port.
+type NameTest func(address, name string) bool
+
 // isNamedBy reports whether a string names the value of a field, as it would in a selector.
-func (d description) isNamedBy(value, other ref.Val) bool {
+func (d description) isNamedBy(value, other ref.Val, answersTo NameTest) bool {
 	name, isString := other.(types.String)
 	if !isString {
 		return false
@@ -26,7 +29,7 @@ func (d description) isNamedBy(value, other ref.Val) bool {
 	text, _ := value.(types.String)
 	switch d.role {
 	case addressRole:
-		return namesAddress(string(name), string(text))
+		return namesAddress(string(name), string(text)) || answersTo(string(text), string(name))
 	case healthRole:
 		return strings.EqualFold(string(name), string(text))
 	case localityRole:
@@ -78,7 +81,7 @@ func namesLocality(name string, locality *corev3.Locality) bool {
 var socketPath = regexp.MustCompile(`^(\.{0,2}/|@|envoy://)|^[\w./-]+\.sock(et)?$`)
 
 func canNameAddress(text string) bool {
-	if parseIP(text).IsValid() || socketPath.MatchString(text) {
+	if parseIP(text).IsValid() || canonical.IsHostName(text) || socketPath.MatchString(text) {
 		return true
 	}
 	if _, err := netip.ParseAddrPort(text); err == nil {

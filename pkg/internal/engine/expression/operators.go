@@ -12,16 +12,19 @@ import (
 type operator func(a, b ref.Val) ref.Val
 
 // operands describes the two sides of an operator.
-type operands struct{ left, right description }
+type operands struct {
+	left, right description
+	answersTo   NameTest
+}
 
 func (o operands) hasCount() bool { return o.left.role == countRole || o.right.role == countRole }
 
 // Operators gives the expression's program the comparisons and the arithmetic of this package.
-func (a *Analysis) Operators() cel.ProgramOption {
+func (a *Analysis) Operators(answersTo NameTest) cel.ProgramOption {
 	replacements := map[int64]operator{}
 	for _, e := range a.parts {
 		if call := e.AsCall(); len(call.Args()) == 2 {
-			replacements[e.ID()] = a.operatorOf(call)
+			replacements[e.ID()] = a.operatorOf(call, answersTo)
 		}
 	}
 
@@ -38,8 +41,8 @@ func (a *Analysis) Operators() cel.ProgramOption {
 }
 
 // operatorOf returns nil if CEL's own operator applies.
-func (a *Analysis) operatorOf(call ast.CallExpr) operator {
-	sides := a.operandsOf(call)
+func (a *Analysis) operatorOf(call ast.CallExpr, answersTo NameTest) operator {
+	sides := operands{a.of(call.Args()[0]), a.of(call.Args()[1]), answersTo}
 	if compare := sides.comparison(call.FunctionName()); compare != nil {
 		return compare
 	}
@@ -47,10 +50,6 @@ func (a *Analysis) operatorOf(call ast.CallExpr) operator {
 		return arithmeticOf(call.FunctionName())
 	}
 	return nil
-}
-
-func (a *Analysis) operandsOf(call ast.CallExpr) operands {
-	return operands{a.of(call.Args()[0]), a.of(call.Args()[1])}
 }
 
 // arithmeticOf returns an operator that takes any two numbers. As a CEL integer, a count could not be multiplied by 0.5, and

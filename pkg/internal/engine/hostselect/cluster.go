@@ -11,22 +11,24 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// clusterNamespace is the metadata namespace in which a group carries the name of its cluster.
+// clusterNamespace is the metadata namespace in which a group carries the names of its cluster and hosts.
 const clusterNamespace = "edsctl.cluster"
 
 // InCluster returns a view of an assignment in which cluster=NAME matches the given name instead of cluster_name. The
 // name is stored in the groups, in place of their metadata, so that groups of several views can form one assignment.
 // Endpoints are shared with the original.
 func InCluster(cla *endpointv3.ClusterLoadAssignment, name string) *endpointv3.ClusterLoadAssignment {
-	return labelled(cla, name, name)
+	return labelled(cla, name, name, nil)
 }
 
 // View is like InCluster, but cluster=NAME also matches the name of the assignment, unless another cluster has that name.
+// The hosts of a proxy also answer to their DNS names.
 func View(r *eds.Resource, cluster string) *endpointv3.ClusterLoadAssignment {
-	if r.Name == cluster || hasCluster(r.Surroundings(), r.Name) {
-		return InCluster(r.Assignment, cluster)
+	assignment := cmp.Or(r.Name, cluster)
+	if assignment != cluster && hasCluster(r.Surroundings(), assignment) {
+		assignment = cluster
 	}
-	return labelled(r.Assignment, cluster, cmp.Or(r.Name, cluster))
+	return labelled(r.Assignment, cluster, assignment, dnsNames(r))
 }
 
 func hasCluster(b *eds.Bootstrap, name string) bool {
@@ -37,9 +39,13 @@ func hasCluster(b *eds.Bootstrap, name string) bool {
 	return slices.ContainsFunc(b.Clusters, hasName) || slices.ContainsFunc(b.CDSClusters, hasName)
 }
 
-func labelled(cla *endpointv3.ClusterLoadAssignment, cluster, assignment string) *endpointv3.ClusterLoadAssignment {
+func labelled(cla *endpointv3.ClusterLoadAssignment, cluster, assignment string, hosts map[string]*structpb.Value) *endpointv3.ClusterLoadAssignment {
 	label := &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{
-		clusterNamespace: {Fields: map[string]*structpb.Value{"name": structpb.NewStringValue(cluster), "assignment": structpb.NewStringValue(assignment)}},
+		clusterNamespace: {Fields: map[string]*structpb.Value{
+			"name":       structpb.NewStringValue(cluster),
+			"assignment": structpb.NewStringValue(assignment),
+			"dns_names":  structpb.NewStructValue(&structpb.Struct{Fields: hosts}),
+		}},
 	}}
 	view := &endpointv3.ClusterLoadAssignment{ClusterName: cla.GetClusterName(), Policy: cla.GetPolicy(), NamedEndpoints: cla.GetNamedEndpoints()}
 	for _, g := range cla.GetEndpoints() {
@@ -51,12 +57,16 @@ func labelled(cla *endpointv3.ClusterLoadAssignment, cluster, assignment string)
 	return view
 }
 
+func labelOf(group *endpointv3.LocalityLbEndpoints, key string) *structpb.Value {
+	return group.GetMetadata().GetFilterMetadata()[clusterNamespace].GetFields()[key]
+}
+
 func clusterOf(group *endpointv3.LocalityLbEndpoints) string {
-	return group.GetMetadata().GetFilterMetadata()[clusterNamespace].GetFields()["name"].GetStringValue()
+	return labelOf(group, "name").GetStringValue()
 }
 
 func assignmentOf(group *endpointv3.LocalityLbEndpoints) string {
-	return group.GetMetadata().GetFilterMetadata()[clusterNamespace].GetFields()["assignment"].GetStringValue()
+	return labelOf(group, "assignment").GetStringValue()
 }
 
 func (s Selector) namesCluster() bool {

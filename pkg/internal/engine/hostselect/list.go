@@ -43,9 +43,8 @@ func separateList(terms []term) (narrowing, list []term, err error) {
 // addresses nor localities: a wrong guess would widen the selection.
 func bareKind(text string) string {
 	isPath := strings.Contains(text, "/")
-	isSocket := strings.HasPrefix(text, "/") && strings.Contains(text, ".")
 	switch {
-	case rangeOf(text).IsValid(), isSocket:
+	case rangeOf(text).IsValid(), IsSocket(text):
 		return "bare address"
 	case isPath, text == phrase.NoLocality:
 		return "bare locality"
@@ -53,6 +52,12 @@ func bareKind(text string) string {
 		return "bare address"
 	}
 	return "bare word"
+}
+
+// IsSocket reports whether a text is evidently a Unix socket. A path without a dot, such as /a, can also be a zone.
+func IsSocket(text string) bool {
+	isFile := strings.HasPrefix(text, "/") && strings.Contains(text, ".")
+	return isFile || strings.HasPrefix(text, "unix:")
 }
 
 // rangeOf returns the IP addresses that a CIDR, an IP or IP:port stands for. It is invalid for any other text.

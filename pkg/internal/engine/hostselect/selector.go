@@ -120,7 +120,7 @@ func (t *term) matchAddress(group *endpointv3.LocalityLbEndpoints, endpoint *end
 		return t.match(group, endpoint)
 	}
 	inLocality := t.locality != nil && t.locality(group, endpoint)
-	return inLocality || t.address(address)
+	return inLocality || t.address(address) || hasDNSName(group, endpoint.GetEndpoint(), t.address)
 }
 
 // Select lists the endpoints of an assignment that match, in document order. None is an error that says which term

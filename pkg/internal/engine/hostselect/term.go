@@ -197,8 +197,8 @@ func newAddressTest(value string) (addressTest, error) {
 
 // anyAddress tells whether a test holds for one of the addresses of an endpoint.
 func anyAddress(test addressTest) matcher {
-	return func(_ *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
-		if test(e.GetEndpoint().GetAddress()) {
+	return func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+		if test(e.GetEndpoint().GetAddress()) || hasDNSName(g, e.GetEndpoint(), test) {
 			return true
 		}
 		for _, more := range e.GetEndpoint().GetAdditionalAddresses() {
@@ -215,7 +215,10 @@ func ipOf(a *corev3.Address) (netip.Addr, bool) {
 	return ip, err == nil
 }
 
-// textMatches reports whether value is an address as it is printed, or its host or path as it is written.
+// textMatches reports whether value is an address as it is printed or added, or its host or path as it is written.
 func textMatches(a *corev3.Address, value string) bool {
+	if a.GetPipe() != nil && value == "unix:"+canonical.Address(a) {
+		return true
+	}
 	return value == a.GetSocketAddress().GetAddress() || value == a.GetPipe().GetPath() || value == canonical.Address(a)
 }
