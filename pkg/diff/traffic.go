@@ -218,6 +218,15 @@ func comparedNotes(r *simulate.Result, omitted ...string) diag.Notes {
 	return slices.DeleteFunc(r.AdvisedNotes(), func(n diag.Note) bool { return slices.Contains(omitted, n.Code) })
 }
 
+// withOneMissingCluster keeps the fuller note about a missing cluster if only one version has locality weights.
+func withOneMissingCluster(notes diag.Notes) diag.Notes {
+	isFuller := func(n diag.Note) bool { return n.Code == "no-cluster" && !n.Routine }
+	if slices.ContainsFunc(notes, isFuller) {
+		return slices.DeleteFunc(notes, func(n diag.Note) bool { return n.Code == "no-cluster" && n.Routine })
+	}
+	return notes
+}
+
 func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	t := Traffic{
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message,
@@ -229,7 +238,7 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		t.AddNotes(diag.Note{Code: "open-connections", Text: failover.OpenConnections})
 	}
 	// A circuit breaker of zero in the old version would read as an outage of the new one.
-	for _, note := range slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now)) {
+	for _, note := range withOneMissingCluster(slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now))) {
 		if !slices.Contains(t.Notes, note.Format(nil)) {
 			t.AddNotes(note)
 		}

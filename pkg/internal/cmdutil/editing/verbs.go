@@ -96,6 +96,8 @@ func suggestVerb(word string, verbs []string) []string {
 		return flagset.SuggestAny("", []string{"set-" + word})
 	case word == "delete" || word == "rm":
 		return flagset.SuggestAny("", []string{"remove"})
+	case word == "set-priority":
+		return []string{"to change a priority, use move SELECTOR priority=N"}
 	}
 	return flagset.DidYouMean(word, verbs, "")
 }

@@ -124,7 +124,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	}
 	out, err := c.Convert(in)
 	if err != nil {
-		return o.conversionError(err)
+		return o.conversionError(err, in)
 	}
 	if err := o.report(env, out); err != nil {
 		return err
@@ -234,7 +234,7 @@ func withoutFollowed(all []*eds.Resource) []*eds.Resource {
 
 // conversionError adds what the user can do. What the target does not support ends with exit 1, as a loss does; what must be
 // said on the command line is a usage error.
-func (o *convertOptions) conversionError(err error) error {
+func (o *convertOptions) conversionError(err error, in []convert.Input) error {
 	var shape *convert.ShapeError
 	var several *convert.SeveralError
 	var target *convert.TargetError
@@ -258,11 +258,26 @@ func (o *convertOptions) conversionError(err error) error {
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
 	case errors.As(err, &unreadable):
-		return hint.With(err, "run 'edsctl validate' for details; 'edsctl validate --fix' repairs some values")
+		return hint.With(err, unreadableHint(unreadable.File, in))
 	case errors.Is(err, convert.ErrVersions):
 		return exit.UsageError(hint.With(fmt.Errorf("convert: %w", err), "choose one with --to-api-version"))
 	}
 	return err
+}
+
+// unreadableHint prefers the loader's advice for a file of another kind, such as an EndpointSlice.
+func unreadableHint(file string, in []convert.Input) string {
+	for _, one := range in {
+		if one.File.Name != file || len(one.File.Resources) == 0 {
+			continue
+		}
+		for _, p := range one.File.Resources[0].Problems {
+			if p.Rule == "no-assignment" && p.Hint != "" {
+				return p.Hint
+			}
+		}
+	}
+	return "run 'edsctl validate' for details; 'edsctl validate --fix' repairs some values"
 }
 
 // report lists what is lost, which is refused unless it was allowed, and what breaks a constraint.
@@ -316,7 +331,7 @@ func printLosses(env *console.Process, losses []convert.Loss, drop bool) (refuse
 func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c convert.Conversion, in []convert.Input) error {
 	parts, err := c.Split(in)
 	if err != nil {
-		return o.conversionError(err)
+		return o.conversionError(err, in)
 	}
 	if len(parts) == 0 {
 		return errors.New("convert: no assignment found")

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -208,7 +209,7 @@ func suggestEndpoint(err error) error {
 		if _, notIP := netip.ParseAddr(name); notIP != nil || !errors.Is(leaf, fs.ErrNotExist) {
 			return leaf
 		}
-		return hint.With(leaf, "to ask about an endpoint, use --endpoint "+name, "to read a running Envoy, add the port of its admin interface")
+		return hint.With(leaf, "to ask about an endpoint, use --endpoint "+cmdline.Quote(name), "to read a running Envoy, add the port of its admin interface")
 	})...)
 }
 

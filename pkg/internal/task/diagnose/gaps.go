@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -63,7 +64,7 @@ func (d *diagnosis) gapForLogs(logs []string) {
 }
 
 func readLogs(logs []string) string {
-	return "edsctl why " + strings.Join(logs[:min(len(logs), phrase.Many)], " ")
+	return "edsctl why " + cmdline.Join(logs[:min(len(logs), phrase.Many)])
 }
 
 // addGeneralGaps names what would settle the possible causes, and the kinds of input that are missing if there is no answer.

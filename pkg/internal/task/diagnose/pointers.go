@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -76,7 +77,7 @@ func (w *walk) pointToIdleHosts() {
 		idle = append(idle, idleHosts(r)...)
 	}
 	if len(idle) > 0 {
-		w.note("idle-hosts", "these hosts have had no requests: %s; ask why with --endpoint address=%s", phrase.List(idle, phrase.Few), idle[0])
+		w.note("idle-hosts", "these hosts have had no requests: %s; ask why with --endpoint %s", phrase.List(idle, phrase.Few), cmdline.Quote("address="+idle[0]))
 	}
 }
 
@@ -139,7 +140,7 @@ func (r *Report) pointToIgnoredWeights() {
 
 	if len(clusters) > 0 {
 		const text = "validate warns that the weights in %s do not give the split that they ask for [%s]; ask why with --name %s"
-		r.insertNote(len(r.Notes), diag.Notef("ignored-weights", text, nameClusters(clusters), strings.Join(rules, ", "), clusters[0]))
+		r.insertNote(len(r.Notes), diag.Notef("ignored-weights", text, nameClusters(clusters), strings.Join(rules, ", "), cmdline.Quote(clusters[0])))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
@@ -39,7 +40,7 @@ func (c *comparison) reviewVariables(files []changedFile) (others []changedFile)
 		u := uncompared{Field: templateFile, Text: text, File: f.name, Line: line, InOld: f.after == nil}
 		advice := ""
 		if c.Checkout != nil && strings.Contains(path.Base(f.name), ".env") {
-			advice = "to compare it, add --env-file " + f.name
+			advice = "to compare it, add --env-file " + cmdline.Quote(f.name)
 		}
 		c.add(u.advisory(f.name, f.name+" "+text, "the template is correct with the new value", advice))
 	}

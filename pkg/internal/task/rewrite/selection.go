@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -135,7 +136,7 @@ func sharedNameError(s selector.Selector, assignments []*eds.Resource) error {
 		}
 		if slices.ContainsFunc(assignments, sharesName) {
 			err := fmt.Errorf("%s: cluster %q shares the cluster_name %q with another", r.File, cluster, r.Name)
-			return hint.With(err, "choose it with --name "+cluster+" alone")
+			return hint.With(err, "choose it with --name "+cmdline.Quote(cluster)+" alone")
 		}
 	}
 	return nil
