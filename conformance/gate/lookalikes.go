@@ -63,10 +63,10 @@ func serves(ctx context.Context, envoy, dir, bootstrap string, c gatecases.Case)
 
 	p, err := startProxy(ctx, envoy, dir)
 	switch {
-	case errors.Is(err, envoyrun.ErrNotReady):
-		return false, err
-	case err != nil: // Envoy has exited
+	case errors.Is(err, envoyrun.ErrExited):
 		return false, ctx.Err()
+	case err != nil:
+		return false, err
 	}
 	defer p.Stop()
 

@@ -22,13 +22,14 @@ const (
 	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
 	// REVIEW if that depends on which subset they select, and the input does not show it.
+	// Also REVIEW for a failover.
 	reasonFailures = "failures"
 	// FAIL if a client newly rejects the configuration. REVIEW if an old error affects the change.
 	reasonRejected = "rejected"
 	// FAIL if a listener or filter chain is gone, or a cluster or route configuration that is still in use is removed or renamed.
 	// REVIEW if the input does not show whether it is in use. FAIL also if a file that held configuration is now empty or holds other text.
 	reasonRemoved = "removed"
-	// FAIL: a referenced file is gone.
+	// FAIL: a referenced file is gone. Advisory REVIEW if a new one seems generated.
 	reasonMissing = "missing-file"
 	// FAIL: a cluster keeps hosts, but every endpoint gets another port.
 	reasonPort = "port_value"
