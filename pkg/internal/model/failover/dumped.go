@@ -34,7 +34,7 @@ func AsSent(dumped, config *eds.Resource) *eds.Resource {
 // SentPolicy returns a dumped policy with the drop rate that was sent, if a proxy with this runtime dumps that rate as it did.
 // Otherwise it returns the dumped policy itself.
 func SentPolicy(dumped, sent *endpointv3.ClusterLoadAssignment_Policy, runtime map[string]*structpb.Value) *endpointv3.ClusterLoadAssignment_Policy {
-	if dumped == nil || len(sent.GetDropOverloads()) != 1 || len(dumped.GetDropOverloads()) > 1 { // Envoy rejects several categories
+	if len(sent.GetDropOverloads()) != 1 || len(dumped.GetDropOverloads()) > 1 { // Envoy rejects several categories
 		return dumped
 	}
 
@@ -47,7 +47,7 @@ func SentPolicy(dumped, sent *endpointv3.ClusterLoadAssignment_Policy, runtime m
 		return dumped
 	}
 
-	out := proto.CloneOf(dumped)
+	out := cmp.Or(proto.CloneOf(dumped), &endpointv3.ClusterLoadAssignment_Policy{})
 	out.DropOverloads = []*endpointv3.ClusterLoadAssignment_Policy_DropOverload{drop}
 	return out
 }
