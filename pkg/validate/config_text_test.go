@@ -122,7 +122,7 @@ func TestRouteSettings(t *testing.T) {
 		route("direct_response: {status: 200, body: {inline_string: abcd}}"):    "error: the body has 4 bytes, and the limit is 3",
 		route(`route: {cluster: web}, response_headers_to_remove: [":status"]`): `error: the header ":status" cannot be removed here`,
 		backOff("2s"): "",
-		backOff("1s"): "error: max_interval is shorter than base_interval",
+		backOff("1s"): "error: max_interval is shorter than base_interval (1s and 2s)",
 		route("route: {cluster: web}, request_headers_to_add: [{header: {key: Host, value: a}}]"): `error: the header "Host" cannot be modified here`,
 		check("key: a, value: a%3Db"): stray,
 	} {
