@@ -7,17 +7,18 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down, which spares most clusters a
-// simulation.
+// subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or the routes are not checked
+// themselves, which spares most clusters a simulation.
 func (w *walk) subsetsAtRisk() route.Selections {
-	hasDownHost := slices.ContainsFunc(w.traffic.counts, func(c lbenvoy.Counts) bool { return c.Healthy+c.Degraded < c.Hosts })
-	if !hasDownHost || w.c.VerdictsOnly {
+	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster()
+	if !isAtRisk || w.c.VerdictsOnly {
 		return route.Selections{}
 	}
 
@@ -28,6 +29,12 @@ func (w *walk) subsetsAtRisk() route.Selections {
 	}
 	return route.SelectedSubsets(w.c.Deployment, w.c.ClusterName(), &simulate.Options{})
 }
+
+func (w *walk) hasDownHost() bool {
+	return slices.ContainsFunc(w.traffic.counts, func(c lbenvoy.Counts) bool { return c.Healthy+c.Degraded < c.Hosts })
+}
+
+func (w *walk) hasBorrowedCluster() bool { return w.c.Cluster != nil && w.c.Cluster.FromFlag }
 
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
 func (w *walk) subsetHealth(selections route.Selections) {
@@ -43,18 +50,32 @@ func (w *walk) subsetHealth(selections route.Selections) {
 				continue
 			}
 			isChecked[name] = true
-			w.checkSubset(subset.Match, fmt.Sprintf("subset %s (route %s)", cmp.Or(name, "without a match"), selection.Name))
+			w.checkSubset(subset.Match, selection)
 		}
 	}
 }
 
-// checkSubset reports a subset that is in panic or has no usable host. An empty one is a mistake in the route, and is reported there.
-func (w *walk) checkSubset(match map[string]any, subject string) {
+// checkSubset reports a subset that is in panic or has no usable host. An empty one is reported at the route, unless that came with a
+// borrowed cluster.
+func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 	r := *w.c.Resource
 	r.Cluster = w.c.Cluster
+	if !w.hasDownHost() && plainlyMatches(&r, match) {
+		return
+	}
+
 	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
 	result, err := simulate.FromResource(&r, diag.Envoy, options)
-	if err != nil || result.Subset == nil || result.Subset.Hosts == 0 { // other rules report what cannot be simulated
+	if err != nil || result.Subset == nil { // other rules report what cannot be simulated
+		return
+	}
+
+	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
+	if result.Subset.Hosts == 0 {
+		isOnlyChoice := len(match) > 0 && selection.Entries == nil // an aggregate has other members
+		if w.hasBorrowedCluster() && isOnlyChoice && result.Unavailable > 0 {
+			w.report(emptySubsetProblem(subject))
+		}
 		return
 	}
 
@@ -70,6 +91,13 @@ func (w *walk) checkSubset(match map[string]any, subject string) {
 		problem.GRPC.Effect = new(diag.None)
 		w.report(problem)
 	}
+}
+
+func emptySubsetProblem(subject string) diag.Problem {
+	problem := problemf(ruleNoHosts, diag.Path{}.Field("endpoints"), "no endpoint is in %s, so its requests fail", subject)
+	problem.Hint = "give a host that envoy.lb metadata, or correct the route's metadata_match"
+	problem.Envoy = stage.Never.With(diag.Drop)
+	return problem
 }
 
 // subsetPanics is panics for the result of a subset.

@@ -67,9 +67,13 @@ func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (
 		files = append(files, t)
 	}
 
+	contextNotes := append(r.Scope.ContextNotes(files.originals()), nearby.Notes...)
 	otherBootstraps := r.Scope.OtherBootstraps(ctx, files.originals())
 	for _, t := range files {
 		t.otherBootstraps = otherBootstraps[t.Name]
+		if linked {
+			t.contextNotes = contextNotes
+		}
 	}
 	return files, nil
 }
@@ -112,7 +116,6 @@ func (r *Request) openOne(ctx context.Context, in *input.File, nearby surroundin
 	t.FillPlaceholders()
 	if linked {
 		t.HasNeighbours = ws != s.Workspace
-		t.contextNotes = append(s.ContextNotes(t.File), nearby.Notes...)
 	} else if ws != s.Workspace {
 		if t.linked, _ = rewrite.Read(ctx, ws, in); t.linked != nil { // it has just been read
 			t.linked.FillPlaceholders()

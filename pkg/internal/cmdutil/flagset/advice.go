@@ -44,6 +44,10 @@ func AdviceFor(cmd *cobra.Command) diag.Advice {
 	if advice[diag.NeedsLocalityMode] == "" && advice[diag.NeedsCluster] != "" {
 		advice[diag.NeedsLocalityMode] = advice[diag.NeedsCluster]
 	}
+	linksPaths := cmd.Name() == "simulate" || cmd.Flags().Changed("base") // further paths would widen an edit
+	if linksPaths && advice[diag.NeedsLocalityMode] != "" {
+		advice[diag.NeedsLocalityMode] += `, or add the cluster's file or "." to the paths`
+	}
 	if advice[diag.NeedsZones] == "" && advice[diag.NeedsCallers] != "" { // the callers of a fleet have their localities
 		advice[diag.NeedsZones] = advice[diag.NeedsLocalCluster]
 	}

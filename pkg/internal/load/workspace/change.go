@@ -24,10 +24,11 @@ type Change struct {
 	changed map[string]bool // by absolute path
 	loaders []string
 	focus   *focus
+	notes   diag.Notes // about the clusters that were found by name
 }
 
 // FindLoaders searches the working tree, which config reads, for the files outside the paths that load one of the changed files in
-// them. These need not exist.
+// them, or ask a server for its assignment. The changed files need not exist.
 func (c *Change) FindLoaders(ctx context.Context, config Config, changed []string) {
 	changed = slices.DeleteFunc(slices.Clone(changed), config.isRendered)
 	c.changed = grouping.Set(changed, AbsPath)
@@ -36,6 +37,8 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	}
 
 	config.Compared = true
+	config.Sample = nil // sample values could mislead where only a name links two files
+	exact := newWorkspace(config.withDefaults())
 	config.Sample = func(string) bool { return true }
 	s := newWorkspace(config.withDefaults()).newSearch(changed...)
 	config.Input.Tree = c.Old
@@ -43,24 +46,36 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	s.readsTemplates = true // both sides get the same sample values
 	s.ignores = c.isInput
 	outside := s.listCandidates(ctx, nil)
-	referencing := s.referencing(outside.paths)
-	if len(referencing) == 0 {
-		return
+	examined := s.examineAll(outside.paths, nil)
+
+	partners := c.findPartners(ctx, exact, changed, examined)
+	if len(partners) > 0 {
+		clusters := slices.DeleteFunc(slices.Clone(partners), func(f *File) bool { return f.lendsRoutes })
+		c.notes.Add(diag.Note{Code: codeContext, Text: ClustersNote(namesOf(clusters)) + routesClause(partners)})
 	}
 
-	s.ignores = func(name string) bool { return !c.isInput(name) }
-	inside := s.listCandidates(ctx, nil) // a bootstrap may lead to a changed file through one of these
-	names := slices.Concat(changed, s.focus.addLinks(slices.Concat(inside.links, outside.links)))
-	related := s.related(ctx, names, slices.Concat(inside.paths, referencing))
-	if !slices.ContainsFunc(related, func(text candidate) bool { return !c.isInput(text.Name) }) {
-		return
-	}
-
-	c.loaders = slices.DeleteFunc(namesOf(s.parseRelated(related)), c.isInput)
+	referrers := c.findReferrers(ctx, s, referencingAmong(examined), outside.links)
+	c.loaders = grouping.Distinct(append(referrers, namesOf(partners)...))
 	if len(c.loaders) > 0 {
 		c.focus = s.focus
 		c.focus.omitsNothing = slices.ContainsFunc(changed, c.mayReachAnyCluster) || slices.ContainsFunc(c.loaders, c.isNew)
 	}
+}
+
+// findReferrers returns those of some files outside the paths that load a changed file.
+func (c *Change) findReferrers(ctx context.Context, s *search, referencing, links []string) []string {
+	if len(referencing) == 0 {
+		return nil
+	}
+
+	s.ignores = func(name string) bool { return !c.isInput(name) }
+	inside := s.listCandidates(ctx, nil) // a bootstrap may lead to a changed file through one of these
+	names := slices.Concat(s.names, s.focus.addLinks(slices.Concat(inside.links, links)))
+	related := s.related(ctx, names, slices.Concat(inside.paths, referencing))
+	if !slices.ContainsFunc(related, func(text candidate) bool { return !c.isInput(text.Name) }) {
+		return nil
+	}
+	return slices.DeleteFunc(namesOf(s.parseRelated(related)), c.isInput)
 }
 
 // isInput reports whether a file is certain to be read with the paths. A directory does not include its hidden entries.
@@ -75,7 +90,7 @@ func (c *Change) hasSearched() bool { return c != nil && c.changed != nil }
 // mayReachAnyCluster reports whether either version of a file has other configuration than assignments.
 func (c *Change) mayReachAnyCluster(name string) bool {
 	return slices.ContainsFunc([]input.Tree{c.Old, c.New}, func(tree input.Tree) bool {
-		text, _ := readRegular(tree, name, input.DefaultMaxBytes) // one side may lack it
+		text := textIn(tree, name)
 		return !holdsOnlyAssignments(text) && MentionsEnvoy(text)
 	})
 }
@@ -181,12 +196,14 @@ func (c *Change) movesHosts(old, current *File, isCompared func(string) bool) bo
 func (w *Workspace) readFocused(tree input.Tree, name string, inputs []string) *File {
 	focused := w.derive()
 	focused.config.Input.Tree = tree
-	focused.focus = w.config.Change.focus.cloneFor(tree)
-	focused.focus.addFiles(inputs...)
-
 	data, err := focused.readRegular(name)
 	if err != nil {
 		return nil
+	}
+
+	if mayReference(name, data) { // a folder can have a file for each cluster, and a focus is costly
+		focused.focus = w.config.Change.focus.cloneFor(tree)
+		focused.focus.addFiles(inputs...)
 	}
 	if f := focused.Parse(name, data, false); !f.Unevaluated() {
 		return f

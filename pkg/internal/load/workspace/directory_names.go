@@ -13,25 +13,67 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
-// checkNames gives a problem to each assignment whose name does not fit the other linked inputs in its directory.
-func (w *Workspace) checkNames(files []*File) {
+// checkNames gives a problem to each assignment whose name does not fit the linked files around it.
+func (w *Workspace) checkNames(files, neighbours []*File) {
 	written := map[string][]*eds.Resource{} // by directory, which need not be that of the input that references them
+	var all []*eds.Resource
 	directories := w.directoriesOf(files)
 	for _, d := range directories {
 		for _, f := range d.files {
 			for _, r := range f.writtenResources() {
 				dir := filepath.Dir(r.File)
 				written[dir] = append(written[dir], r)
+				all = append(all, r)
 			}
 		}
 	}
 
+	meant := w.clustersByTitle(all, slices.Concat(grouping.Map(neighbours, (*File).writtenResources)...))
 	for _, d := range directories {
-		d.checkRename(written[d.path], w.config.Input.Tree)
+		if a, cluster := d.findRename(written[d.path], w.config.Input.Tree); a != nil {
+			meant[a] = cluster
+		}
 		d.checkCopies()
 	}
+	for a, cluster := range meant {
+		reportUnused(a, cluster)
+	}
+}
+
+// clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster of their folder
+// asks for in vain. It returns that cluster for each.
+func (w *Workspace) clustersByTitle(inputs, neighbours []*eds.Resource) map[*eds.Resource]*eds.Resource {
+	meant := map[*eds.Resource]*eds.Resource{}
+	unpaired := slices.DeleteFunc(slices.Clone(inputs), func(r *eds.Resource) bool { return !lacksCluster(r) || r.Name == "" })
+	if len(unpaired) == 0 {
+		return meant
+	}
+
+	type request struct{ folder, name string }
+	waiting, isSupplied := map[request]*eds.Resource{}, map[request]bool{}
+	for _, r := range slices.Concat(inputs, neighbours) {
+		if key := (request{w.folderOf(r.File), r.Name}); awaitsServer(r) {
+			waiting[key] = r
+		} else if r.Kind() == eds.KindAssignment && !isInline(r) {
+			isSupplied[key] = true
+		}
+	}
+
+	for _, a := range unpaired {
+		home := w.folderOf(a.File)
+		if waiting[request{home, a.Name}] != nil { // it is ambiguous
+			continue
+		}
+		for _, title := range deployment.TitlesOf(w.scope.Abs(a.File)) {
+			if key := (request{home, title}); waiting[key] != nil && !isSupplied[key] {
+				meant[a] = waiting[key]
+			}
+		}
+	}
+	return meant
 }
 
 // writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
@@ -42,29 +84,33 @@ func (f *File) writtenResources() []*eds.Resource {
 	return slices.DeleteFunc(f.Used(), (*eds.Resource).Reported)
 }
 
-// checkRename reports the only assignment without a cluster, if there is also only one cluster without an assignment.
-func (d directory) checkRename(resources []*eds.Resource, tree input.Tree) {
+// findRename returns the only assignment without a cluster and the only cluster without an assignment, or neither.
+func (d directory) findRename(resources []*eds.Resource, tree input.Tree) (assignment, cluster *eds.Resource) {
 	var clusters, assignments []*eds.Resource
 	for _, r := range resources {
 		switch {
 		case r.Kind() == eds.KindUnreadable: // it may be what seems to be missing
-			return
+			return nil, nil
 		case lacksCluster(r):
 			assignments = append(assignments, r)
-		case r.Kind() == eds.KindCluster && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS && !readsPath(r):
+		case awaitsServer(r):
 			clusters = append(clusters, r)
 		}
 	}
 	if len(assignments) != 1 || len(grouping.Set(clusters, definitionOf)) != 1 { // several bootstraps may load one cluster
-		return
+		return nil, nil
 	}
 
 	a, c := assignments[0], clusters[0]
 	isMisnamed := a.Name != "" && a.Name != c.Name
-	isAmbiguous := slices.ContainsFunc(a.Problems, func(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" })
+	isAmbiguous := slices.ContainsFunc(a.Problems, isAmbiguity)
 	if !isMisnamed || isAmbiguous || !d.isComplete(tree) {
-		return
+		return nil, nil
 	}
+	return a, c
+}
+
+func reportUnused(a, c *eds.Resource) {
 	a.Problems = append(slices.Clip(a.Problems), diag.Problem{
 		Rule: "assignment-unused", Path: diag.Path{}.Field("cluster_name"),
 		Message: fmt.Sprintf("no cluster asks for %q, and cluster %q in %s has no assignment", a.Name, c.Cluster.Message.GetName(), filepath.Base(c.File)),

@@ -69,6 +69,9 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	if !inv.isCompared { // a comparison has them only for its new side
 		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, w.VariantNotes(p.files))
 	}
+	if c := w.config.Change; c != nil && p.rendering == "" && w.config.Input.Tree != c.Old {
+		inv.Notes = append(inv.Notes, c.notes...)
+	}
 	inv.Unnamed = findUnnamed(p.files)
 	return inv, errors.Join(errs...)
 }

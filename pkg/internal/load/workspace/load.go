@@ -59,6 +59,8 @@ type File struct {
 	alone     *eds.File
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
 	isCompared func(name string) bool
+	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
+	lendsRoutes bool
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.

@@ -35,6 +35,7 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 		data, _ := w.readRegular(name) // the caller reports a file that cannot be read
 		own = w.Parse(name, data, true)
 		s.focus.addSubject(own)
+		s.seekClusters([]*File{own}, nil)
 	})
 	dir := deployment.DirectoryOf(name)
 	s.isPartner = func(text eds.FollowedFile) bool {
@@ -42,11 +43,35 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 			return false
 		}
 		parse()
-		return asksByName(text.Source, own)
+		return s.mayAskByName(text)
 	}
 	found := s.run(ctx)
 	if own != nil && len(found.Files) > 0 && len(own.Bootstraps()) == 0 {
 		found.Files = append(found.Files, own)
+	}
+	Link(found.Files)
+	return found
+}
+
+// NeighboursAmong is Neighbours for some files of the linked inputs, which stay as they are.
+func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names []string) Neighbourhood {
+	s := w.newSearch(names...)
+	var unpaired []*File
+	for _, f := range inputs {
+		isChosen := s.focus.has(f.Name) && !f.Referenced
+		if isChosen && slices.ContainsFunc(f.Resources, lacksCluster) {
+			own := new(*f)
+			own.File = new(*f.File)
+			s.focus.addSubject(own)
+			unpaired = append(unpaired, own)
+		}
+	}
+	s.seekClusters(unpaired, inputs)
+	s.isPartner = s.mayAskByName
+
+	found := s.run(ctx)
+	if len(found.Files) > 0 {
+		found.Files = append(found.Files, unpaired...)
 	}
 	Link(found.Files)
 	return found
@@ -75,11 +100,16 @@ type search struct {
 	// isPartner reports whether a text belongs with one of the files although it may not load it. It must be safe for
 	// concurrent use.
 	isPartner func(eds.FollowedFile) bool
+	// folders has those in which clusters are sought by name, by their paths.
+	folders map[string]*folder
+	// routing has the examined candidates that may lend routes to those clusters.
+	routing []string
 }
 
 func (w *Workspace) newSearch(names ...string) *search {
 	s := &search{Workspace: w.derive(), names: names, isPartner: func(eds.FollowedFile) bool { return false }}
 	s.unrelated = map[string]bool{}
+	s.folders = map[string]*folder{}
 	s.readsTemplates = !w.config.Compared
 	s.ignores = func(string) bool { return false }
 	s.focus = newFocus(w.config.Input.Tree, w.scope)
@@ -95,13 +125,15 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	}
 	list := s.listCandidates(ctx, inputs)
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
-	return Neighbourhood{Files: s.parseRelated(s.related(ctx, names, list.paths)), Notes: list.notes}
+	found := s.parseRelated(s.related(ctx, names, list.paths))
+	return Neighbourhood{Files: s.withRoutes(found), Notes: list.notes}
 }
 
 // candidate is what a search keeps of a file that it has read.
 type candidate struct {
 	eds.FollowedFile                   // the source is nil unless the file has to be parsed
 	isEDSFile, mayReference, isPartner bool
+	hasEDSClusters, mayLendRoutes      bool
 	mentionsKey                        bool // of a manifest that is searched for
 }
 
@@ -122,9 +154,9 @@ func (s *search) related(ctx context.Context, names, paths []string) (found []ca
 	return found
 }
 
-// referencing returns those of some paths that may reference any file.
-func (s *search) referencing(paths []string) (found []string) {
-	for _, c := range s.examineAll(paths, nil) {
+// referencingAmong returns the names of the candidates that may reference any file.
+func referencingAmong(examined []candidate) (found []string) {
+	for _, c := range examined {
 		if c.mayReference {
 			found = append(found, c.Name)
 		}
@@ -139,6 +171,9 @@ func (s *search) examineAll(paths, subjects []string) []candidate {
 	parallel.For(len(paths), 0, func(i int) { read[i] = s.examine(paths[i], words, byDirectory) })
 	for _, c := range read {
 		s.focus.edsFiles[c.Name] = c.isEDSFile
+		if c.mayLendRoutes {
+			s.routing = append(s.routing, c.Name)
+		}
 	}
 	return read
 }
@@ -159,6 +194,8 @@ func (s *search) examine(name string, words []string, subjects func() map[string
 	c.Name, c.isEDSFile = name, holdsOnlyAssignments(data)
 	if err == nil && !c.isEDSFile {
 		c.mayReference = mayReference(name, data)
+		c.hasEDSClusters = hasEDSClusters(data)
+		c.mayLendRoutes = mayLendRoutes(data)
 		c.isPartner = s.isPartner(eds.FollowedFile{Name: name, Source: data})
 	}
 
@@ -274,11 +311,6 @@ func mentionsAny(text []byte, words []string) bool {
 	}
 	index := suffixarray.New(text)
 	return slices.ContainsFunc(words, func(word string) bool { return len(index.Lookup([]byte(word), 1)) > 0 })
-}
-
-// asksByName reports whether a text with EDS clusters may have that of one of a file's assignments.
-func asksByName(text []byte, f *File) bool {
-	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return lacksCluster(r) && containsWord(text, r.Name) })
 }
 
 func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }

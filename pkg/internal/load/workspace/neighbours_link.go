@@ -20,8 +20,8 @@ const (
 )
 
 // linkWithNeighbours links some inputs as if the files that use them had been named too. Each input then has what these found in it.
-func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use purpose) {
-	users := usersAmong(files)
+func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use purpose) (neighbours []*File) {
+	users := w.usersAmong(files)
 	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
 		hasLoaders := users[f] != nil && w.config.Change.hasSearched()
 		return hasLoaders || f.isCompared != nil || !w.isLoadable(f)
@@ -29,11 +29,11 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 	if len(subjects) == 0 {
 		w.chooseClients(files, nil)
 		Link(files)
-		return
+		return nil
 	}
 
 	found := w.searchFor(subjects, users, files, use).run(ctx, namesOf(files)...)
-	neighbours := withoutReferenced(found.Files, files)
+	neighbours = withoutReferenced(found.Files, files)
 	w.chooseClients(files, neighbours)
 	if len(neighbours) > 0 {
 		w.linkAndSelect(ctx, files, subjects, neighbours)
@@ -47,13 +47,14 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Referenced && !f.Skipped }); i >= 0 {
 		files[i].notes = append(files[i].notes, found.Notes...)
 	}
+	return neighbours
 }
 
 func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbours []*File) {
 	all := slices.Concat(files, neighbours)
 	w.parseUnreached(ctx, all)
 	s := newSelection(files, subjects, neighbours)
-	asked := askedByName(files)
+	asked := w.askedByName(files)
 
 	markRoots(all)
 	tolerateEmptyLists(files)
@@ -65,6 +66,7 @@ func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbou
 	}
 	linkRoots(all)
 	s.distribute(files, neighbours)
+	excuseRivals(slices.DeleteFunc(slices.Clone(subjects), func(f *File) bool { return f.Named || asked[f] != nil }))
 }
 
 // parseUnreached parses the inputs that were left to another one which, as its bootstrap reads it, does not lead to them.
@@ -78,25 +80,33 @@ func (w *Workspace) parseUnreached(ctx context.Context, files []*File) {
 }
 
 // usersAmong returns the input that holds the resources of each input which another one references or asks for by name.
-func usersAmong(files []*File) map[*File]*reference {
-	users := askedByName(files)
+func (w *Workspace) usersAmong(files []*File) map[*File]*reference {
+	users := w.askedByName(files)
 	maps.Copy(users, referencedFiles(files))
 	return users
 }
 
-func askedByName(files []*File) map[*File]*reference {
-	asked := map[string]bool{}
+// askedByName leaves out the clusters that are neither in the folder of an assignment nor above it, because they are never paired.
+func (w *Workspace) askedByName(files []*File) map[*File]*reference {
+	asking := map[string][]string{} // the folders, by the name that is asked for
 	for _, f := range files {
 		for _, r := range f.Resources {
 			if r.Cluster != nil && r.Kind() != eds.KindAssignment {
-				asked[r.Name] = true
+				asking[r.Name] = append(asking[r.Name], w.folderOf(r.File))
 			}
 		}
+	}
+	isAsked := func(r *eds.Resource) bool {
+		if r.Cluster != nil || len(asking[r.Name]) == 0 {
+			return false
+		}
+		home := w.folderOf(r.File)
+		return slices.ContainsFunc(asking[r.Name], func(outer string) bool { return isWithin(home, outer) })
 	}
 
 	users := map[*File]*reference{}
 	for _, f := range files {
-		if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Cluster == nil && asked[r.Name] }) {
+		if slices.ContainsFunc(f.Resources, isAsked) {
 			users[f] = &reference{f, f.Name}
 		}
 	}
@@ -127,45 +137,40 @@ func (f *File) isEDSFile() bool {
 	return f.isPartial() && len(f.Configs) == 0 && !slices.ContainsFunc(f.Resources, isOther)
 }
 
-// searchFor returns the search for some inputs. Only a file that the user named and no input uses gets partners, because those of a
-// directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
-// alone must not relax.
+// searchFor returns the search for some inputs. Only a file that no input uses gets partners. A comparison gets none here: a Change
+// has found them for both sides, and the copy of a file has no folder.
 func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File, use purpose) *search {
 	s := w.newSearch(namesOf(subjects)...)
 	hasBootstrap := slices.ContainsFunc(inputs, func(f *File) bool { return len(f.Bootstraps()) > 0 })
-	assignments := map[string][]*File{} // that a cluster may ask for by name, by directory
-	deployments := map[string]bool{}    // of the other files
+	var unpaired []*File
+	deployments := map[string]bool{} // of the other files
 	for _, f := range subjects {
 		s.focus.addSubject(f)
 		s.unrelated[f.Name] = f.Skipped && len(f.Configs) == 0
 		switch {
 		case users[f] != nil:
 			s.focus.addFiles(users[f].name) // so that a finding which both have is reported once
-		case !f.Named, !f.isPartial(), w.config.Compared:
+		case !f.isPartial(), w.config.Compared:
 		case slices.ContainsFunc(f.Resources, lacksCluster):
-			dir := deployment.DirectoryOf(f.Name)
-			assignments[dir] = append(assignments[dir], f)
+			unpaired = append(unpaired, f)
+		case !f.Named: // its partners are in its directory
 		case use == forTraffic && len(f.Configs) > 0:
 		case !hasBootstrap:
 			deployments[deployment.NameOf(f.Name)] = true
 		}
 	}
 
+	s.seekClusters(unpaired, inputs)
 	s.isPartner = func(text eds.FollowedFile) bool {
-		nearby := assignments[deployment.DirectoryOf(text.Name)]
-		asks := func(f *File) bool { return asksByName(text.Source, f) }
 		isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && use.accepts(text.Source)
-		if isBeside {
-			return true
-		}
-		return len(nearby) > 0 && hasEDSClusters(text.Source) && slices.ContainsFunc(nearby, asks)
+		return isBeside || s.mayAskByName(text)
 	}
 	return s
 }
 
 func (p purpose) accepts(neighbour []byte) bool {
 	if p == forTraffic {
-		return containsAny(neighbour, "cds_config", "cdsConfig")
+		return hasCDS(neighbour)
 	}
 	return MentionsEnvoy(neighbour)
 }

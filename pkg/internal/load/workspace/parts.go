@@ -34,8 +34,8 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 	}
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
-	w.linkWithNeighbours(ctx, direct.files, use)
-	w.checkNames(direct.files)
+	neighbours := w.linkWithNeighbours(ctx, direct.files, use)
+	w.checkNames(direct.files, neighbours)
 	for _, p := range parts[1:] {
 		w.chooseClients(p.files, nil)
 		Link(p.files)

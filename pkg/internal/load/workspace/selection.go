@@ -18,6 +18,7 @@ type selection struct {
 	outside   map[string]bool        // the names of the files that are not reported
 	resources map[*eds.Resource]bool // those whose cluster or bootstrap is in such a file
 	broken    map[*eds.Cluster]bool  // for each cluster in such a file, whether a client rejects it on its own
+	served    []*eds.Resource        // an assignment for each sound cluster in such a file that asks a server for it
 	responses validate.Responses     // with the CDS files that those clusters are in
 	misshapen Misshapen
 }
@@ -92,6 +93,7 @@ func (s *selection) distribute(files, neighbours []*File) {
 			noted[text] = true
 		}
 	}
+	s.noteServed(files, neighbours)
 }
 
 func (s *selection) moveFrom(neighbour *File) {

@@ -8,6 +8,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -30,6 +32,71 @@ func ContextNote(r *eds.Resource) string {
 	return origin + ", which loads " + loaded
 }
 
+// ClustersNote is ContextNote for several assignments, whose clusters are in some files.
+func ClustersNote(files []string) string {
+	return "the clusters are taken from " + phrase.Names(grouping.Distinct(files))
+}
+
+// routesClause continues a note about clusters, if some neighbours were read for their routes.
+func routesClause(neighbours []*File) string {
+	lenders := slices.DeleteFunc(slices.Clone(neighbours), func(f *File) bool { return !f.lendsRoutes })
+	if len(lenders) == 0 {
+		return ""
+	}
+	return "; the routes are taken from " + phrase.Names(namesOf(lenders))
+}
+
+// noteServed names the files of all served clusters in one note, because a directory can have thousands.
+func (s *selection) noteServed(files, neighbours []*File) {
+	if len(s.served) == 0 {
+		return
+	}
+
+	first := s.served[0]
+	note := diag.Note{Code: codeContext, File: first.File, Text: ContextNote(first)}
+	if len(s.served) > 1 {
+		note.File = ""
+		note.Text = ClustersNote(grouping.Map(s.served, func(r *eds.Resource) string { return r.Cluster.File }))
+	}
+	note.Text += routesClause(neighbours)
+
+	holder := files[slices.IndexFunc(files, func(f *File) bool { return slices.Contains(f.Resources, first) })]
+	holder.notes = append(holder.notes, note)
+}
+
+// excuseRivals reports in one note that the neighbours of some files disagree about their clusters. That is no fault of a
+// directory, which several proxies may share.
+func excuseRivals(files []*File) {
+	var messages, names []string
+	var holder *File
+	for _, f := range files {
+		for _, r := range f.Resources {
+			if i := slices.IndexFunc(r.Problems, isAmbiguity); i >= 0 {
+				holder = f
+				messages = append(messages, r.Problems[i].Message)
+				names = append(names, r.Name)
+				r.Problems = slices.Delete(r.Problems, i, i+1)
+			}
+		}
+	}
+	if holder == nil {
+		return
+	}
+
+	note := diag.Note{Code: codeContext, Text: messages[0], Needs: diag.NeedsCluster}
+	if len(names) > 1 {
+		note.Text += "; nor is one chosen for " + phrase.QuotedList(names[1:], phrase.Few)
+	}
+	holder.notes = append(holder.notes, note)
+}
+
+func isAmbiguity(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" }
+
+// isServed reports whether the cluster of an assignment is in a file that is not reported, and asks a server for it.
+func (s *selection) isServed(r *eds.Resource) bool {
+	return r.NamedBy != nil && s.outside[r.NamedBy.File] && !readsPath(r)
+}
+
 func readTogetherNote(file string) string { return "the file is read together with " + file }
 
 // explain sets aside the clusters that an input has from its neighbours, and returns notes that name those files.
@@ -40,7 +107,7 @@ func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]strin
 			notes = append(notes, s.setAside(r, f.Profile.Validation)...)
 		}
 	}
-	if len(notes) > 0 {
+	if len(notes) > 0 || slices.ContainsFunc(f.Resources, s.isServed) {
 		return notes
 	}
 
@@ -73,7 +140,11 @@ func (s *selection) setAside(r *eds.Resource, options validate.Options) (notes [
 	if s.broken[cluster] {
 		return []string{"the cluster in " + cluster.File + " is not used for verdicts or shares, because it has errors; validate that file to see them"}
 	}
-	notes = []string{ContextNote(r)}
+	if s.isServed(r) {
+		s.served = append(s.served, r)
+	} else {
+		notes = []string{ContextNote(r)}
+	}
 	if !forEnvoy {
 		return notes
 	}

@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"cmp"
 	"iter"
 	"os"
 	"path/filepath"
@@ -43,14 +44,12 @@ func locate(cwd, file string) location {
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(cwd, path)
 	}
-	dirs := strings.Split(filepath.ToSlash(filepath.Dir(path)), "/")
-	parent, stem := dirs[len(dirs)-1], strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	parent, stem := filepath.Base(filepath.Dir(path)), strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
 	if strings.Contains(file, "://") { // the end of an address is not an extension
 		stem = filepath.Base(path)
 	}
-	dirs = slices.DeleteFunc(dirs, IsRoleDirectory)
 	return location{
-		file: file, realDir: filepath.Dir(path), dir: strings.Join(dirs, "/"), label: strings.Join(labelWords(parent, stem), "-"),
+		file: file, realDir: filepath.Dir(path), dir: DirectoryOf(path), label: strings.Join(labelWords(parent, stem), "-"),
 		typed: slices.ContainsFunc(words(stem), isResourceWord) || isResourceWord(parent),
 	}
 }
@@ -62,8 +61,36 @@ func IsRoleDirectory(name string) bool {
 
 // DirectoryOf returns a text that is equal for the files of one directory, apart from role directories.
 func DirectoryOf(file string) string {
-	cwd, _ := os.Getwd() // without it, relative names are still related to each other
-	return locate(cwd, file).dir
+	absolute, _ := filepath.Abs(file) // without a working directory, relative names are still related to each other
+	dirs := strings.Split(filepath.ToSlash(filepath.Dir(cmp.Or(absolute, file))), "/")
+	return strings.Join(slices.DeleteFunc(dirs, IsRoleDirectory), "/")
+}
+
+// IsInCommonDirectory reports whether a file is in a directory such as base/, or in a role directory of that.
+func IsInCommonDirectory(file string) bool {
+	dir := filepath.Dir(file)
+	for isRoleWord(filepath.Base(dir)) {
+		dir = filepath.Dir(dir)
+	}
+	return slices.Contains(commonDirectories, filepath.Base(dir))
+}
+
+// TitlesOf returns the names that a file may be named after. Each of orders.yaml, orders-eds.yaml and orders/endpoints.yaml has
+// the title "orders".
+func TitlesOf(file string) []string {
+	stem := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
+	if len(labelWords("", stem)) == 0 {
+		return []string{stem, filepath.Base(DirectoryOf(file))}
+	}
+
+	titles := []string{stem}
+	if i := strings.IndexAny(stem, ".-_"); i > 0 && isRoleWord(stem[:i]) {
+		titles = append(titles, stem[i+1:])
+	}
+	if i := strings.LastIndexAny(stem, ".-_"); i > 0 && isRoleWord(stem[i+1:]) {
+		titles = append(titles, stem[:i])
+	}
+	return titles
 }
 
 // NameOf returns a text that is equal for files whose names put their resources in one deployment, such as cds.yaml and lds.yaml.
@@ -155,6 +182,9 @@ func LabelOf(file string) *FileLabel {
 	at := locate(cwd, file)
 	return &FileLabel{at, words(at.label)}
 }
+
+// IsEmpty reports whether the name of the file has only role words.
+func (l *FileLabel) IsEmpty() bool { return l.label == "" }
 
 // seeker is a file that looks for a resource in one directory.
 type seeker struct {

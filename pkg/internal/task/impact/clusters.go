@@ -176,6 +176,10 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 	}
 
 	successor := proxies.New
+	if awaiting := c.now.proxyAwaiting(removed); awaiting != nil || c.was.hasFolderCluster(removed) {
+		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
+	}
+
 	switch name := clusterOf(removed).GetName(); {
 	case c.wasRival(removed):
 		message := theSubject + " is removed from one ConfigMap, and now comes from another with the same key"

@@ -129,6 +129,9 @@ func countUnweighted(r *eds.Resource) (count int) {
 // needsReason is false for a cluster whose removal is reported already. In what istiod generates, the only warning that the
 // user can act on is a missing cluster in a listener, which an EnvoyFilter can name.
 func (c *comparison) needsReason(f *diag.Finding, about *eds.Resource) bool {
+	if f.Rule == "destination-without-hosts" && f.Path.String() == "endpoints" { // checkSubsets judges an emptied subset
+		return false
+	}
 	if f.MissingCluster == "" || about != nil {
 		return !c.generated
 	}

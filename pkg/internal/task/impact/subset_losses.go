@@ -43,12 +43,17 @@ func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 	if routes.IsIdle() {
 		return nil, nil
 	}
-	harms, err := u.routeHarms(c.comparedFlows)
+
+	compared := c.comparedFlows
+	if c.now.isOverlay(u.now) {
+		compared = nil
+	}
+	harms, err := u.routeHarms(compared)
 	if err != nil {
 		return nil, err
 	}
 
-	showsSubsets := func(s route.Selection) bool { return s.HasMatch() && c.comparedFlows[s.ID()] }
+	showsSubsets := func(s route.Selection) bool { return s.HasMatch() && compared[s.ID()] }
 	if u.routes.areLent || !slices.ContainsFunc(routes.Routes, showsSubsets) {
 		pooled, err := u.poolHarms()
 		if err != nil {

@@ -70,20 +70,27 @@ func (s *Scope) Neighbours(ctx context.Context, chosen []*input.File) workspace.
 	if len(chosen) == 1 && chosen[0].Named {
 		return s.Workspace.Neighbours(ctx, chosen[0].Name)
 	}
-	return s.Workspace.Referrers(ctx, fileNames(chosen)...) // the files of a directory are already paired by name
+	return s.Workspace.NeighboursAmong(ctx, s.Loaded, fileNames(chosen))
 }
 
 // ContextNotes names the files that supply clusters although the path does not include them.
-func (s *Scope) ContextNotes(f *File) (notes diag.Notes) {
-	for _, r := range f.Resources {
-		if !f.HasNeighbours || r.Cluster == nil || !r.Cluster.FromFlag {
-			continue
-		}
-		if !s.includes(r.Cluster.File) {
-			notes.Add(diag.Note{Code: "cluster-context", Text: workspace.ContextNote(r)})
+func (s *Scope) ContextNotes(files []*File) diag.Notes {
+	var texts, suppliers []string
+	for _, f := range files {
+		for _, r := range f.Resources {
+			isBorrowed := f.HasNeighbours && r.Cluster != nil && r.Cluster.FromFlag
+			if isBorrowed && !s.includes(r.Cluster.File) {
+				texts = append(texts, workspace.ContextNote(r))
+				suppliers = append(suppliers, r.Cluster.File)
+			}
 		}
 	}
-	return notes
+
+	texts = grouping.Distinct(texts)
+	if len(files) > 1 && len(texts) > 1 {
+		texts = []string{workspace.ClustersNote(suppliers)}
+	}
+	return grouping.Map(texts, func(text string) diag.Note { return diag.Note{Code: "cluster-context", Text: text} })
 }
 
 // includes reports whether a file is one of the inputs.

@@ -1,0 +1,105 @@
+package workspace
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+const (
+	servedCluster = `- name: NAME
+  type: EDS
+  eds_cluster_config: {eds_config: {ads: {}}}
+  common_lb_config: {locality_weighted_lb_config: {}}
+`
+	servedHosts = `cluster_name: NAME
+endpoints:
+- locality: {zone: a}
+  load_balancing_weight: 3
+  lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}}]
+- locality: {zone: b}
+  load_balancing_weight: 1
+  lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}}]
+`
+)
+
+// randomServedProject returns a work tree in which no file references another, and the directory of its assignments.
+func randomServedProject(r *rand.Rand) (p project, dir string) {
+	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
+	home := pick(".", "prod", "deploy/edge")
+	dir = path.Join(home, pick("eds", "endpoints", "xds/endpoints", "upstreams"))
+	clusters := path.Join(home, pick("cds.yaml", "clusters/NAME.yaml", "config/clusters.yaml", "examples/cds.yaml"))
+	hosts := path.Join(dir, pick("NAME.yaml", "NAME-eds.yaml"))
+
+	unweighted := strings.Replace(servedHosts, "  load_balancing_weight: 3\n", "", 1)
+	misspelt := strings.Replace(servedHosts, "NAME", "NAMEx", 1)
+	p = project{}
+	for _, name := range []string{"orders", "catalog", "media"}[r.IntN(3):] {
+		fill := strings.NewReplacer("NAME", name).Replace
+		p[fill(clusters)] += fill(servedCluster)
+		p[fill(hosts)] = fill(pick(servedHosts, servedHosts, unweighted, misspelt))
+	}
+	return p, dir
+}
+
+// findingsAndShares returns a line for each finding and each endpoint in some paths.
+func findingsAndShares(t *testing.T, paths ...string) (lines []string) {
+	t.Helper()
+	v, err := openWith(t, Config{}).Validate(t.Context(), paths)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range v.Findings {
+		lines = append(lines, fmt.Sprint(f.File, " ", f.Severity, " ", f.Rule, " ", f.Message))
+	}
+
+	assignments, err := openWith(t, Config{}).Assignments(t.Context(), paths)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, a := range assignments {
+		result, err := simulate.FromResource(a.Resource, diag.Envoy, a.SimulationOptions(nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, e := range result.Endpoints {
+			lines = append(lines, fmt.Sprintf("%s endpoint %d: %.2f", a.File, i, e.Share))
+		}
+	}
+	return lines
+}
+
+func TestDirectoryGetsTheAnswerOfItsFiles(t *testing.T) {
+	var all []string
+	for seed := range uint64(40) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			gitInit(t, ".")
+			p, dir := randomServedProject(rand.New(rand.NewPCG(seed, 0)))
+			p.write(t)
+			files, err := filepath.Glob(dir + "/*")
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			got, want := findingsAndShares(t, dir), findingsAndShares(t, files...)
+			if !slices.Equal(got, want) {
+				t.Errorf("%s has %q, but its files have %q; the project is %q", dir, got, want, p)
+			}
+			all = append(all, got...)
+		})
+	}
+
+	for _, want := range []string{"assignment-unused", "locality-weight-missing", ": 0.75", ": 0.50", ": 0.00"} {
+		if !strings.Contains(strings.Join(all, "\n"), want) {
+			t.Errorf("no answer has %q, so the projects do not vary", want)
+		}
+	}
+}

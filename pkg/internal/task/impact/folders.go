@@ -1,0 +1,68 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+)
+
+// This file judges the assignments that only a name links to their clusters.
+
+func isPairedByName(r *eds.Resource) bool { return r.NamedBy != nil && !r.Followed }
+
+func shareFolder(a, b string) bool { return deployment.DirectoryOf(a) == deployment.DirectoryOf(b) }
+
+// hasFolderCluster reports whether the cluster of an assignment was found by name, outside the compared paths.
+func (s *side) hasFolderCluster(r *eds.Resource) bool {
+	return isPairedByName(r) && s.Unnamed[r.Cluster.File]
+}
+
+// proxyAwaiting returns a proxy in the folder of a removed assignment that uses its cluster, which now asks for it in vain. It may
+// return nil.
+func (s *side) proxyAwaiting(removed *eds.Resource) *proxy {
+	if !isPairedByName(removed) || !shareFolder(removed.File, removed.Cluster.File) {
+		return nil
+	}
+
+	name := removed.ClusterName()
+	for _, p := range s.proxies {
+		cluster := p.Assignment(name)
+		if cluster == nil || lacksEDS(cluster) || cluster.Cluster.File != removed.Cluster.File {
+			continue
+		}
+		isUnpaired := cluster.Kind() == eds.KindCluster && slices.Contains(s.clusters, cluster)
+		asksInVain := isUnpaired && cluster.Name == removed.Name
+		if asksInVain && shareFolder(p.File, cluster.File) && p.uses(name) {
+			return p
+		}
+	}
+	return nil
+}
+
+// isOverlay reports whether an assignment is one of several for a cluster, which all get the requests of the same routes. The
+// comparison of those routes then knows no hosts.
+func (s *side) isOverlay(a *workspace.Assignment) bool {
+	routed := a.Deployment.Assignment(a.ClusterName())
+	if !isPairedByName(a.Resource) || routed == nil || routed.Kind() != eds.KindCluster {
+		return false
+	}
+
+	base := a.Cluster.File
+	isOfOneEnvironment := func(d *deployment.Deployment) bool {
+		isCommon := shareFolder(d.File, base) && deployment.LabelOf(d.File).IsEmpty()
+		return !isCommon && deployment.NameOf(d.File) != deployment.NameOf(base)
+	}
+	if !s.hasFolderCluster(a.Resource) && slices.ContainsFunc(a.Deployment.UsersOf(a.ClusterName()), isOfOneEnvironment) {
+		return false
+	}
+	if shareFolder(a.File, base) || deployment.IsInCommonDirectory(base) {
+		return true
+	}
+
+	// Below a folder that has hosts of its own, a namesake is more likely an example or a fixture.
+	return !slices.ContainsFunc(s.Assignments, func(other workspace.Assignment) bool {
+		return other.NamedBy == a.NamedBy && shareFolder(other.File, base)
+	})
+}
