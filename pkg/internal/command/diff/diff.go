@@ -218,8 +218,15 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		return err
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
+	unchecked := r.inputs.UnreadTypes()
+	if r.maxLoad.IsSet {
+		loads, notes := report.UncheckedLoads()
+		unchecked = slices.Concat(unchecked, loads)
+		report.Notes = append(report.Notes, notes...)
+	}
+
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.IsComplete(), r.inputs.UnreadTypes()), env.Scope.Relative
+	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.IsComplete(), unchecked), env.Scope.Relative
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {

@@ -320,6 +320,9 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 		groups = slices.DeleteFunc(groups, func(g hostGroup) bool { return g.subset == "" })
 	}
 
+	if len(r.Changes) > 0 && c.skipsSubsets(u, groups) {
+		r.loadGap = gapSubsets
+	}
 	r.hasFactors = c.addLoads(r, groups)
 	groups = slices.DeleteFunc(groups, func(g hostGroup) bool { return g.isLent })
 	r.reviewReplacements(groups)

@@ -39,7 +39,8 @@ type Policy struct {
 	Accepted []Acceptance
 	// Incomplete is set if a part of either side is missing. The change then cannot pass, whatever is accepted.
 	Incomplete bool
-	// Unchecked names what a live source did not supply, such as "listeners". It does not affect the verdict.
+	// Unchecked names what a live source did not supply, such as "listeners", and the limits that were skipped.
+	// It does not affect the verdict.
 	Unchecked []string
 }
 
@@ -80,6 +81,7 @@ type circumstances struct {
 	unhashed bool // no request has a hash key, whatever the load balancer
 	// hasFactors is set if load factors describe every move among the hosts of a cluster or subset.
 	hasFactors bool
+	loadGap    loadGap
 	busyLoad   *HostLoad      // the highest load factor under load, or nil if the load makes no difference
 	settled    []diff.Traffic // see settledTraffic
 	asAccepted []diff.Traffic // the same, without an error of the cluster that both versions have

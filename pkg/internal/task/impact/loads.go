@@ -123,6 +123,7 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 			load, ok := c.highestLoad(t.Before, t.After)
 			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
 				hasAllFactors = false
+				r.loadGap = cmp.Or(r.loadGap, c.loadGapOf(t))
 				continue
 			}
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {

@@ -76,7 +76,7 @@ func (b brief) shown(n, limit int) int { return layout.ShownOf(n, limit, b.shows
 // headline states the verdict, and what it does not cover.
 func (b brief) headline() string { return b.verdictText() + NotChecked(b.Unchecked) }
 
-// NotChecked continues a closing line with what the live sources did not supply, if anything.
+// NotChecked continues a closing line with what the run had to skip, if anything.
 func NotChecked(unread []string) string {
 	if len(unread) == 0 {
 		return ""
