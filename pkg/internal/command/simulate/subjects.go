@@ -5,9 +5,12 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -99,6 +102,10 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 		l.gaps.AddNotes(diag.Note{Code: "rps-per-cluster", Text: text})
 	}
 
+	if l.maxFailed.IsSet && l.name == "" {
+		l.gaps.AddNotes(undefinedClusterNotes(inv, shared)...)
+	}
+
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
@@ -108,6 +115,27 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 		}
 	}
 	return subjects, in, nil
+}
+
+// undefinedClusterNotes names the clusters that get traffic but do not exist, so that no result shows its loss.
+func undefinedClusterNotes(inv *workspace.Inventory, shared *simulate.Options) diag.Notes {
+	var names []string
+	for _, p := range inv.Proxies() {
+		o := p.SimulationOptions(shared)
+		for _, split := range p.Routes().Splits(route.Runtime(p.Bootstrap, o), o) {
+			for _, t := range split.Targets {
+				if t.Share > 0 && p.Lacks(t.Cluster) {
+					names = append(names, t.Cluster)
+				}
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	const text = "--max-failed does not count the traffic to clusters that the input does not define (%s); add --routes to check it"
+	return diag.Notes{diag.Notef("cluster-missing", text, phrase.List(grouping.Distinct(names), phrase.Few))}
 }
 
 // withoutRouteAdvice returns the options for files on which --route and --routes fail.
