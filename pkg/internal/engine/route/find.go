@@ -30,6 +30,9 @@ type Flow struct {
 	rivals  []int // see WithRivals
 }
 
+// Chain returns the filter chain that the flow passes.
+func (f *Flow) Chain() *deployment.Chain { return f.chain.Chain }
+
 // Parts returns the listener and the route configuration that define the flow.
 func (f *Flow) Parts() []deployment.Part { return f.chain.Parts }
 

@@ -67,11 +67,11 @@ func (r Reason) withCheckShown() Reason {
 // displayed completes the Display of a reason of the i-th result.
 func (r *Result) displayed(reason Reason, i int) Reason {
 	d := &reason.Display
-	label := cmp.Or(r.label, r.Name)
+	label := cmp.Or(r.label, r.Name) + r.forDomain
 	d.Subject = i
 	d.About = cmp.Or(d.About, label)
 	d.Template = cmp.Or(d.Text, reason.Message)
-	reason.Message = strings.ReplaceAll(reason.Message, theSubject, r.Name)
+	reason.Message = strings.ReplaceAll(reason.Message, theSubject, r.Name+r.forDomain)
 	if reason.Change != nil {
 		d.Text = r.lossOf(reason.Change)
 		d.Unjudged = d.Text == ""

@@ -12,11 +12,11 @@ import (
 )
 
 // checkDomains reports the domains that another virtual host serves afterwards, or none.
-func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePair) {
+func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePair) error {
 	before, _ := was.Message.(*routev3.RouteConfiguration)
 	after, _ := now.Message.(*routev3.RouteConfiguration)
 	if before == nil || after == nil {
-		return
+		return nil
 	}
 
 	pairOf := map[*routev3.VirtualHost]nodePair{}
@@ -27,7 +27,7 @@ func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePai
 			if n == nil {
 				continue
 			}
-			host := n.Message.(*routev3.VirtualHost)
+			host := n.virtualHost()
 			pairOf[host] = p
 			if !unchanged {
 				domains = append(domains, host.GetDomains()...)
@@ -43,9 +43,9 @@ func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePai
 		}
 
 		change := diff.Change{Kind: diff.Route, Field: "domains", Old: domain, Effect: diff.Computed}
+		isListed := slices.Contains(from.Old.virtualHost().GetDomains(), domain)
 		switch {
 		case !servesRequests(from.Old):
-			isListed := slices.Contains(from.Old.Message.(*routev3.VirtualHost).GetDomains(), domain)
 			if !isListed || to.New == nil || !servesRequests(to.New) {
 				continue
 			}
@@ -63,14 +63,18 @@ func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePai
 		default:
 			change.Effect, change.Text = diff.NotComputed, fmt.Sprintf("requests for %s go from virtual host %s to %s", domain, from.Old.Name, to.New.Name)
 			change = c.located(change, place{}, to.New.at.field("domains"))
+			if err := c.followDomain(domain, domainMove{from: from.Old, to: to.New, isListed: isListed}); err != nil {
+				return err
+			}
 		}
 		r.Changes = append(r.Changes, change)
 	}
+	return nil
 }
 
 func servesRequests(host *node) bool {
 	routes := host.children()
-	return host.Message.(*routev3.VirtualHost).GetMatcher() != nil || slices.ContainsFunc(routes, func(n *node) bool { return !answersWithError(n) })
+	return host.virtualHost().GetMatcher() != nil || slices.ContainsFunc(routes, func(n *node) bool { return !answersWithError(n) })
 }
 
 // refusesInstead reports whether a virtual host answers with errors what another one served. A catch-all host that forwards

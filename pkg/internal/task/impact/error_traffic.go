@@ -2,7 +2,6 @@ package impact
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -11,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -154,8 +154,7 @@ func (p *proxy) clusterError(name string, client diag.Client) *diag.Finding {
 	return nil
 }
 
-// reviewRejectedClusters asks for a review of requests that begin to reach a cluster whose error was left out. If it is
-// real, they fail, but nothing shows that it is.
+// reviewRejectedClusters reports requests that begin to reach a cluster whose error was left out. If it is real, they fail.
 func (c *chainComparison) reviewRejectedClusters(r *Result) {
 	for _, t := range r.Traffic {
 		for _, cluster := range t.After.Clusters {
@@ -164,12 +163,28 @@ func (c *chainComparison) reviewRejectedClusters(r *Result) {
 				continue
 			}
 			if f := c.proxies.New.clusterError(cluster.Name, clientOf(&t)); f != nil {
-				message := fmt.Sprintf("%s sends requests to %s, of which %s", theSubject, cluster.Name, rejection(t.Client, string(diag.Rejected), bothVersions, f.Message))
-				at := diff.Change{File: f.File, Line: f.Span.Start.Line}
-				r.addReason(newReason(reasonRejected, f.File, at, message).forReview(checkLoads).causedBy(r.edit))
+				r.addReason(rejectedClusterReason(c.proxies, cluster.Name, f, &t).causedBy(r.edit))
 			}
 		}
 	}
+}
+
+// rejectedClusterReason is a review unless served requests move to an empty EDS file that nothing seems to fill.
+func rejectedClusterReason(p proxyPair, cluster string, f *diag.Finding, t *diff.Traffic) Reason {
+	at := diff.Change{File: f.File, Line: f.Span.Start.Line}
+	reason := newReason(reasonRejected, f.File, at, theSubject+" sends requests to "+cluster)
+	if !isAboutEmptyFile(f) {
+		reason.Message += ", of which " + rejection(t.Client, string(diag.Rejected), bothVersions, f.Message)
+		return reason.forReview(checkLoads)
+	}
+
+	reason.Message += ", whose EDS file has no assignment"
+	wasServed := hostload.LossOf(t.Before).Total() < 1-negligible
+	if !wasServed || !shouldListHosts(p, cluster) {
+		return reason.forReview("another program fills the file")
+	}
+	reason.Message += ", so they fail"
+	return reason
 }
 
 // isRejected reports whether a client has a use for the configuration of a result, but does not accept it.

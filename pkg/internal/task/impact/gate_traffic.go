@@ -56,6 +56,10 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 		if limitsOnlyLoad && r.hasFactors && !r.movesKeys(t) {
 			counted = min(moved, movesOf(t).betweenRegions()-recovered)
 		}
+		if clientOf(t) == diag.Envoy {
+			moved = max(moved, r.subsetShift-recovered)
+			counted = max(counted, r.subsetShift-recovered)
+		}
 
 		own := r.trafficHarms(t, counted, p.MaxShift)
 		if t == traffic.LocalityWeighted {

@@ -11,7 +11,8 @@
 //     error, or new requests to one, also need review. The old error must be in the same cluster, unless a route is simulated.
 //  4. It reports the errors (error_reasons.go): an old one is set aside, a doubtful one needs review, and a new one fails.
 //  5. It asks for a review of each change that it could not compare (uncompared.go).
-//  6. It judges the requests to a cluster's subsets that no compared route has shown (subset_losses.go).
+//  6. It simulates the targets of added and edited routes (dead_routes.go, new_targets.go).
+//  7. It judges the requests to a cluster's subsets that no compared route has shown (subset_losses.go).
 //
 // An error is a finding for which a client rejects something. An obstacle is an error outside the simulated resource that keeps
 // Envoy from loading it, such as a missing node.
@@ -96,6 +97,7 @@ type Report struct {
 
 	changed   []filePair
 	setAside  []SharedError
+	warnings  []warning        // that have a reason
 	lastLines map[fileLine]int // where the changed values end, by their first line
 	// relatedUnread are the changed files that were not read, and whose change bears on Envoy.
 	relatedUnread []string
@@ -115,6 +117,7 @@ type Result struct {
 	// explained is set if reasons covers the changes whose effect is not computed. Otherwise each is a reason for review.
 	explained bool
 	circumstances
+	subsetShift float64 // the share that a route moves between subsets
 
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string
@@ -148,6 +151,10 @@ type comparison struct {
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
 	sharedRoutes    map[firstChains]*sharedRoutes
+	followedDomains map[domainMove]bool
+
+	// These are kept for reviewDeadRoutes and reviewEmptySubsets.
+	addedTargets, editedTargets []newTarget
 
 	// These are set if there is a Checkout.
 	advisors       [2]*rendering.Advisor
@@ -159,7 +166,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
-		sharedRoutes: map[firstChains]*sharedRoutes{}, comparedFlows: map[route.FlowID]bool{},
+		sharedRoutes: map[firstChains]*sharedRoutes{}, comparedFlows: map[route.FlowID]bool{}, followedDomains: map[domainMove]bool{},
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.lastLines = map[fileLine]int{}
@@ -176,7 +183,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 		}
 	}
 
-	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles}
+	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles, c.reviewDeadRoutes, c.reviewEmptySubsets}
 	switch {
 	case o.Name != "":
 		steps = steps[:1]

@@ -4,11 +4,9 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -176,7 +174,6 @@ func objectAround(manifest []byte, line int) (span diag.Span) {
 
 // withoutShownErrors leaves out the errors in Istio's objects, such as an empty subset, if the report shows requests failing.
 func (report *Report) withoutShownErrors(warnings []warning) []warning {
-	failsMore := func(t diff.Traffic) bool { return accepted(&t) && hostload.CompareFailures(t.Before, t.After).Rise() }
 	isOutage := func(r Reason) bool { return r.Level == Fail || r.Kind == reasonUnknown }
 	return slices.DeleteFunc(warnings, func(w warning) bool {
 		return w.Severity == diag.Error && slices.ContainsFunc(report.Results, func(r *Result) bool {

@@ -24,7 +24,8 @@ const (
 	// REVIEW if that depends on which subset they select, and the input does not show it.
 	// Also REVIEW for a failover.
 	reasonFailures = "failures"
-	// FAIL if a client newly rejects the configuration. REVIEW if an old error affects the change.
+	// FAIL if a client newly rejects the configuration, or traffic moves to a new cluster whose EDS file should not be empty.
+	// REVIEW if an old error affects the change.
 	reasonRejected = "rejected"
 	// FAIL if a listener or filter chain is gone, or a cluster or route configuration that is still in use is removed or renamed.
 	// REVIEW if the input does not show whether it is in use. FAIL also if a file that held configuration is now empty or holds other text.
@@ -98,6 +99,10 @@ const (
 	reasonUnblocked = "unblocked"
 	// Advisory REVIEW: a new route, filter, tracer, log or stats sink names a cluster that does not exist.
 	reasonUnknown = "unknown-cluster"
+	// Advisory REVIEW: a new route or TCP proxy leads to a cluster that loses its requests. The subject is the cluster.
+	reasonDeadRoute = "dead-route"
+	// Advisory REVIEW: a newly selected subset has no hosts, so its requests fall back to others. The subject is the cluster.
+	reasonEmptySubset = "empty-subset"
 )
 
 // anyNotComputed accepts every change whose effect is not computed.

@@ -16,17 +16,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
+const checkConditions = "the new conditions accept every request that the old ones did"
+
 // reroute reports the requests of a virtual host that another route takes afterwards, or none, because routes were added,
 // removed or reordered or match other requests. Nothing says how many there are, so the shares are fractions of them.
 func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error {
-	same := map[*node]*node{} // the old version of each new route that matches the same requests
-	for _, p := range pairs {
-		if p.Old != nil && p.New != nil && p.Old.Settings[route.MatchSetting] == p.New.Settings[route.MatchSetting] {
-			same[p.New] = p.Old
-		}
-	}
-	origins := grouping.Map(after, func(n *node) int { return slices.Index(before, same[n]) })
-
+	origins := originsOf(before, after, pairs)
 	reported := map[string]*Result{}
 	oldRoutes, newRoutes := grouping.Map(before, (*node).route), grouping.Map(after, (*node).route)
 	for _, h := range route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies)) {
@@ -52,7 +47,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			}
 			r.describeHandover(was, now, pairs)
 			if h.Undecided {
-				r.doubt = "the new conditions accept every request that the old ones did"
+				r.doubt = checkConditions
 			}
 
 			isNewMatch := h.To >= 0 && origins[h.To] < 0
@@ -78,6 +73,17 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 		}
 	}
 	return nil
+}
+
+// originsOf returns, for each new route, the index of its old version if that matches the same requests, and otherwise -1.
+func originsOf(before, after []*node, pairs []nodePair) []int {
+	same := map[*node]*node{}
+	for _, p := range pairs {
+		if p.Old != nil && p.New != nil && p.Old.Settings[route.MatchSetting] == p.New.Settings[route.MatchSetting] {
+			same[p.New] = p.Old
+		}
+	}
+	return grouping.Map(after, func(n *node) int { return slices.Index(before, same[n]) })
 }
 
 // actionOf names the clusters of a route, or else what it does.
@@ -174,7 +180,12 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.Name, err)
 	}
-	if slices.ContainsFunc(traffic, differs) {
+	r.subsetShift, err = c.subsetShift(withFraction(was), after, traffic)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", r.Name, err)
+	}
+
+	if slices.ContainsFunc(traffic, differs) || r.subsetShift > negligible {
 		if c.losesTrack(traffic) {
 			change.Effect = diff.NotComputed
 		}

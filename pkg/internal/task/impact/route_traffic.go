@@ -39,6 +39,12 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 	if err != nil {
 		return err
 	}
+	r.subsetShift, err = c.subsetShift(before, after, r.Traffic)
+	if err != nil {
+		return err
+	}
+
+	c.editedTargets = append(c.editedTargets, c.newTargetsOf(&now, c.proxies, r)...)
 	for _, id := range after.IDs() {
 		c.comparedFlows[id] = true
 	}

@@ -51,6 +51,12 @@ func (n node) route() *routev3.Route {
 	return r
 }
 
+// virtualHost returns the message of a virtual host, and nil for any other node.
+func (n node) virtualHost() *routev3.VirtualHost {
+	host, _ := n.Message.(*routev3.VirtualHost)
+	return host
+}
+
 // children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host.
 func (n node) children() (children []*node) {
 	switch m := n.Message.(type) {
@@ -261,6 +267,7 @@ func (c *chainComparison) compareOwn(was, now node, children []nodePair, order [
 		r.Changes[0].Summary = now.asNewRoute() + now.otherSettings()
 		r.label = now.parent
 		c.reviewUnknownClusters(r, now)
+		c.addedTargets = append(c.addedTargets, c.newTargetsOf(&now, c.proxies, r)...)
 	default:
 		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteRemoved, Old: was.Selector, Effect: rerouted}, was.at, now.at)}
 		r.Changes[0].Summary = "route " + was.requests() + " to " + actionOf(&was) + " removed"
@@ -270,7 +277,9 @@ func (c *chainComparison) compareOwn(was, now node, children []nodePair, order [
 	_, isHost := either.Message.(*routev3.VirtualHost)
 	both := was.Node != nil && now.Node != nil && !c.AssignmentsOnly
 	if both && either.Flow == nil && !isHost {
-		c.checkDomains(r, was, now, children)
+		if err := c.checkDomains(r, was, now, children); err != nil {
+			return err
+		}
 	}
 	c.add(r)
 	return nil

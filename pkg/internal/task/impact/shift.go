@@ -24,6 +24,10 @@ func (r *Result) isRejected() bool {
 	return slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) })
 }
 
+func failsMore(t diff.Traffic) bool {
+	return accepted(&t) && hostload.CompareFailures(t.Before, t.After).Rise()
+}
+
 // differs reports whether any request has another outcome.
 func differs(t diff.Traffic) bool {
 	hostsDiffer := slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool { return e.Delta != 0 })

@@ -56,6 +56,7 @@ type proxy struct {
 	running      map[string]*eds.Resource // the assignments from which Envoy keeps removed hosts, with those hosts, by cluster
 
 	targets map[targetKey]*simulate.Result // see simulateTarget
+	routed  func() map[string][]string     // see routedLabels
 }
 
 func newSide(in Side, routing *simulate.Options) *side {
@@ -102,6 +103,7 @@ func (s *side) addProxies(routing *simulate.Options) {
 		}
 		p.splits, p.texts = sync.OnceValue(p.splitRoutes), sync.OnceValue(p.mentionedTexts)
 		p.calls = sync.OnceValue(func() calls { return findCalls(p) })
+		p.routed = sync.OnceValue(p.routedLabels)
 		s.proxies = append(s.proxies, p)
 		s.proxyOf[d] = p
 	}

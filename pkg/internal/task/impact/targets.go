@@ -1,9 +1,12 @@
 package impact
 
 import (
-	"fmt"
+	"encoding/json"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -15,11 +18,52 @@ type targetKey struct {
 }
 
 func keyOfTarget(t simulate.Target, client diag.Client) targetKey {
-	key := targetKey{client: client, cluster: t.Cluster, tcp: t.TCP, highPriority: t.HighPriority}
-	if len(t.MetadataMatch) > 0 {
-		key.labels = fmt.Sprintf("%#v", t.MetadataMatch) // Envoy tells 2 from "2"
+	return targetKey{client: client, cluster: t.Cluster, labels: labelText(t), tcp: t.TCP, highPriority: t.HighPriority}
+}
+
+// labelText writes the metadata of a target as JSON, because Envoy tells 2 from "2".
+func labelText(t simulate.Target) string {
+	if len(t.MetadataMatch) == 0 {
+		return ""
 	}
-	return key
+	text, _ := json.Marshal(t.MetadataMatch) // the values of a Struct always encode
+	return string(text)
+}
+
+// targetsOf returns the targets to which a flow sends any requests.
+func (p *proxy) targetsOf(flow *route.Flow, client diag.Client) []simulate.Target {
+	return slices.DeleteFunc(flow.Split(client, p.runtime, p.options).Targets, func(t simulate.Target) bool { return t.Share == 0 })
+}
+
+// routedLabels returns the labelText of each target that gets requests, by cluster.
+func (p *proxy) routedLabels() map[string][]string {
+	labels := map[string][]string{}
+	for _, split := range p.splits() {
+		for _, t := range split.Targets {
+			if t.Share > 0 {
+				labels[t.Cluster] = append(labels[t.Cluster], labelText(t))
+			}
+		}
+	}
+	return labels
+}
+
+// routesToCluster reports whether a proxy, which may be nil, has a route that sends requests to a cluster.
+func (p *proxy) routesToCluster(name string) bool { return p != nil && len(p.routed()[name]) > 0 }
+
+// routesTo is routesToCluster for the requests with the metadata of a target.
+func (p *proxy) routesTo(t simulate.Target) bool {
+	return p != nil && slices.Contains(p.routed()[t.Cluster], labelText(t))
+}
+
+// reachedBy returns the assignments behind a simulated target. An aggregate cluster has several.
+func (p *proxy) reachedBy(outcome *simulate.Result) (assignments []*eds.Resource) {
+	for _, cluster := range outcome.Clusters {
+		if r := p.Assignment(cluster.Name); r != nil {
+			assignments = append(assignments, r)
+		}
+	}
+	return assignments
 }
 
 // simulateTarget follows all requests for one target of a proxy's routes to the hosts, and validates the clusters on the way.

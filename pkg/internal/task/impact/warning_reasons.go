@@ -34,6 +34,8 @@ func (report *Report) addWarnings(in Side, warnings []warning) {
 	for i := range warnings {
 		warnings[i].result = report.resultFor(&warnings[i])
 	}
+	report.warnings = append(report.warnings, warnings...)
+
 	for _, group := range grouping.By(warnings, func(w warning) [4]any { return [4]any{w.result, w.Rule, w.MissingCluster, w.harmful} }) {
 		w := group[0]
 		message, hint := in.wordsOf(&w)

@@ -17,8 +17,9 @@ import (
 
 // wording is what a Result has only for people. See Display.
 type wording struct {
-	label    string // its name without indexes, or ""
-	rerouted bool   // see Subject.Rerouted
+	label     string // its name without indexes, or ""
+	rerouted  bool   // see Subject.Rerouted
+	forDomain string // follows the name if the traffic is only that of a moved domain
 	// takeover describes a new route that takes requests from another, and unmatched a route whose requests find none.
 	takeover        Display
 	unmatched       string

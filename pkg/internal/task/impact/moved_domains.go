@@ -1,0 +1,101 @@
+package impact
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+)
+
+// domainMove is equal for the domains that go from one virtual host to another in the same way.
+type domainMove struct {
+	from, to *node
+	isListed bool // the old virtual host named the domain, and did not just match it by a wildcard
+}
+
+// canFollow is false if the lists of routes do not decide what happens to the requests. A stricter require_tls redirects them.
+func (m domainMove) canFollow() bool {
+	from, to := m.from.virtualHost(), m.to.virtualHost()
+	return from.GetMatcher() == nil && to.GetMatcher() == nil && to.GetRequireTls() <= from.GetRequireTls()
+}
+
+// followDomain reports the requests for a domain that its old virtual host served, and that its new one loses.
+func (c *chainComparison) followDomain(domain string, m domainMove) error {
+	leavesPassthrough := c.generated && !m.isListed // as the names of every new Service do
+	if c.followedDomains[m] || leavesPassthrough || !m.canFollow() {
+		return nil
+	}
+	c.followedDomains[m] = true
+
+	before, after := m.from.children(), m.to.children()
+	seen := map[string]bool{}
+	for _, h := range c.allHandovers(before, after) {
+		was, now := before[h.From], &node{}
+		if h.To >= 0 && !isNotFoundPage(after[h.To]) {
+			now = after[h.To]
+		}
+
+		mayBeUnused := now.Node == nil && !m.isListed // a new site need not have the paths of the wildcard
+		key := fmt.Sprintln(treatmentOf(was), treatmentOf(now), h.Undecided)
+		if answersWithError(was) || mayBeUnused || seen[key] {
+			continue
+		}
+		seen[key] = true
+
+		r, err := c.handOver(*was, *now)
+		if err != nil {
+			return err
+		}
+		if h.Undecided {
+			r.doubt = checkConditions
+		}
+		if r.losesRequests() {
+			r.describeMovedDomain(domain, m.to, now)
+			c.add(r)
+		}
+	}
+	return nil
+}
+
+// allHandovers compares the routes of two virtual hosts. Unlike route.Handovers, it includes those with equal conditions.
+func (c *chainComparison) allHandovers(before, after []*node) []route.Handover {
+	origins := originsOf(before, after, pairNodes(before, after))
+	oldRoutes, newRoutes := grouping.Map(before, (*node).route), grouping.Map(after, (*node).route)
+	handovers := route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies))
+
+	index := func(s route.Shadow) int { return s.Index }
+	wasHidden, isHidden := grouping.Set(route.Shadowed(oldRoutes), index), grouping.Set(route.Shadowed(newRoutes), index)
+	for to, from := range origins {
+		if from >= 0 && !wasHidden[from] && !isHidden[to] {
+			handovers = append(handovers, route.Handover{From: from, To: to, All: true})
+		}
+	}
+	return handovers
+}
+
+// treatmentOf is equal for routes that serve the same share of their requests.
+func treatmentOf(n *node) string {
+	if n.Node == nil {
+		return ""
+	}
+	if _, isPartial := n.Settings[route.FractionSetting]; isPartial { // the share depends on the routes after it
+		return n.Path
+	}
+	return fmt.Sprint(destination(*n), n.Aborted)
+}
+
+// losesRequests reports whether the result of a route shows that more of its requests fail.
+func (r *Result) losesRequests() bool {
+	isFailure := func(reason Reason) bool { return reason.Level == Fail }
+	return slices.ContainsFunc(r.Traffic, failsMore) || slices.ContainsFunc(r.reasons, isFailure)
+}
+
+// describeMovedDomain words the result for requests that a route of another virtual host takes, or none.
+func (r *Result) describeMovedDomain(domain string, host, now *node) {
+	r.rerouted = true
+	r.forDomain = " for " + domain
+	if now.Node == nil {
+		r.unmatched = "requests of " + theSubject + " may match no route of virtual host " + host.Name + " and fail"
+	}
+}

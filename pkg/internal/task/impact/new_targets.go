@@ -1,0 +1,134 @@
+package impact
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// newTarget is a cluster or subset to which an added or edited route sends requests. A TCP proxy counts as a route.
+type newTarget struct {
+	simulate.Target
+	client  diag.Client
+	proxies proxyPair // Old is nil for a new proxy
+	route   *node
+	result  *Result // of the route, or of its new listener
+}
+
+// newTargetsOf returns the targets of a route, or of all routes below another node.
+func (c *comparison) newTargetsOf(n *node, p proxyPair, r *Result) (targets []newTarget) {
+	if !c.comparesAll() || c.generated {
+		return nil
+	}
+	for _, child := range n.children() {
+		targets = append(targets, c.newTargetsOf(child, p, r)...)
+	}
+	if n.Flow == nil || n.Settings[route.FractionSetting].Never {
+		return targets
+	}
+
+	for _, client := range p.New.clients {
+		for _, t := range p.New.targetsOf(n.Flow, client) {
+			if !c.now.hasVariable(n.at.file, t.Cluster+" "+route.SubsetName(t.MetadataMatch)) {
+				targets = append(targets, newTarget{Target: t, client: client, proxies: p, route: n, result: r})
+			}
+		}
+	}
+	return targets
+}
+
+// hasVariable reports whether a text from a file contains a placeholder, or its sample.
+func (s Side) hasVariable(file, text string) bool {
+	isInText := func(sample placeholder.Replacement) bool {
+		return sample.IsDistinct() && strings.Contains(text, sample.Value)
+	}
+	return eds.HasPlaceholder(text) || slices.ContainsFunc(s.samplesOf(file), isInText)
+}
+
+// groupByOutcome collects the targets that need to be judged only once.
+func groupByOutcome(targets []newTarget) [][]newTarget {
+	type key struct {
+		targetKey
+		chain *deployment.Chain
+	}
+	return grouping.By(targets, func(t newTarget) key { return key{keyOfTarget(t.Target, t.client), t.route.Flow.Chain()} })
+}
+
+// advise adds an advisory review at the route of a target. Its subject is the cluster, which many routes may share.
+func (c *comparison) advise(t newTarget, kind, message, check string) {
+	at := diff.Change{File: t.route.at.file, Line: c.spanOf(t.route.at).Start.Line}
+	t.result.addReason(newReason(kind, t.Cluster, at, message).asAdvice(check).causedBy(t.result.edit))
+}
+
+// reviewEmptySubsets asks for a review of each newly selected subset whose requests fall back to other hosts.
+func (c *comparison) reviewEmptySubsets() error {
+	for _, group := range groupByOutcome(slices.Concat(c.editedTargets, c.addedTargets)) {
+		t := group[0]
+		if len(t.MetadataMatch) == 0 {
+			continue
+		}
+		outcome, err := t.proxies.New.simulateTarget(t.Target, t.client)
+		if err != nil {
+			return err
+		}
+		if !fallsBack(t, outcome) || t.proxies.Old.routesTo(t.Target) || c.mayFindSubset(t, outcome) {
+			continue
+		}
+
+		message := fmt.Sprintf("%s selects %s, but cluster %s has no such subset, so the traffic falls back to other endpoints",
+			theSubject, labelText(t.Target), t.Cluster)
+		c.advise(t, reasonEmptySubset, message, "a subset selector has these keys, and the new hosts have these values")
+	}
+	return nil
+}
+
+// fallsBack reports whether a target is served by other hosts than those that it selects.
+func fallsBack(t newTarget, outcome *simulate.Result) bool {
+	if outcome.Subset == nil || outcome.Subset.Hosts == 0 {
+		return false
+	}
+
+	policy := eds.EnvoyPolicy(clusterOf(t.proxies.New.Assignment(t.Cluster)), eds.NewestEnvoy)
+	if policy.Subset != nil && policy.Subset.AllowRedundantKeys {
+		return keysUsed(*outcome.Subset) == 0
+	}
+	return keysUsed(*outcome.Subset) < len(t.MetadataMatch)
+}
+
+// mayFindSubset reports whether a target that matches no subset may do so in a real proxy: a filter adds the keys that it lacks,
+// or the label of a host is a variable.
+func (c *comparison) mayFindSubset(t newTarget, outcome *simulate.Result) bool {
+	hasUnknownFilters := t.route.Flow.Chain().Listener == nil
+	mayGetKeys := hasUnknownFilters || t.route.Flow.FilterMayChooseSubset()
+
+	for _, r := range t.proxies.New.reachedBy(outcome) {
+		isVariable := func(label string) bool { return c.now.hasVariable(r.File, label) }
+		mayServe := func(h hostload.Host) bool {
+			labels := route.SubsetCriteria(h.GetMetadata())
+			isOpen := mayGetKeys
+			for key, value := range t.MetadataMatch {
+				if isVariable(fmt.Sprint(labels[key])) {
+					isOpen = true
+				} else if !reflect.DeepEqual(labels[key], value) {
+					return false
+				}
+			}
+			return isOpen
+		}
+		if lacksOnlySubset(r) && slices.ContainsFunc(hostload.HostsOf(r), mayServe) {
+			return true
+		}
+	}
+	return false
+}

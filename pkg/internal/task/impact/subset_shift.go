@@ -1,0 +1,139 @@
+package impact
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// subsetMove has the shares of a route's requests that one subset gets before and after a change.
+type subsetMove struct {
+	simulate.Target
+	before, after float64
+}
+
+// subsetShift returns the share of Envoy's traffic that a flow moves if it divides its requests differently among subsets.
+// The shares of the hosts cannot show that, because new hosts look like growth and unknown ones have no shares.
+func (c *chainComparison) subsetShift(was, now *route.Flow, traffic []diff.Traffic) (float64, error) {
+	i := slices.IndexFunc(traffic, envoyAcceptsBoth)
+	if i < 0 || now == nil || len(c.proxies.New.options.MetadataMatch) > 0 {
+		return 0, nil
+	}
+
+	moves := subsetMoves(c.proxies.Old.targetsOf(was, diag.Envoy), c.proxies.New.targetsOf(now, diag.Envoy))
+	total, changesSubset := 0.0, false
+	for _, ofCluster := range grouping.By(moves, func(m *subsetMove) string { return m.Cluster }) {
+		if err := joinReplacedSubsets(c.proxies, ofCluster); err != nil {
+			return 0, err
+		}
+
+		var gained, lost float64
+		for _, m := range ofCluster {
+			gained += max(0, m.after-m.before)
+			lost += max(0, m.before-m.after)
+		}
+		total += gained
+		if min(gained, lost) > negligible && mayHaveSubsets(c.proxies.New.Assignment(ofCluster[0].Cluster)) {
+			changesSubset = true
+		}
+	}
+
+	if !changesSubset {
+		return 0, nil
+	}
+	return rounded(min(total, mayChangeAddress(&traffic[i]))), nil
+}
+
+func mayHaveSubsets(r *eds.Resource) bool { return r == nil || r.HasSubsets() || r.IsAggregate() }
+
+// subsetMoves joins the targets of two versions of a route, and puts the busiest first.
+func subsetMoves(before, after []simulate.Target) (moves []*subsetMove) {
+	byKey := map[[2]string]*subsetMove{}
+	moveOf := func(t simulate.Target) *subsetMove {
+		key := [2]string{t.Cluster, labelText(t)}
+		if byKey[key] == nil {
+			byKey[key] = &subsetMove{Target: t}
+			moves = append(moves, byKey[key])
+		}
+		return byKey[key]
+	}
+
+	for _, t := range before {
+		moveOf(t).before += t.Share
+	}
+	for _, t := range after {
+		moveOf(t).after += t.Share
+	}
+	slices.SortStableFunc(moves, func(a, b *subsetMove) int { return cmp.Compare(b.before+b.after, a.before+a.after) })
+	return moves
+}
+
+// joinReplacedSubsets gives each new subset of a cluster the past of the one that it replaces, as in a rolling update.
+func joinReplacedSubsets(p proxyPair, moves []*subsetMove) error {
+	for _, old := range moves {
+		for _, next := range moves {
+			isAbandoned := old.before > 0 && old.after == 0
+			isNew := next.before == 0 && next.after > 0
+			if !isAbandoned || !isNew {
+				continue
+			}
+
+			same, err := mayBeSameSubset(p, old.Target, next.Target)
+			if err != nil {
+				return err
+			}
+			if same {
+				next.before, old.before = old.before, 0
+			}
+		}
+	}
+	return nil
+}
+
+// mayBeSameSubset is false if the requests leave hosts that stay in service, as in a switch from blue to green.
+func mayBeSameSubset(p proxyPair, was, now simulate.Target) (bool, error) {
+	if eds.HasPlaceholder(route.SubsetName(was.MetadataMatch)) || eds.HasPlaceholder(route.SubsetName(now.MetadataMatch)) {
+		return true, nil
+	}
+
+	before, oldErr := p.Old.simulateTarget(was, diag.Envoy)
+	after, err := p.New.simulateTarget(now, diag.Envoy)
+	if err := errors.Join(oldErr, err); err != nil {
+		return false, err
+	}
+	if len(before.Endpoints) == 0 || len(after.Endpoints) == 0 { // other keys may select the same unknown hosts
+		return !slices.Equal(slices.Sorted(maps.Keys(was.MetadataMatch)), slices.Sorted(maps.Keys(now.MetadataMatch))), nil
+	}
+
+	served := sharesByAddress(before)
+	isShared := func(e simulate.Endpoint) bool { return served[e.Address] > 0 && e.Share > 0 }
+	staysInService := func(e simulate.Endpoint) bool { return served[e.Address] > 0 && !hostload.IsDown(e.Health) }
+	return slices.ContainsFunc(after.Endpoints, isShared) || !slices.ContainsFunc(after.Endpoints, staysInService), nil
+}
+
+// mayChangeAddress returns the share of some traffic that goes to another address, or to an unknown one.
+func mayChangeAddress(t *diff.Traffic) float64 {
+	share := t.After.Untraced
+	before := sharesByAddress(t.Before)
+	for address, after := range sharesByAddress(t.After) {
+		share += max(0, after-before[address])
+	}
+	return share
+}
+
+func sharesByAddress(r *simulate.Result) map[string]float64 {
+	shares := map[string]float64{}
+	for i := range r.Endpoints {
+		shares[r.Endpoints[i].Address] += r.Endpoints[i].Share
+	}
+	return shares
+}
