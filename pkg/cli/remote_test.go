@@ -52,8 +52,10 @@ func TestEveryCommandNamesUnreadStatistics(t *testing.T) {
 
 func TestSignInPageIsNotStatistics(t *testing.T) {
 	t.Parallel()
-	admin := envoyWithStats(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<html>Sign in</html>") })
-	expectRun(t, exit.OK, "not checked: the proxy's statistics", "validate", admin)
+	for _, page := range []string{"<html>Sign in</html>", "OK", ""} {
+		admin := envoyWithStats(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, page) })
+		expectRun(t, exit.OK, "not checked: the proxy's statistics", "validate", admin)
+	}
 }
 
 func TestEnvoyWithoutServerInfoIsFound(t *testing.T) {

@@ -142,9 +142,6 @@ func (r *fetchRun) checkHeld(c *source.Client, s *source.Snapshot, needsVerdict,
 		v.Coverage.UncheckedGRPC = []string{"its routes", "its connection"}
 	}
 	v.Coverage = coverage.WithUnread(v.Coverage, s.UnreadTypes())
-	if s.HidesRejections() {
-		v.Coverage.Unchecked = append(v.Coverage.Unchecked, "rejected updates, which its stats_matcher hides")
-	}
 
 	isOverruled := r.printsStatus(c) && v.Count(diag.Error) > 0
 	if isOverruled { // the table has the client's own verdict, and not every client is grpc-go

@@ -71,11 +71,6 @@ func (s *Snapshot) factsMissingFrom(file *eds.File) []*admindump.Fact {
 	})
 }
 
-// HidesRejections reports whether an Envoy keeps no count of the rejected updates of one of the assignments.
-func (s *Snapshot) HidesRejections() bool {
-	return slices.ContainsFunc(s.Assignments, func(h Held) bool { return s.State.HidesRejections(h.ClusterName()) })
-}
-
 // Faults returns those of the Facts that are wrong now.
 func (s *Snapshot) Faults() []*admindump.Fact {
 	return slices.DeleteFunc(slices.Clone(s.Facts()), func(f *admindump.Fact) bool { return !f.IsCurrentFault() })

@@ -38,6 +38,8 @@ const (
 // errWebPage is how a sign-in page in front of an admin interface refuses the statistics, with the status 200.
 var errWebPage = errors.New("/stats is a web page")
 
+var errNoStats = errors.New("/stats has no statistics")
+
 // Read returns what the client holds now, with the facts about its state. Explain makes its errors fit for people.
 func (c *Client) Read(ctx context.Context, purpose Purpose) (snapshot *Snapshot, err error) {
 	if c.Kind == diag.GRPC {
@@ -137,6 +139,9 @@ func (c *Client) readPages(ctx context.Context, get pageGetter, purpose Purpose)
 	}
 
 	s.State = admindump.Inspect(pages)
+	if s.StatsError == nil && s.State.LacksStats() {
+		s.StatsError = errNoStats
+	}
 	s.Subjects = applied.Subjects(c.Names, admin.Dump.Resources)
 	s.learnNames(admin.Dump.Resources)
 	if purpose == AsFile || len(c.Names) == 0 {

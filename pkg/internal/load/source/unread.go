@@ -54,6 +54,11 @@ func (s *Snapshot) UnreadTypes(except ...served.Type) []string {
 	if s.StatsError != nil {
 		return []string{coverage.Statistics}
 	}
+
+	clusters := grouping.Map(s.Assignments, func(h Held) string { return h.ClusterName() })
+	if s.State.HidesRejections(clusters...) {
+		return []string{coverage.HiddenRejections}
+	}
 	return grouping.Map(s.unreadInScope(except), s.unreadNoun)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // Kind is a part of the configuration that a client accepts or rejects as a whole.
@@ -175,6 +176,14 @@ type Summary struct {
 // Statistics is among the unchecked parts if a running Envoy did not supply them. It may then be rejecting its updates.
 const Statistics = "the proxy's statistics"
 
+// HiddenRejections is among the unchecked parts if an Envoy does not count them.
+const HiddenRejections = "rejected updates, which its stats_matcher hides"
+
+// MayMissRejections reports whether a proxy could be rejecting updates without any finding.
+func MayMissRejections(s Summary) bool {
+	return slices.Contains(s.Unchecked, Statistics) || slices.Contains(s.Unchecked, HiddenRejections)
+}
+
 // WithUnread returns s with what a live source did not supply, such as "listeners".
 func WithUnread(s Summary, types []string) Summary {
 	s.Unchecked = slices.Concat(types, s.Unchecked)
@@ -187,6 +196,11 @@ type Input struct {
 	*eds.File
 	AssignmentsOnly bool
 	Generated       bool // by istiod, so only the scripts in it are the user's own
+}
+
+// hidesRejections reports whether the file has the saved pages of an Envoy that does not count them.
+func (in Input) hidesRejections() bool {
+	return in.State().HidesRejections(grouping.Map(in.Resources, (*eds.Resource).ClusterName)...)
 }
 
 // Summarize counts what was checked in some files, and names what was not.
@@ -206,6 +220,9 @@ func Summarize(inputs []Input) Summary {
 		for _, c := range in.Configs {
 			s.addConfig(c, in)
 		}
+	}
+	if slices.ContainsFunc(inputs, Input.hidesRejections) {
+		unread = append(unread, HiddenRejections)
 	}
 	s.gaps.addParts(s.settings)
 	s.gaps.addScripts(s.generated)

@@ -179,6 +179,8 @@ type State struct {
 	routesInUse   map[string]bool // by the active listeners
 	stats         Stats
 	statNames     map[string]string // of the clusters that have another name in statistics
+	lacksStats    bool              // see LacksStats
+	hidesOthers   bool              // a stats_matcher hides the update counters of CDS, LDS or RDS
 	uncounted     map[string]bool   // the clusters whose update counters a stats_matcher hides
 	servers       map[string]bool   // the clusters of management servers
 	index         map[factKey]*Fact
@@ -262,8 +264,17 @@ func (s *State) IsRetired(routeConfig string) bool {
 	return s != nil && s.knowsRouteUse && !s.routesInUse[routeConfig]
 }
 
-// HidesRejections reports whether a stats_matcher hides the rejected updates of a cluster's assignment.
-func (s *State) HidesRejections(cluster string) bool { return s.uncounted[cluster] }
+// HidesRejections reports whether a stats_matcher hides the rejected updates of CDS, LDS or RDS, or of the assignment of one of
+// the given clusters. s may be nil.
+func (s *State) HidesRejections(clusters ...string) bool {
+	if s == nil {
+		return false
+	}
+	return s.hidesOthers || slices.ContainsFunc(clusters, func(name string) bool { return s.uncounted[name] })
+}
+
+// LacksStats reports whether the pages have no statistic at all, although the proxy hides none.
+func (s *State) LacksStats() bool { return s.lacksStats }
 
 // IsControlPlane reports whether the proxy gets configuration through a cluster.
 func (s *State) IsControlPlane(cluster string) bool { return s.servers[cluster] }

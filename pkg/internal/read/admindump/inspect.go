@@ -39,6 +39,7 @@ func Inspect(p *Pages) *State {
 	}
 	_ = json.Unmarshal(in.dump.Bootstrap, &in.boot) // without it, the checks that need it are skipped
 	in.hidden = in.boot.Stats.Matcher != nil && p.Stats != nil
+	in.lacksStats = len(in.stats) == 0 && !in.hidden
 	if p.UsedOnly && !in.hidden {
 		in.stats.restoreZeros()
 	}

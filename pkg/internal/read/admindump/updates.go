@@ -34,6 +34,12 @@ func (in *inspection) failedUpdates(of Subject, scope Scope, file string) {
 	}
 }
 
+// isUncounted reports whether a stats_matcher hides the rejections of a subscription.
+func (in *inspection) isUncounted(scope Scope) bool {
+	mayBeZero := in.usedOnly && scope[updateAttempt].Name != ""
+	return in.hidden && scope[updateRejected].Name == "" && !mayBeZero
+}
+
 // wasUpdated reports whether the statistics show that an update was accepted. /reset_counters clears the count of updates,
 // but not the time and version of the last one.
 func wasUpdated(scope Scope) bool {
@@ -68,6 +74,10 @@ func (in *inspection) warmingNames() []string {
 
 // wildcard checks CDS or LDS. held says whether the proxy has any resource from it.
 func (in *inspection) wildcard(of Subject, source ConfigSource, scope Scope, section Section, held bool, list string) {
+	if source.isSet() && in.isUncounted(scope) {
+		in.hidesOthers = true
+	}
+
 	shown := in.subscription(of, scope, source.FilePath())
 	if held {
 		if scope[updateRejected].Count()+scope[fetchTimeout].Count() == 0 { // the counters may have been reset
@@ -187,6 +197,7 @@ func (in *inspection) routeUpdates() {
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {
 			sources[route.Name] = route.Source
+			in.hidesOthers = in.hidesOthers || in.isUncounted(in.stats[RouteScope][in.stats.ScopeName(RouteScope, route.Name)])
 			in.addRouteSource(route)
 		}
 	}
@@ -267,8 +278,7 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 		in.Add(NoLEDSEndpoints, of, statEvidence(leds, updateSuccess, fetchTimeout)...)
 	}
 
-	mayBeZero := in.usedOnly && scope[updateAttempt].Name != ""
-	in.uncounted[c.Name] = in.hidden && scope[updateRejected].Name == "" && !mayBeZero
+	in.uncounted[c.Name] = in.isUncounted(scope)
 
 	mayHaveBrokenFile := !c.defined && scope[updateFailure].Count() > 0
 	if scope[updateRejected].Name == "" || mayHaveBrokenFile {

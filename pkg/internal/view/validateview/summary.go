@@ -123,7 +123,7 @@ func (v *Validation) found(counts [diag.Error + 1]int, isIncomplete bool) string
 	if v.Coverage.HasStateNotes && counts[diag.Error]+counts[diag.Warning] == 0 {
 		return strings.Join(parts, ", ") + ", but the client may not serve all requests"
 	}
-	if slices.Contains(v.Coverage.Unchecked, coverage.Statistics) && counts[diag.Error]+counts[diag.Warning] == 0 {
+	if coverage.MayMissRejections(v.Coverage) && counts[diag.Error]+counts[diag.Warning] == 0 {
 		return strings.Join(parts, ", ") + ", but rejected updates would not show"
 	}
 	if len(parts) == 1 && counts[diag.Error]+counts[diag.Warning] == 0 && v.allAccepted() {
