@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -16,8 +17,8 @@ func (s *snapshot) harmByFile(reasons []*Reason) map[string][]string {
 		return nil
 	}
 
-	used := s.usedClusters(s.expectedListeners, s.expectedRoutes)
-	usedNow := s.usedClusters(nil, nil)
+	used := usedClusters(s.routingWith(s.expectedListeners, s.expectedRoutes))
+	usedNow := usedClusters(s.routingWith(nil, nil))
 	var deadEnds []string
 	for name := range used {
 		if !usedNow[name] && s.config(name) == nil && s.expected[name] == nil {
@@ -38,8 +39,8 @@ func (s *snapshot) harmByFile(reasons []*Reason) map[string][]string {
 	return harm
 }
 
-// usedClusters returns the clusters that routes and filters name, after some listeners and routes have replaced the proxy's own.
-func (s *snapshot) usedClusters(newListeners map[string]*listener, newRoutes map[string]*routeConfig) map[string]bool {
+// routingWith returns the proxy's listeners and routes, after some have replaced its own.
+func (s *snapshot) routingWith(newListeners map[string]*listener, newRoutes map[string]*routeConfig) ([]eds.Listener, map[string]*routeConfig) {
 	byName := s.staticListenersByName()
 	maps.Copy(byName, s.listeners)
 	maps.Copy(byName, newListeners)
@@ -48,7 +49,11 @@ func (s *snapshot) usedClusters(newListeners map[string]*listener, newRoutes map
 
 	routes := maps.Clone(s.routes)
 	maps.Copy(routes, newRoutes)
+	return listeners, routes
+}
 
+// usedClusters returns the clusters that routes and filters name.
+func usedClusters(listeners []eds.Listener, routes map[string]*routeConfig) map[string]bool {
 	used := map[string]bool{}
 	for name := range usagesOf(listeners, routes) {
 		used[name] = true
@@ -77,7 +82,7 @@ func (s *snapshot) mayDoHarm(r *Reason) bool {
 
 	// The simulation misses this for a cluster with subsets or DNS names.
 	isEmptied := len(expected.endpoints) == 0 && slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Kind == Extra })
-	return isEmptied || s.wouldFailMore[r.Subject]
+	return isEmptied || s.wouldFailMore[r.Subject] || s.harmsSubset(r.Subject)
 }
 
 // withCaution puts a check before the advice to load a file, if that could fail requests.

@@ -101,13 +101,17 @@ func decodeAll(listeners []*listener) (all []eds.Listener) {
 }
 
 func usagesOf(listeners []eds.Listener, configs map[string]*routeConfig) map[string]deployment.Usage {
+	return deployment.Usages(chainsOf(listeners, configs), nil)
+}
+
+func chainsOf(listeners []eds.Listener, configs map[string]*routeConfig) []*deployment.Chain {
 	routes := func(name string) *eds.RouteConfig {
 		if held := configs[name]; held != nil {
 			return &eds.RouteConfig{Message: held.message()}
 		}
 		return nil
 	}
-	return deployment.Usages(deployment.Chains(listeners, nil, routes), nil)
+	return deployment.Chains(listeners, nil, routes)
 }
 
 // expectListeners records all the listeners that the proxy should have from LDS.

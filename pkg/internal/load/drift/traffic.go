@@ -101,13 +101,16 @@ func (s *endpointSet) neighbor(e endpoint) endpoint {
 }
 
 // predict simulates a cluster with this proxy's locality, local cluster and static runtime.
-func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
+func (s *snapshot) predict(c *cluster) (*simulate.Result, error) { return s.predictSubset(c, nil) }
+
+// predictSubset is predict for the requests with some metadata.
+func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Result, error) {
 	r := c.resource()
 	r.Dumped = &eds.Bootstrap{NodeLocality: s.node.GetLocality(), LocalClusterName: s.localCluster, StaticLayers: s.runtime}
 	if local := s.clusters[s.localCluster]; local != nil {
 		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
 	}
-	options := &simulate.Options{EnvoyVersion: s.envoyVersion(), AssumeAccepted: true} // the proxy is already running the cluster
+	options := &simulate.Options{EnvoyVersion: s.envoyVersion(), MetadataMatch: match, AssumeAccepted: true} // the proxy is already running the cluster
 	result, err := simulate.FromResource(r, s.client, options)
 	if err == nil && !result.Accepted() {
 		err = errors.New(result.Message)
