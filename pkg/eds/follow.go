@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 )
 
 // edsPath is the EDS file of the resource's cluster, and where in the cluster it is written; empty when it has none. A dump
@@ -82,9 +83,10 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 	if name == "" {
 		return nil
 	}
+	ref := xdsfile.Reference{Kind: xdsfile.CDS, Path: name}
 	file, err := f.open(entry, name, cdsFile)
 	if err != nil {
-		entry.reportMissing("config-path-not-found", "CDS", name, at, err)
+		entry.reportMissing("config-path-not-found", ref, at, err)
 		return nil
 	}
 
@@ -92,6 +94,7 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 		b.CDSClusters = []*Cluster{} // even an empty file shows which clusters there are
 	}
 	b.adoptCDS(file)
+	entry.recordFound(ref, file.Name, file.Resources)
 	return file.Resources
 }
 
@@ -137,15 +140,17 @@ func (f *follower) followEDS(entry *Resource) {
 		f.add(entry)
 		return
 	}
+	ref := xdsfile.Reference{Kind: xdsfile.EDS, Path: name, For: entry.Cluster.Message.GetName()}
 	file, err := f.open(entry, name, edsFile)
 	if err == nil && len(file.Resources) == 0 {
 		err = errors.New("contains no ClusterLoadAssignment")
 	}
 	if err != nil {
-		entry.reportMissing("eds-path-not-found", "EDS", name, at, err)
+		entry.reportMissing("eds-path-not-found", ref, at, err)
 		f.add(entry)
 		return
 	}
+	entry.recordFound(ref, file.Name, file.Resources)
 	f.addAssignmentsOf(entry, file.Resources)
 }
 
@@ -161,15 +166,6 @@ func (r *reader) addAssignmentsOf(entry *Resource, assignments []*Resource) {
 		entry.adopt(res)
 		r.add(res)
 	}
-}
-
-// reportMissing records that the file referenced at a path could not be used.
-func (r *Resource) reportMissing(rule, kind, name string, at diag.Path, err error) {
-	r.Problems = append(r.Problems, diag.Problem{
-		Rule: rule, Path: at, Span: r.Span(at),
-		Message: fmt.Sprintf("the %s file %q %v", kind, name, err),
-		Hint:    "use --path-map FROM=TO to map Envoy's path to a local one",
-	})
 }
 
 // open reads a file that an entry references. The error completes a sentence about that file.

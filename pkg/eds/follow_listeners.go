@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
+	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -66,8 +67,10 @@ func (f *follower) followRouteFiles() {
 
 func (f *follower) followLDS(entry *Resource, source *corev3.ConfigSource) {
 	file, at := sourcePath(source, diag.Path{}.Field("bootstrap.dynamic_resources.lds_config"))
-	if r := f.readConfigFile(entry, "LDS", file, at, &listenerv3.Listener{}); r != nil {
+	ref := xdsfile.Reference{Kind: xdsfile.LDS, Path: file}
+	if r := f.readConfigFile(entry, ref, at, &listenerv3.Listener{}); r != nil {
 		rejectDuplicateListeners(r.decodedConfigs())
+		entry.recordConfigs(ref, r)
 		f.addConfigsOf(entry, r.file.Configs)
 	}
 }
@@ -85,7 +88,8 @@ func rejectDuplicateListeners(listeners []*Config) {
 }
 
 func (f *follower) followRDS(entry *Resource, file string, at diag.Path, want string) {
-	r := f.readConfigFile(entry, "RDS", file, at, &routev3.RouteConfiguration{})
+	ref := xdsfile.Reference{Kind: xdsfile.RDS, Path: file, For: want}
+	r := f.readConfigFile(entry, ref, at, &routev3.RouteConfiguration{})
 	if r == nil {
 		return
 	}
@@ -99,6 +103,7 @@ func (f *follower) followRDS(entry *Resource, file string, at diag.Path, want st
 		found[0].rejectName(fmt.Sprintf("the route configuration is named %q, but the listener asks for %q", got, want),
 			fmt.Sprintf("Unexpected RDS configuration (expecting %s): %s", want, got))
 	}
+	entry.recordConfigs(ref, r)
 	r.addMissingRoutes(want)
 	f.addConfigsOf(entry, r.file.Configs)
 }
@@ -129,16 +134,16 @@ func (c *Config) rejectName(message, says string) {
 
 // readConfigFile reads the file that an entry references at a path, whose resources must have the type of want. It returns
 // nil if there is no such file.
-func (f *follower) readConfigFile(entry *Resource, kind, name string, at diag.Path, want proto.Message) *reader {
-	if name == "" {
+func (f *follower) readConfigFile(entry *Resource, ref xdsfile.Reference, at diag.Path, want proto.Message) *reader {
+	if ref.Path == "" {
 		return nil
 	}
-	file, err := f.open(entry, name, fileKind(kind))
+	file, err := f.open(entry, ref.Path, fileKind(ref.Kind))
 	if err != nil {
-		entry.reportMissing("config-path-not-found", kind, name, at, err)
+		entry.reportMissing("config-path-not-found", ref, at, err)
 		return nil
 	}
-	r := &reader{Loader: f.Loader, file: &File{}, name: file.Name, src: f.src, suffix: suffixOf(name)}
+	r := &reader{Loader: f.Loader, file: &File{}, name: file.Name, src: f.src, suffix: suffixOf(ref.Path)}
 	if i := slices.IndexFunc(f.file.FollowedDocs, func(d FollowedFile) bool { return d.Name == file.Name }); i >= 0 {
 		r.src = f.file.FollowedDocs[i].Source
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
 
@@ -108,6 +109,8 @@ type Resource struct {
 	Followed bool
 	// NamedBy is the entry of the cluster whose EDS file it stands in, with the problems of that cluster's own file; else nil.
 	NamedBy *Resource
+	// References are the files that the config sources of this bootstrap, listener or cluster name.
+	References []xdsfile.Reference
 	// Superseded is set for the load_assignment of an EDS cluster, which is checked but gets no traffic. Another resource
 	// stands for the cluster.
 	Superseded bool

@@ -42,6 +42,11 @@ func (r *reader) hideSecrets() {
 		if res.Cluster != nil {
 			hide(res.Cluster.Problems)
 		}
+		for _, ref := range res.References {
+			if ref.Problem != nil {
+				secrets().HideProblem(ref.Problem)
+			}
+		}
 		visit(res.Alternative)
 		visit(res.NamedBy)
 	}

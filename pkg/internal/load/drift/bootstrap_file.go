@@ -65,11 +65,15 @@ func (s *holdings) staticListenersByName() map[string]*listener {
 	return byName
 }
 
+// isInOtherCluster reports whether the proxy and a bootstrap both have a node.cluster, and they differ.
+func (s *holdings) isInOtherCluster(b *eds.Bootstrap) bool {
+	own := s.node.GetCluster()
+	return own != "" && b.NodeCluster != "" && own != b.NodeCluster
+}
+
 // likeness counts the names that a proxy's bootstrap shares with the file. It is 0 if the file is for another proxy.
 func (b *bootstrapFile) likeness(s *snapshot) (shared int) {
-	node := b.Message.GetNode()
-	inOtherCluster := node.GetCluster() != "" && s.node.GetCluster() != "" && node.GetCluster() != s.node.GetCluster()
-	if s.bootstrapText == nil || inOtherCluster {
+	if s.bootstrapText == nil || s.isInOtherCluster(b.Bootstrap) {
 		return 0
 	}
 
@@ -83,7 +87,7 @@ func (b *bootstrapFile) likeness(s *snapshot) (shared int) {
 			shared++
 		}
 	}
-	if shared > 0 && node.GetId() == s.node.GetId() {
+	if shared > 0 && b.NodeID == s.node.GetId() {
 		shared++
 	}
 	return shared

@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -23,38 +25,75 @@ type definitions struct {
 	routes     map[string]*routeConfig
 	cdsFiles   map[string][]*servedCluster // all clusters of each file that a proxy can read as its CDS
 	ldsFiles   map[string][]*listener
+	rdsFiles   map[string]map[string]*routeConfig // by file and name
 	files      map[subject]string
 	bootstraps []*bootstrapFile
-	missing    []missingFile
+
+	named        []namedFile
+	hasBootstrap map[string]bool // the files that a bootstrap leads to
+	definedIn    map[resourceName][]string
+}
+
+type resourceName struct {
+	kind xdsfile.Kind
+	name string
 }
 
 func withDefinitions(r Reference, files []*workspace.File) *definitions {
 	d := &definitions{
 		Reference: r, clusters: map[string]*servedCluster{}, routes: map[string]*routeConfig{},
 		cdsFiles: map[string][]*servedCluster{}, ldsFiles: map[string][]*listener{}, files: map[subject]string{},
-		bootstraps: bootstrapsIn(files),
+		rdsFiles: map[string]map[string]*routeConfig{}, bootstraps: bootstrapsIn(files),
+		hasBootstrap: map[string]bool{}, definedIn: map[resourceName][]string{},
 	}
 	for _, f := range files {
 		if f.Referenced {
 			continue
 		}
-		d.missing = append(d.missing, missingFilesOf(f)...)
+		d.named = append(d.named, namedFilesOf(f)...)
 		for _, resource := range f.Used() {
 			if c := resource.Cluster; c != nil && !c.FromFlag {
 				d.addCluster(resource)
+			}
+			if resource.Kind() == eds.KindAssignment {
+				d.addName(xdsfile.EDS, resource.Name, resource.File)
 			}
 		}
 		for _, c := range f.Configs {
 			if m, ok := c.Message.(*listenerv3.Listener); ok && !c.Inactive && !c.Unchecked {
 				d.ldsFiles[c.Entry.File] = append(d.ldsFiles[c.Entry.File], decodedListener(m))
+				d.addName(xdsfile.LDS, m.GetName(), c.Entry.File)
 			}
 			if m, ok := c.Message.(*routev3.RouteConfiguration); ok && !c.Inactive {
-				define(d.routes, m.GetName(), newRouteConfig(m, true), func(r *routeConfig) proto.Message { return r.message() })
-				d.files[routesNamed(m.GetName())] = c.Entry.File
+				d.addRoutes(m, c.Entry.File)
 			}
 		}
 	}
+
+	for _, f := range d.named {
+		if f.bootstrap != nil {
+			d.hasBootstrap[f.File] = true
+		}
+	}
 	return d
+}
+
+func (d *definitions) addName(kind xdsfile.Kind, name, file string) {
+	key := resourceName{kind, name}
+	d.definedIn[key] = append(d.definedIn[key], file)
+}
+
+func (d *definitions) addRoutes(m *routev3.RouteConfiguration, file string) {
+	if d.rdsFiles[file] == nil {
+		d.rdsFiles[file] = map[string]*routeConfig{}
+	}
+
+	config := newRouteConfig(m, true)
+	message := func(r *routeConfig) proto.Message { return r.message() }
+	define(d.routes, m.GetName(), config, message)
+	define(d.rdsFiles[file], m.GetName(), config, message)
+	d.files[routesNamed(m.GetName())] = file
+	d.addName(xdsfile.RDS, m.GetName(), file)
 }
 
 func (d *definitions) addCluster(r *eds.Resource) {
@@ -65,7 +104,10 @@ func (d *definitions) addCluster(r *eds.Resource) {
 		define(d.clusters, c.Message.GetName(), served.relayed(), func(s *servedCluster) proto.Message { return s.message })
 		d.files[clusterNamed(c.Message.GetName())] = c.File
 	}
-	if r.Origin == eds.OriginCDS && isInResponse(c) {
+
+	isNamed := r.Bootstrap != nil && r.Bootstrap.CDSFile == c.File
+	if r.Origin == eds.OriginCDS && (isNamed || isInResponse(c)) {
+		d.addName(xdsfile.CDS, c.Message.GetName(), c.File)
 		d.cdsFiles[c.File] = append(d.cdsFiles[c.File], served)
 	}
 }
@@ -146,26 +188,51 @@ func (c *clusterConfig) mayComeFrom(written *servedCluster) bool {
 }
 
 func (d *definitions) expect(ctx context.Context, s *snapshot) error {
+	own := s.ownBootstrap(d.bootstraps)
+	named := d.namedBy(own)
+	read := d.filesReadBy(s, named)
+
 	for _, c := range s.candidates() {
 		if served := d.clusters[c.name]; served != nil && c.mayComeFrom(served) {
 			s.served[c.name] = served
 			s.offer.files[clusterNamed(c.name)] = d.files[clusterNamed(c.name)]
 		}
 	}
-	for name := range s.routes {
-		s.expectRoutes(name, d.routes[name])
-		s.offer.files[routesNamed(name)] = d.files[routesNamed(name)]
-	}
-	d.expectListeners(s)
+	d.expectRouting(s, read)
 	err := d.Reference.expect(ctx, s)
-	if file := d.cdsFileOf(s); file != "" {
+	if file := cmp.Or(read[allCDS].comparedName(s), d.cdsFileOf(s)); file != "" {
 		s.expectClusters(d.cdsFiles[file])
 		s.offer.files[allCDS] = file
 	}
-	own := s.ownBootstrap(d.bootstraps)
 	if own != nil {
 		s.expectBootstrap(own)
 	}
-	s.warnOfMissingFiles(d.missing, own)
+
+	s.addFileGaps(named, read)
 	return err
+}
+
+// expectRouting takes routes and listeners from the files that are known to be their sources, and otherwise finds them by name.
+func (d *definitions) expectRouting(s *snapshot, read map[subject]namedFile) {
+	for name := range s.routes {
+		of := routesNamed(name)
+		if f, ok := read[of]; ok && f.IsBroken() && len(f.Names) == 0 { // a difference would come with the advice to load it
+			continue
+		}
+
+		file := read[of].comparedName(s)
+		s.expectRoutes(name, cmp.Or(d.rdsFiles[file][name], d.routes[name]))
+		s.offer.files[of] = cmp.Or(file, d.files[of])
+	}
+
+	file := read[allLDS].comparedName(s)
+	if file == "" {
+		d.expectListeners(s)
+		return
+	}
+	s.expectListeners(d.ldsFiles[file])
+	s.offer.files[allLDS] = file
+	for _, l := range d.ldsFiles[file] {
+		s.offer.files[listenerNamed(l.name)] = file
+	}
 }

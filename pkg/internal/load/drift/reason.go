@@ -73,7 +73,7 @@ const (
 	// Stale: a host is in `pending_dynamic_removal`, and is not draining.
 	CodePendingRemoval Code = "pending_removal"
 	// Unknown: the control plane did not answer for it, none of its clusters is in the reference, a required file
-	// is missing, or the second sample failed.
+	// is missing or broken, or the second sample failed.
 	CodeComparisonFailed Code = "comparison_failed"
 	// Unknown: `stats_matcher` hides every sign of the connection.
 	CodeConnectionUnknown Code = "connection_unknown"

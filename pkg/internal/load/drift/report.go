@@ -48,7 +48,7 @@ type Proxy struct {
 	Served     *source.Snapshot `json:"-"`
 	Names      []string         `json:"-"` // the clusters or assignments that were compared; empty for all
 	Unanswered []string         `json:"-"` // the clusters for which a server sent no assignment
-	LacksFiles bool             `json:"-"` // the reference lacks an EDS or CDS file, so Aspects are only partly covered
+	LacksFiles bool             `json:"-"` // a file that a config source names was not compared, so Aspects are only partly covered
 	// Err is why the proxy or its reference could not be read. Reason includes it.
 	Err error `json:"-"`
 }
@@ -136,7 +136,8 @@ type Note struct {
 	Message       string   `json:"message"`
 	Proxies       []string `json:"proxies"`
 	IsRemark      bool     `json:"-"` // it says nothing about what was compared
-	IsMissingFile bool     `json:"-"` // it warns of a file that the reference lacks
+	IsWarning     bool     `json:"-"` // it is about a file that was not compared
+	IsMissingFile bool     `json:"-"` // the reference lacks that file
 }
 
 // Deviations counts the endpoints whose observed share is flagged.

@@ -70,6 +70,10 @@ func (s *snapshot) sharesResource(f *workspace.File, dynamic map[string]bool) bo
 		return true
 	}
 
+	if slices.ContainsFunc(namedFilesOf(f), func(n namedFile) bool { return n.isReadBy(s) && n.isDeployed() }) {
+		return true
+	}
+
 	isHeld := func(r *eds.Resource) bool {
 		holdsCluster := r.Cluster != nil && dynamic[r.Cluster.Message.GetName()]
 		return holdsCluster || dynamic[r.Name]

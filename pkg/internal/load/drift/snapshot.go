@@ -73,9 +73,8 @@ type expectation struct {
 	offer          offer
 	hasAllClusters bool // the source lists all that the proxy should have from CDS
 
-	missingFiles     []string // a warning for each file that the reference lacks
-	needsMissingFile bool     // the endpoints of a selected cluster come through one of them
-	requiresFiles    bool     // that fails the comparison
+	fileGaps      []fileGap
+	requiresFiles bool // a missing file that hides endpoints fails the comparison
 }
 
 // findings are what the state of a proxy, its comparison and later readings have shown.
@@ -216,8 +215,10 @@ func (s *findings) remark(message string, clusters ...string) {
 // sortedNotes returns the notes without their proxies, the warnings first.
 func (s *snapshot) sortedNotes() []*Note {
 	var notes []*Note
-	for _, message := range s.missingFiles {
-		notes = append(notes, &Note{Message: message, IsMissingFile: true})
+	for _, gap := range s.fileGaps {
+		if !slices.ContainsFunc(notes, func(n *Note) bool { return n.Message == gap.warning }) {
+			notes = append(notes, &Note{Message: gap.warning, IsWarning: true, IsMissingFile: gap.isMissing})
+		}
 	}
 	for _, message := range slices.Sorted(maps.Keys(s.notes)) {
 		n := &Note{Message: message, IsRemark: s.remarks[message]}

@@ -17,7 +17,7 @@ var ErrNothingCompared = errors.New("no EDS cluster matches the reference")
 func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy {
 	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expectedClusters()), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
 	p.Names = s.names
-	p.LacksFiles = len(s.missingFiles) > 0
+	p.LacksFiles = len(s.fileGaps) > 0
 	p.Served = s.offer.served
 	p.Unanswered = slices.Sorted(slices.Values(s.offer.unansweredClusters))
 	if s.unreadable {
@@ -44,10 +44,10 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		p.State = cmp.Or(p.State, r.State)
 	}
 
-	if p.State == "" && s.needsMissingFile && s.requiresFiles {
+	if err := fileError(s.fileGaps); p.State == "" && err != nil {
 		failed := s.found.add(CodeComparisonFailed, wholeProxy)
-		failed.Detail = errFileMissing.Error()
-		p.State, p.Err = failed.State, errFileMissing
+		failed.Detail = err.Error()
+		p.State, p.Err = failed.State, err
 		p.Reasons = slices.Insert(p.Reasons, 0, failed)
 	}
 	p.State = cmp.Or(p.State, InSync)

@@ -66,6 +66,7 @@ func (c *comparison) compareFiles() error {
 		}
 	}
 
+	c.reviewBrokenSources()
 	c.reviewLostResponses()
 	c.reviewWarnings()
 	c.reviewPlaceholders()

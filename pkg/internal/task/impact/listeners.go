@@ -127,7 +127,9 @@ func (c *comparison) compareProxies() error {
 		before, after, oneSided := c.comparedListeners(p)
 		skipped = append(skipped, oneSided...)
 		bothHaveListeners := len(before) > 0 && len(after) > 0
-		for _, pair := range pairListeners(before, after) {
+		pairs := pairListeners(before, after)
+		lacksLDS := !hasOwnLDSFile(pairs)
+		for _, pair := range pairs {
 			switch either := cmp.Or(pair.New, pair.Old); {
 			case pair.Old != nil && pair.New != nil:
 				unknown, err := c.compareListeners(p, pair.Old, pair.New)
@@ -135,10 +137,10 @@ func (c *comparison) compareProxies() error {
 					return err
 				}
 				skipped = append(skipped, unknown...)
-			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, c.now.dumped(p.New)):
+			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, lacksLDS && c.now.dumped(p.New)):
 				c.addListener(either, before)
 			case pair.New == nil && c.outlivesProxy(p, either.at.file):
-			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, c.was.dumped(p.Old)):
+			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, lacksLDS && c.was.dumped(p.Old)):
 				c.removeListener(either, !c.bootstrapRemoved(p))
 			case !c.AssignmentsOnly || bothHaveListeners:
 				skipped = append(skipped, either.name)
@@ -167,14 +169,16 @@ func pairListeners(before, after []*listener) []pairing.Pair[listener] {
 }
 
 // wouldShow reports whether a side, whose proxy p has the given listeners, would have the listener l if it existed.
-func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *listener, fromDump bool) bool {
+// sourceIsUnknown is set if l is from a dump, and no file is known to be the LDS of that proxy.
+func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *listener, sourceIsUnknown bool) bool {
 	bootstrap := s.bootstrapOf(p)
+	usesLDS := !s.dumped(p) && bootstrap.GetDynamicResources().GetLdsConfig() != nil
 	switch {
 	case c.AssignmentsOnly:
 		return false
 	case c.hasServedSide():
 		return true // see comparedListeners
-	case fromDump && !s.dumped(p) && bootstrap.GetDynamicResources().GetLdsConfig() != nil:
+	case sourceIsUnknown && usesLDS && !l.isStatic():
 		return false // it may come from a management server
 	case c.whole():
 		return true

@@ -257,7 +257,7 @@ func (p *statusPage) note(n *drift.Note) {
 	if len(n.Proxies) != len(p.report.Proxies)-p.report.Summary[drift.Unreachable] {
 		text += " (on " + p.names(n.Proxies) + ")"
 	}
-	if n.IsMissingFile {
+	if n.IsWarning {
 		p.Add(layout.Paragraph{Prefix: "warning: ", Text: layout.Plain(text), Wrap: layout.WrapOnTerminal})
 		return
 	}
@@ -299,7 +299,7 @@ func describeAspects(proxy *drift.Proxy) string {
 	}
 
 	if proxy.LacksFiles {
-		compared = []string{"only the files that were found"}
+		compared = []string{"only the files that were found and compared"}
 	}
 	if slices.Contains(proxy.Aspects, drift.Endpoints) {
 		others = append(others, drift.UncomparedHostFields)

@@ -1,0 +1,76 @@
+package eds
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+)
+
+// reportMissing records that the file referenced at a path could not be used.
+func (r *Resource) reportMissing(rule string, ref xdsfile.Reference, at diag.Path, err error) {
+	ref.Problem = &diag.Problem{
+		Rule: rule, Path: at, Span: r.Span(at),
+		Message: fmt.Sprintf("the %s file %q %v", ref.Kind, ref.Path, err),
+		Hint:    "use --path-map FROM=TO to map Envoy's path to a local one",
+	}
+	r.Problems = append(r.Problems, *ref.Problem)
+	r.References = append(r.References, ref)
+}
+
+// recordFound records the file that a reference has led to, given the entries that were read from it.
+func (r *Resource) recordFound(ref xdsfile.Reference, file string, entries []*Resource) {
+	ref.File = file
+	for _, e := range entries {
+		switch {
+		case e.Cluster != nil:
+			ref.Names = append(ref.Names, e.Cluster.Message.GetName())
+		case e.Name != "":
+			ref.Names = append(ref.Names, e.Name)
+		}
+	}
+
+	ref.Problem, ref.IsTemplate = faultIn(entries, ref.Kind)
+	ref.IsTemplate = ref.IsTemplate || slices.ContainsFunc(ref.Names, HasPlaceholder)
+	r.References = append(r.References, ref)
+}
+
+// recordConfigs is recordFound for an LDS or RDS file.
+func (r *Resource) recordConfigs(ref xdsfile.Reference, from *reader) {
+	r.recordFound(ref, from.name, grouping.Map(from.file.Configs, func(c *Config) *Resource { return c.Entry }))
+}
+
+// faultIn returns the first problem that makes a file unreadable or misshapen, or nil.
+func faultIn(entries []*Resource, kind xdsfile.Kind) (_ *diag.Problem, isTemplate bool) {
+	for _, e := range entries {
+		problems := slices.Concat(e.Problems, e.Around)
+		if e.Cluster != nil {
+			problems = append(problems, e.Cluster.Problems...)
+		}
+		if i := slices.IndexFunc(problems, e.isFault); i >= 0 {
+			return &problems[i], hasRule(problems, ruleTemplate)
+		}
+
+		if kind == xdsfile.EDS && e.Response != nil && e.Response.Count > 1 {
+			message := fmt.Sprintf("an EDS file must contain one assignment, not %d", e.Response.Count)
+			return &diag.Problem{Rule: "eds-resource-count", Message: message}, false
+		}
+	}
+	return nil, false
+}
+
+// isFault reports whether a problem of an entry keeps every version of Envoy from using its file.
+func (r *Resource) isFault(p diag.Problem) bool {
+	switch p.Rule {
+	case "config-file-invalid", "file-eds-wrong-shape", "file-eds-pb-garbage":
+		return true
+	case ruleTemplate:
+		return r.Unreadable || !r.Node.IsValid()
+	case "any-type-unknown": // within a resource, it may be a newer extension
+		return r.Name == "" && !r.Node.IsValid()
+	}
+	return decode.IsFatal(p.Rule)
+}
