@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
@@ -19,12 +20,23 @@ func (s *run) noteUnmodelled(config *eds.PolicyConfig) {
 		names = slices.Delete(names, i, i+1)
 		s.result.note("override_host", "override_host lets a request name its endpoint in %s; the shares are for requests that do not", strings.Join(s.overrideSources(), " or "))
 	}
+	s.noteOtherProxy()
 	s.noteLoadReports(config)
 	s.noteFailingSettings()
 	s.noteMissingHostnames(config.Picker().Hash)
 	names = slices.Concat(names, fieldclass.UnmodelledFilters(c.GetFilters()), fieldclass.UnmodelledFilters(envoyapi.HTTPOptions(c).GetHttpFilters()))
 	if len(names) > 0 {
 		s.result.note("unmodelled", "these settings can change the shares and are not modelled: %s", strings.Join(names, ", "))
+	}
+}
+
+func (s *run) noteOtherProxy() {
+	listeners, known := s.o.Clusters.(interface{ Usage(string) deployment.Usage })
+	if !known {
+		return
+	}
+	if kind := listeners.Usage(s.cluster().GetName()).OtherProxy; kind != "" {
+		s.result.note("unmodelled", "a %s proxy uses this cluster and is not modelled; it may hash keys differently and ignore drops", kind)
 	}
 }
 

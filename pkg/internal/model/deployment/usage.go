@@ -1,6 +1,8 @@
 package deployment
 
 import (
+	"cmp"
+
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -9,6 +11,8 @@ import (
 // Usage says how the routes of a deployment use a cluster.
 type Usage struct {
 	HTTP, TCP bool
+	// OtherProxy is the kind of another proxy that routes to the cluster, such as "Redis".
+	OtherProxy string
 	// HighPriority is set if a route has priority HIGH, which has its own circuit breakers.
 	HighPriority bool
 	// Hashed is set if a route or TCP proxy has a hash_policy.
@@ -24,11 +28,15 @@ func (u Usage) union(v Usage) Usage {
 		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority, Hashed: u.Hashed || v.Hashed,
 		FailsOver:    u.FailsOver || v.FailsOver,
 		RewritesHost: u.RewritesHost || v.RewritesHost,
+		OtherProxy:   cmp.Or(u.OtherProxy, v.OtherProxy),
 	}
 }
 
 // OnlyTCP reports whether all that reaches the cluster is the connections of TCP proxies.
 func (u Usage) OnlyTCP() bool { return u.TCP && !u.HTTP }
+
+// OnlyOtherProxy reports whether a proxy such as Redis leads to the cluster, and no HTTP route or TCP proxy does.
+func (u Usage) OnlyOtherProxy() bool { return u.OtherProxy != "" && !u.HTTP && !u.TCP }
 
 // Usage says how the routes use a cluster, directly or through an aggregate cluster. d may be nil.
 func (d *Deployment) Usage(cluster string) Usage {
@@ -39,7 +47,7 @@ func (d *Deployment) Usage(cluster string) Usage {
 	return d.routing.usages[cluster]
 }
 
-// Usages returns the usage of every cluster that a route, a TCP proxy or an aggregate cluster names.
+// Usages returns the usage of every cluster that a route, a proxy or an aggregate cluster names.
 func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 	all := map[string]Usage{}
 	add := func(name string, u Usage) { all[name] = all[name].union(u) }
@@ -47,9 +55,14 @@ func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 		for _, s := range c.senders() {
 			add(s.Cluster, s.usage())
 		}
-	}
-	for _, aggregate := range aggregates {
 
+		kind, clusters := c.otherProxy()
+		for _, name := range clusters {
+			add(name, Usage{OtherProxy: kind})
+		}
+	}
+
+	for _, aggregate := range aggregates {
 		members := eds.AggregateMembers(aggregate.Message)
 		for i, name := range members {
 			add(name, all[aggregate.Message.GetName()].union(Usage{FailsOver: i < len(members)-1}))

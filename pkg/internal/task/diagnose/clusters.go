@@ -31,6 +31,8 @@ type part struct {
 	stats      counts         // of a running proxy
 	match      map[string]any // of a route to the cluster
 	targets    int            // how many of the route's targets lead to it
+
+	isLaterMember bool // of its aggregate cluster
 }
 
 // collect takes the cluster's priorities and hosts from the result.
@@ -310,9 +312,7 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 	healthy := slices.ContainsFunc(p.hosts, func(h host) bool { return h.Class == simulate.ClassHealthy })
 	isSubsetDown := p.findsSubsets() && !p.flow.FilterMayChooseSubset()
 	if !healthy || isSubsetDown || !p.resource.HasSubsets() || w.Client == diag.GRPC {
-		c := w.withHealth(p, p.cause(noUsableHost, p.failureOf(p.Unavailable/p.Share), atCluster,
-			fmt.Sprintf("%s of the requests to %s find no usable host", share, p.pool()),
-			"restore the hosts; Envoy uses unhealthy ones only in panic, and only without fail_traffic_on_panic", p.priorityEvidence()...))
+		c := w.withHealth(p, p.noUsableHostCause())
 		if w.Client == diag.GRPC {
 			c.Fix = "gRPC uses only HEALTHY or UNKNOWN hosts in a locality with a load_balancing_weight; give the cluster such a host"
 		}
@@ -334,6 +334,34 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 	}
 	w.add(c)
 	return false
+}
+
+// noUsableHostCause is for the requests to which the load balancer gives no host.
+func (p *part) noUsableHostCause() Cause {
+	share := p.Unavailable / p.Share
+	message := fmt.Sprintf("%s of the requests to %s find no usable host", phrase.Percent(share), p.pool())
+	fix := "restore the hosts; Envoy uses unhealthy ones only in panic, and only without fail_traffic_on_panic"
+
+	if slices.ContainsFunc(p.hosts, p.isRefusedInPanic) {
+		threshold, _ := hostload.PanicThreshold(p.resource.Cluster.Message, p.resource.Surroundings().Runtime())
+		message += fmt.Sprintf(", because fail_traffic_on_panic refuses every host of a priority below the panic threshold of %d%%", threshold)
+		fix = "restore the hosts; if the healthy hosts can take all the load, lower " + remedy.PanicThreshold(p.resource)
+	}
+	return p.cause(noUsableHost, p.failureOf(share), atCluster, message, fix, p.priorityEvidence()...)
+}
+
+// isRefusedInPanic reports whether only fail_traffic_on_panic keeps requests from a host.
+func (p *part) isRefusedInPanic(h host) bool {
+	if p.resource.Cluster == nil || !h.isUsable() || h.Share > 0 {
+		return false
+	}
+	mixesSubsets := p.resource.HasSubsets() && p.result.Subset == nil
+	if mixesSubsets || p.excludesBySubset(h) {
+		return false
+	}
+
+	priority, _ := p.placeOf(h)
+	return priority != nil && priority.Panic && priority.Unavailable > 0
 }
 
 func describeMatch(match map[string]any) string {

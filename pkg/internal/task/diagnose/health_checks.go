@@ -109,7 +109,7 @@ func (p *part) withIdleInterval(x explanation) explanation {
 	}
 	x.because += fmt.Sprintf("; the cluster has never had a connection, so it is checked every %g s (no_traffic_interval) instead of every %g s",
 		idle.Seconds(), usual.Seconds())
-	x.fix = fmt.Sprintf("lower no_traffic_interval, or wait up to %g s after the host recovers; an event_logger in health_checks records why they fail",
+	x.fix += fmt.Sprintf("; lower no_traffic_interval, or wait up to %g s after the host recovers",
 		idle.Seconds()*float64(max(check.GetHealthyThreshold().GetValue(), 1)))
 	return x
 }
@@ -118,6 +118,19 @@ func (p *part) withIdleInterval(x explanation) explanation {
 func (p *part) neverConnected() bool {
 	isUnused := func(s *adminv3.SimpleMetric) bool { return s.GetName() == hostConnections && s.GetValue() == 0 }
 	return p.stats.now(attempts, unconnectable) == 0 && every(p.hosts, func(h host) bool { return slices.ContainsFunc(h.status.GetStats(), isUnused) })
+}
+
+const fixCheckHandshake = "check that the checked port expects TLS, and its certificate; " +
+	"for a plaintext port, select a raw_buffer socket with the check's transport_socket_match_criteria"
+
+// checksFailInHandshake reports whether the TLS errors of a cluster, less those of requests, equal its failed checks. A mere
+// majority may come from a fault that is over.
+func checksFailInHandshake(c counts) bool {
+	if c.of(checksFailed) == 0 {
+		c = c.totals()
+	}
+	failed := c.of(checksFailed)
+	return failed > 0 && c.of(handshakeErrors...)-c.of(connectFailures) == failed
 }
 
 const checkUnanswered = ": the host did not answer"

@@ -70,6 +70,8 @@ func (p *part) health(h host) (x explanation, flag string) {
 		return explanation{healthCheckFailed, "a response asked to fail the health check at once", fixCheck}, "excluded_via_immediate_hc_fail"
 	case s.GetFailedActiveHealthCheck() && p.mayAwaitFirstCheck(h):
 		return explanation{healthCheckFailed, p.describeCheck(h) + " has failed, or the first has not finished yet" + p.defaultHostRemark(h), fixCheck}, "failed_active_hc"
+	case s.GetFailedActiveHealthCheck() && checksFailInHandshake(p.stats):
+		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed in the TLS handshake", fixCheckHandshake}), "failed_active_hc"
 	case s.GetFailedActiveHealthCheck():
 		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome() + p.defaultHostRemark(h), fixCheck}), "failed_active_hc"
 	case s.GetFailedOutlierCheck():

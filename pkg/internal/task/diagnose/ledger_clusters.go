@@ -204,11 +204,17 @@ func (a *accounts) recordUncharged(l *ledger, own counts) (total int64) {
 	return total
 }
 
-// countWithoutStatuses accounts for the cluster of a TCP proxy, and for one of which the page has only some lines.
+// countWithoutStatuses accounts for the cluster of a TCP or other proxy, and for one of which the page has only some lines.
 func (a *accounts) countWithoutStatuses(l *ledger) {
 	c := l.stats
 	for _, r := range []*reason{noHealthyHost, breakerOpen, inMaintenance} {
 		l.record(r, c.of(r.stats...), a.evidence(c, r.stats...)...)
+	}
+	if refused := a.refusalsOfOtherProxy(l); refused > 0 {
+		unsent := l.failed() + c.of(unconnectable) // Redis counts its unsent commands as attempts instead
+		l.record(connectFailed, refused)
+		l.total = max(c.of(attempts)+unsent, l.failed())
+		return
 	}
 	if c.shows(tcpUnconnected) {
 		l.unit = "connection"
@@ -222,6 +228,24 @@ func (a *accounts) countWithoutStatuses(l *ledger) {
 	l.record(connectFailed, unconnected-c.of(retries), a.evidence(c, unconnectable)...)
 	l.total = l.failed() + max(c.of(attempts), sumOf(l.hosts, hostCounts.ended))
 	l.record(hostErred, sumOf(l.hosts, hostCounts.errors)-c.of(retries))
+}
+
+// refusalsOfOtherProxy returns the failed connections of a cluster that only a proxy such as Redis uses. Each has failed a request.
+func (a *accounts) refusalsOfOtherProxy(l *ledger) (refused int64) {
+	if !a.proxy.usages[l.subject].OnlyOtherProxy() {
+		return 0
+	}
+
+	for _, h := range l.hosts {
+		hasRecovered := a.kind != window && h.now(hostConnected) > 0
+		if h.inService && !hasRecovered {
+			refused += h.of(hostRefusals)
+		}
+	}
+	if refused <= l.stats.of(checksUnheard) { // Redis health checks count as connections too
+		return 0
+	}
+	return refused
 }
 
 // addHostCounters accounts for a cluster of which only /clusters is known.

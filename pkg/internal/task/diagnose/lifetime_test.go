@@ -55,7 +55,7 @@ func TestHealthChecksWithoutTraffic(t *testing.T) {
 	idle := count("1: cx_total=0; 2: cx_total=0")
 	const cause = "warning health-check-failed web | "
 	runScenarios(t, []scenario{
-		checked("").lifetime("no connection", idle, cause+"every 60 s (no_traffic_interval) | up to 120 s | !make the host pass"),
+		checked("").lifetime("no connection", idle, cause+"every 60 s (no_traffic_interval) | up to 120 s | make the host pass"),
 		checked("").lifetime("one connection", idle.plus(count("1: cx_total=1")), cause+"!no_traffic_interval"),
 		checked(", no_traffic_interval: 5s").lifetime("the same interval", idle, cause+"!no_traffic_interval"),
 	})

@@ -5,7 +5,7 @@ var reasons = []*reason{
 	noHealthyHost, breakerOpen, inMaintenance,
 	{
 		scope: ofCluster, flags: "UF", details: "TLS", status: 503,
-		stats: []string{"ssl.connection_error", "ssl.fail_verify_error", "ssl.fail_verify_san", "ssl.fail_verify_cert_hash"},
+		stats: handshakeErrors,
 		code:  hostFailing, text: "the TLS handshake with HOST failed",
 		fix:   fixHandshake,
 		blame: hostCounts.unconnected, hostStat: hostRefusals,

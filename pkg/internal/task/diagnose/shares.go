@@ -36,6 +36,9 @@ func (w *walk) explainShares(p *part) {
 			continue
 		}
 		x, evidence := w.explainShare(p, h, weighted)
+		if failover := p.withFailover(h, x); failover != x {
+			x, evidence = failover, p.failoverEvidence
+		}
 		if busyshare.Differ(h.Share, h.ShareUnderLoad()) {
 			x.because += "; active requests lower each weight"
 			x.fix = busyshare.Remedy + "; otherwise " + x.advice()

@@ -64,6 +64,7 @@ const (
 	bytesReceived        = "upstream_cx_rx_bytes_total"
 	closedByHost         = "upstream_cx_destroy_remote_with_active_rq" // for a TCP proxy: a reset, or the host closed after the client
 	closedLast           = "upstream_cx_destroy_local_with_active_rq"  // for a TCP proxy: the client closed after the host
+	connectFailures      = "upstream_cx_connect_fail"
 	handshakes           = "ssl.handshake"
 	unchangedUpdates     = "update_no_rebuild"
 	uptime               = "server.uptime"
@@ -82,6 +83,8 @@ var (
 		attempts, unconnectable, cancelled, overLimit, authzDenied, noneHealthy, admindump.MaintenanceRefused,
 	}, overflows...)
 	statusCounters = map[int]string{500: "upstream_rq_500", 502: "upstream_rq_502", 503: "upstream_rq_503", 504: "upstream_rq_504"}
+
+	handshakeErrors = []string{"ssl.connection_error", "ssl.fail_verify_error", "ssl.fail_verify_san", "ssl.fail_verify_cert_hash"}
 
 	ejectionsByRule = []string{
 		ejectionsBy + "consecutive_5xx", ejectionsBy + "consecutive_gateway_failure", ejectionsBy + "consecutive_local_origin_failure",
@@ -104,7 +107,7 @@ var trafficStats = sync.OnceValue(func() []string {
 		tcpUnconnected, connectionOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
 		checksFailed, checksUnheard, received, answered, open, answered4xx, answered5xx, resetByClient, resetByProxy, connectionCount,
 		limitConsulted, ejectionsActive, ejectionsDetected, ejectionsEnforced, ejectionsRefused, checksBegun, bytesSent, bytesReceived,
-		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry, gatewayDetections, percentageDetections, unchangedUpdates,
+		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry, gatewayDetections, percentageDetections, unchangedUpdates, connectFailures,
 		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
 	}
 	names = append(names, ejectionsByRule...)

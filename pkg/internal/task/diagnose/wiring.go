@@ -26,7 +26,8 @@ type wiring struct {
 	isMember map[string]bool
 	retried  map[string]bool // the clusters of routes with a retry policy
 
-	byCluster map[string]*eds.Resource // set by resource
+	usages    map[string]deployment.Usage // by cluster; set by addRoutes
+	byCluster map[string]*eds.Resource    // set by resource
 }
 
 func newWiring() wiring {
@@ -78,6 +79,13 @@ func (w *wiring) useOf(clusters []string) use {
 func (w *wiring) addRoutes(d *deployment.Deployment) {
 	w.chains = append(w.chains, d.Chains()...)
 	maps.Copy(w.retried, d.RetriedClusters())
+
+	w.usages = deployment.Usages(w.chains, nil)
+	for name, usage := range w.usages {
+		if usage.OnlyOtherProxy() { // the walk does not follow its routes
+			w.uses[name] = w.uses[name].join(use{effect: Failing, known: true})
+		}
+	}
 }
 
 // destinations returns the clusters of a route. An empty name stands for one that is chosen at run time.
