@@ -239,7 +239,7 @@ const (
 	maintenance Code = "maintenance-mode"
 	// Too few hosts are healthy, so Envoy ignores their health. If failures were counted, it is in `because` of their cause.
 	panicMode Code = "panic"
-	// The load is divided between priorities by their health.
+	// Health divides the load between priorities, degraded hosts or aggregate members.
 	spillover Code = "spillover"
 	// Hosts fail their active health check.
 	healthCheckFailed Code = "health-check-failed"
