@@ -65,7 +65,7 @@ func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbou
 		f.Referenced = asked[f] == nil && !s.misshapen.has(f.Name)
 	}
 	linkRoots(all)
-	s.distribute(files, neighbours)
+	s.distribute(files, neighbours, w.config.Subject)
 	excuseRivals(slices.DeleteFunc(slices.Clone(subjects), func(f *File) bool { return f.Named || asked[f] != nil }))
 }
 

@@ -68,8 +68,8 @@ func withFollowed(files []*File) []string {
 	return names
 }
 
-// distribute moves the selected resources of the linked neighbours to the inputs.
-func (s *selection) distribute(files, neighbours []*File) {
+// distribute moves the selected resources of the linked neighbours to the inputs. subject is Config.Subject.
+func (s *selection) distribute(files, neighbours []*File, subject string) {
 	for f := range s.replaced {
 		f.File = &eds.File{Name: f.Name, Format: f.Format, Docs: f.Docs, Embedded: f.Embedded, Skipped: f.Skipped, SkipReason: f.SkipReason}
 		f.Referenced = false
@@ -86,14 +86,28 @@ func (s *selection) distribute(files, neighbours []*File) {
 		if f.Referenced {
 			continue
 		}
-		for _, text := range s.explain(f, sources) {
+		texts := s.explain(f, sources) // also for the others, whose clusters it sets aside
+		if hasOnlyOthers(f.Resources, subject) {
+			continue
+		}
+		for _, text := range texts {
 			if !noted[text] {
 				f.notes = append(f.notes, diag.Note{Code: codeContext, File: f.Name, Text: text})
 			}
 			noted[text] = true
 		}
 	}
+
+	s.served = slices.DeleteFunc(s.served, func(r *eds.Resource) bool { return subject != "" && !r.HasName(subject) })
 	s.noteServed(files, neighbours)
+}
+
+// hasOnlyOthers reports whether there are resources, but the one that the user has named is not among them.
+func hasOnlyOthers(resources []*eds.Resource, name string) bool {
+	if name == "" || len(resources) == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(resources, func(r *eds.Resource) bool { return r.HasName(name) })
 }
 
 func (s *selection) moveFrom(neighbour *File) {
