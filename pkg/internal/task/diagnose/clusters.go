@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -188,7 +189,7 @@ func (w *walk) explainEmpty(p *part) {
 
 	if c := w.find(p.proxy, admindump.OfCluster, p.Name, warming, rejected, notReceived, expired); c != nil {
 		c.raise(effect)
-		if c.Code == warming && usesDNS(r) && !c.namesLookup { // several routes may lead here
+		if c.Code == warming && hostselect.UsesDNS(r) && !c.namesLookup { // several routes may lead here
 			c.namesLookup = true
 			c.Message += "; it looks up " + lookupOf(r.Cluster).String()
 		}
@@ -212,7 +213,7 @@ func (w *walk) explainEmpty(p *part) {
 	}
 	switch {
 	case state == nil:
-	case usesDNS(r):
+	case hostselect.UsesDNS(r):
 		lookup := lookupOf(r.Cluster)
 		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for %s", p.Name, lookup)
 		c.Fix = lookup.fix()

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
@@ -70,7 +71,7 @@ func sourceSettings(r *eds.Resource) []Setting {
 	switch {
 	case usesEDS(r):
 		return edsSettings(c)
-	case usesDNS(r):
+	case hostselect.UsesDNS(r):
 		l := lookupOf(r.Cluster)
 		return appendIf([]Setting{
 			{Name: "DNS", Value: phrase.List(l.names, phrase.Few)},

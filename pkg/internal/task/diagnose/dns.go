@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 )
 
 // lookup is what a DNS cluster asks its resolver for.
@@ -74,7 +75,7 @@ func (l lookup) fix() string {
 // lookupFor returns the lookup of a name by the first cluster in the input that has it.
 func (d *diagnosis) lookupFor(name string) (l lookup, found bool) {
 	for _, a := range d.inv.Assignments {
-		if !usesDNS(a.Resource) {
+		if !hostselect.UsesDNS(a.Resource) {
 			continue
 		}
 		if l = lookupOf(a.Cluster); slices.Contains(l.names, name) {

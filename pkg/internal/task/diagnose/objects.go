@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -133,7 +134,7 @@ func (in *ingress) fixCluster(c *Cause) (fix, command string) {
 // service describes the Service behind an EDS cluster, and returns it or an object that names it. The text is "" if it is unknown.
 func (in *ingress) service(cluster string) (string, controlplane.Object) {
 	r, routes := in.deployment.Assignment(cluster), in.routes[cluster]
-	if r == nil || usesDNS(r) {
+	if r == nil || hostselect.UsesDNS(r) {
 		return "", controlplane.Object{}
 	}
 	if service, ok := controlplane.ContourService(r.Name); ok && in.Plane == controlplane.Contour && len(routes) > 0 {

@@ -9,6 +9,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -72,7 +73,7 @@ func (q *inquiry) complete(c *Cause) {
 func (q *inquiry) explainAddressFamily(c *Cause, h hostLoad) {
 	address, err := netip.ParseAddrPort(h.address)
 	isIPv6 := err == nil && address.Addr().Is6()
-	isFromDNS := q.assignment != nil && usesDNS(q.assignment.Resource)
+	isFromDNS := q.assignment != nil && hostselect.UsesDNS(q.assignment.Resource)
 	if !isIPv6 || !isFromDNS {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -231,11 +232,6 @@ func (d *diagnosis) addRemark(f *admindump.Fact) {
 
 const fixWarming = "deliver what it waits for, or set an initial_fetch_timeout other than 0; a control plane has to send the assignment again after each update of a cluster"
 
-// usesDNS reports whether a cluster resolves host names.
-func usesDNS(r *eds.Resource) bool {
-	return r.Cluster != nil && slices.Contains([]string{eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(r.Cluster.Message))
-}
-
 func usesEDS(r *eds.Resource) bool {
 	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
 }
@@ -251,7 +247,7 @@ func (d *diagnosis) completeState(p *proxy) {
 				d.note(problem.Rule, "%s", problem.Message)
 			}
 		}
-		if c := d.find(p.Name, admindump.OfCluster, r.ClusterName(), warming); c != nil && usesDNS(r) {
+		if c := d.find(p.Name, admindump.OfCluster, r.ClusterName(), warming); c != nil && hostselect.UsesDNS(r) {
 			c.Fix = "check that the proxy's DNS resolver answers, or set wait_for_warm_on_init to false"
 		}
 	}

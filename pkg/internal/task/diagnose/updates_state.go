@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -182,7 +183,7 @@ func (d *diagnosis) addResendLoop(p *proxy) {
 		name := r.ClusterName()
 		stats := p.clusterCounts(name)
 		n := stats.of(unchangedUpdates)
-		if seconds == 0 || usesDNS(r) || float64(n) < perSecond*max(seconds, 1) {
+		if seconds == 0 || hostselect.UsesDNS(r) || float64(n) < perSecond*max(seconds, 1) {
 			continue
 		}
 		// Envoy applies the assignments before the invalid one of a response, so their repeats belong to the rejection.
