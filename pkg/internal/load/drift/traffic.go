@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -61,7 +62,7 @@ func (c comparison) updated() *endpointSet {
 	d := c.actual.detail & c.expected.detail
 	out := &endpointSet{detail: c.actual.detail, localityWeights: c.actual.localityWeights, policy: c.actual.policy}
 	if d.Has(eds.ShowsPolicy) {
-		out.localityWeights, out.policy = c.expected.localityWeights, canonicalPolicy(c.expected.policy)
+		out.localityWeights, out.policy = c.expected.localityWeights, c.expected.policy
 	}
 
 	held := c.actual.byAddress()
@@ -121,13 +122,18 @@ func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Re
 	switch {
 	case c.definition == nil:
 		result.Notes = []string{"traffic shares assume round robin with default settings, because the cluster's definition is unknown"}
-	case !c.detail.Has(eds.ShowsPolicy) && c.definition.Message.GetCommonLbConfig().GetLocalityWeightedLbConfig() != nil:
+	case !c.detail.Has(eds.ShowsPolicy) && usesLocalityWeights(c.definition, options.EnvoyVersion):
 		return nil, errors.New("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
 	}
 	if s.dynamicRuntime {
 		result.Notes = append(result.Notes, "traffic shares ignore runtime values from disk or RTDS")
 	}
 	return result, nil
+}
+
+func usesLocalityWeights(c *eds.Cluster, envoyVersion int) bool {
+	policy := eds.EnvoyPolicy(c.Message, cmp.Or(envoyVersion, eds.NewestEnvoy))
+	return policy.LocalityWeights()
 }
 
 func (c *cluster) resource() *eds.Resource {
