@@ -138,7 +138,7 @@ func (c *comparison) compareProxies() error {
 				}
 				skipped = append(skipped, unknown...)
 			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, lacksLDS && c.now.dumped(p.New)):
-				c.addListener(either, before)
+				c.addListener(p, either, before)
 			case pair.New == nil && c.outlivesProxy(p, either.at.file):
 			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, lacksLDS && c.was.dumped(p.Old)):
 				c.removeListener(either, !c.bootstrapRemoved(p))
@@ -191,7 +191,7 @@ func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *list
 	return isEmptyResponse || slices.ContainsFunc(listeners, hasSameForm)
 }
 
-func (c *comparison) addListener(l *listener, existing []*listener) {
+func (c *comparison) addListener(p proxyPair, l *listener, existing []*listener) {
 	change := diff.Change{Kind: kindListenerAdded, New: cmp.Or(l.address(), l.name), Effect: diff.Computed}
 	if l.message == nil {
 		change.Kind, change.New = diff.RouteAdded, "route configuration"
@@ -203,7 +203,12 @@ func (c *comparison) addListener(l *listener, existing []*listener) {
 			change.Effect, change.Text = diff.NotComputed, fmt.Sprintf("added on %s; it may take connections from listener %s", l.address(), other.name)
 		}
 	}
-	c.add(newResult(l.name, "", l.at.file, c.located(change, place{}, l.at)))
+
+	r := newResult(l.name, "", l.at.file, c.located(change, place{}, l.at))
+	for _, ch := range l.chains {
+		c.addedTargets = append(c.addedTargets, c.newTargetsOf(new(ch.node()), p, r)...)
+	}
+	c.add(r)
 }
 
 func (c *comparison) removeListener(l *listener, isReason bool) {
