@@ -149,9 +149,13 @@ func clusterViolations(c *Context) (before, after []diag.Problem) {
 	return before, after
 }
 
-// withoutAssignment is a shallow copy of a cluster without its load_assignment.
+// withoutAssignment returns a cluster without its load_assignment. The result must not be changed.
 func withoutAssignment[M proto.Message](m M) proto.Message {
 	src := m.ProtoReflect()
+	if !src.Has(src.Descriptor().Fields().ByName("load_assignment")) {
+		return m
+	}
+
 	out := src.New()
 	src.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		if fd.Name() != "load_assignment" {

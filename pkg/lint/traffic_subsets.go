@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -72,8 +73,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
-		isOnlyChoice := len(match) > 0 && selection.Entries == nil // an aggregate has other members
-		if w.hasBorrowedCluster() && isOnlyChoice && result.Unavailable > 0 {
+		if w.hasBorrowedCluster() && needsSubset(selection, match) && result.Unavailable > 0 {
 			w.report(emptySubsetProblem(subject))
 		}
 		return
@@ -91,6 +91,13 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 		problem.GRPC.Effect = new(diag.None)
 		w.report(problem)
 	}
+}
+
+// needsSubset reports whether a route depends on the hosts with some labels. An aggregate cluster has other members, and a
+// placeholder may become any label.
+func needsSubset(selection route.Selection, match map[string]any) bool {
+	placeholders := placeholder.FindInTemplate([]byte(route.SubsetName(match)))
+	return len(match) > 0 && len(placeholders) == 0 && selection.Entries == nil
 }
 
 func emptySubsetProblem(subject string) diag.Problem {

@@ -7,13 +7,13 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // findPartners returns the files outside the paths whose clusters ask a server for a changed assignment, and those with their routes.
-// A folder in which they change too gets none, because old hosts never ran under the new clusters.
 func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []string, outside []candidate) (partners []*File) {
 	withClusters := map[string][]string{}
 	var routing []string
@@ -45,16 +45,46 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 			continue
 		}
 
-		alsoChanged := slices.DeleteFunc(withFollowed(found), func(name string) bool { return c.InScope(name) || c.isSame(name) })
-		alsoChanged = append(alsoChanged, c.findHeirs(w, home, namesOnlyIn(was, now), outside)...)
-		if len(alsoChanged) > 0 {
-			const format = "the clusters outside the paths are not used, because the change extends to %s; compare . to include them"
-			c.notes.Add(diag.Notef(codeContext, format, phrase.Names(alsoChanged)))
+		if doubt := c.doubtAbout(s, found, namesOnlyIn(was, now), outside); doubt != "" {
+			c.notes.Add(diag.Notef(codeContext, "the clusters outside the paths are not used, because %s", doubt))
 			continue
 		}
 		partners = append(partners, found...)
 	}
 	return partners
+}
+
+// doubtAbout says why the partners in one folder could mislead, or returns "". lost names the assignments that leave the paths.
+func (c *Change) doubtAbout(s *search, partners []*File, lost []string, outside []candidate) string {
+	home := s.folders[s.folderOf(s.names[0])]
+
+	// The old hosts never ran under the new clusters and routes.
+	changed := slices.DeleteFunc(withFollowed(partners), func(name string) bool { return c.InScope(name) || c.isSame(name) })
+	changed = append(changed, c.findHeirs(s.Workspace, home.path, lost, outside)...)
+	if len(changed) > 0 {
+		return "the change extends to " + phrase.Names(changed) + `; compare "." to include them`
+	}
+
+	// Only the first of equal clusters gets the hosts. Its routes can show that a loss is harmful, but not that an edit is safe.
+	if rivals := home.rivalBootstraps(partners); len(rivals) > 0 && len(lost) == 0 {
+		return "several bootstraps have them; add one of " + phrase.Names(rivals) + " to the paths"
+	}
+	return ""
+}
+
+// rivalBootstraps returns two bootstraps that have the same cluster for one of the folder's assignments, or nil.
+func (d *folder) rivalBootstraps(files []*File) []string {
+	owners := map[string]*eds.Bootstrap{}
+	for _, r := range ResourcesOf(files) {
+		if !awaitsServer(r) || !d.names[r.Name] || r.Bootstrap == nil {
+			continue
+		}
+		if first := owners[r.ClusterName()]; first != nil && first != r.Bootstrap {
+			return []string{first.File, r.Bootstrap.File}
+		}
+		owners[r.ClusterName()] = r.Bootstrap
+	}
+	return nil
 }
 
 // includesClusters reports whether the paths have EDS clusters, or a bootstrap that leads to some, in the folder of a directory.
