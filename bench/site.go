@@ -54,7 +54,8 @@ func siteRows(ctx context.Context, o options, p programs) ([]row, error) {
 	}
 
 	subsets, err := subsetRow(ctx, o, p)
-	return append(rows, subsets), err
+	folder, folderErr := folderRow(ctx, o, p)
+	return append(rows, subsets, folder), errors.Join(err, folderErr)
 }
 
 // subsetRow writes a site with and without subsets. Each cluster has a draining host, so validate simulates every subset.
