@@ -54,12 +54,18 @@ func (s *Snapshot) UnreadTypes(except ...served.Type) []string {
 	if s.StatsError != nil {
 		return []string{coverage.Statistics}
 	}
-
-	clusters := grouping.Map(s.Assignments, func(h Held) string { return h.ClusterName() })
-	if s.State.HidesRejections(clusters...) {
+	if s.hidesRejections() {
 		return []string{coverage.HiddenRejections}
 	}
 	return grouping.Map(s.unreadInScope(except), s.unreadNoun)
+}
+
+// hidesRejections reports whether an Envoy keeps no count of rejected updates. If names were given, only their assignments matter.
+func (s *Snapshot) hidesRejections() bool {
+	if s.State == nil || len(s.Subjects) == 0 {
+		return s.State.HidesAnyRejections()
+	}
+	return slices.ContainsFunc(s.Assignments, func(h Held) bool { return s.State.HidesRejections(h.ClusterName()) })
 }
 
 // IsLate reports whether a type is unread because the wait for it has expired.

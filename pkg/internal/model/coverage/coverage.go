@@ -15,7 +15,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // Kind is a part of the configuration that a client accepts or rejects as a whole.
@@ -198,11 +197,6 @@ type Input struct {
 	Generated       bool // by istiod, so only the scripts in it are the user's own
 }
 
-// hidesRejections reports whether the file has the saved pages of an Envoy that does not count them.
-func (in Input) hidesRejections() bool {
-	return in.State().HidesRejections(grouping.Map(in.Resources, (*eds.Resource).ClusterName)...)
-}
-
 // Summarize counts what was checked in some files, and names what was not.
 func Summarize(inputs []Input) Summary {
 	s := summarizer{Summary: Summary{ByOwner: map[Owner]int{}}, clusters: map[*eds.Cluster]bool{}, gaps: gaps{}}
@@ -221,7 +215,7 @@ func Summarize(inputs []Input) Summary {
 			s.addConfig(c, in)
 		}
 	}
-	if slices.ContainsFunc(inputs, Input.hidesRejections) {
+	if slices.ContainsFunc(inputs, func(in Input) bool { return in.State().HidesAnyRejections() }) { // in saved pages
 		unread = append(unread, HiddenRejections)
 	}
 	s.gaps.addParts(s.settings)

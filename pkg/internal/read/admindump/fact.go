@@ -3,6 +3,7 @@ package admindump
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -264,13 +265,15 @@ func (s *State) IsRetired(routeConfig string) bool {
 	return s != nil && s.knowsRouteUse && !s.routesInUse[routeConfig]
 }
 
-// HidesRejections reports whether a stats_matcher hides the rejected updates of CDS, LDS or RDS, or of the assignment of one of
-// the given clusters. s may be nil.
-func (s *State) HidesRejections(clusters ...string) bool {
+// HidesRejections reports whether a stats_matcher hides the rejected updates of a cluster's assignment.
+func (s *State) HidesRejections(cluster string) bool { return s.uncounted[cluster] }
+
+// HidesAnyRejections is HidesRejections for all assignments, and for CDS, LDS and RDS. s may be nil.
+func (s *State) HidesAnyRejections() bool {
 	if s == nil {
 		return false
 	}
-	return s.hidesOthers || slices.ContainsFunc(clusters, func(name string) bool { return s.uncounted[name] })
+	return s.hidesOthers || slices.Contains(slices.Collect(maps.Values(s.uncounted)), true)
 }
 
 // LacksStats reports whether the pages have no statistic at all, although the proxy hides none.
