@@ -9,11 +9,13 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // byInfo checks the settings that Envoy reads before the policy: protocols, thresholds and the addresses that connections
@@ -66,13 +68,14 @@ func (b *build) protocolOptions() *refusal {
 	}
 	o, ok := b.c.Cluster.HTTPOptions()
 	at = at.Key(eds.HTTPOptionsName)
+	if bad := httpStructProblem(b.m, b.c.EnvoyVersion); bad != nil {
+		return &refusal{at.Field("value").Join(bad.Path), bad.Message, bad.Envoy.Message}
+	}
+
 	socket := b.m.GetTransportSocket().GetTypedConfig().GetTypeUrl()
 	plain := len(b.m.GetTransportSocketMatches()) == 0 && (socket == "" || strings.HasSuffix(socket, "/envoy.extensions.transport_sockets.raw_buffer.v3.RawBuffer"))
 	switch {
 	case !ok:
-	case hasUnreadableOptions(b.m):
-		return &refusal{at, "the TypedStruct does not hold valid HTTP options; to see why, write them with their own @type",
-			"Protobuf message (type " + eds.HTTPOptionsName + " reason <dump>"}
 	case !o.Upstream:
 		return &refusal{at, "one of explicit_http_config, use_downstream_protocol_config and auto_config is required",
 			`Proto constraint validation failed (field: "upstream_protocol_options", reason: is required)`}
@@ -89,10 +92,18 @@ func (b *build) protocolOptions() *refusal {
 	return nil
 }
 
-// hasUnreadableOptions reports whether a cluster's HTTP options are a TypedStruct that cannot be converted.
-func hasUnreadableOptions(c *clusterv3.Cluster) bool {
+// httpStructProblem returns why a version of Envoy cannot read a cluster's HTTP options from a TypedStruct, or nil.
+func httpStructProblem(c *clusterv3.Cluster, envoyVersion int) *diag.Problem {
 	packed := c.GetTypedExtensionProtocolOptions()[eds.HTTPOptionsName]
-	return packed.MessageName().Name() == "TypedStruct" && envoyapi.HTTPOptions(c) == nil
+	if packed == nil {
+		return nil
+	}
+
+	content, _ := envoyapi.Unpack(packed) // damaged bytes count as empty options
+	if wrapper, ok := content.(envoyapi.TypedStruct); ok {
+		return decode.FromStruct(wrapper.GetValue(), &httpv3.HttpProtocolOptions{}, envoyVersion)
+	}
+	return nil
 }
 
 // httpOptions checks the HTTP fields of the cluster itself, which count only when it has no typed HTTP options.

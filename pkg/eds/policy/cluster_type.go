@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // The cluster types that edsctl models, as named in pkg/lint/rules.tsv.
@@ -129,7 +130,7 @@ func ClusterConfig(m *clusterv3.Cluster, version int) (config proto.Message, at 
 	var values structpb.Struct
 	_ = proto.Unmarshal(value, &values)
 	at = at.Field("value")
-	if bad := fromStruct(&values, config, version); bad != nil {
+	if bad := decode.FromStruct(&values, config, version); bad != nil {
 		refusal = new(valuesRefusal(bad, at))
 	}
 	return config, at, refusal

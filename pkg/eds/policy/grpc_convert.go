@@ -148,7 +148,7 @@ func grpcFirstSupported(list *clusterv3.LoadBalancingPolicy, at diag.Path) (grpc
 				return c, &Refusal{Rule: "cluster-constraint", Path: c.at, Message: text}
 			}
 		}
-		if s, ok := c.message.(structMessage); ok {
+		if s, ok := c.message.(envoyapi.TypedStruct); ok {
 			c.registered = envoyapi.MessageName(s.GetTypeUrl())
 		}
 		if grpcCustom[c.registered] != "" {
@@ -170,7 +170,7 @@ func (c grpcChoice) leaf() (json.RawMessage, Config, *Refusal) {
 	}
 
 	switch m := c.message.(type) {
-	case structMessage: // its value is the configuration as it stands
+	case envoyapi.TypedStruct: // its value is the configuration as it stands
 		text, err := json.Marshal(m.GetValue())
 		if err != nil {
 			return refuse("cluster-constraint", "value", "error converting custom lb policy %s: %s for <dump>", GRPCError(err), m.GetTypeUrl())
@@ -211,7 +211,7 @@ func (chain grpcChain) locate(config diag.Path) diag.Path {
 	const perWrapper = 3 // childPolicy[0].name
 	depth := min(len(config)/perWrapper, len(chain)-1)
 	c, config := chain[depth], config[depth*perWrapper:]
-	if _, ok := c.message.(structMessage); ok {
+	if _, ok := c.message.(envoyapi.TypedStruct); ok {
 		return c.at.Field("value").Join(config)
 	}
 	for _, s := range c.settings {

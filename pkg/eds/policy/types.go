@@ -18,10 +18,10 @@ import (
 	wrrlocalityv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/wrr_locality/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
-	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // policyType is a message that configures a policy.
@@ -70,17 +70,11 @@ func policyConfig(config *anypb.Any, version int) (inner string, message proto.M
 		_ = proto.Unmarshal(config.GetValue(), message) // what cannot be read stays empty
 		return inner, message, nil
 	}
-	return inner, message, fromStruct(values.GetValue(), message, version)
-}
-
-// structMessage is a TypedStruct of either package.
-type structMessage interface {
-	GetTypeUrl() string
-	GetValue() *structpb.Struct
+	return inner, message, decode.FromStruct(values.GetValue(), message, version)
 }
 
 // typedStruct unpacks a TypedStruct; what cannot be read stays empty.
-func typedStruct(config *anypb.Any) (s structMessage, ok bool) {
+func typedStruct(config *anypb.Any) (s envoyapi.TypedStruct, ok bool) {
 	switch envoyapi.MessageName(config.GetTypeUrl()) {
 	case "xds.type.v3.TypedStruct":
 		var m xdsv3.TypedStruct

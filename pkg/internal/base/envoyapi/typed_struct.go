@@ -7,6 +7,12 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
+// TypedStruct is the message of that name in either the xds or the udpa package.
+type TypedStruct interface {
+	GetTypeUrl() string
+	GetValue() *structpb.Struct
+}
+
 // Settings returns the message in an Any, also if a TypedStruct stands for it. It is nil if the message cannot be read.
 func Settings(packed *anypb.Any) proto.Message {
 	if packed == nil {
@@ -19,13 +25,10 @@ func Settings(packed *anypb.Any) proto.Message {
 	return FromTypedStruct(config)
 }
 
-// FromTypedStruct returns the message that a TypedStruct stands for, or nil if it has an unknown type, an unknown field or a
-// malformed value. Other messages are unchanged.
+// FromTypedStruct returns the message that a TypedStruct stands for, without unknown fields, or nil if it cannot be read. Other
+// messages are unchanged.
 func FromTypedStruct(config proto.Message) proto.Message {
-	wrapper, isWrapper := config.(interface {
-		GetTypeUrl() string
-		GetValue() *structpb.Struct
-	})
+	wrapper, isWrapper := config.(TypedStruct)
 	if !isWrapper {
 		return config
 	}
@@ -40,7 +43,7 @@ func FromTypedStruct(config proto.Message) proto.Message {
 	}
 
 	content := kind.New().Interface()
-	if err := (protojson.UnmarshalOptions{Resolver: Types}).Unmarshal(text, content); err != nil {
+	if err := (protojson.UnmarshalOptions{Resolver: Types, DiscardUnknown: true}).Unmarshal(text, content); err != nil {
 		return nil
 	}
 	return content

@@ -9,6 +9,18 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+func TestUnknownFieldInTypedStructIsSkipped(t *testing.T) {
+	t.Parallel()
+	const filter = `{name: f, typed_config: {"@type": type.googleapis.com/xds.type.v3.TypedStruct, ` +
+		`type_url: type.googleapis.com/envoy.extensions.filters.http.stateful_session.v3.StatefulSession, ` +
+		`value: {session_state: {name: cookie}, strict: true, newer: 1}}}`
+
+	chain := httpFilters(anyHost(toA) + ", http_filters: [" + filter + "]")
+	if !FrontOf("a", diag.Envoy, &simulate.Options{Clusters: deploy("{" + chain + "}")}).PinsStrictly {
+		t.Error("the session does not count as strict")
+	}
+}
+
 func TestStrictSessionsFailOnDrainingHosts(t *testing.T) {
 	t.Parallel()
 	const (
