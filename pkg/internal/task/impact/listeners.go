@@ -128,7 +128,7 @@ func (c *comparison) compareProxies() error {
 		skipped = append(skipped, oneSided...)
 		bothHaveListeners := len(before) > 0 && len(after) > 0
 		pairs := pairListeners(before, after)
-		lacksLDS := !hasOwnLDSFile(pairs)
+		oldFiles, newFiles := c.was.listenerFilesOf(p.Old, before, pairs), c.now.listenerFilesOf(p.New, after, pairs)
 		for _, pair := range pairs {
 			switch either := cmp.Or(pair.New, pair.Old); {
 			case pair.Old != nil && pair.New != nil:
@@ -137,10 +137,10 @@ func (c *comparison) compareProxies() error {
 					return err
 				}
 				skipped = append(skipped, unknown...)
-			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, lacksLDS && c.now.dumped(p.New)):
+			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, c.now.dumped(p.New) && oldFiles.mayHide(either)):
 				c.addListener(p, either, before)
 			case pair.New == nil && c.outlivesProxy(p, either.at.file):
-			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, lacksLDS && c.was.dumped(p.Old)):
+			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, c.was.dumped(p.Old) && newFiles.mayHide(either)):
 				c.removeListener(either, !c.bootstrapRemoved(p))
 			case !c.AssignmentsOnly || bothHaveListeners:
 				skipped = append(skipped, either.name)
@@ -169,7 +169,7 @@ func pairListeners(before, after []*listener) []pairing.Pair[listener] {
 }
 
 // wouldShow reports whether a side, whose proxy p has the given listeners, would have the listener l if it existed.
-// sourceIsUnknown is set if l is from a dump, and no file is known to be the LDS of that proxy.
+// sourceIsUnknown is set if l is from a dump, and the files of the side do not rule it out.
 func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *listener, sourceIsUnknown bool) bool {
 	bootstrap := s.bootstrapOf(p)
 	usesLDS := !s.dumped(p) && bootstrap.GetDynamicResources().GetLdsConfig() != nil
@@ -178,7 +178,7 @@ func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *list
 		return false
 	case c.hasServedSide():
 		return true // see comparedListeners
-	case sourceIsUnknown && usesLDS && !l.isStatic():
+	case sourceIsUnknown && usesLDS:
 		return false // it may come from a management server
 	case c.whole():
 		return true

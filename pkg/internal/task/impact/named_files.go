@@ -1,21 +1,92 @@
 package impact
 
 import (
+	"path/filepath"
+	"regexp"
 	"slices"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// hasOwnLDSFile reports whether a listener from an LDS file pairs with one of a running proxy. Otherwise the proxy's listeners
-// may come from a management server, or from a sidecar that replaces the file.
-func hasOwnLDSFile(pairs []pairing.Pair[listener]) bool {
-	return slices.ContainsFunc(pairs, func(p pairing.Pair[listener]) bool {
-		if p.Old == nil || p.New == nil {
-			return false
+// listenerFiles is what the files of one side say about the listeners of a running proxy.
+type listenerFiles struct {
+	side        *side
+	proxy       *proxy
+	lds         string // the LDS file, if it is known to list all of the proxy's dynamic listeners
+	hasTemplate bool   // an unpaired listener has a variable in its name or address
+}
+
+func (s *side) listenerFilesOf(p *proxy, listeners []*listener, pairs []pairing.Pair[listener]) listenerFiles {
+	isPaired := map[*listener]bool{}
+	for _, pair := range pairs {
+		isPaired[pair.Old], isPaired[pair.New] = pair.New != nil, pair.Old != nil
+	}
+
+	files := listenerFiles{side: s, proxy: p}
+	for _, l := range listeners {
+		if l.isFromLDSFile() && (isPaired[l] || s.readsAt(p, l.at.file)) {
+			files.lds = l.at.file
 		}
-		return p.Old.isFromLDSFile() || p.New.isFromLDSFile()
+		if !isPaired[l] && s.hasOpenIdentity(l) {
+			files.hasTemplate = true
+		}
+	}
+
+	if files.lds != "" && variableLine.Match(s.source(files.lds)) {
+		files.lds = ""
+	}
+	return files
+}
+
+// variableLine matches a variable on a line of its own, which may stand for further listeners.
+var variableLine = regexp.MustCompile(`(?m)^\s*\$\{?\w+\}?\s*$`)
+
+// readsAt reports whether a proxy's bootstrap names an LDS file by the absolute path at which it lies. That is no placeholder.
+func (s *side) readsAt(p *proxy, file string) bool {
+	source := s.bootstrapOf(p).GetDynamicResources().GetLdsConfig()
+	return source.GetPathConfigSource().GetPath() == workspace.AbsPath(file)
+}
+
+// hasOpenIdentity reports whether the name or address of a listener may be another at run time. A variable port is read as 0.
+func (s *side) hasOpenIdentity(l *listener) bool {
+	if socket := l.message.GetAddress().GetSocketAddress(); socket != nil && socket.GetPortValue() == 0 {
+		return true
+	}
+	return s.hasVariable(l.at.file, l.name) || s.hasVariable(l.at.file, l.address())
+}
+
+// mayHide reports whether a running listener that the files lack may come from a template, a management server, or a file that
+// replaces the LDS file.
+func (f listenerFiles) mayHide(l *listener) bool {
+	switch {
+	case f.hasTemplate:
+		return true
+	case l.isStatic():
+		return false
+	case f.lds == "":
+		return true
+	}
+
+	isNamesake := func(c *eds.Config) bool {
+		other, isListener := c.Message.(*listenerv3.Listener)
+		return isListener && other.GetName() == l.name && f.mayBeReplacedBy(c.Entry)
+	}
+	return slices.ContainsFunc(f.side.Files, func(file *workspace.File) bool {
+		return !file.Referenced && slices.ContainsFunc(file.Configs, isNamesake)
 	})
+}
+
+// mayBeReplacedBy reports whether an entry lies in another directory than the LDS file, and is not meant for another node.
+func (f listenerFiles) mayBeReplacedBy(entry *eds.Resource) bool {
+	if filepath.Dir(entry.File) == filepath.Dir(f.lds) {
+		return false
+	}
+	return entry.Bootstrap == nil || proto.Equal(entry.Bootstrap.Message.GetNode(), f.side.bootstrapOf(f.proxy).GetNode())
 }
 
 func (l *listener) isFromLDSFile() bool {
