@@ -15,6 +15,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
@@ -113,10 +115,19 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 		p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
 		if r.isTCP { // with the labels in the message, a template's samples cause no finding
 			p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
+			if names := subsetNames(target, r.c.EnvoyVersion); len(criteria) > 0 && len(names) > 0 {
+				p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
+			}
 		}
 		p.Hint = "make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy"
 		r.warnOfFailures(p)
 	}
+}
+
+func subsetNames(r *eds.Resource, envoyVersion int) []string {
+	subsets := hostload.LabelledSubsets(r.Cluster.Message, hostload.HostsOf(r), envoyVersion)
+	delete(subsets, "") // the requests without metadata
+	return slices.Sorted(maps.Keys(subsets))
 }
 
 func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP bool) bool {
@@ -130,8 +141,8 @@ func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP 
 	return err == nil && result.Unavailable == 1
 }
 
-// plainlyMatches reports whether a selector has exactly the keys of the criteria, and a host their values. That spares most
-// routes a simulation.
+// plainlyMatches reports whether a selector has exactly the keys of the criteria, and a host their values. A placeholder matches any
+// value. That spares most routes a simulation.
 func plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
 	keys := slices.Sorted(maps.Keys(criteria))
 	hasKeys := func(s *clusterv3.Cluster_LbSubsetConfig_LbSubsetSelector) bool {
@@ -139,7 +150,12 @@ func plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
 	}
 	hasValues := func(e *endpointv3.LbEndpoint) bool {
 		labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
-		return !slices.ContainsFunc(keys, func(key string) bool { return criteria[key] != labels[key].GetStringValue() })
+		return !slices.ContainsFunc(keys, func(key string) bool {
+			label := labels[key].GetStringValue()
+			wanted, _ := criteria[key].(string)
+			isVariable := eds.HasPlaceholder(label) || eds.HasPlaceholder(wanted)
+			return label == "" || label != wanted && !isVariable
+		})
 	}
 	hasHost := func(g *endpointv3.LocalityLbEndpoints) bool {
 		return slices.ContainsFunc(g.GetLbEndpoints(), hasValues)

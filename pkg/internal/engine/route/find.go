@@ -46,11 +46,20 @@ func (f *Flow) Known() bool { return f.chain.TCP != nil || f.chain.Config != nil
 func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteConfigName() }
 
 // FilterMayChooseSubset reports whether the flow's requests may select another subset than their route does.
+// That excuses failures, and the filters before a TCP proxy seldom choose a subset, so their settings must say that they do.
 func (f *Flow) FilterMayChooseSubset() bool {
 	if f.chain.TCP != nil {
-		return fieldclass.MayChooseTCPSubset(f.chain.Listener, f.chain.Filters)
+		return fieldclass.SetsSubsetLabels(f.chain.Listener)
 	}
-	return fieldclass.MayChooseSubset(f.chain.HTTP)
+	return HasMetadataFilter(f.Chain())
+}
+
+// HasMetadataFilter reports whether a chain has any filter that is able to choose a subset.
+func HasMetadataFilter(c *deployment.Chain) bool {
+	if c.TCP != nil {
+		return fieldclass.MayChooseTCPSubset(c.Listener, c.Filters)
+	}
+	return fieldclass.MayChooseSubset(c.HTTP)
 }
 
 // IsMonitoring reports whether the flow leads to the proxy's own readiness, statistics or admin pages.

@@ -96,11 +96,17 @@ func MayChooseSubset(m *hcmv3.HttpConnectionManager) bool {
 // MayChooseTCPSubset is MayChooseSubset for the listener filters and network filters before a TCP proxy.
 func MayChooseTCPSubset(l *listenerv3.Listener, chain *listenerv3.FilterChain) bool {
 	inListener := func(f *listenerv3.ListenerFilter) bool {
-		namesLabels := bytes.Contains(f.GetTypedConfig().GetValue(), []byte("envoy.lb")) // as a rule of proxy_protocol can
-		return namesLabels || writesMetadata("listener", f.GetName(), f.GetTypedConfig())
+		return writesMetadata("listener", f.GetName(), f.GetTypedConfig())
 	}
 	inChain := func(f *listenerv3.Filter) bool { return writesMetadata("network", f.GetName(), f.GetTypedConfig()) }
-	return slices.ContainsFunc(l.GetListenerFilters(), inListener) || slices.ContainsFunc(chain.GetFilters(), inChain)
+	return SetsSubsetLabels(l) || slices.ContainsFunc(l.GetListenerFilters(), inListener) || slices.ContainsFunc(chain.GetFilters(), inChain)
+}
+
+// SetsSubsetLabels reports whether the settings of a listener filter name the envoy.lb metadata, as a rule of proxy_protocol can.
+func SetsSubsetLabels(l *listenerv3.Listener) bool {
+	return slices.ContainsFunc(l.GetListenerFilters(), func(f *listenerv3.ListenerFilter) bool {
+		return bytes.Contains(f.GetTypedConfig().GetValue(), []byte("envoy.lb"))
+	})
 }
 
 func writesMetadata(layer, name string, config *anypb.Any) bool {

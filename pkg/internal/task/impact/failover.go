@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
-	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -70,7 +70,7 @@ func servesAll(p *proxy, t simulate.Target, result *simulate.Result) bool {
 		return false
 	}
 
-	isFiltered := func(s deployment.Sender) bool { return fieldclass.MayChooseSubset(s.Chain.HTTP) }
+	isFiltered := func(s deployment.Sender) bool { return route.HasMetadataFilter(s.Chain) }
 	for _, member := range result.Clusters {
 		switch {
 		case member.Share == 0:

@@ -20,7 +20,7 @@ func (c *comparison) routesShowFailures(r *Result, u *update) bool {
 	switch {
 	case len(routes) == 0, slices.ContainsFunc(routes, sendsWithoutMetadata):
 		return false
-	case slices.ContainsFunc(routes, route.Selection.FilterMayChooseSubset):
+	case slices.ContainsFunc(routes, func(s route.Selection) bool { return route.HasMetadataFilter(s.Chain()) }):
 		return false
 	}
 	return c.onlyRoutesReach(u)

@@ -110,7 +110,7 @@ func fallsBack(t newTarget, outcome *simulate.Result) bool {
 // or the label of a host is a variable.
 func (c *comparison) mayFindSubset(t newTarget, outcome *simulate.Result) bool {
 	hasUnknownFilters := t.route.Flow.Chain().Listener == nil
-	mayGetKeys := hasUnknownFilters || t.route.Flow.FilterMayChooseSubset()
+	mayGetKeys := hasUnknownFilters || route.HasMetadataFilter(t.route.Flow.Chain())
 
 	for _, r := range t.proxies.New.reachedBy(outcome) {
 		isVariable := func(label string) bool { return c.now.hasVariable(r.File, label) }
