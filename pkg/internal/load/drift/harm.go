@@ -3,6 +3,7 @@ package drift
 import (
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
@@ -12,7 +13,8 @@ import (
 
 // harmByFile returns, for each file that the proxy has not loaded, the clusters to which more requests could fail if it did.
 func (s *snapshot) harmByFile(reasons []*Reason) map[string][]string {
-	differences := slices.DeleteFunc(slices.Clone(reasons), func(r *Reason) bool { return !s.mayDoHarm(r) })
+	demand := sync.OnceValue(s.expectedDemand)
+	differences := slices.DeleteFunc(slices.Clone(reasons), func(r *Reason) bool { return !s.mayDoHarm(r, demand) })
 	if len(differences) == 0 { // the listeners of a fleet take long to decode
 		return nil
 	}
@@ -68,7 +70,7 @@ func usedClusters(listeners []eds.Listener, routes map[string]*routeConfig) map[
 }
 
 // mayDoHarm reports whether a reason is a difference from a file that reroutes requests, or with which a cluster serves fewer.
-func (s *snapshot) mayDoHarm(r *Reason) bool {
+func (s *snapshot) mayDoHarm(r *Reason, demand func() subsetDemand) bool {
 	file, _ := s.fileOf(r)
 	expected := s.expected[r.Subject]
 	switch {
@@ -82,7 +84,7 @@ func (s *snapshot) mayDoHarm(r *Reason) bool {
 
 	// The simulation misses this for a cluster with subsets or DNS names.
 	isEmptied := len(expected.endpoints) == 0 && slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Kind == Extra })
-	return isEmptied || s.wouldFailMore[r.Subject] || s.harmsSubset(r.Subject)
+	return isEmptied || s.wouldFailMore[r.Subject] || s.harmsSubset(r.Subject, demand)
 }
 
 // withCaution puts a check before the advice to load a file, if that could fail requests.
