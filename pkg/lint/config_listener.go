@@ -130,6 +130,10 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	}
 	for i, a := range envoyapi.Addresses(l) {
 		k.listenAddress(a, addressPath(at, i))
+		if a.GetSocketAddress().GetProtocol() != l.GetAddress().GetSocketAddress().GetProtocol() {
+			k.reject(problemf("listener-invalid", addressPath(at, i), "a listener cannot have both TCP and UDP addresses"),
+				fmt.Sprintf("listener %s: has different socket type. The listener only support same socket type for all the addresses.", l.GetName()))
+		}
 	}
 	k.adminPort(l, at)
 	k.dynamicAddress(l, at)

@@ -130,6 +130,7 @@ func (r routeCheck) mirrors(policies []*routev3.RouteAction_RequestMirrorPolicy,
 func (r routeCheck) weightedClusters(config *routev3.WeightedCluster, match *corev3.Metadata, at diag.Path) {
 	runtime := deployment.FixedRuntime(r.c.nearestBootstrap())
 	var sum uint64
+	var origin string
 	complete := true
 	for i, c := range config.GetClusters() {
 		if c.GetWeight() == nil {
@@ -143,8 +144,12 @@ func (r routeCheck) weightedClusters(config *routev3.WeightedCluster, match *cor
 			r.reject(problemf("route-invalid", at.Index(i), "name and cluster_header cannot both be set"), "Only one of name or cluster_header can be specified")
 		}
 
-		sum += uint64(c.GetWeight().GetValue())
-		weight, _ := route.RuntimeWeight(config, c, runtime)
+		weight, isOverridden := route.RuntimeWeight(config, c, runtime)
+		sum += weight
+		if isOverridden {
+			origin = ", with the keys in layered_runtime"
+		}
+
 		getsTraffic := weight > 0
 		hasWrittenWeight := c.GetWeight().GetValue() > 0
 		isLookedUpAtLoad := r.validated && !r.c.onlyGRPC()
@@ -158,9 +163,9 @@ func (r routeCheck) weightedClusters(config *routev3.WeightedCluster, match *cor
 
 	switch {
 	case sum == 0 && complete:
-		r.reject(problemf("route-invalid", at, "all weights are 0"), "Sum of weights in the weighted_cluster must be greater than 0.")
+		r.reject(problemf("route-invalid", at, "all weights are 0%s", origin), "Sum of weights in the weighted_cluster must be greater than 0.")
 	case sum > math.MaxUint32:
-		r.reject(problemf("route-invalid", at, "the weights add up to %d, more than 4294967295", sum), "The sum of weights of all weighted clusters of route exceeds 4294967295")
+		r.reject(problemf("route-invalid", at, "the weights add up to %d, more than 4294967295%s", sum, origin), "The sum of weights of all weighted clusters of route exceeds 4294967295")
 	}
 }
 

@@ -72,6 +72,7 @@ func TestAdditionalListenerAddresses(t *testing.T) {
 		{listener("a", v4, v6), listener("b", other, v4), true},
 		{listener("a", v4, v6), listener("b", v6, other), true},
 		{listener("a", v4, v6), listener("b", other, malformed), true},
+		{listener("a", v4, v6), listener("b", other, `{address: "::1", port_value: 81, protocol: UDP}`), true},
 		{listener("a", v4, v6), listener("b", other, other), false},
 		{listener("a", v4, anyPort), listener("b", other, anyPort), false},
 	} {
@@ -143,6 +144,8 @@ func TestStaticRuntimeWinsUnlessAnotherLayerFollows(t *testing.T) {
 		{split("{name: empty, weight: 1}"), "split.empty: 0", "destination-without-hosts", true, false},
 		{split("{name: missing, weight: 0}"), "split.missing: 1", "route-cluster-unknown", false, true},
 		{split("{name: missing, weight: 1}"), "split.missing: 0", "route-cluster-unknown", true, true},
+		{split("{name: empty, weight: 0}"), "split.web: 0", "route-invalid", false, true},
+		{strings.Replace(split(""), "weight: 1", "weight: 0", 1), "split.web: 1", "route-invalid", true, false},
 		{healthy, "circuit_breakers.web.default.max_requests: 0", "circuit-breaker-zero", false, true},
 		{healthy, "circuit_breakers.web.high.max_requests: 0", "circuit-breaker-zero", false, false},
 	} {
@@ -184,6 +187,7 @@ static_resources:
 	}{
 		{proxy: "cluster: web, " + v1},
 		{proxy: "cluster: web, " + v2, want: true},
+		{proxy: `cluster: web, metadata_match: {filter_metadata: {envoy.lb: {version: "${VERSION}"}}}`},
 		{proxy: v1 + ", weighted_clusters: {clusters: [{name: web, weight: 1}]}"},
 		{proxy: v1 + ", weighted_clusters: {clusters: [{name: web, weight: 1, " + v2 + "}]}", want: true},
 		{proxy: "cluster: web", listenerFilter: proxyProtocol(""), want: true},
