@@ -308,7 +308,7 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 		return nil
 	}
 
-	d.gap("whether "+d.nameOf(p)+" holds what "+c.source+" has"+where, "")
+	d.gap("whether "+d.nameOf(p)+" holds the configuration of "+c.source+where, "")
 	switch {
 	case !c.isServer, errors.Is(verdict.Err, drift.ErrNothingCompared):
 		return nil
