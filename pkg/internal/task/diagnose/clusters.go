@@ -33,7 +33,7 @@ type part struct {
 	match      map[string]any // of a route to the cluster
 	targets    int            // how many of the route's targets lead to it
 
-	isLaterMember bool // of its aggregate cluster
+	earlierMembers []string // of its aggregate cluster
 }
 
 // collect takes the cluster's priorities and hosts from the result.

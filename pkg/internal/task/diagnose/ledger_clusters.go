@@ -238,7 +238,8 @@ func (a *accounts) refusalsOfOtherProxy(l *ledger) (refused int64) {
 
 	for _, h := range l.hosts {
 		hasRecovered := a.kind != window && h.now(hostConnected) > 0
-		if h.inService && !hasRecovered {
+		getsRequests := h.inService || l.wasInPanic()
+		if getsRequests && !hasRecovered {
 			refused += h.of(hostRefusals)
 		}
 	}

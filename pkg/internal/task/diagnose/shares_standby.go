@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -32,9 +33,9 @@ func (p *part) withFailover(h host, x explanation) explanation {
 func (p *part) failoverTo(h host) (_ explanation, isStandby bool) {
 	isAhead := func(other host) bool { return other.Priority < h.Priority && !p.excludesBySubset(other) }
 	switch {
-	case p.isLaterMember && p.targets == 0:
+	case p.isStandbyMember():
 		because := fmt.Sprintf("the earlier members of aggregate cluster %q have too few healthy hosts", p.Aggregate)
-		return explanation{spillover, because, "restore the hosts of the first member"}, true
+		return explanation{spillover, because, fmt.Sprintf("restore the hosts of cluster %q", p.earlierMembers[0])}, true
 	case slices.ContainsFunc(p.hosts, isAhead):
 		because := fmt.Sprintf("priority %d is a standby, and the higher priorities have too few healthy hosts", h.Priority)
 		return explanation{spillover, because, "restore the hosts of the highest priority"}, true
@@ -44,19 +45,28 @@ func (p *part) failoverTo(h host) (_ explanation, isStandby bool) {
 	return explanation{}, false
 }
 
-// failoverEvidence returns the health of the priorities and, for a later member, why it gets its share.
+// failoverEvidence returns what is ahead of a standby: the earlier members, or else the priorities of its subset or cluster.
 func (p *part) failoverEvidence() []Evidence {
-	if p.isLaterMember {
-		return append(p.priorityEvidence(), p.place(nil, "cluster", p.Why))
+	if p.isStandbyMember() {
+		return []Evidence{p.place(nil, "cluster", p.Why+", after "+phrase.List(p.earlierMembers, phrase.Few))}
 	}
-	return p.priorityEvidence()
+
+	evidence := p.priorityEvidence()
+	if subset := p.result.Subset; subset != nil {
+		return slices.Insert(evidence, 0, p.place(nil, "subset", subset.Reason))
+	}
+	return evidence
 }
 
-// isLaterMember reports whether a cluster is reached through an aggregate cluster that lists another one first.
-func isLaterMember(c simulate.ClusterShare, clusters simulate.ClusterSet) bool {
+// isStandbyMember reports whether the route reaches a cluster only as a later member of an aggregate cluster.
+func (p *part) isStandbyMember() bool { return len(p.earlierMembers) > 0 && p.targets == 0 }
+
+// earlierMembers returns the clusters that the aggregate cluster of c, if any, lists before it.
+func earlierMembers(c simulate.ClusterShare, clusters simulate.ClusterSet) []string {
 	aggregate := clusters.Assignment(c.Aggregate)
 	if aggregate == nil || aggregate.Cluster == nil {
-		return false
+		return nil
 	}
-	return slices.Index(eds.AggregateMembers(aggregate.Cluster.Message), c.Name) > 0
+	members := eds.AggregateMembers(aggregate.Cluster.Message)
+	return members[:max(0, slices.Index(members, c.Name))]
 }

@@ -5,6 +5,7 @@ import "testing"
 func TestStandbyWithTraffic(t *testing.T) {
 	const second, heavy = "address=192.0.2.2", "load_balancing_weight: 3"
 	const gap, unchecked = "warning priority-gap web", "warning aggregate-member-without-health-source a"
+	const label = "{filter_metadata: {envoy.lb: {v: a}}}"
 	down := zone("a", hosts(host(1, unhealthy)))
 	standby := func(endpoints ...string) string { return zone("b", "priority: 1", hosts(endpoints...)) }
 	members := []string{aggregate("a", "main", "web"), clusterOf("main", host(1), host(3, unhealthy)), clusterOf("web", host(2))}
@@ -18,6 +19,10 @@ func TestStandbyWithTraffic(t *testing.T) {
 			causes: []string{"share spillover web | 75% | weight is 3"},
 		},
 		{
+			name: "in panic", endpoint: second, files: toWeb(cluster("web", "", down, standby(host(2), host(3, unhealthy), host(4, unhealthy)))),
+			causes: []string{"requests_fail panic web", "share panic web | !is a standby"},
+		},
+		{
 			name: "only priority", endpoint: second, files: toWeb(cluster("web", "", standby(host(2)))),
 			causes: []string{"share spillover web | no higher priority", gap},
 		},
@@ -26,12 +31,18 @@ func TestStandbyWithTraffic(t *testing.T) {
 			causes: []string{"share host-weight web | 75%", gap},
 		},
 		{
+			name: "only priority of the subset", endpoint: second,
+			files: proxy(routes(routeTo("/", "web", "metadata_match: "+label)),
+				cluster("web", "lb_subset_config: {subset_selectors: [{keys: [v]}]}", down, standby(host(2, "metadata: "+label)))),
+			causes: []string{"share spillover web | no higher priority | subset"},
+		},
+		{
 			name: "degraded", endpoint: second, files: toWeb(clusterOf("web", host(1), host(2, "health_status: DEGRADED"))),
 			causes: []string{"share spillover web | 30% | degraded"},
 		},
 		{
 			name: "later member", endpoint: second, files: proxy(routes(routeTo("/", "a")), members...),
-			causes: []string{"share spillover web | 30% | earlier members", unchecked},
+			causes: []string{"share spillover web | 30% | earlier members | after main | !1 of 1 healthy", unchecked},
 		},
 		{
 			name: "later member that the route names", endpoint: second, route: "/", files: proxy(routes(splitTo("web", 50)), members...),
@@ -64,6 +75,7 @@ func TestFailuresBehindOtherProxies(t *testing.T) {
 		mirror.lifetime("a mirror", commands).withGaps(gap),
 		redis.lifetime("connected again", commands.plus(count("2: cx_active=1"))).withGaps(gap),
 		redis.lifetime("only health checks", commands.plus(count("web: health_check.network_failure=30"))).withGaps(gap),
+		drained.lifetime("in panic", commands.plus(count("web: lb_healthy_panic=60 membership_healthy=-1")), cause, "warning health-check-failed web"),
 		drained.lifetime("out of service", commands, "warning health-check-failed web").withGaps(gap),
 	})
 }

@@ -216,7 +216,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 	for _, share := range result.Clusters {
 		p := &part{ClusterShare: share, origin: from, result: result, resource: o.Clusters.Assignment(share.Name)}
 		p.elsewhere = p.resource == nil && o.MayBeElsewhere != nil && o.MayBeElsewhere(share.Name)
-		p.isLaterMember = isLaterMember(share, o.Clusters)
+		p.earlierMembers = earlierMembers(share, o.Clusters)
 		asksAboutAggregate := share.Aggregate != "" && w.named[share.Aggregate]
 		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) {
 			p.collect(split)
