@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -132,10 +133,7 @@ func (o *CallerFlags) UnknownHosts(in []workspace.Assignment) error {
 
 // dnsHosts are the host names of a DNS cluster; nil for others.
 func dnsHosts(r *eds.Resource) []string {
-	if r.Cluster == nil {
-		return nil
-	}
-	if t := eds.ClusterType(r.Cluster.Message); t != eds.TypeStrictDNS && t != eds.TypeLogicalDNS {
+	if !hostselect.UsesDNS(r) {
 		return nil
 	}
 	var hosts []string

@@ -36,7 +36,7 @@ func dnsNames(r *eds.Resource) map[string]*structpb.Value {
 	for _, alike := range grouping.By(hosts, reportedName) {
 		candidates := grouping.Distinct(grouping.Map(alike, nameOf))
 		name := candidates[0]
-		isAmbiguous := len(candidates) > 1 || isLocality[name]
+		isAmbiguous := len(candidates) > 1 || isLocality[strings.TrimSuffix(name, ".")]
 		if !isAmbiguous && canonical.IsHostName(name) {
 			names[reportedName(alike[0])] = structpb.NewStringValue(name)
 		}
@@ -71,6 +71,7 @@ func reportedName(e *endpointv3.Endpoint) string {
 }
 
 // hasDNSName reports whether a test holds for the name and port from which a host of a view was resolved.
+// The final dot of a fully qualified name is optional.
 func hasDNSName(group *endpointv3.LocalityLbEndpoints, e *endpointv3.Endpoint, test addressTest) bool {
 	if e.GetHostname() == "" {
 		return false
@@ -80,8 +81,11 @@ func hasDNSName(group *endpointv3.LocalityLbEndpoints, e *endpointv3.Endpoint, t
 		return false
 	}
 
-	socket := &corev3.SocketAddress{Address: name.GetStringValue(), PortSpecifier: e.GetAddress().GetSocketAddress().GetPortSpecifier()}
-	return test(&corev3.Address{Address: &corev3.Address_SocketAddress{SocketAddress: socket}})
+	holdsFor := func(host string) bool {
+		socket := &corev3.SocketAddress{Address: host, PortSpecifier: e.GetAddress().GetSocketAddress().GetPortSpecifier()}
+		return test(&corev3.Address{Address: &corev3.Address_SocketAddress{SocketAddress: socket}})
+	}
+	return holdsFor(name.GetStringValue()) || holdsFor(strings.TrimSuffix(name.GetStringValue(), "."))
 }
 
 // ByDNSName returns the selector of the hosts that answer to NAME or NAME:PORT. ok is false for any other text.
