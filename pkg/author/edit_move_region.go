@@ -81,6 +81,13 @@ func (d *draft) pointToNamesake(created phrase.Place) {
 		return
 	}
 
-	other := phrase.Locality(namesakes[0].Region, created.Zone, namesakes[0].SubZone)
-	d.say("zone-namesake", "", "another region also has a zone %q; to join that one, move to %s", created.Zone, cmdline.Quote("locality="+other))
+	d.say("zone-namesake", "", "another region also has a zone %q; to join that one, move to %s", created.Zone, cmdline.Quote(asDestination(namesakes[0])))
+}
+
+// asDestination spells a locality as move takes it. A path cannot express a part with slashes.
+func asDestination(p phrase.Place) string {
+	if strings.Contains(p.Region+p.Zone+p.SubZone, "/") {
+		return "region=" + p.Region + ",zone=" + p.Zone + ",sub_zone=" + p.SubZone
+	}
+	return "locality=" + phrase.Locality(p.Region, p.Zone, p.SubZone)
 }
