@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"bytes"
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -31,6 +33,19 @@ func TestClusterFileStandsInOnlyForItsOwnClusters(t *testing.T) {
 	}
 }
 
+func TestClusterFromAPipeIsReadOnce(t *testing.T) {
+	t.Parallel()
+	server := shopResources(socketListener).atAddress(t, ordinaryADS) + "/web"
+	var stdout, stderr bytes.Buffer
+	env := testEnv(&stdout, &stderr, nil)
+	env.Stdin = strings.NewReader("name: web\ntype: EDS\nlb_policy: MAGLEV\neds_cluster_config: {eds_config: {ads: {}}}")
+
+	code := Main(t.Context(), env, []string{"simulate", server, "--cluster", "-"})
+	if code != exit.OK || !strings.Contains(stdout.String(), "maglev") {
+		t.Errorf("want the policy from the pipe, got exit code %d:\n%s%s", code, &stdout, &stderr)
+	}
+}
+
 func TestOnlyLateClustersLeadToTheBootstrap(t *testing.T) {
 	t.Parallel()
 	resources := shopResources(socketListener)
@@ -39,5 +54,11 @@ func TestOnlyLateClustersLeadToTheBootstrap(t *testing.T) {
 	screen, _ := screenOf(t, "validate", resources.without("lds", "rds").atAddress(t, ordinaryADS), shortWait)
 	if !matchesUnwrapped("listeners were not read", screen) || matchesUnwrapped("pass --bootstrap", screen) {
 		t.Errorf("want a note about the listeners, without --bootstrap:\n%s", screen)
+	}
+
+	server := resources.without("cds").atAddress(t, ordinaryADS)
+	screen, _ = screenOf(t, "simulate", "xds://"+server+"/web", bootstrapFor(t, server, ""), shortWait)
+	if !matchesUnwrapped("clusters were not read", screen) || matchesUnwrapped("static, pass --bootstrap", screen) {
+		t.Errorf("want a note about the clusters, without the flag that was given:\n%s", screen)
 	}
 }

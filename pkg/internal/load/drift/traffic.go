@@ -49,9 +49,9 @@ func (s *snapshot) impact(c comparison) impact {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
 	share := math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9
-	result := impact{notes: notes, failsMore: hostload.CompareFailures(now, updated).Rise()}
+	result := impact{failsMore: hostload.CompareFailures(now, updated).Rise()}
 	if share > 0 || now.Subset == nil { // requests that select a subset may move although the others do not
-		result.share = &share
+		result.share, result.notes = &share, notes
 	}
 	return result
 }

@@ -25,10 +25,12 @@ func (s *Snapshot) Notes(name string, except ...served.Type) (notes diag.Notes) 
 	for _, t := range s.unreadInScope(except) {
 		byReason[s.Unread[t]] = append(byReason[s.Unread[t]], t)
 	}
+
+	hasBootstrap := s.proxy != nil && s.proxy.config != nil
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		types := byReason[why]
 		text := strings.Join(grouping.Map(types, s.unreadNoun), " and ") + " were not read: " + why
-		if slices.Contains(types, served.Clusters) && s.IsLate(served.Clusters) {
+		if slices.Contains(types, served.Clusters) && s.IsLate(served.Clusters) && !hasBootstrap {
 			text += "; if the clusters are static, pass --bootstrap"
 		}
 		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: text})
