@@ -220,6 +220,10 @@ func TestSourcesWithTheSameHostsShareALoneFile(t *testing.T) {
 		expectRun(t, exit.Findings, "^FAIL.* fail: 0% -> 100%", "diff", "old", "next/lost.yaml", "--gate=harm")
 		expectRun(t, exit.OK, "^PASS: no change", "diff", "old", "next/same.yaml", "--gate=strict")
 		expectRun(t, exit.OK, "web is removed.*old/"+harmed, "diff", "old", "next/"+unharmed+"/eds.yaml", "--gate=harm")
+
+		repository{"east.yaml": lost, "west.yaml": lost}.write(t, "next")
+		expectRun(t, exit.OK, "web is removed.*old/"+harmed, "diff", "old", "next/"+unharmed+".yaml", "--gate=harm")
+		expectRun(t, exit.Findings, "^FAIL.* fail: 0% -> 100%", "diff", "old", "next/"+harmed+".yaml", "--gate=harm")
 	}
 }
 
@@ -232,6 +236,9 @@ func TestStatusHasNoFigureOfZeroForSubsets(t *testing.T) {
 		report := expectRun(t, exit.Findings, "192.0.2.2", "status", proxy, "--against", file, "-o", "json")
 		if strings.Contains(report, "traffic_affected") != hasFigure {
 			t.Errorf("want a figure: %t, got:\n%s", hasFigure, report)
+		}
+		if strings.Contains(report, "these shares") {
+			t.Errorf("a note describes shares that are not shown:\n%s", report)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // Key identifies an item. Owner and File decide only between items of the same Name.
@@ -26,11 +28,11 @@ func Match[T any](before, after []*T, keyOf func(*T) Key) []Pair[T] {
 		deepest = max(deepest, strings.Count(keyOf(item).File, "/")+1)
 	}
 	var keys []func(*T) Key
-	matchBy := func(part func(file string) string) {
+	matchBy := func(part func(*T) string) {
 		for _, sameOwner := range []bool{true, false} {
 			keys = append(keys, func(item *T) Key {
 				key := keyOf(item)
-				key.File = part(key.File)
+				key.File = part(item)
 				if !sameOwner {
 					key.Owner = ""
 				}
@@ -39,13 +41,37 @@ func Match[T any](before, after []*T, keyOf func(*T) Key) []Pair[T] {
 		}
 	}
 	for depth := deepest; depth > 0; depth-- {
-		matchBy(func(file string) string { return pathSuffix(file, depth) })
+		matchBy(func(item *T) string { return pathSuffix(keyOf(item).File, depth) })
 	}
-	for depth := deepest - 1; depth >= 0; depth-- {
-		matchBy(func(file string) string { return pathSuffix(path.Dir(file), depth) })
+	for depth := deepest - 1; depth > 0; depth-- {
+		matchBy(func(item *T) string { return pathSuffix(path.Dir(keyOf(item).File), depth) })
 	}
+	matchBy(titleOrFolder(after, keyOf))
+	matchBy(titleOrFolder(before, keyOf))
+	matchBy(func(*T) string { return "" })
 	return pairsOf(before, after, keys, func(Key) bool { return true })
 }
+
+// titleOrFolder pairs an item of the given side in eu.yaml with one of the other side in the directory eu.
+func titleOrFolder[T any](side []*T, keyOf func(*T) Key) func(*T) string {
+	isOnSide := grouping.Set(side, func(item *T) *T { return item })
+	return func(item *T) string {
+		if isOnSide[item] {
+			return keyOf(item).title()
+		}
+		return keyOf(item).folder()
+	}
+}
+
+// title returns the name of the file without its extension, or "" if that only repeats the item's name.
+func (k Key) title() string {
+	if title := strings.TrimSuffix(path.Base(k.File), path.Ext(k.File)); title != k.Name {
+		return title
+	}
+	return ""
+}
+
+func (k Key) folder() string { return path.Base(path.Dir(k.File)) }
 
 // By pairs the items that have the same key, trying each kind of key in turn. An empty key matches nothing. The order is
 // that of Match.
@@ -105,11 +131,15 @@ func Extend[K comparable](partners, left []int, oldKey func(int) K, newKey func(
 }
 
 // Fit is equal for the files between which Match can choose only by their order.
-type Fit struct{ file, dir int }
+type Fit struct {
+	file, dir int
+	byTitle   bool
+}
 
-// FitOf says how well two paths fit each other.
-func FitOf(a, b string) Fit {
-	return Fit{commonSuffix(a, b), commonSuffix(path.Dir(a), path.Dir(b))}
+// FitOf says how well the path of an item fits that of a lone one.
+func FitOf(item, lone Key) Fit {
+	a, b := item.File, lone.File
+	return Fit{commonSuffix(a, b), commonSuffix(path.Dir(a), path.Dir(b)), item.folder() == lone.title()}
 }
 
 // commonSuffix counts the elements with which both paths end.

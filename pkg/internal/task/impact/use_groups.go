@@ -92,7 +92,8 @@ func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignmen
 		case a.Shape == eds.ShapeConfigDump && len(grouping.Set(namesakes[a.Name], other.sourceOf)) == 1:
 			return fleet.join(s.sourceOf(a.Resource), a.Resource)
 		case hasEDSCluster && other.isLoneFile(namesakes[a.Name]): // nothing else says which source the file replaces
-			fit := pairing.FitOf(s.pathOf(a.Resource), other.pathOf(namesakes[a.Name][0]))
+			lone := pairing.Key{Name: a.Name, File: other.pathOf(namesakes[a.Name][0])}
+			fit := pairing.FitOf(pairing.Key{File: s.pathOf(a.Resource)}, lone)
 			return endpointSource{name: a.Name, hosts: hostsKey(a.Resource), fit: fit}
 		}
 		return s.sourceOf(a.Resource)
