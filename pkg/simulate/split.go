@@ -253,6 +253,9 @@ func (c *composite) unknown(u *upstream) string {
 	case kind == kindNoEndpoints:
 		return fmt.Sprintf("a cluster of type %s finds its hosts at run time", name)
 	case kind == kindEDS && r.Kind() != eds.KindAssignment:
+		if r.Cluster != nil && r.File != r.Cluster.File {
+			return "its EDS file has no usable assignment"
+		}
 		return "its endpoints are not in the input; add its EDS file or use a config dump with include_eds"
 	case c.client == diag.Envoy && policyUnknown(r, version):
 		return unknownPolicy

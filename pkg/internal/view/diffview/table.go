@@ -77,6 +77,8 @@ func (p Parts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page
 	case len(rows) > 0:
 		page.Add(table)
 	case t.Others.Count > 0 || p.Medium != layout.InText:
+	case t.Untraced.After > 0:
+		page.Add(layout.Line("  ", "no known share changes, but traffic may move among the unknown hosts"))
 	case p.notComputed:
 		page.Add(layout.Line("  ", "shares are unchanged, apart from changes whose effect is not computed (below)"))
 	default:
