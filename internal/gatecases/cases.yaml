@@ -338,3 +338,9 @@ cases:
   old: {routes: [*toBoth], clusters: [*both, *web, *closedSpare]}
   new: {clusters: [*both, *emptyWeb, *closedSpare]}
   verdict: review
+
+- name: the emptied member gets subsets, and the standby's breaker is closed
+  old: {routes: [{match: {prefix: /}, route: {cluster: both, priority: HIGH, metadata_match: *v1}}], clusters: [*both, *web, *closedSpare]}
+  new: {clusters: [*both, {<<: *emptyWeb, lb_subset_config: *byVersion}, *closedSpare]}
+  lost: true
+  verdict: fail

@@ -1,8 +1,11 @@
 package impact
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 	"google.golang.org/protobuf/proto"
@@ -19,7 +22,7 @@ type calls struct {
 	clusters     []string
 }
 
-func findCalls(p *proxy) (found calls) {
+func findCalls(s *side, p *proxy) (found calls) {
 	messages := p.settings()
 	for _, l := range p.Listeners() { // a UDP listener has no filter chain
 		messages[l.Message] = true
@@ -27,8 +30,18 @@ func findCalls(p *proxy) (found calls) {
 	for _, r := range p.clusters {
 		messages[r.Cluster.Message] = true
 	}
+
+	files := map[string]bool{}
 	for m := range messages {
 		walkSettings(m, found.add)
+		files[s.places[m].file] = true
+	}
+
+	isDefined := func(name string) bool { return p.Assignment(name) != nil }
+	names := slices.AppendSeq(slices.Clone(found.clusters), maps.Keys(p.routed()))
+	undefined := strings.Join(slices.DeleteFunc(names, isDefined), " ")
+	for file := range files {
+		found.toAnyCluster = found.toAnyCluster || s.hasVariable(file, undefined)
 	}
 	return found
 }
@@ -39,6 +52,12 @@ func (c *calls) add(message proto.Message) {
 		return
 	case *routev3.RouteAction_RequestMirrorPolicy:
 		c.toAnyCluster = c.toAnyCluster || m.GetClusterHeader() != ""
+	case *corev3.ExtensionConfigSource: // the filter's settings are not in the input
+		c.toAnyCluster = true
+	case envoyapi.TypedStruct:
+		if content := envoyapi.FromTypedStruct(message); content != nil {
+			walkSettings(content, c.add)
+		}
 	case fieldclass.Extension:
 		c.toAnyCluster = c.toAnyCluster || fieldclass.MayCallAnyCluster(m)
 	}

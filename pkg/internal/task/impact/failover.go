@@ -3,6 +3,7 @@ package impact
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -70,6 +71,11 @@ func servesAll(p *proxy, t simulate.Target, result *simulate.Result) bool {
 		return false
 	}
 
+	lacksPort := func(e simulate.Endpoint) bool { return e.Share > 0 && strings.HasSuffix(e.Address, ":0") }
+	if slices.ContainsFunc(result.Endpoints, lacksPort) {
+		return false
+	}
+
 	isFiltered := func(s deployment.Sender) bool { return route.HasMetadataFilter(s.Chain) }
 	for _, member := range result.Clusters {
 		switch {
@@ -103,7 +109,7 @@ func (r *Result) failoverReason(t *diff.Traffic) Reason {
 
 	switch {
 	case successors != "":
-		return review(fmt.Sprintf("requests of %s fail over from %s to %s", aggregates, theSubject, successors), checkCapacity)
+		return review(fmt.Sprintf("requests of %s fail over from %s to %s", aggregates, theSubject, successors), checkCapacity).withCheckShown()
 	case t.After.Dropped > t.Before.Dropped+negligible:
 		return review(fmt.Sprintf("the drops of %s have no effect, because all requests come through %s", theSubject, aggregates), "the hosts can serve all requests")
 	}

@@ -3,15 +3,15 @@ package impact
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
 // routesShowFailures reports whether requests without metadata would fail more often, but do not count because every new
 // route selects a subset. Where such requests do not fail, their shares still give the load factors.
 func (c *comparison) routesShowFailures(r *Result, u *update) bool {
-	usesMetadata := u.New.HasSubsets() || u.New.IsAggregate()
+	usesMetadata := lacksOnlySubset(u.New) || u.New.IsAggregate()
 	if !usesMetadata || !slices.ContainsFunc(r.Traffic, failsMoreInEnvoy) {
 		return false
 	}
@@ -23,11 +23,25 @@ func (c *comparison) routesShowFailures(r *Result, u *update) bool {
 	case slices.ContainsFunc(routes, func(s route.Selection) bool { return route.HasMetadataFilter(s.Chain()) }):
 		return false
 	}
-	return c.onlyRoutesReach(u)
+	return c.onlyRoutesReach(u) && c.keepsServingTargets(u)
+}
+
+// keepsServingTargets reports whether it is certain that no new route loses more requests than it would with the old clusters.
+// A route without an old version may still take served requests, as in a new filter chain.
+func (c *comparison) keepsServingTargets(u *update) bool {
+	cluster := clusterOf(u.New).GetName()
+	for _, p := range c.now.proxiesUsing(u.now, cluster) {
+		for _, t := range targetsReaching(p, cluster) {
+			if isWorse, err := targetFailsMore(proxyPair{Old: u.proxies.Old, New: p}, t, diag.Envoy); isWorse || err != nil {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func failsMoreInEnvoy(t diff.Traffic) bool {
-	return envoyAcceptsBoth(t) && hostload.CompareFailures(t.Before, t.After).Rise()
+	return envoyAcceptsBoth(t) && failsMore(t)
 }
 
 func sendsWithoutMetadata(s route.Selection) bool {

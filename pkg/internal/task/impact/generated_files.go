@@ -47,25 +47,24 @@ func (s *side) watchedFiles(f *workspace.File) (files []watchedFile) {
 }
 
 // seemsGenerated reports whether a missing file is one more of a kind and directory that the input has always lacked.
-// A resource that had another file is no addition, and its new path may be a typo.
+// The path may be a slip if its resource had another, or if another resource has it too.
 func seemsGenerated(name string, before, after []watchedFile) bool {
-	hasPrecedent := false
-	for _, added := range after {
-		if added.path != name {
-			continue
+	i := slices.IndexFunc(after, func(w watchedFile) bool { return w.path == name })
+	if i < 0 {
+		return false
+	}
+
+	added := after[i]
+	isNeighbour := func(w watchedFile) bool { return w.isRDS == added.isRDS && path.Dir(w.path) == path.Dir(name) }
+	for _, other := range slices.Concat(before, after) {
+		isSameResource := other.isRDS == added.isRDS && other.resource == added.resource
+		if isSameResource != (other.path == name) {
+			return false
 		}
-		for _, old := range before {
-			switch {
-			case old.isRDS != added.isRDS:
-			case old.resource == added.resource && old.path != name:
-				return false
-			case path.Dir(old.path) != path.Dir(name):
-			case !old.isMissing, old.isSupplied && !added.isSupplied:
-				return false
-			default:
-				hasPrecedent = true
-			}
+		isAlike := other.isMissing && other.isSupplied == added.isSupplied
+		if isNeighbour(other) && !isAlike {
+			return false
 		}
 	}
-	return hasPrecedent
+	return slices.ContainsFunc(before, isNeighbour)
 }

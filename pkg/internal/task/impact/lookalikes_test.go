@@ -2,6 +2,7 @@ package impact
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -45,6 +46,7 @@ func TestFailoverKeepsOtherChecks(t *testing.T) {
 		"mirror":           emptyWeb("cluster: both, request_mirror_policies: [{cluster: web}]", spare),
 		"mirror by header": emptyWeb("cluster: both, request_mirror_policies: [{cluster_header: x-copy}]", spare),
 		"unknown hosts":    emptyWeb("cluster: both", "{name: spare, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}"),
+		"port 0":           emptyWeb("cluster: both", regexp.MustCompile(`port_value: \d+`).ReplaceAllString(spare, "port_value: 0")),
 		"one name":         emptyWeb("cluster: both", spare, func(in *invocation) { in.Name = "web" }),
 	} {
 		if r := reasonOf(t, report, reasonFailures); r.Level != Fail {
@@ -66,6 +68,42 @@ func TestFirstSubsetsMayArriveBeforeTheirRoutes(t *testing.T) {
 	checkVerdict(t, "CDS", compareFiles(t, with("cluster: web", ""), after), "review failures")
 }
 
+func TestFirstSubsetsWithHiddenCallers(t *testing.T) {
+	t.Parallel()
+	const authz = "type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz"
+	const service = `http_service: {server_uri: {uri: a, cluster: "NAME", timeout: 1s}}`
+	const plain = `typed_config: {"@type": ` + authz + ", " + service + "}"
+	const wrapped = `typed_config: {"@type": type.googleapis.com/xds.type.v3.TypedStruct, type_url: ` + authz + ", value: {" + service + "}}"
+	calling := func(name, filter, callee, want string) verdictCase {
+		with := func(action, settings string) files {
+			f := proxyWith(to("/", action), cluster("web", settings, group("", hostAt("1", "v1"))), cluster("auth", "", group("", "2")))
+			return f.edited("http_filters: [", "http_filters: [{name: envoy.filters.http.ext_authz, "+strings.ReplaceAll(filter, "NAME", callee)+"}, ")
+		}
+		return verdictCase{name, with("cluster: web", ""), with("cluster: web, "+matching("v1"), versionSelector), want}
+	}
+
+	checkVerdicts(t, []verdictCase{
+		calling("another cluster", wrapped, "auth", "pass"),
+		calling("TypedStruct", wrapped, "web", "fail failures 100%"),
+		calling("variable", plain, "${AUTH}", "fail failures 100%"),
+		calling("ECDS", "config_discovery: {config_source: {ads: {}}, type_urls: ["+authz+"]}", "", "fail failures 100%"),
+	})
+}
+
+// The requests are not followed to the new virtual host, so only the cluster can show their loss.
+func TestFirstSubsetsWithUncomparedRoute(t *testing.T) {
+	t.Parallel()
+	hosts := group("", hostAt("1", "v1"))
+	before := proxyWith(to("/", "cluster: web"), cluster("web", "", hosts))
+	for version, want := range map[string]Level{"v1": Review, "v9": Fail} {
+		added := "{name: cart, domains: [cart.example], require_tls: EXTERNAL_ONLY, routes: [" + to("/", "cluster: web, "+matching(version)) + "]}, "
+		after := proxyWith(to("/", "cluster: web, "+matching("v1")), cluster("web", versionSelector, hosts))
+		if v := compareFiles(t, before, after.edited("virtual_hosts: [", "virtual_hosts: ["+added)).Gate(Policy{Mode: Harm}); v.Level != want {
+			t.Errorf("%s: got %q, want %s", version, summarized(v), want)
+		}
+	}
+}
+
 func TestMissingFileBesideCommittedOnes(t *testing.T) {
 	t.Parallel()
 	const template = "{name: NAME, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: /etc/envoy/NAME.yaml}}}}"
@@ -83,6 +121,8 @@ func TestMissingFileBesideCommittedOnes(t *testing.T) {
 	checkVerdicts(t, []verdictCase{
 		{"none is committed", with(nil, "web", "api"), with(nil, "web", "cart"), "review missing-file"},
 		{"one is committed", with(files{"web.yaml": web}, "web", "api"), with(files{"web.yaml": web}, "web", "api", "cart"), "fail missing-file"},
+		{"copied path", with(nil, "web"), with(nil, "web", "cart").edited("cart.yaml", "web.yaml"), "fail missing-file"},
+		{"the new one is misnamed", with(nil, "web"), with(files{"cart.yml": hostsFile("cart", "2")}, "web", "cart"), "fail missing-file"},
 		{"one has another name", with(files{"eds.yaml": web}, "web"), with(files{"eds.yaml": web}, "web", "cart"), "fail missing-file"},
 	})
 }

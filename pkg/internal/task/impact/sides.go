@@ -102,7 +102,7 @@ func (s *side) addProxies(routing *simulate.Options) {
 			continue
 		}
 		p.splits, p.texts = sync.OnceValue(p.splitRoutes), sync.OnceValue(p.mentionedTexts)
-		p.calls = sync.OnceValue(func() calls { return findCalls(p) })
+		p.calls = sync.OnceValue(func() calls { return findCalls(s, p) })
 		p.routed = sync.OnceValue(p.routedLabels)
 		s.proxies = append(s.proxies, p)
 		s.proxyOf[d] = p

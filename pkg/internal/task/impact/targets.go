@@ -2,10 +2,12 @@ package impact
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -78,4 +80,14 @@ func (p *proxy) simulateTarget(t simulate.Target, client diag.Client) (*simulate
 	result, err := simulate.FromSplit(&simulate.Split{Name: t.Cluster, Targets: []simulate.Target{all}}, client, p.options)
 	p.targets[key] = result
 	return result, err
+}
+
+// targetFailsMore reports whether a target loses more requests in the new version of a proxy.
+func targetFailsMore(p proxyPair, t simulate.Target, client diag.Client) (bool, error) {
+	before, oldErr := p.Old.simulateTarget(t, client)
+	after, err := p.New.simulateTarget(t, client)
+	if err := errors.Join(oldErr, err); err != nil {
+		return false, err
+	}
+	return hostload.CompareFailures(before, after).Rise(), nil
 }
