@@ -61,6 +61,7 @@ func TestShiftsBetweenSubsets(t *testing.T) {
 		{"new label and more hosts", with(toV1, v1), with(toV2, hostAt("1", "v2"), v2), "pass"},
 		{"unknown hosts", unknown(toV1), unknown(canaryAt(25, "v2")), "fail shift 25%"},
 		{"narrower route to unknown hosts", unknown(toV1), unknown(to("/a", "cluster: web, "+matching("v2")) + toV1), "review! shift 100%"},
+		{"variable label", unknown(toV1), unknown(to("/", "cluster: web, "+matching(`"${VERSION}"`))), "pass"},
 		{"other keys for unknown hosts", unknown(to("/", "cluster: web")), unknown(toV1), "pass"},
 		{"cluster without subsets", unknown(toV1).edited(versionSelector, ""), unknown(toV2).edited(versionSelector, ""), "pass"},
 	})
@@ -98,6 +99,12 @@ func TestTrafficToEmptyFile(t *testing.T) {
 		move("empty mapping", web, "{}", "fail rejected 5%"),
 		move("one more stub", empty, empty, "review! rejected 5%"),
 	})
+
+	refusing := proxyWithEDS("{match: {prefix: /}, direct_response: {status: 503}}", files{"web": web})
+	opened := proxyWithEDS(to("/", "cluster: cart"), files{"web": web, "cart": empty})
+	if r := reasonOf(t, compareFiles(t, refusing, opened), reasonRejected); r.Level != Review {
+		t.Errorf("no request was served, but got %+v", r)
+	}
 }
 
 func TestMovedDomains(t *testing.T) {
@@ -108,6 +115,8 @@ func TestMovedDomains(t *testing.T) {
 		return wildcard.edited("virtual_hosts: [", "virtual_hosts: [{name: cart, domains: [cart.example], routes: ["+routes+"]}, ")
 	}
 	const notFound = "{match: {prefix: /}, direct_response: {status: 404}}"
+	const forbidden = "{match: {prefix: /b}, direct_response: {status: 403}}"
+	const pathB, onlyShop = "prefix: /b", `, headers: [{name: ":authority", string_match: {exact: shop.example}}]`
 	onlyA := to("/a", "cluster: web")
 
 	checkVerdicts(t, []verdictCase{
@@ -115,6 +124,10 @@ func TestMovedDomains(t *testing.T) {
 		{"lost path", listed, moved(onlyA), "fail failures domains 100%"},
 		{"lost path before a 404", listed, moved(onlyA + notFound), "fail failures domains 100%"},
 		{"path of the wildcard", wildcard, moved(onlyA + notFound), "review! domains"},
+		{"refused path", listed, moved(onlyA + forbidden), "fail failures+shift+direct_response domains 100%"},
+		{"refused path of the wildcard", wildcard, moved(onlyA + forbidden), "review! domains"},
+		{"path of another domain", listed.edited(pathB, pathB+onlyShop), moved(onlyA).edited(pathB, pathB+onlyShop), "review! domains"},
+		{"variable cluster", listed, moved(to("/", `cluster: "${CART}"`)), "review! domains unknown-cluster"},
 		{"cluster without hosts", wildcard, moved(to("/a", "cluster: blackhole")), "fail failures domains 100%"},
 		{"redirect to TLS", listed, moved(onlyA).edited("name: cart,", "name: cart, require_tls: ALL,"), "review! domains"},
 	})
@@ -149,6 +162,7 @@ func TestDeadRoutes(t *testing.T) {
 		{"two routes to no hosts", with("", empty), with(two, empty), "review dead-route"},
 		{"weight of 0", with("", empty), with(idle, empty), "pass"},
 		{"stub in use", with(one, empty), with(two, empty), "pass"},
+		{"one more stub", without.edited(web, "resources: []"), with(one, web).edited(web, "resources: []"), "pass"},
 		{"new warning", without, with(one, empty), "review eds-no-endpoints"},
 		{"old rejection", with("", misnamed), with(one, misnamed), "review dead-route"},
 		{"new rejection", without, with(one, misnamed), "fail rejected"},

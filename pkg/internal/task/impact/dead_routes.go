@@ -65,10 +65,7 @@ func (c *comparison) reviewDeadRoutes() error {
 // newLoss returns what a target loses, unless that is meant, uncertain, or reported for its cluster.
 func (c *comparison) newLoss(t newTarget) (targetLoss, error) {
 	p := t.proxies.New
-	switch {
-	case blackHole.MatchString(t.Cluster):
-		return targetLoss{}, nil
-	case p.Assignment(t.Cluster) == nil && mayExistElsewhere(t):
+	if blackHole.MatchString(t.Cluster) || mayExistElsewhere(t) {
 		return targetLoss{}, nil
 	}
 
@@ -81,13 +78,16 @@ func (c *comparison) newLoss(t newTarget) (targetLoss, error) {
 		return targetLoss{}, nil
 	}
 
-	isStubInUse := len(outcome.Endpoints) == 0 && !loss.isUndefined && t.proxies.Old.routesToCluster(t.Cluster)
+	isEmpty := len(outcome.Endpoints) == 0 && !loss.isUndefined
+	isStub := isEmpty && (t.proxies.Old.routesToCluster(t.Cluster) || isOneMoreStub(t.proxies, t.Cluster))
 	hasNewError := !outcome.Accepted() && loss.cause != nil && c.errors.labelOf(t.client, loss.cause) > oldError
-	if isStubInUse || hasNewError {
+	if isStub || hasNewError {
 		return targetLoss{}, nil
 	}
-	if isShared, err := harmsOldRoutes(t, outcome); isShared || err != nil {
-		return targetLoss{}, err
+	if t.proxies.Old.routesTo(t.Target) { // a loss of the old routes fails the gate
+		if isWorse, err := targetFailsMore(t.proxies, t.Target, t.client); isWorse || err != nil {
+			return targetLoss{}, err
+		}
 	}
 
 	reached := p.reachedBy(outcome)
@@ -128,22 +128,13 @@ func mayExistElsewhere(t newTarget) bool {
 
 	switch {
 	case !t.proxies.New.Lacks(t.Cluster):
-		return true
+		return t.proxies.New.Assignment(t.Cluster) == nil
 	case chain.TCP.GetOnDemand() != nil, slices.ContainsFunc(chain.HTTP.GetHttpFilters(), isOnDemand):
 		return true
 	case t.proxies.New.Bootstrap == nil: // it may be static
 		return t.route.Flow.IsMonitoring() || t.proxies.Old.routesToCluster(t.Cluster)
 	}
 	return false
-}
-
-// harmsOldRoutes reports whether old routes have the same target and now lose more requests, which fails the gate.
-func harmsOldRoutes(t newTarget, outcome *simulate.Result) (bool, error) {
-	if !t.proxies.Old.routesTo(t.Target) {
-		return false, nil
-	}
-	before, err := t.proxies.Old.simulateTarget(t.Target, t.client)
-	return err == nil && hostload.CompareFailures(before, outcome).Rise(), err
 }
 
 func isSameAssignment(a, b *eds.Resource) bool {

@@ -18,14 +18,33 @@ func isAboutEmptyFile(f *diag.Finding) bool {
 // shouldListHosts reports whether a cluster is new, and all old EDS files in the directory of its own had hosts. Without that
 // evidence, an empty file may be a stub that another program fills.
 func shouldListHosts(p proxyPair, cluster string) bool {
+	filled, empty := oldNeighbours(p, cluster)
+	return len(filled) > 0 && len(empty) == 0
+}
+
+// isOneMoreStub reports whether a cluster is new, and old routes rely on its EDS directory although no file there had hosts.
+func isOneMoreStub(p proxyPair, cluster string) bool {
+	filled, empty := oldNeighbours(p, cluster)
+	return len(filled) == 0 && slices.ContainsFunc(empty, p.Old.routesToCluster)
+}
+
+// oldNeighbours returns the old clusters that have the EDS directory of a new one.
+func oldNeighbours(p proxyPair, cluster string) (filled, empty []string) {
 	directory := edsDirectory(p.New.Assignment(cluster))
-	if directory == "" || p.Old.Assignment(cluster) != nil {
-		return false
+	if directory == "" || p.Old == nil || p.Old.Assignment(cluster) != nil {
+		return nil, nil
 	}
 
-	neighbours := slices.DeleteFunc(slices.Clone(p.Old.clusters), func(r *eds.Resource) bool { return edsDirectory(r) != directory })
-	lacksHosts := func(r *eds.Resource) bool { return len(hostload.HostsOf(r)) == 0 }
-	return len(neighbours) > 0 && !slices.ContainsFunc(neighbours, lacksHosts)
+	for _, r := range p.Old.clusters {
+		switch {
+		case edsDirectory(r) != directory:
+		case len(hostload.HostsOf(r)) > 0:
+			filled = append(filled, clusterOf(r).GetName())
+		default:
+			empty = append(empty, clusterOf(r).GetName())
+		}
+	}
+	return filled, empty
 }
 
 // edsDirectory returns the directory in which Envoy looks for the EDS file of a cluster, or "".

@@ -155,7 +155,7 @@ func (p *proxy) clusterError(name string, client diag.Client) *diag.Finding {
 }
 
 // reviewRejectedClusters reports requests that begin to reach a cluster whose error was left out. If it is real, they fail.
-func (c *chainComparison) reviewRejectedClusters(r *Result) {
+func (c *chainComparison) reviewRejectedClusters(r *Result, was *node) {
 	for _, t := range r.Traffic {
 		for _, cluster := range t.After.Clusters {
 			wasReached := slices.ContainsFunc(t.Before.Clusters, func(old simulate.ClusterShare) bool { return old.Name == cluster.Name && old.Share > 0 })
@@ -163,14 +163,14 @@ func (c *chainComparison) reviewRejectedClusters(r *Result) {
 				continue
 			}
 			if f := c.proxies.New.clusterError(cluster.Name, clientOf(&t)); f != nil {
-				r.addReason(rejectedClusterReason(c.proxies, cluster.Name, f, &t).causedBy(r.edit))
+				r.addReason(rejectedClusterReason(c.proxies, was, cluster.Name, f, &t).causedBy(r.edit))
 			}
 		}
 	}
 }
 
 // rejectedClusterReason is a review unless served requests move to an empty EDS file that nothing seems to fill.
-func rejectedClusterReason(p proxyPair, cluster string, f *diag.Finding, t *diff.Traffic) Reason {
+func rejectedClusterReason(p proxyPair, was *node, cluster string, f *diag.Finding, t *diff.Traffic) Reason {
 	at := diff.Change{File: f.File, Line: f.Span.Start.Line}
 	reason := newReason(reasonRejected, f.File, at, theSubject+" sends requests to "+cluster)
 	if !isAboutEmptyFile(f) {
@@ -179,7 +179,7 @@ func rejectedClusterReason(p proxyPair, cluster string, f *diag.Finding, t *diff
 	}
 
 	reason.Message += ", whose EDS file has no assignment"
-	wasServed := hostload.LossOf(t.Before).Total() < 1-negligible
+	wasServed := !answersWithError(was) && hostload.LossOf(t.Before).Total() < 1-negligible
 	if !wasServed || !shouldListHosts(p, cluster) {
 		return reason.forReview("another program fills the file")
 	}

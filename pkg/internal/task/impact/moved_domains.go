@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
@@ -17,7 +19,20 @@ type domainMove struct {
 // canFollow is false if the lists of routes do not decide what happens to the requests. A stricter require_tls redirects them.
 func (m domainMove) canFollow() bool {
 	from, to := m.from.virtualHost(), m.to.virtualHost()
+	if slices.ContainsFunc(slices.Concat(from.GetRoutes(), to.GetRoutes()), testsAuthority) {
+		return false
+	}
 	return from.GetMatcher() == nil && to.GetMatcher() == nil && to.GetRequireTls() <= from.GetRequireTls()
+}
+
+func testsAuthority(r *routev3.Route) bool {
+	return slices.ContainsFunc(r.GetMatch().GetHeaders(), func(h *routev3.HeaderMatcher) bool { return h.GetName() == ":authority" })
+}
+
+// canLose reports whether the requests between two routes count. A new site may lack or refuse the paths of a wildcard.
+func (m domainMove) canLose(was, now *node) bool {
+	isRefused := now.Node == nil || now.route().GetDirectResponse().GetStatus()/100 == 4
+	return !answersWithError(was) && (m.isListed || !isRefused)
 }
 
 // followDomain reports the requests for a domain that its old virtual host served, and that its new one loses.
@@ -36,19 +51,15 @@ func (c *chainComparison) followDomain(domain string, m domainMove) error {
 			now = after[h.To]
 		}
 
-		mayBeUnused := now.Node == nil && !m.isListed // a new site need not have the paths of the wildcard
 		key := fmt.Sprintln(treatmentOf(was), treatmentOf(now), h.Undecided)
-		if answersWithError(was) || mayBeUnused || seen[key] {
+		if seen[key] || !m.canLose(was, now) || c.now.hasVariable(now.at.file, treatmentOf(now)) {
 			continue
 		}
 		seen[key] = true
 
-		r, err := c.handOver(*was, *now)
+		r, err := c.handOver(*was, *now, h)
 		if err != nil {
 			return err
-		}
-		if h.Undecided {
-			r.doubt = checkConditions
 		}
 		if r.losesRequests() {
 			r.describeMovedDomain(domain, m.to, now)

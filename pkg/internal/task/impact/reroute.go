@@ -16,8 +16,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
-const checkConditions = "the new conditions accept every request that the old ones did"
-
 // reroute reports the requests of a virtual host that another route takes afterwards, or none, because routes were added,
 // removed or reordered or match other requests. Nothing says how many there are, so the shares are fractions of them.
 func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error {
@@ -41,14 +39,11 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			r = c.unblock(*was, *now)
 		default:
 			var err error
-			r, err = c.handOver(*was, *now)
+			r, err = c.handOver(*was, *now, h)
 			if err != nil {
 				return err
 			}
 			r.describeHandover(was, now, pairs)
-			if h.Undecided {
-				r.doubt = checkConditions
-			}
 
 			isNewMatch := h.To >= 0 && origins[h.To] < 0
 			isNarrower := isNewMatch && !h.All && slices.Contains(origins, h.From)
@@ -160,7 +155,7 @@ func (r *Result) checkAnswer(was, now node) {
 }
 
 // handOver describes what happens to requests that go from one route to another, or to none.
-func (c *chainComparison) handOver(was, now node) (*Result, error) {
+func (c *chainComparison) handOver(was, now node, h route.Handover) (*Result, error) {
 	r := was.newResult(was.at.file, now.at.file)
 	change := diff.Change{Kind: diff.Route, Field: "rerouted", Text: "some of its requests may no longer match any route", Effect: diff.Computed}
 	var after *route.Flow
@@ -174,6 +169,9 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		if was.route().GetMatch().GetSafeRegex() != nil || now.route().GetMatch().GetSafeRegex() != nil {
 			change.Text = "may take requests from route " + labels(&was) // not every expression can be compared
 		}
+	}
+	if h.Undecided {
+		r.doubt = "the new conditions accept every request that the old ones did"
 	}
 
 	traffic, err := c.between(withFraction(was), after)
@@ -207,7 +205,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		r.Changes = append(r.Changes, other)
 	}
 
-	c.qualifyTraffic(r, after)
+	c.qualifyTraffic(r, &was, after)
 	r.checkAnswer(was, now)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
 	return r, nil

@@ -54,7 +54,7 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 		}
 	}
 
-	c.qualifyTraffic(r, after)
+	c.qualifyTraffic(r, &was, after)
 	r.destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
@@ -216,7 +216,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
 	r.Traffic = traffic
-	c.qualifyTraffic(r, now.Flow)
+	c.qualifyTraffic(r, &was, now.Flow)
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.edit = c.proxies.New.removalOf(targets[i].Cluster)
 	}

@@ -30,9 +30,12 @@ func (c *chainComparison) subsetShift(was, now *route.Flow, traffic []diff.Traff
 	}
 
 	moves := subsetMoves(c.proxies.Old.targetsOf(was, diag.Envoy), c.proxies.New.targetsOf(now, diag.Envoy))
+	isVariable := func(labels string) bool {
+		return c.was.hasVariable(was.File(), labels) || c.now.hasVariable(now.File(), labels)
+	}
 	total, changesSubset := 0.0, false
 	for _, ofCluster := range grouping.By(moves, func(m *subsetMove) string { return m.Cluster }) {
-		if err := joinReplacedSubsets(c.proxies, ofCluster); err != nil {
+		if err := joinReplacedSubsets(c.proxies, ofCluster, isVariable); err != nil {
 			return 0, err
 		}
 
@@ -78,7 +81,7 @@ func subsetMoves(before, after []simulate.Target) (moves []*subsetMove) {
 }
 
 // joinReplacedSubsets gives each new subset of a cluster the past of the one that it replaces, as in a rolling update.
-func joinReplacedSubsets(p proxyPair, moves []*subsetMove) error {
+func joinReplacedSubsets(p proxyPair, moves []*subsetMove, isVariable func(labels string) bool) error {
 	for _, old := range moves {
 		for _, next := range moves {
 			isAbandoned := old.before > 0 && old.after == 0
@@ -91,7 +94,7 @@ func joinReplacedSubsets(p proxyPair, moves []*subsetMove) error {
 			if err != nil {
 				return err
 			}
-			if same {
+			if same || isVariable(route.SubsetName(old.MetadataMatch)+" "+route.SubsetName(next.MetadataMatch)) {
 				next.before, old.before = old.before, 0
 			}
 		}
@@ -101,10 +104,6 @@ func joinReplacedSubsets(p proxyPair, moves []*subsetMove) error {
 
 // mayBeSameSubset is false if the requests leave hosts that stay in service, as in a switch from blue to green.
 func mayBeSameSubset(p proxyPair, was, now simulate.Target) (bool, error) {
-	if eds.HasPlaceholder(route.SubsetName(was.MetadataMatch)) || eds.HasPlaceholder(route.SubsetName(now.MetadataMatch)) {
-		return true, nil
-	}
-
 	before, oldErr := p.Old.simulateTarget(was, diag.Envoy)
 	after, err := p.New.simulateTarget(now, diag.Envoy)
 	if err := errors.Join(oldErr, err); err != nil {

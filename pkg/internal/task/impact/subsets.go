@@ -154,9 +154,9 @@ func lacksOnlySubset(r *eds.Resource) bool {
 }
 
 // qualifyTraffic adds what the input leaves open about the new destination of a flow, which is nil if there is no route.
-func (c *chainComparison) qualifyTraffic(r *Result, now *route.Flow) {
+func (c *chainComparison) qualifyTraffic(r *Result, was *node, now *route.Flow) {
 	c.doubtMissingClusters(r)
-	c.reviewRejectedClusters(r)
+	c.reviewRejectedClusters(r, was)
 	if now == nil || !now.FilterMayChooseSubset() {
 		return
 	}
