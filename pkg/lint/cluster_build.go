@@ -90,10 +90,7 @@ func newBuild(c *Context) *build {
 	}
 	b := &build{c: c, m: m, kind: c.ClusterType(), index: map[string]int{}}
 	b.assignment = b.loadAssignment()
-	b.policies = [len(diag.Clients)]eds.PolicyConfig{diag.Envoy: eds.EnvoyPolicy(b.m, c.EnvoyVersion), diag.GRPC: eds.GRPCPolicy(b.m)}
-	if c.Cluster != nil && c.Cluster.Message != nil {
-		b.policies[diag.GRPC] = c.Cluster.GRPCPolicy()
-	}
+	b.policies = [len(diag.Clients)]eds.PolicyConfig{diag.Envoy: *c.Policy(diag.Envoy), diag.GRPC: *c.Policy(diag.GRPC)}
 	return b
 }
 
@@ -153,7 +150,7 @@ func (b *build) grpc(effect diag.Effect, when stage.Stage, rule string, at diag.
 }
 
 // inCluster is a path into the cluster around the resource.
-func inCluster(field string) diag.Path { return diag.Path{}.Field("cluster").Field(field) }
+func inCluster(field string) diag.Path { return diag.Path{{Name: "cluster"}}.Field(field) }
 
 // inLoadAssignment is a path into the cluster's load_assignment: into the resource itself where that is it.
 func (b *build) inLoadAssignment(field string) diag.Path {

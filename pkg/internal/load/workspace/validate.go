@@ -202,6 +202,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 	}
 
 	out := &Validation{Lines: &Lines{}}
+	out.Resources = slices.Grow(out.Resources, len(files))
 	out.addSources(w.clusterFiles...)
 	reportedBy := map[findingKey]*File{}
 	var checked []*eds.File

@@ -27,8 +27,11 @@ func UnreadLists(f *eds.File) (lists []UnreadList) {
 			r = r.NamedBy
 		}
 		isBare := r.Shape == eds.ShapeCluster || r.Shape == eds.ShapeAny
-		if isBare && r.Cluster != nil && r.Cluster.Node.IsValid() {
-			read[r.Cluster.Node.Target()] = true
+		if !isBare || r.Cluster == nil || !r.Cluster.Node.IsValid() {
+			continue
+		}
+		if n := r.Cluster.Node; n != n.Document().Root { // a whole document is in no list
+			read[n.Target()] = true
 		}
 	}
 	if len(read) == 0 {

@@ -33,6 +33,12 @@ var (
 // returns false if the name is not that of a template.
 func RenderedName(name string) (string, bool) {
 	dir, base := path.Split(name)
+	lower := strings.ToLower(base)
+	mentions := func(suffix string) bool { return strings.Contains(lower, suffix) }
+	if !mentions(".in") && !slices.ContainsFunc(suffixList, mentions) { // much faster than the patterns
+		return name, false
+	}
+
 	m := suffixLast().FindStringSubmatch(base)
 	if m == nil {
 		m = suffixInside().FindStringSubmatch(base)
