@@ -48,7 +48,7 @@ func (r Reason) group() edit { return cmp.Or(r.edit, edit{name: r.Accept + " " +
 func (p Policy) approve(group []Reason) (open, accepted []Reason) {
 	for i, r := range group {
 		switch {
-		case slices.ContainsFunc(p.Accepted, func(a Acceptance) bool { return a.Text == r.Accept }):
+		case slices.ContainsFunc(p.Accepted, func(a Acceptance) bool { return a.Text == r.Accept || a.Text == r.Kind+":"+r.assignment }):
 			return open, append(accepted, group[i:]...)
 		case slices.ContainsFunc(p.Accepted, func(a Acceptance) bool { return a.Approves(r) }):
 			accepted = append(accepted, r)

@@ -3,9 +3,12 @@ package impact
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // This file judges the assignments that only a name links to their clusters.
@@ -17,6 +20,29 @@ func shareFolder(a, b string) bool { return deployment.DirectoryOf(a) == deploym
 // hasFolderCluster reports whether the cluster of an assignment was found by name, outside the compared paths.
 func (s *side) hasFolderCluster(r *eds.Resource) bool {
 	return isPairedByName(r) && s.Unnamed[r.Cluster.File]
+}
+
+// servedEdits names the assignments of some targets that are edited, as opposed to added or removed. ok reports whether the
+// targets differ only in assignments whose clusters come from their folder.
+func (c *chainComparison) servedEdits(targets []simulate.Target) (names []string, ok bool) {
+	for _, t := range targets {
+		was, now := c.proxies.Old.Assignment(t.Cluster), c.proxies.New.Assignment(t.Cluster)
+		if was == nil || now == nil || !proto.Equal(clusterOf(was), clusterOf(now)) {
+			return nil, false
+		}
+		if proto.Equal(was.Assignment, now.Assignment) {
+			continue
+		}
+
+		ok = c.was.hasFolderCluster(was) || c.now.hasFolderCluster(now)
+		if !ok {
+			return nil, false
+		}
+		if was.Kind() == now.Kind() && !slices.Contains(names, now.Name) {
+			names = append(names, now.Name)
+		}
+	}
+	return names, ok
 }
 
 // proxyAwaiting returns a proxy in the folder of a removed assignment that uses its cluster, which now asks for it in vain. It may

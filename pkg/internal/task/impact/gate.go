@@ -71,7 +71,8 @@ type Verdict struct {
 
 // circumstances are what the gate needs to know about a Result besides its changes and its traffic.
 type circumstances struct {
-	alias string // see Reason.alias
+	alias      string // see Reason.alias
+	assignment string // see Reason.assignment
 	// edit is set if the change of a route's destination is one edit with all that follows from it. wholeEdit extends that
 	// to every change of the result.
 	edit      edit
@@ -186,6 +187,7 @@ func (r *Result) judge(p Policy) (largest float64, reasons []Reason) {
 		if r.alias != "" && reason.Subject == word(r.Name) {
 			reasons[i] = reason.withAlias(r.alias)
 		}
+		reasons[i].assignment = word(r.assignment)
 	}
 	return largest, reasons
 }

@@ -142,6 +142,8 @@ type Reason struct {
 	edit    edit    // equal for the reasons of one edit
 	cluster string  // the cluster that a reasonUnknown is about
 	figure  float64 // the share that fails or moves, or the load factor
+	// assignment names the only edited assignment of a route that came with its folder. That name approves the reason too.
+	assignment string
 	// advisory marks a kind of review that --max-shift alone did not report when it was released. Only Strict stops for it.
 	advisory bool
 	fromRule bool // it is a finding of validate
@@ -235,5 +237,6 @@ func (a Acceptance) Approves(r Reason) bool {
 	}
 
 	matchesAlias := r.alias != "" && a.subject.MatchString(r.alias)
-	return a.subject.MatchString(r.Subject) || matchesAlias
+	matchesAssignment := r.assignment != "" && a.subject.MatchString(r.assignment)
+	return a.subject.MatchString(r.Subject) || matchesAlias || matchesAssignment
 }

@@ -212,10 +212,18 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		return err
 	}
 
+	edited, isServed := c.servedEdits(targets)
+	if isServed && len(edited) == 0 && !slices.ContainsFunc(traffic, failsMore) {
+		return nil // hosts that only one side shows are no shift
+	}
+
 	change := diff.Change{Kind: diff.Route, Field: "clusters", Text: "its clusters changed", Effect: diff.Computed}
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
 	r.Traffic = traffic
+	if len(edited) == 1 {
+		r.assignment = edited[0]
+	}
 	c.qualifyTraffic(r, &was, now.Flow)
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.edit = c.proxies.New.removalOf(targets[i].Cluster)
