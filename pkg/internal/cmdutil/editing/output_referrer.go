@@ -33,7 +33,7 @@ func FindReferrer(ctx context.Context, env *console.Process, file string, pathMa
 		return nil, err
 	}
 
-	nearby := ws.Referrers(ctx, file)
+	nearby := ws.NeighboursAmong(ctx, nil, file)
 	for _, f := range nearby.Files {
 		for _, r := range f.Resources {
 			if r.Followed && workspace.AbsPath(r.File) == workspace.AbsPath(file) {

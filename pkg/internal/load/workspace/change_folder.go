@@ -11,6 +11,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // findPartners returns the files outside the paths whose clusters ask a server for a changed assignment, and those with their routes.
@@ -35,11 +39,16 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 			continue
 		}
 
-		was, now := s.readUnpaired(c.Old, names), s.readUnpaired(c.New, names)
+		was, now := s.readUnpaired(c.Old, names...), s.readUnpaired(c.New, names...)
+		if slices.ContainsFunc(slices.Concat(was, now), (*File).Unevaluated) { // a placeholder would match no route's subset
+			continue
+		}
+
 		s.seekClusters(slices.Concat(was, now), nil)
 		s.routing = slices.Clip(routing)
 		s.isPartner = s.mayAskByName
-		found := s.parseRelated(s.related(ctx, names, withClusters[home]))
+		found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, withClusters[home])))
+		c.notes = append(c.notes, notes...)
 		found = s.withRoutes(slices.DeleteFunc(found, func(f *File) bool { return s.servedFolder(f) == nil }))
 		if len(found) == 0 {
 			continue
@@ -69,7 +78,48 @@ func (c *Change) doubtAbout(s *search, partners []*File, lost []string, outside 
 	if rivals := home.rivalBootstraps(partners); len(rivals) > 0 && len(lost) == 0 {
 		return "several bootstraps have them; add one of " + phrase.Names(rivals) + " to the paths"
 	}
+	return s.doubtAboutSubsets(home, partners, lost)
+}
+
+// doubtAboutSubsets is doubtAbout for clusters with subsets. Their hosts are judged only through the routes, whereas an assignment
+// without a cluster is judged as a whole.
+func (s *search) doubtAboutSubsets(home *folder, partners []*File, lost []string) string {
+	Link(partners)
+	divided := slices.DeleteFunc(ResourcesOf(partners), func(r *eds.Resource) bool {
+		isKept := home.names[r.Name] && !slices.Contains(lost, r.Name)
+		return !isKept || !awaitsServer(r) || !r.HasSubsets()
+	})
+	if len(divided) == 0 {
+		return ""
+	}
+
+	for _, r := range divided {
+		routes := route.SelectedSubsets(partners[0].Deployments.Of(r), r.ClusterName(), &simulate.Options{}).Routes
+		if len(routes) == 0 || slices.ContainsFunc(routes, route.Selection.FilterMayChooseSubset) {
+			return "the routes do not show which subsets of " + r.ClusterName() + " get requests"
+		}
+	}
+	if i := slices.IndexFunc(partners, s.hasUnreliableRoutes); i >= 0 {
+		return partners[i].Name + " has errors or placeholders"
+	}
 	return ""
+}
+
+// hasUnreliableRoutes reports whether a linked neighbour has placeholders, or errors other than the clusters that were not read.
+func (s *search) hasUnreliableRoutes(f *File) bool {
+	if len(f.Configs) == 0 {
+		return false
+	}
+
+	hasPlaceholders := func(name string) bool {
+		return len(placeholder.Find(s.substitute(name, textIn(s.config.Input.Tree, name), false).Text)) > 0
+	}
+	if hasPlaceholders(f.Name) || slices.ContainsFunc(f.Followed, hasPlaceholders) {
+		return true
+	}
+	return slices.ContainsFunc(validate.RunFile(f.File, s.optionsFor(f)).Findings, func(found diag.Finding) bool {
+		return found.Clients[diag.Envoy].Effect >= diag.Reject && found.MissingCluster == ""
+	})
 }
 
 // rivalBootstraps returns two bootstraps that have the same cluster for one of the folder's assignments, or nil.
@@ -98,13 +148,17 @@ func (c *Change) includesClusters(s *search, dir string) bool {
 	})
 }
 
-// readUnpaired returns one version of those files that have an assignment without a cluster.
-func (s *search) readUnpaired(tree input.Tree, names []string) (files []*File) {
+// readUnpaired returns one version of those files that have an assignment without a cluster, or are templates with labels.
+func (w *Workspace) readUnpaired(tree input.Tree, names ...string) (files []*File) {
 	for _, name := range names {
 		if !hasConfigExtension(name) {
 			continue
 		}
-		if f := s.Parse(name, textIn(tree, name), false); f.isPartial() && slices.ContainsFunc(f.Resources, lacksCluster) {
+		text := textIn(tree, name)
+		f := w.Parse(name, text, false)
+		isTemplate := f.Unevaluated() && containsAny(text, "envoy.lb")
+		isUnpaired := f.isPartial() && slices.ContainsFunc(f.Resources, lacksCluster)
+		if isUnpaired || isTemplate {
 			files = append(files, f)
 		}
 	}
@@ -126,8 +180,7 @@ func (c *Change) findHeirs(w *Workspace, home string, lost []string, outside []c
 		if !isWithin(w.folderOf(text.Name), home) || w.isExcluded(text.Name) || c.isSame(text.Name) {
 			continue
 		}
-		s := w.newSearch(text.Name)
-		gained := namesOnlyIn(s.readUnpaired(c.New, s.names), s.readUnpaired(c.Old, s.names))
+		gained := namesOnlyIn(w.readUnpaired(c.New, text.Name), w.readUnpaired(c.Old, text.Name))
 		if slices.ContainsFunc(gained, func(name string) bool { return slices.Contains(lost, name) }) {
 			heirs = append(heirs, text.Name)
 		}

@@ -111,9 +111,10 @@ func (d directory) findRename(resources []*eds.Resource, tree input.Tree) (assig
 }
 
 func reportUnused(a, c *eds.Resource) {
+	file := strings.TrimPrefix(c.File, filepath.Dir(a.File)+string(filepath.Separator))
 	a.Problems = append(slices.Clip(a.Problems), diag.Problem{
 		Rule: "assignment-unused", Path: diag.Path{}.Field("cluster_name"),
-		Message: fmt.Sprintf("no cluster asks for %q, and cluster %q in %s has no assignment", a.Name, c.Cluster.Message.GetName(), filepath.Base(c.File)),
+		Message: fmt.Sprintf("no cluster asks for %q, and cluster %q in %s has no assignment", a.Name, c.Cluster.Message.GetName(), file),
 		Hint:    fmt.Sprintf("if they belong together, set cluster_name to %q, or the cluster's eds_cluster_config.service_name to %q", c.Name, a.Name),
 	})
 }

@@ -23,11 +23,10 @@ import (
 // Neighbourhood is the result of a search for the files that use some others.
 type Neighbourhood struct {
 	Files []*File
-	Notes diag.Notes // say that a work tree could not be listed
+	Notes diag.Notes // say what could not be searched or used
 }
 
-// Neighbours is Referrers for one file, with the clusters nearby that ask for its assignment by name. The file itself is in the
-// result if it is paired that way.
+// Neighbours is NeighboursAmong for one file that has not been read. The file itself is in the result if it is paired by name.
 func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 	s := w.newSearch(name)
 	var own *File
@@ -53,8 +52,9 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 	return found
 }
 
-// NeighboursAmong is Neighbours for some files of the linked inputs, which stay as they are.
-func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names []string) Neighbourhood {
+// NeighboursAmong returns the linked files that load one of some files: their bootstraps, or a CDS file that has none. It leaves out
+// the assignments that do not affect those files. Copies of the files that are among the inputs are also paired by name.
+func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names ...string) Neighbourhood {
 	s := w.newSearch(names...)
 	var unpaired []*File
 	for _, f := range inputs {
@@ -73,14 +73,6 @@ func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names [
 	if len(found.Files) > 0 {
 		found.Files = append(found.Files, unpaired...)
 	}
-	Link(found.Files)
-	return found
-}
-
-// Referrers returns the linked files that load one of some files: their bootstraps, or a CDS file that has none. It leaves out the
-// assignments that do not affect those files.
-func (w *Workspace) Referrers(ctx context.Context, names ...string) Neighbourhood {
-	found := w.newSearch(names...).run(ctx)
 	Link(found.Files)
 	return found
 }
@@ -125,8 +117,8 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	}
 	list := s.listCandidates(ctx, inputs)
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
-	found := s.parseRelated(s.related(ctx, names, list.paths))
-	return Neighbourhood{Files: s.withRoutes(found), Notes: list.notes}
+	found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
+	return Neighbourhood{Files: s.withRoutes(found), Notes: append(list.notes, notes...)}
 }
 
 // candidate is what a search keeps of a file that it has read.

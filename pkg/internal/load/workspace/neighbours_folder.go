@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -20,7 +22,7 @@ type folder struct {
 	names   map[string]bool
 	phrases []string
 	// These say what the inputs have in the folder.
-	hasClusters, hasBootstrap bool
+	hasClusters, hasBootstrap, hasNamedFile bool
 }
 
 func (w *Workspace) folderOf(file string) string { return deployment.DirectoryOf(w.scope.Abs(file)) }
@@ -31,27 +33,29 @@ func isWithin(inner, outer string) bool { return strings.HasPrefix(inner+"/", ou
 // seekClusters has the search look for the clusters of some files' assignments. A directory gets no rivals for the clusters that
 // the inputs have in its folder.
 func (s *search) seekClusters(files, inputs []*File) {
-	for _, group := range grouping.By(files, func(f *File) string { return s.folderOf(f.Name) }) {
-		path := s.folderOf(group[0].Name)
+	homes := grouping.Map(files, s.folderFor)
+	for _, f := range inputs {
+		if slices.ContainsFunc(f.Resources, hasEDSCluster) {
+			s.folderFor(f).hasClusters = true
+		}
+		if len(f.Bootstraps()) > 0 {
+			s.folderFor(f).hasBootstrap = true
+		}
+	}
+
+	for i, f := range files {
+		if f.Named || !homes[i].hasClusters {
+			homes[i].add(f, deployment.TitlesOf(s.scope.Abs(f.Name)))
+		}
+	}
+}
+
+func (s *search) folderFor(f *File) *folder {
+	path := s.folderOf(f.Name)
+	if s.folders[path] == nil {
 		s.folders[path] = &folder{path: path, names: map[string]bool{}}
 	}
-
-	for _, f := range inputs {
-		hasClusters, hasBootstrap := slices.ContainsFunc(f.Resources, hasEDSCluster), len(f.Bootstraps()) > 0
-		if !hasClusters && !hasBootstrap {
-			continue
-		}
-		if home := s.folders[s.folderOf(f.Name)]; home != nil {
-			home.hasClusters = home.hasClusters || hasClusters
-			home.hasBootstrap = home.hasBootstrap || hasBootstrap
-		}
-	}
-
-	for _, f := range files {
-		if home := s.folders[s.folderOf(f.Name)]; f.Named || !home.hasClusters {
-			home.add(f, deployment.TitlesOf(s.scope.Abs(f.Name)))
-		}
-	}
+	return s.folders[path]
 }
 
 // add records the names of a file's assignments. Its titles lead to the cluster of one that is misspelt.
@@ -62,6 +66,7 @@ func (d *folder) add(f *File, titles []string) {
 	}
 
 	d.files = append(d.files, f.Name)
+	d.hasNamedFile = d.hasNamedFile || f.Named
 	for _, name := range names {
 		d.names[name] = true
 		if strings.ContainsFunc(name, isSeparator) {
@@ -81,11 +86,8 @@ func unpairedNames(f *File) (names []string) {
 
 // mayAskByName reports whether a text may have one of the clusters that are sought in its folder.
 func (s *search) mayAskByName(text eds.FollowedFile) bool {
-	if len(s.folders) == 0 || !hasEDSClusters(text.Source) {
-		return false
-	}
 	home := s.folders[s.folderOf(text.Name)]
-	if home == nil {
+	if home == nil || !hasEDSClusters(text.Source) {
 		return false
 	}
 
@@ -110,12 +112,31 @@ func (s *search) servedFolder(f *File) *folder {
 	return nil
 }
 
+// withoutTestProxies leaves out a directory's clusters if only files such as envoy-dev.yaml have them. Those of production are
+// then elsewhere, and may differ.
+func (s *search) withoutTestProxies(files []*File) (_ []*File, notes diag.Notes) {
+	for _, group := range grouping.By(files, s.servedFolder) {
+		home := s.servedFolder(group[0])
+		if home == nil || home.hasNamedFile || slices.ContainsFunc(group, home.suits) {
+			continue
+		}
+		notes.Add(diag.Notef(codeContext, "the clusters in %s are not used, because they seem to be for another environment", phrase.Names(namesOf(group))))
+		files = slices.DeleteFunc(files, func(f *File) bool { return s.servedFolder(f) == home })
+	}
+	return files, notes
+}
+
+// suits is false for a neighbour that references nothing, and is named for a test environment that no assignment is named for.
+func (d *folder) suits(f *File) bool {
+	environment := deployment.TestEnvironmentOf(f.Name)
+	if environment == "" || len(f.Followed) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(d.files, func(name string) bool { return deployment.TestEnvironmentOf(name) == environment })
+}
+
 // withRoutes adds the routes of each folder in which some files have a served cluster, because no reference leads to those.
 func (s *search) withRoutes(files []*File) []*File {
-	if len(s.folders) == 0 {
-		return files
-	}
-
 	isRead := grouping.Set(withFollowed(files), s.scope.Abs)
 	unread := slices.DeleteFunc(grouping.Distinct(s.routing), func(name string) bool { return isRead[s.scope.Abs(name)] || s.isLeftOut(name) })
 	byFolder := grouping.By(unread, s.folderOf)
@@ -158,7 +179,10 @@ func (s *search) readRoutes(home *folder, names []string) (files []*File) {
 // isForOthers reports whether a file is named for a deployment to which one of a folder's assignments does not belong.
 func (s *search) isForOthers(name string, home *folder) bool {
 	label := deployment.LabelOf(name)
-	return !label.IsEmpty() && slices.ContainsFunc(home.files, func(file string) bool {
+	if label.IsEmpty() || label.NamesResource() {
+		return false
+	}
+	return slices.ContainsFunc(home.files, func(file string) bool {
 		return deployment.LabelOf(s.scope.Abs(file)).OtherDeployments("")(label)
 	})
 }

@@ -23,7 +23,10 @@ var (
 // commonDirectories hold what their siblings share, as base/ does for Kustomize overlays, and so count as their parent.
 var commonDirectories = []string{"base", "bases", "common"}
 
-var environmentWords = []string{"dev", "development", "qa", "uat", "stage", "staging", "stg", "preprod", "prod", "production", "prd"}
+var (
+	testEnvironments = []string{"dev", "development", "qa", "uat", "stage", "staging", "stg", "preprod"}
+	environmentWords = append([]string{"prod", "production", "prd"}, testEnvironments...)
+)
 
 // location is where a resource is, with the role words removed from its path. Both prod/clusters/web.yaml and
 // prod/web.endpoints.yaml have the directory "prod" and the label "web".
@@ -186,6 +189,21 @@ func LabelOf(file string) *FileLabel {
 // IsEmpty reports whether the name of the file has only role words.
 func (l *FileLabel) IsEmpty() bool { return l.label == "" }
 
+// NamesResource reports whether a file is named after what it holds, as routes/main.yaml is, and not after a deployment.
+func (l *FileLabel) NamesResource() bool {
+	return isResourceWord(filepath.Base(l.realDir)) && !slices.ContainsFunc(l.words, isEnvironmentWord)
+}
+
+// TestEnvironmentOf returns the environment other than production that a file or its directory is named for, or "".
+func TestEnvironmentOf(file string) string {
+	for _, word := range words(filepath.Base(file) + "-" + filepath.Base(DirectoryOf(file))) {
+		if slices.Contains(testEnvironments, word) {
+			return word
+		}
+	}
+	return ""
+}
+
 // seeker is a file that looks for a resource in one directory.
 type seeker struct {
 	file       string
@@ -230,7 +248,7 @@ func (l *FileLabel) OtherDeployments(names ...string) func(*FileLabel) bool {
 }
 
 // index finds the nearest values with a name, in a time that does not depend on the number of files.
-type index[T any] map[indexKey][]located[T]
+type index[T any] map[indexKey][]*located[T]
 
 type indexKey struct {
 	name string
@@ -243,9 +261,10 @@ type located[T any] struct {
 }
 
 func (x index[T]) add(name string, at location, value T) {
+	entry := &located[T]{value, at}
 	for a := range at.areas(sameDirectory) {
 		key := indexKey{name, a}
-		x[key] = append(x[key], located[T]{value, at})
+		x[key] = append(x[key], entry)
 	}
 }
 

@@ -70,7 +70,7 @@ func (s *Scope) Neighbours(ctx context.Context, chosen []*input.File) workspace.
 	if len(chosen) == 1 && chosen[0].Named {
 		return s.Workspace.Neighbours(ctx, chosen[0].Name)
 	}
-	return s.Workspace.NeighboursAmong(ctx, s.Loaded, fileNames(chosen))
+	return s.Workspace.NeighboursAmong(ctx, s.Loaded, fileNames(chosen)...)
 }
 
 // ContextNotes names the files that supply clusters although the path does not include them.
