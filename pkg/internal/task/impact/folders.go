@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -60,11 +61,19 @@ func (s *side) proxyAwaiting(removed *eds.Resource) *proxy {
 		}
 		isUnpaired := cluster.Kind() == eds.KindCluster && slices.Contains(s.clusters, cluster)
 		asksInVain := isUnpaired && cluster.Name == removed.Name
-		if asksInVain && shareFolder(p.File, cluster.File) && p.uses(name) {
+		if asksInVain && shareFolder(p.File, cluster.File) && p.sendsTo(name) {
 			return p
 		}
 	}
 	return nil
+}
+
+// sendsTo is like uses, but leaves out the routes that give a cluster a weight of 0.
+func (p *proxy) sendsTo(cluster string) bool {
+	if !p.uses(cluster) {
+		return false
+	}
+	return p.mayCall(cluster) || !route.SelectedSubsets(p.Deployment, cluster, &simulate.Options{}).IsIdle()
 }
 
 // isOverlay reports whether an assignment is one of several for a cluster, which all get the requests of the same routes. The
