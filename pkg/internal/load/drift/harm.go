@@ -28,10 +28,14 @@ func (s *snapshot) harmByFile(reasons []*Reason) map[string][]string {
 		}
 	}
 
+	gainsListener := slices.ContainsFunc(differences, func(r *Reason) bool { return r.hasChange(MissingListener) }) // as in a rename
 	harm := map[string][]string{}
 	for _, r := range differences {
 		file, _ := s.fileOf(r)
 		switch {
+		case r.hasChange(ExtraListener) && s.listeners[r.Subject] != nil && !gainsListener:
+			unreached := usedClusters(decodeAll([]*listener{s.listeners[r.Subject]}), s.routes)
+			harm[file] = slices.AppendSeq(harm[file], maps.Keys(unreached))
 		case r.Kind != admindump.OfCluster:
 			harm[file] = append(harm[file], deadEnds...)
 		case used[r.Subject], !s.showsListeners:
@@ -83,8 +87,12 @@ func (s *snapshot) mayDoHarm(r *Reason, demand func() subsetDemand) bool {
 	}
 
 	// The simulation misses this for a cluster with subsets or DNS names.
-	isEmptied := len(expected.endpoints) == 0 && slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Kind == Extra })
+	isEmptied := len(expected.endpoints) == 0 && r.hasChange(Extra)
 	return isEmptied || s.wouldFailMore[r.Subject] || s.harmsSubset(r.Subject, demand)
+}
+
+func (r *Reason) hasChange(kind ChangeKind) bool {
+	return slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Kind == kind })
 }
 
 // withCaution puts a check before the advice to load a file, if that could fail requests.
