@@ -11,14 +11,23 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// loadGap says why the hosts of a changed cluster have no load factors. It is empty if they have, or need none.
-type loadGap string
+// loadGap says why the hosts of a changed cluster have no load factors.
+type loadGap uint8
 
 const (
-	gapDNSNames    loadGap = "a DNS name stands for an unknown number of hosts"
-	gapAssumedPods loadGap = "the number of Pods is assumed"
-	gapSubsets     loadGap = "the routes that select the subsets are not compared"
+	noLoadGap loadGap = iota // they have them, or need none
+	gapDNSNames
+	gapAssumedPods
+	gapSubsets
 )
+
+func (g loadGap) String() string {
+	return [...]string{
+		gapDNSNames:    "a DNS name stands for an unknown number of hosts",
+		gapAssumedPods: "the number of Pods is assumed",
+		gapSubsets:     "the routes that select the subsets are not compared",
+	}[g]
+}
 
 // loadGapOf returns the reason why some traffic moves without load factors.
 func (c *comparison) loadGapOf(t *diff.Traffic) loadGap {
@@ -31,7 +40,7 @@ func (c *comparison) loadGapOf(t *diff.Traffic) loadGap {
 	case c.hasAssumedPods(t.Before) || c.hasAssumedPods(t.After):
 		return gapAssumedPods
 	}
-	return ""
+	return noLoadGap
 }
 
 // skipsSubsets reports whether a cluster has subsets whose load the groups do not describe.
@@ -44,7 +53,7 @@ func (c *comparison) skipsSubsets(u *update, groups []hostGroup) bool {
 
 // UncheckedLoads names the changed clusters that a limit on the load does not cover, for Policy.Unchecked. The notes say why.
 func (report *Report) UncheckedLoads() (unchecked []string, notes diag.Notes) {
-	skipped := slices.DeleteFunc(slices.Clone(report.Results), func(r *Result) bool { return r.loadGap == "" })
+	skipped := slices.DeleteFunc(slices.Clone(report.Results), func(r *Result) bool { return r.loadGap == noLoadGap })
 	for _, same := range grouping.By(skipped, func(r *Result) loadGap { return r.loadGap }) {
 		names := phrase.List(grouping.Distinct(grouping.Map(same, func(r *Result) string { return r.Name })), phrase.Few)
 		unchecked = append(unchecked, "--max-load for "+names)
