@@ -48,13 +48,13 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 		s.routing = slices.Clip(routing)
 		s.isPartner = s.mayAskByName
 		found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, withClusters[home])))
-		c.notes = append(c.notes, notes...)
 		found = s.withRoutes(slices.DeleteFunc(found, func(f *File) bool { return s.servedFolder(f) == nil }))
+		c.notes = slices.Concat(c.notes, notes, unusableNotes(s.unusable))
 		if len(found) == 0 {
 			continue
 		}
 
-		if doubt := c.doubtAbout(s, found, namesOnlyIn(was, now), outside); doubt != "" {
+		if doubt := c.doubtAbout(s, found, was, now, outside); doubt != "" {
 			c.notes.Add(diag.Notef(codeContext, "the clusters outside the paths are not used, because %s", doubt))
 			continue
 		}
@@ -63,9 +63,10 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 	return partners
 }
 
-// doubtAbout says why the partners in one folder could mislead, or returns "". lost names the assignments that leave the paths.
-func (c *Change) doubtAbout(s *search, partners []*File, lost []string, outside []candidate) string {
+// doubtAbout says why the partners in one folder could mislead, or returns "". was and now have its changed assignments.
+func (c *Change) doubtAbout(s *search, partners, was, now []*File, outside []candidate) string {
 	home := s.folders[s.folderOf(s.names[0])]
+	lost := namesOnlyIn(was, now)
 
 	// The old hosts never ran under the new clusters and routes.
 	changed := slices.DeleteFunc(withFollowed(partners), func(name string) bool { return c.InScope(name) || c.isSame(name) })
@@ -78,7 +79,34 @@ func (c *Change) doubtAbout(s *search, partners []*File, lost []string, outside 
 	if rivals := home.rivalBootstraps(partners); len(rivals) > 0 && len(lost) == 0 {
 		return "several bootstraps have them; add one of " + phrase.Names(rivals) + " to the paths"
 	}
+
+	if len(lost) == 0 && dependsOnUnknownClient(slices.Concat(was, now), partners) {
+		return "gRPC would use locality weights that Envoy ignores, and no listener shows the client; pass --client"
+	}
 	return s.doubtAboutSubsets(home, partners, lost)
+}
+
+// dependsOnUnknownClient reports whether some files may be for gRPC, and have locality weights that Envoy ignores under their clusters.
+func dependsOnUnknownClient(files, partners []*File) bool {
+	if signs := findClientSigns(partners); signs.hasProxy || signs.apiListener != "" {
+		return false
+	}
+
+	hasWeights := map[string]bool{}
+	for _, f := range files {
+		for _, r := range f.Resources {
+			if f.Profile.HasDefaultClient && simulate.HasLocalityWeights(r.Assignment) {
+				hasWeights[r.Name] = true
+			}
+		}
+	}
+	return slices.ContainsFunc(ResourcesOf(partners), func(r *eds.Resource) bool {
+		if !awaitsServer(r) || !hasWeights[r.Name] || r.HasSubsets() { // only Envoy has subsets
+			return false
+		}
+		policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
+		return !policy.LocalityWeights()
+	})
 }
 
 // doubtAboutSubsets is doubtAbout for clusters with subsets. Their hosts are judged only through the routes, whereas an assignment
@@ -112,7 +140,8 @@ func (s *search) hasUnreliableRoutes(f *File) bool {
 	}
 
 	hasPlaceholders := func(name string) bool {
-		return len(placeholder.Find(s.substitute(name, textIn(s.config.Input.Tree, name), false).Text)) > 0
+		filled := s.substitute(name, textIn(s.config.Input.Tree, name), false)
+		return slices.ContainsFunc(placeholder.Find(filled.Text), mayAffectAssignments)
 	}
 	if hasPlaceholders(f.Name) || slices.ContainsFunc(f.Followed, hasPlaceholders) {
 		return true

@@ -96,6 +96,8 @@ type search struct {
 	folders map[string]*folder
 	// routing has the examined candidates that may lend routes to those clusters.
 	routing []string
+	// unusable has the templates and damaged files that may have some of those clusters or routes.
+	unusable []*File
 }
 
 func (w *Workspace) newSearch(names ...string) *search {
@@ -118,7 +120,8 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	list := s.listCandidates(ctx, inputs)
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
 	found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
-	return Neighbourhood{Files: s.withRoutes(found), Notes: append(list.notes, notes...)}
+	found = s.withRoutes(found)
+	return Neighbourhood{Files: found, Notes: slices.Concat(list.notes, notes, unusableNotes(s.unusable))}
 }
 
 // candidate is what a search keeps of a file that it has read.
@@ -229,6 +232,10 @@ func (s *search) parseRelated(related []candidate) (files []*File) {
 		}
 
 		isLoader := s.focus.lacksFile || slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[AbsPath(name)] })
+		if c.isPartner && !isLoader {
+			f = s.readPartner(f, c.FollowedFile)
+		}
+
 		isPartner := c.isPartner && f.isWrittenConfig()
 		mayHaveLostKey := c.mentionsKey && s.previous != nil
 		isUser := isLoader || isPartner || mayHaveLostKey

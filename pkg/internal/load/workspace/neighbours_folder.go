@@ -162,8 +162,9 @@ func (s *search) readRoutes(home *folder, names []string) (files []*File) {
 			return nil
 		}
 
-		switch f := s.parseNeighbour(name, data); {
+		switch f := s.fillAddresses(s.parseNeighbour(name, data)); {
 		case f.Unevaluated(), f.isDamaged():
+			s.unusable = append(s.unusable, f)
 			return nil
 		case !f.isWrittenConfig(): // a dump, or another program's file
 		case s.isForOthers(name, home):

@@ -67,6 +67,11 @@ func (f *File) distinctUses() (resources []*eds.Resource) {
 		key := definitionOf(r)
 		isRepeated := slices.ContainsFunc(uses[key], func(other *eds.Resource) bool { return haveEqualClusters(r, other) && f.haveEqualSubsets(r, other) })
 		isUseless := isRepeated || f.selection.broken[r.Cluster] || f.isForSibling(r)
+		if marks := f.subsetPlaceholders(r); len(marks) > 0 && !isUseless {
+			isUseless = !f.Named // a named file may be simulated for one subset, or with --metadata-match
+			f.notes.Add(openSubsetsNote(r, marks, f.Named))
+		}
+
 		if isUseless && f.hasContext(r) {
 			dropped[key] = true
 			continue

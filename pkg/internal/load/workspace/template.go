@@ -262,7 +262,6 @@ func (t *template) firstMark() (placeholder.Mark, bool) {
 // recipe says how to give a command the rendered template.
 func (t *template) recipe(name, command string) string {
 	first, _ := t.firstMark()
-	needsEngine := func(m placeholder.Mark) bool { return !m.IsImport() && (m.Structural || m.Name == "") }
 	isHelm := t.chart != "" && strings.HasPrefix(first.Text, "{{")
 	switch {
 	case t.isGenerator:
@@ -271,27 +270,37 @@ func (t *template) recipe(name, command string) string {
 		return fmt.Sprintf("add --render 'helm template %s'", t.chart)
 	case isHelm: // not every command has --render
 		return fmt.Sprintf("run 'helm template %s | edsctl %s -'", t.chart, command)
-	case first.Name != "" && !slices.ContainsFunc(t.marks, needsEngine):
-		return fmt.Sprintf("fill in the values with %s or --env-file FILE", varFlags(t.marks))
+	case t.needsOnlyVariables():
+		return variablesRecipe(t.marks)
 	case first.Engine == placeholder.YTT:
 		return fmt.Sprintf("run 'ytt -f %s -f VALUES | edsctl %s -'", name, command)
 	}
 	return fmt.Sprintf("render it, and pipe the result to 'edsctl %s -'", command)
 }
 
+func (t *template) needsOnlyVariables() bool {
+	first, _ := t.firstMark()
+	needsEngine := func(m placeholder.Mark) bool { return !m.IsImport() && (m.Structural || m.Name == "") }
+	return first.Name != "" && !slices.ContainsFunc(t.marks, needsEngine)
+}
+
+func variablesRecipe(marks []placeholder.Mark) string {
+	return fmt.Sprintf("fill in the values with %s or --env-file FILE", varFlags(marks))
+}
+
 // Recipe says how to give a command the rendered form of a file that is Unevaluated.
 func (f *File) Recipe(command string) string { return f.template.recipe(f.Name, command) }
 
-// Limitations describe the text that was ignored in a file, or why the values of a template are missing.
+// Limitations describe the text that was ignored in a file, and why the values of a template are missing.
 func (f *File) Limitations() diag.Notes {
+	notes := slices.Clip(f.notes)
 	switch t := f.template; {
-	case t == nil || len(f.notes) > 0:
-		return f.notes
+	case t == nil:
 	case t.hasOutput:
-		return diag.Notes{{Code: "template-left-out", File: f.Name, Text: "the template is left out in favour of " + t.rendered}}
+		notes = append(notes, diag.Note{Code: "template-left-out", File: f.Name, Text: "the template is left out in favour of " + t.rendered})
 	case t.unevaluated:
 		text := "the file is a template that has not been rendered; " + t.recipe(f.Name, "...")
-		return diag.Notes{{Code: ruleTemplate, File: f.Name, Text: text}}
+		notes = append(notes, diag.Note{Code: ruleTemplate, File: f.Name, Text: text})
 	}
-	return nil
+	return notes
 }

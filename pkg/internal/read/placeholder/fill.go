@@ -72,7 +72,7 @@ func Samples(marks []Mark) []Replacement {
 func (m Mark) sample(n int) string {
 	key, number := strings.ToLower(m.Key), fmt.Sprint(61000+n%4000)
 	switch {
-	case key == "port_value" || key == "portvalue" || m.unquotedJSON:
+	case m.IsPort() || m.unquotedJSON:
 		return number
 	case m.IsAddress() && m.startsValue:
 		return fmt.Sprintf("198.18.%d.%d", 100+n/100%100, 100+n%100)

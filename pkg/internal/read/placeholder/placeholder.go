@@ -39,6 +39,11 @@ type Mark struct {
 // IsAddress reports whether the mark is in the host of an address, where its text can never be meant literally.
 func (m Mark) IsAddress() bool { return m.Key == "address" }
 
+// IsPort reports whether the mark is in the port of an address.
+func (m Mark) IsPort() bool {
+	return strings.EqualFold(m.Key, "port_value") || strings.EqualFold(m.Key, "portValue")
+}
+
 // IsImport reports whether the mark is a load statement of ytt, which adds nothing to the output.
 func (m Mark) IsImport() bool { return strings.HasPrefix(m.Text, "#@ load(") }
 
