@@ -94,7 +94,7 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 		b.CDSClusters = []*Cluster{} // even an empty file shows which clusters there are
 	}
 	b.adoptCDS(file)
-	entry.recordFound(ref, file.Name, file.Resources)
+	entry.recordFound(ref, f.textOf(file), file.Resources)
 	return file.Resources
 }
 
@@ -150,7 +150,7 @@ func (f *follower) followEDS(entry *Resource) {
 		f.add(entry)
 		return
 	}
-	entry.recordFound(ref, file.Name, file.Resources)
+	entry.recordFound(ref, f.textOf(file), file.Resources)
 	f.addAssignmentsOf(entry, file.Resources)
 }
 
@@ -244,4 +244,14 @@ func (f *File) Own() []*Resource {
 // Used are the resources without those that are superseded.
 func (f *File) Used() []*Resource {
 	return slices.DeleteFunc(slices.Clone(f.Resources), func(res *Resource) bool { return res.Superseded })
+}
+
+// textOf returns the text of a file that open has returned. For a key of the same manifest, that is the manifest's.
+func (f *follower) textOf(file *File) FollowedFile {
+	for _, text := range slices.Backward(f.file.FollowedDocs) { // it is usually the last of many
+		if text.Name == file.Name {
+			return text
+		}
+	}
+	return FollowedFile{Name: file.Name, Source: f.src}
 }

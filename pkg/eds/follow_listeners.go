@@ -143,10 +143,7 @@ func (f *follower) readConfigFile(entry *Resource, ref xdsfile.Reference, at dia
 		entry.reportMissing("config-path-not-found", ref, at, err)
 		return nil
 	}
-	r := &reader{Loader: f.Loader, file: &File{}, name: file.Name, src: f.src, suffix: suffixOf(ref.Path)}
-	if i := slices.IndexFunc(f.file.FollowedDocs, func(d FollowedFile) bool { return d.Name == file.Name }); i >= 0 {
-		r.src = f.file.FollowedDocs[i].Source
-	}
+	r := &reader{Loader: f.Loader, file: &File{}, name: file.Name, src: f.textOf(file).Source, suffix: suffixOf(ref.Path)}
 	problems := envelopeProblems(file)
 	if len(file.Docs) > 0 {
 		problems = append(problems, r.decodeConfigs(file.Docs[0].Root, want)...)

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // reportMissing records that the file referenced at a path could not be used.
@@ -22,8 +23,8 @@ func (r *Resource) reportMissing(rule string, ref xdsfile.Reference, at diag.Pat
 }
 
 // recordFound records the file that a reference has led to, given the entries that were read from it.
-func (r *Resource) recordFound(ref xdsfile.Reference, file string, entries []*Resource) {
-	ref.File = file
+func (r *Resource) recordFound(ref xdsfile.Reference, file FollowedFile, entries []*Resource) {
+	ref.File = file.Name
 	for _, e := range entries {
 		switch {
 		case e.Cluster != nil:
@@ -34,13 +35,22 @@ func (r *Resource) recordFound(ref xdsfile.Reference, file string, entries []*Re
 	}
 
 	ref.Problem, ref.IsTemplate = faultIn(entries, ref.Kind)
-	ref.IsTemplate = ref.IsTemplate || slices.ContainsFunc(ref.Names, HasPlaceholder)
+	ref.IsTemplate = ref.IsTemplate || mayBeUnfilled(file.Source, ref.Problem) || slices.ContainsFunc(ref.Names, HasPlaceholder)
 	r.References = append(r.References, ref)
+}
+
+// mayBeUnfilled reports whether a problem, which may be nil, is at a word such as __PORT__ that a script could replace.
+func mayBeUnfilled(text []byte, p *diag.Problem) bool {
+	if p == nil {
+		return false
+	}
+	marks := placeholder.FindInTemplate(text)
+	return slices.ContainsFunc(marks, func(m placeholder.Mark) bool { return overlap(m.Span, p.Span) })
 }
 
 // recordConfigs is recordFound for an LDS or RDS file.
 func (r *Resource) recordConfigs(ref xdsfile.Reference, from *reader) {
-	r.recordFound(ref, from.name, grouping.Map(from.file.Configs, func(c *Config) *Resource { return c.Entry }))
+	r.recordFound(ref, FollowedFile{Name: from.name, Source: from.src}, grouping.Map(from.file.Configs, func(c *Config) *Resource { return c.Entry }))
 }
 
 // faultIn returns the first problem that makes a file unreadable or misshapen, or nil.

@@ -52,7 +52,7 @@ func (f namedFile) isReadBy(s *snapshot) bool {
 
 // isDeployed reports whether the file lies at Envoy's own path. Anywhere else, it may be a placeholder that a sidecar replaces.
 func (f namedFile) isDeployed() bool {
-	return !f.IsMissing() && filepath.IsAbs(f.Path) && workspace.AbsPath(f.File) == filepath.Clean(f.Path)
+	return !f.IsMissing() && workspace.LiesAt(f.File, f.Path)
 }
 
 // heldNames returns the names of the resources that a proxy has from the file's subscription.

@@ -209,3 +209,8 @@ func readRegular(tree input.Tree, name string, maxBytes int64) ([]byte, error) {
 	}
 	return tree.ReadFile(context.Background(), name, maxBytes)
 }
+
+// LiesAt reports whether a file is at the absolute path that Envoy is given, as opposed to a copy in a checkout.
+func LiesAt(file, reference string) bool {
+	return filepath.IsAbs(reference) && AbsPath(file) == filepath.Clean(reference)
+}

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -49,7 +50,7 @@ var variableLine = regexp.MustCompile(`(?m)^\s*\$\{?\w+\}?\s*$`)
 // readsAt reports whether a proxy's bootstrap names an LDS file by the absolute path at which it lies. That is no placeholder.
 func (s *side) readsAt(p *proxy, file string) bool {
 	source := s.bootstrapOf(p).GetDynamicResources().GetLdsConfig()
-	return source.GetPathConfigSource().GetPath() == workspace.AbsPath(file)
+	return workspace.LiesAt(file, envoyapi.SourceFile(source))
 }
 
 // hasOpenIdentity reports whether the name or address of a listener may be another at run time. A variable port is read as 0.
