@@ -158,7 +158,7 @@ func (c *comparison) endpoint(was, now *located) {
 	if !canonical.SameAdditional(was.GetEndpoint(), now.GetEndpoint()) {
 		report(Endpoint, "additional_addresses", additionalText(was.GetEndpoint()), additionalText(now.GetEndpoint()))
 	}
-	if o, n := was.GetEndpoint().GetHealthCheckConfig(), now.GetEndpoint().GetHealthCheckConfig(); !isEmpty(o) && !isEmpty(n) && !proto.Equal(o, n) || isEmpty(o) != isEmpty(n) {
+	if !sameHealthCheck(was.GetEndpoint().GetHealthCheckConfig(), now.GetEndpoint().GetHealthCheckConfig()) {
 		report(Endpoint, "health_check_config", "", "")
 	}
 	if c.dumped {
@@ -206,7 +206,13 @@ func (c *comparison) shown(status corev3.HealthStatus) corev3.HealthStatus {
 	return status
 }
 
-func isEmpty(config *endpointv3.Endpoint_HealthCheckConfig) bool { return proto.Size(config) == 0 }
+// sameHealthCheck takes an empty message for an absent one.
+func sameHealthCheck(a, b *endpointv3.Endpoint_HealthCheckConfig) bool {
+	if a == nil && b == nil {
+		return true
+	}
+	return proto.Size(a)+proto.Size(b) == 0 || proto.Equal(a, b)
+}
 
 // weightText is the weight as written; empty when it is unset, which counts as 1.
 func weightText(e *endpointv3.LbEndpoint) string {

@@ -100,9 +100,20 @@ func seekLostValue(was, now valueCondition, client diag.Client) widening {
 		return losesSome
 	}
 
-	mustMatch := map[bool][]*pathSet{!was.isInverted(): {before}}
-	mustMatch[now.isInverted()] = append(mustMatch[now.isInverted()], after)
-	value, found, complete := findText(mustMatch[true], mustMatch[false])
+	// A lost value meets the old condition, and fails the new one.
+	var inside, outside []*pathSet
+	if was.isInverted() {
+		outside = append(outside, before)
+	} else {
+		inside = append(inside, before)
+	}
+	if now.isInverted() {
+		inside = append(inside, after)
+	} else {
+		outside = append(outside, after)
+	}
+
+	value, found, complete := findText(inside, outside)
 	switch {
 	case found && isLost(value):
 		return losesSome

@@ -26,6 +26,10 @@ func (s *side) hasFolderCluster(r *eds.Resource) bool {
 // servedEdits names the assignments of some targets that are edited, as opposed to added or removed. ok reports whether the
 // targets differ only in assignments whose clusters come from their folder.
 func (c *chainComparison) servedEdits(targets []simulate.Target) (names []string, ok bool) {
+	if len(c.was.Unnamed)+len(c.now.Unnamed) == 0 {
+		return nil, false
+	}
+
 	for _, t := range targets {
 		was, now := c.proxies.Old.Assignment(t.Cluster), c.proxies.New.Assignment(t.Cluster)
 		if was == nil || now == nil || !proto.Equal(clusterOf(was), clusterOf(now)) {

@@ -75,14 +75,14 @@ func (c *comparison) advise(t newTarget, kind, message, check string) {
 func (c *comparison) reviewEmptySubsets() error {
 	for _, group := range groupByOutcome(slices.Concat(c.editedTargets, c.addedTargets)) {
 		t := group[0]
-		if len(t.MetadataMatch) == 0 {
+		if len(t.MetadataMatch) == 0 || t.proxies.Old.routesTo(t.Target) {
 			continue
 		}
 		outcome, err := t.proxies.New.simulateTarget(t.Target, t.client)
 		if err != nil {
 			return err
 		}
-		if !fallsBack(t, outcome) || t.proxies.Old.routesTo(t.Target) || c.mayFindSubset(t, outcome) {
+		if !fallsBack(t, outcome) || c.mayFindSubset(t, outcome) {
 			continue
 		}
 
