@@ -48,7 +48,8 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 		s.routing = slices.Clip(routing)
 		s.isPartner = s.mayAskByName
 		found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, withClusters[home])))
-		found = s.withRoutes(slices.DeleteFunc(found, func(f *File) bool { return s.servedFolder(f) == nil }))
+		found = slices.DeleteFunc(found, func(f *File) bool { return s.servedFolder(f) == nil })
+		found = s.withRoutes(s.withoutContested(found))
 		c.notes = slices.Concat(c.notes, notes, unusableNotes(s.unusable))
 		if len(found) == 0 {
 			continue

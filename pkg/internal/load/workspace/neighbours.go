@@ -96,7 +96,7 @@ type search struct {
 	folders map[string]*folder
 	// routing has the examined candidates that may lend routes to those clusters.
 	routing []string
-	// unusable has the templates and damaged files that may have some of those clusters or routes.
+	// unusable has the templates and damaged files that may have some of those clusters or routes, and then their rivals.
 	unusable []*File
 }
 
@@ -120,7 +120,7 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	list := s.listCandidates(ctx, inputs)
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
 	found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
-	found = s.withRoutes(found)
+	found = s.withRoutes(s.withoutContested(found))
 	return Neighbourhood{Files: found, Notes: slices.Concat(list.notes, notes, unusableNotes(s.unusable))}
 }
 

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -27,11 +29,19 @@ func (s *search) fillAddresses(f *File) *File {
 		return f
 	}
 
-	filled := placeholder.Replace(f.Data, placeholder.Samples(f.template.marks))
-	if sampled := s.parseNeighbour(f.Name, filled.Text); sampled.isWrittenConfig() && !sampled.isDamaged() {
-		return sampled
+	samples := placeholder.Samples(f.template.marks)
+	sampled := s.parseNeighbour(f.Name, placeholder.Replace(f.Data, samples).Text)
+	if !sampled.isWrittenConfig() || sampled.isDamaged() {
+		return f
 	}
-	return f
+
+	// Reports call a listener without a name by its address, which must not show a sample.
+	restore := restorerFor(samples)
+	for _, l := range sampled.Listeners() {
+		chain := deployment.Chain{Listener: l.Message}
+		l.Message.Name = restore(chain.ListenerName())
+	}
+	return sampled
 }
 
 // readPartner returns a neighbour in the form that supplies its folder's clusters. It records one that has no such form.
@@ -43,12 +53,42 @@ func (s *search) readPartner(f *File, text eds.FollowedFile) *File {
 
 	filled := s.fillAddresses(f)
 	switch {
-	case filled == f:
+	case filled == f, !s.folderFor(f).suits(filled):
 		s.unusable = append(s.unusable, f)
 	case s.servedFolder(filled) != nil:
 		return filled
 	}
 	return f
+}
+
+// withoutContested leaves out a directory's clusters if an unusable file may ask for the same assignment. That file may be the
+// one for production.
+func (s *search) withoutContested(files []*File) []*File {
+	type request struct{ folder, name string }
+	isContested := map[request]bool{}
+	for _, f := range s.unusable {
+		home := s.folderFor(f)
+		if home.hasNamedFile || !home.suits(f) {
+			continue
+		}
+		for word := range bytes.FieldsFuncSeq(textIn(s.config.Input.Tree, f.Name), isSeparator) {
+			isContested[request{home.path, string(word)}] = home.names[string(word)]
+		}
+	}
+	if len(isContested) == 0 {
+		return files
+	}
+
+	hasRival := func(r *eds.Resource) bool { return awaitsServer(r) && isContested[request{s.folderOf(r.File), r.Name}] }
+	kept := files[:0]
+	for _, f := range files {
+		if slices.ContainsFunc(f.Resources, hasRival) && !slices.ContainsFunc(f.Followed, s.focus.has) {
+			s.unusable = append(s.unusable, f)
+		} else {
+			kept = append(kept, f)
+		}
+	}
+	return kept
 }
 
 // hasSyntaxError also covers a file of which too little parses to show that it is Envoy's.

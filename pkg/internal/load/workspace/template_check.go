@@ -166,15 +166,20 @@ func (w *Workspace) NewSyntaxError(f *File, before *Workspace, old *File) (findi
 	return report.Findings[i], sampled != nil && !unparsed(sampled)
 }
 
-// dropSampleEffects removes the findings and verdicts that other values could change, and puts the placeholders back in names.
-func dropSampleEffects(report *validate.Report, file string, filled *placeholder.Filled, samples []placeholder.Replacement) {
+// restorerFor returns a function that puts the placeholders back in a text with some samples.
+func restorerFor(samples []placeholder.Replacement) func(string) string {
 	var pairs []string
 	for _, s := range samples {
 		if s.IsDistinct() {
 			pairs = append(pairs, s.Value, s.Text)
 		}
 	}
-	restore := strings.NewReplacer(pairs...).Replace
+	return strings.NewReplacer(pairs...).Replace
+}
+
+// dropSampleEffects removes the findings and verdicts that other values could change, and puts the placeholders back in names.
+func dropSampleEffects(report *validate.Report, file string, filled *placeholder.Filled, samples []placeholder.Replacement) {
+	restore := restorerFor(samples)
 
 	atSample := func(f diag.Finding) bool {
 		_, overlaps := filled.Overlap(f.Span)
