@@ -29,7 +29,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 	}
 
 	sides, err := revision.Resolve(ctx, revision.Options{
-		Base: base, BaseName: o.base, Paths: paths,
+		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(),
 		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
 		Commands: slices.Clone(o.Commands), DelayExit: console.DelayExit,
 	})

@@ -189,12 +189,12 @@ func checkReceived(side impact.Side, isBaseline bool) error {
 // loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison
 // of less than everything could not say that it rests on a sample.
 func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (side impact.Side, err error) {
-	if len(r.inputs.Live) == 0 && r.scope == scopeAll && r.name == "" {
+	if len(r.inputs.Live) == 0 && !r.isNarrowed() {
 		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
 	side.Path = s.name
 	side.Whole, side.Tree, s.Config.Compared = s.whole, s.Config.Input.Tree, true
-	s.Config.OmitConfigNotes = r.revision != nil && r.scope == scopeAll && r.name == "" // the comparison adds those of changed files
+	s.Config.OmitConfigNotes = r.revision != nil && !r.isNarrowed() // the comparison adds those of changed files
 	if side.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
 		return side, err
 	}
@@ -216,8 +216,10 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 
 // reviews reports whether the run judges a proposed change, and so has to give an answer for broken or deleted files too.
 func (r *diffRun) reviews() bool {
-	return (r.base != "" || r.gated()) && r.scope == scopeAll && r.name == ""
+	return (r.base != "" || r.gated()) && !r.isNarrowed()
 }
+
+func (o *diffOptions) isNarrowed() bool { return o.scope != scopeAll || o.name != "" }
 
 func (r *diffRun) isEmpty(side impact.Side) bool {
 	if len(side.Assignments) > 0 || slices.ContainsFunc(side.Proxies(), (*workspace.Proxy).HasRoutes) {

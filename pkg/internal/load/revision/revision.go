@@ -20,6 +20,8 @@ type Options struct {
 	BaseName string // as the user wrote it
 	// Paths are the files, directories and globs to compare. The default is the whole checkout.
 	Paths []string
+	// IsNarrowed is that of workspace.Change.
+	IsNarrowed bool
 	// Config reads the working tree. Its variables come from EnvFiles and Overrides.
 	Config    workspace.Config
 	EnvFiles  []workspace.EnvFile
@@ -97,7 +99,7 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 	now = o.Config
 	now.ClusterFile = o.Base.Spelling(now.ClusterFile)
 	now.Input.Exclude = func(name string) bool { return o.Config.Input.Exclude(name) || !isTracked(name) }
-	now.Change = &workspace.Change{Old: o.Base, New: now.Input.Tree, InScope: o.inScope, IsUnchanged: isUnchanged}
+	now.Change = &workspace.Change{Old: o.Base, New: now.Input.Tree, InScope: o.inScope, IsUnchanged: isUnchanged, IsNarrowed: o.IsNarrowed}
 	if o.isWholeCheckout() { // which spares the search a test of each file
 		now.Change.InScope = func(string) bool { return true }
 	}

@@ -19,6 +19,7 @@ type Change struct {
 	Old, New    input.Tree
 	InScope     func(name string) bool // whether the paths include a file
 	IsUnchanged func(name string) bool
+	IsNarrowed  bool // to a name or a scope, in which case the sides get no sample values
 
 	// FindLoaders sets the rest.
 	changed map[string]bool // by absolute path

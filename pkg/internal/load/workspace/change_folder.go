@@ -142,7 +142,7 @@ func (s *search) hasUnreliableRoutes(f *File) bool {
 
 	hasPlaceholders := func(name string) bool {
 		filled := s.substitute(name, textIn(s.config.Input.Tree, name), false)
-		return slices.ContainsFunc(placeholder.Find(filled.Text), mayAffectAssignments)
+		return !s.canFill(filled.Text, placeholder.Find(filled.Text))
 	}
 	if hasPlaceholders(f.Name) || slices.ContainsFunc(f.Followed, hasPlaceholders) {
 		return true

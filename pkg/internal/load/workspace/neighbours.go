@@ -98,12 +98,15 @@ type search struct {
 	routing []string
 	// unusable has the templates and damaged files that may have some of those clusters or routes, and then their rivals.
 	unusable []*File
+	// templateOf has the unfilled form of each partner that has sample values.
+	templateOf map[*File]*File
 }
 
 func (w *Workspace) newSearch(names ...string) *search {
 	s := &search{Workspace: w.derive(), names: names, isPartner: func(eds.FollowedFile) bool { return false }}
 	s.unrelated = map[string]bool{}
 	s.folders = map[string]*folder{}
+	s.templateOf = map[*File]*File{}
 	s.readsTemplates = !w.config.Compared
 	s.ignores = func(string) bool { return false }
 	s.focus = newFocus(w.config.Input.Tree, w.scope)
@@ -120,7 +123,7 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	list := s.listCandidates(ctx, inputs)
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
 	found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
-	found = s.withRoutes(s.withoutContested(found))
+	found = s.withRoutes(s.withoutContested(s.withoutRivalTemplates(found)))
 	return Neighbourhood{Files: found, Notes: slices.Concat(list.notes, notes, unusableNotes(s.unusable))}
 }
 

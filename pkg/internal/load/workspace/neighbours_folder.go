@@ -23,6 +23,8 @@ type folder struct {
 	phrases []string
 	// These say what the inputs have in the folder.
 	hasClusters, hasBootstrap, hasNamedFile bool
+	// hasUnusableRoutes is set if a neighbour with routes is a template or is damaged.
+	hasUnusableRoutes bool
 }
 
 func (w *Workspace) folderOf(file string) string { return deployment.DirectoryOf(w.scope.Abs(file)) }
@@ -142,7 +144,8 @@ func (s *search) withRoutes(files []*File) []*File {
 	byFolder := grouping.By(unread, s.folderOf)
 	paths := grouping.Map(byFolder, func(names []string) string { return s.folderOf(names[0]) })
 
-	for _, home := range grouping.Distinct(grouping.Map(files, s.servedFolder)) {
+	homes := grouping.Map(files, s.servedFolder)
+	for _, home := range grouping.Distinct(homes) {
 		if home == nil || home.hasBootstrap {
 			continue
 		}
@@ -150,6 +153,10 @@ func (s *search) withRoutes(files []*File) []*File {
 		if i := slices.Index(paths, home.path); i >= 0 && !hasRoutesBelow {
 			files = append(files, s.readRoutes(home, byFolder[i])...)
 		}
+	}
+
+	for i, home := range homes {
+		files[i].lacksRoutes = home != nil && home.hasUnusableRoutes
 	}
 	return withoutReferenced(files, nil)
 }
@@ -165,6 +172,7 @@ func (s *search) readRoutes(home *folder, names []string) (files []*File) {
 		switch f := s.fillAddresses(s.parseNeighbour(name, data)); {
 		case f.Unevaluated(), f.isDamaged():
 			s.unusable = append(s.unusable, f)
+			home.hasUnusableRoutes = true
 			return nil
 		case !f.isWrittenConfig(): // a dump, or another program's file
 		case s.isForOthers(name, home):

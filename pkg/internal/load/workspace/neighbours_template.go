@@ -3,6 +3,7 @@ package workspace
 import (
 	"bytes"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -18,14 +19,27 @@ import (
 
 // This file decides what a folder's templates can say about its assignments.
 
-// mayAffectAssignments is false for a placeholder in an address, a port or the node's id.
-func mayAffectAssignments(m placeholder.Mark) bool {
-	return !m.IsAddress() && !m.IsPort() && m.Key != "id"
+// canFill reports whether some marks of a text may get sample values. Addresses, ports and the node's id cannot affect the
+// assignments in other files.
+func (s *search) canFill(text []byte, marks []placeholder.Mark) bool {
+	if c := s.config.Change; c != nil && c.IsNarrowed {
+		return len(marks) == 0
+	}
+	return !slices.ContainsFunc(marks, func(m placeholder.Mark) bool { return !m.IsAddress() && !m.IsPort() && !isNodeID(text, m) })
 }
 
-// fillAddresses returns a template with sample values if they cannot affect the assignments in other files, and any other file as it is.
+// isNodeID tells the node's id from a subset's label of that name.
+func isNodeID(text []byte, m placeholder.Mark) bool {
+	if m.Key != "id" {
+		return false
+	}
+	before := text[:m.Start]
+	return bytes.LastIndex(before, []byte("node")) > bytes.LastIndex(before, []byte("envoy.lb"))
+}
+
+// fillAddresses returns a template with sample values if it can have them, and any other file as it is.
 func (s *search) fillAddresses(f *File) *File {
-	if !f.Unevaluated() || !f.template.hasOnlyValues(f) || slices.ContainsFunc(f.template.marks, mayAffectAssignments) {
+	if !f.Unevaluated() || !f.template.hasOnlyValues(f) || !s.canFill(f.Data, f.template.marks) {
 		return f
 	}
 
@@ -47,28 +61,66 @@ func (s *search) fillAddresses(f *File) *File {
 // readPartner returns a neighbour in the form that supplies its folder's clusters. It records one that has no such form.
 func (s *search) readPartner(f *File, text eds.FollowedFile) *File {
 	isUnusable := f.Unevaluated() || f.hasSyntaxError()
-	if !isUnusable || !s.mayAskByName(text) {
+	if !isUnusable || !s.mayAskByName(text) || !s.folderFor(f).suits(f) {
 		return f
 	}
 
 	filled := s.fillAddresses(f)
 	switch {
-	case filled == f, !s.folderFor(f).suits(filled):
+	case filled == f:
 		s.unusable = append(s.unusable, f)
 	case s.servedFolder(filled) != nil:
+		s.templateOf[filled] = f
 		return filled
 	}
 	return f
 }
 
+// request is a name for which a cluster in a folder asks a server.
+type request struct{ folder, name string }
+
+func (s *search) requestsOf(f *File) (requests []request) {
+	for _, r := range f.Resources {
+		if awaitsServer(r) {
+			requests = append(requests, request{s.folderOf(r.File), r.Name})
+		}
+	}
+	return requests
+}
+
+// withoutRivalTemplates leaves out a template if a plain file has the cluster of a named file, which would otherwise be ambiguous.
+func (s *search) withoutRivalTemplates(files []*File) []*File {
+	if len(s.templateOf) == 0 {
+		return files
+	}
+
+	isSettled := map[request]bool{}
+	for _, f := range files {
+		if home := s.servedFolder(f); home != nil && home.hasNamedFile && s.templateOf[f] == nil {
+			for _, r := range s.requestsOf(f) {
+				isSettled[r] = home.names[r.name]
+			}
+		}
+	}
+
+	kept := files[:0]
+	for _, f := range files {
+		if s.templateOf[f] != nil && slices.ContainsFunc(s.requestsOf(f), func(r request) bool { return isSettled[r] }) {
+			s.unusable = append(s.unusable, s.templateOf[f])
+		} else {
+			kept = append(kept, f)
+		}
+	}
+	return kept
+}
+
 // withoutContested leaves out a directory's clusters if an unusable file may ask for the same assignment. That file may be the
 // one for production.
 func (s *search) withoutContested(files []*File) []*File {
-	type request struct{ folder, name string }
 	isContested := map[request]bool{}
 	for _, f := range s.unusable {
 		home := s.folderFor(f)
-		if home.hasNamedFile || !home.suits(f) {
+		if home.hasNamedFile {
 			continue
 		}
 		for word := range bytes.FieldsFuncSeq(textIn(s.config.Input.Tree, f.Name), isSeparator) {
@@ -79,10 +131,10 @@ func (s *search) withoutContested(files []*File) []*File {
 		return files
 	}
 
-	hasRival := func(r *eds.Resource) bool { return awaitsServer(r) && isContested[request{s.folderOf(r.File), r.Name}] }
 	kept := files[:0]
 	for _, f := range files {
-		if slices.ContainsFunc(f.Resources, hasRival) && !slices.ContainsFunc(f.Followed, s.focus.has) {
+		hasRival := slices.ContainsFunc(s.requestsOf(f), func(r request) bool { return isContested[r] })
+		if hasRival && !slices.ContainsFunc(f.Followed, s.focus.has) {
 			s.unusable = append(s.unusable, f)
 		} else {
 			kept = append(kept, f)
@@ -126,7 +178,7 @@ func (f *File) subsetPlaceholders(r *eds.Resource) (marks []placeholder.Mark) {
 
 	collect := func(value any) {
 		text, _ := value.(string)
-		marks = append(marks, placeholder.Find([]byte(text))...)
+		marks = append(marks, placeholder.Find([]byte(strconv.Quote(text)))...) // $NAME counts only in quotes
 	}
 	isSelected := map[string]bool{}
 	for _, match := range route.SelectedSubsets(f.Deployments.Of(r), r.ClusterName(), &simulate.Options{}).Matches {
@@ -147,9 +199,11 @@ func (f *File) subsetPlaceholders(r *eds.Resource) (marks []placeholder.Mark) {
 	return marks
 }
 
+const simulatedTogether = "so its hosts are simulated together, without the cluster"
+
 // openSubsetsNote says that some placeholders decide the subsets of an assignment, and what becomes of its cluster.
 func openSubsetsNote(r *eds.Resource, marks []placeholder.Mark, keepsCluster bool) diag.Note {
-	effect := "so its hosts are simulated together, without the cluster"
+	effect := simulatedTogether
 	if keepsCluster {
 		effect = "which is taken literally"
 	}

@@ -71,6 +71,10 @@ func (f *File) distinctUses() (resources []*eds.Resource) {
 			isUseless = !f.Named // a named file may be simulated for one subset, or with --metadata-match
 			f.notes.Add(openSubsetsNote(r, marks, f.Named))
 		}
+		if !isUseless && !f.Named && f.selection.hasUnreadSubsets(r) {
+			isUseless = true
+			f.notes.Add(diag.Notef(codeContext, "the routes to %s were not read, %s", r.ClusterName(), simulatedTogether))
+		}
 
 		if isUseless && f.hasContext(r) {
 			dropped[key] = true
@@ -89,6 +93,11 @@ func (f *File) distinctUses() (resources []*eds.Resource) {
 		return f.alone.Resources
 	}
 	return resources
+}
+
+// hasUnreadSubsets reports whether the routes that choose among the hosts of a served assignment were skipped.
+func (s *selection) hasUnreadSubsets(r *eds.Resource) bool {
+	return s.isServed(r) && s.unrouted[r.NamedBy.File] && r.HasSubsets()
 }
 
 func haveEqualClusters(a, b *eds.Resource) bool {
