@@ -181,7 +181,7 @@ func (c *Change) includesClusters(s *search, dir string) bool {
 // readUnpaired returns one version of those files that have an assignment without a cluster, or are templates with labels.
 func (w *Workspace) readUnpaired(tree input.Tree, names ...string) (files []*File) {
 	for _, name := range names {
-		if !hasConfigExtension(name) {
+		if !hasConfigExtension(name) && !placeholder.MatchesSourceGlobs(name) {
 			continue
 		}
 		text := textIn(tree, name)

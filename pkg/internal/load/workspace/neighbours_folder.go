@@ -2,7 +2,6 @@ package workspace
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"strings"
 
@@ -115,17 +114,28 @@ func (s *search) servedFolder(f *File) *folder {
 }
 
 // withoutTestProxies leaves out a directory's clusters if only files such as envoy-dev.yaml have them. Those of production are
-// then elsewhere, and may differ.
+// then elsewhere, and may differ. Otherwise such files go last, because only the first of equal clusters gets the hosts.
 func (s *search) withoutTestProxies(files []*File) (_ []*File, notes diag.Notes) {
+	isForTests := map[*File]bool{}
 	for _, group := range grouping.By(files, s.servedFolder) {
 		home := s.servedFolder(group[0])
-		if home == nil || home.hasNamedFile || slices.ContainsFunc(group, home.suits) {
+		if home == nil || home.hasNamedFile {
 			continue
 		}
+		for _, f := range group {
+			isForTests[f] = !home.suits(f)
+		}
+		if slices.ContainsFunc(group, func(f *File) bool { return !isForTests[f] }) {
+			continue
+		}
+
 		notes.Add(diag.Notef(codeContext, "the clusters in %s are not used, because they seem to be for another environment", phrase.Names(namesOf(group))))
 		files = slices.DeleteFunc(files, func(f *File) bool { return s.servedFolder(f) == home })
 	}
-	return files, notes
+
+	first := slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return isForTests[f] })
+	last := slices.DeleteFunc(files, func(f *File) bool { return !isForTests[f] })
+	return append(first, last...), notes
 }
 
 // suits is false for a neighbour that references nothing, and is named for a test environment that no assignment is named for.
@@ -136,82 +146,6 @@ func (d *folder) suits(f *File) bool {
 	}
 	return slices.ContainsFunc(d.files, func(name string) bool { return deployment.TestEnvironmentOf(name) == environment })
 }
-
-// withRoutes adds the routes of each folder in which some files have a served cluster, because no reference leads to those.
-func (s *search) withRoutes(files []*File) []*File {
-	isRead := grouping.Set(withFollowed(files), s.scope.Abs)
-	unread := slices.DeleteFunc(grouping.Distinct(s.routing), func(name string) bool { return isRead[s.scope.Abs(name)] || s.isLeftOut(name) })
-	byFolder := grouping.By(unread, s.folderOf)
-	paths := grouping.Map(byFolder, func(names []string) string { return s.folderOf(names[0]) })
-
-	homes := grouping.Map(files, s.servedFolder)
-	for _, home := range grouping.Distinct(homes) {
-		if home == nil || home.hasBootstrap {
-			continue
-		}
-		hasRoutesBelow := slices.ContainsFunc(paths, func(path string) bool { return path != home.path && isWithin(path, home.path) })
-		if i := slices.Index(paths, home.path); i >= 0 && !hasRoutesBelow {
-			files = append(files, s.readRoutes(home, byFolder[i])...)
-		}
-	}
-
-	for i, home := range homes {
-		files[i].lacksRoutes = home != nil && home.hasUnusableRoutes
-	}
-	return withoutReferenced(files, nil)
-}
-
-// readRoutes returns all of a folder's files with routes, or none. With only some, a subset that the others select would seem unused.
-func (s *search) readRoutes(home *folder, names []string) (files []*File) {
-	for _, name := range names {
-		data, err := s.readRegular(name)
-		if cmp.Or(err, s.confine(name, name, data)) != nil {
-			return nil
-		}
-
-		switch f := s.fillAddresses(s.parseNeighbour(name, data)); {
-		case f.Unevaluated(), f.isDamaged():
-			s.unusable = append(s.unusable, f)
-			home.hasUnusableRoutes = true
-			return nil
-		case !f.isWrittenConfig(): // a dump, or another program's file
-		case s.isForOthers(name, home):
-			return nil
-		default:
-			f.lendsRoutes = true
-			files = append(files, f)
-		}
-	}
-	return files
-}
-
-// isForOthers reports whether a file is named for a deployment to which one of a folder's assignments does not belong.
-func (s *search) isForOthers(name string, home *folder) bool {
-	label := deployment.LabelOf(name)
-	if label.IsEmpty() || label.NamesResource() {
-		return false
-	}
-	return slices.ContainsFunc(home.files, func(file string) bool {
-		return deployment.LabelOf(s.scope.Abs(file)).OtherDeployments("")(label)
-	})
-}
-
-func (f *File) isDamaged() bool {
-	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindUnreadable })
-}
-
-// mayLendRoutes reports whether a text may say how requests reach the clusters of other files. A bootstrap without CDS uses only its own.
-func mayLendRoutes(data []byte) bool {
-	switch {
-	case hasCDS(data):
-		return true
-	case containsAny(data, "static_resources", "staticResources"):
-		return false
-	}
-	return containsAny(data, "virtual_hosts", "virtualHosts", "filter_chain", "ilterChain", "api_listener", "apiListener", "clusters.aggregate")
-}
-
-func hasCDS(data []byte) bool { return containsAny(data, "cds_config", "cdsConfig") }
 
 func hasEDSCluster(r *eds.Resource) bool {
 	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS

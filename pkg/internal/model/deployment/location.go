@@ -26,6 +26,8 @@ var commonDirectories = []string{"base", "bases", "common"}
 var (
 	testEnvironments = []string{"dev", "development", "qa", "uat", "stage", "staging", "stg", "preprod"}
 	environmentWords = append([]string{"prod", "production", "prd"}, testEnvironments...)
+	// trialWords also mark a file that is not for production. They are too common to keep two files from being paired.
+	trialWords = []string{"local", "test", "example", "sample"}
 )
 
 // location is where a resource is, with the role words removed from its path. Both prod/clusters/web.yaml and
@@ -197,7 +199,7 @@ func (l *FileLabel) NamesResource() bool {
 // TestEnvironmentOf returns the environment other than production that a file or its directory is named for, or "".
 func TestEnvironmentOf(file string) string {
 	for _, word := range words(filepath.Base(file) + "-" + filepath.Base(DirectoryOf(file))) {
-		if slices.Contains(testEnvironments, word) {
+		if slices.Contains(testEnvironments, word) || slices.Contains(trialWords, word) {
 			return word
 		}
 	}
