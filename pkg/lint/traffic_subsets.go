@@ -8,9 +8,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -73,7 +73,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
-		if w.hasBorrowedCluster() && needsSubset(selection, match) && result.Unavailable > 0 {
+		if w.hasBorrowedCluster() && needsSubset(&r, selection, match) && result.Unavailable > 0 {
 			w.report(emptySubsetProblem(subject))
 		}
 		return
@@ -95,9 +95,8 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 
 // needsSubset reports whether a route depends on the hosts with some labels. An aggregate cluster has other members, and a
 // placeholder may become any label.
-func needsSubset(selection route.Selection, match map[string]any) bool {
-	placeholders := placeholder.FindInTemplate([]byte(route.SubsetName(match)))
-	return len(match) > 0 && len(placeholders) == 0 && selection.Entries == nil
+func needsSubset(r *eds.Resource, selection route.Selection, match map[string]any) bool {
+	return len(match) > 0 && selection.Entries == nil && len(hostload.OpenLabels(r, match)) == 0
 }
 
 func emptySubsetProblem(subject string) diag.Problem {

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -123,9 +124,12 @@ func (s *search) doubtAboutSubsets(home *folder, partners []*File, lost []string
 	}
 
 	for _, r := range divided {
-		routes := route.SelectedSubsets(partners[0].Deployments.Of(r), r.ClusterName(), &simulate.Options{}).Routes
-		if len(routes) == 0 || slices.ContainsFunc(routes, route.Selection.FilterMayChooseSubset) {
+		selected := route.SelectedSubsets(partners[0].Deployments.Of(r), r.ClusterName(), &simulate.Options{})
+		if len(selected.Routes) == 0 || slices.ContainsFunc(selected.Routes, route.Selection.FilterMayChooseSubset) {
 			return "the routes do not show which subsets of " + r.ClusterName() + " get requests"
+		}
+		if marks := hostload.OpenLabels(r, selected.Matches...); len(marks) > 0 {
+			return "the subsets of " + r.ClusterName() + " depend on " + marks[0].Text
 		}
 	}
 	if i := slices.IndexFunc(partners, s.hasUnreliableRoutes); i >= 0 {

@@ -3,8 +3,6 @@ package workspace
 import (
 	"bytes"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -171,32 +169,11 @@ func unusableNotes(files []*File) diag.Notes {
 }
 
 // subsetPlaceholders returns those in the labels by which routes select the hosts of a served assignment.
-func (f *File) subsetPlaceholders(r *eds.Resource) (marks []placeholder.Mark) {
+func (f *File) subsetPlaceholders(r *eds.Resource) []placeholder.Mark {
 	if !f.selection.isServed(r) || !r.HasSubsets() {
 		return nil
 	}
-
-	collect := func(value any) {
-		text, _ := value.(string)
-		marks = append(marks, placeholder.Find([]byte(strconv.Quote(text)))...) // $NAME counts only in quotes
-	}
-	isSelected := map[string]bool{}
-	for _, match := range route.SelectedSubsets(f.Deployments.Of(r), r.ClusterName(), &simulate.Options{}).Matches {
-		for key, value := range match {
-			isSelected[key] = true
-			collect(value)
-		}
-	}
-	for _, host := range hostload.HostsOf(r) {
-		for key, value := range route.SubsetCriteria(host.GetMetadata()) {
-			if isSelected[key] {
-				collect(value)
-			}
-		}
-	}
-
-	slices.SortFunc(marks, func(a, b placeholder.Mark) int { return strings.Compare(a.Text, b.Text) })
-	return marks
+	return hostload.OpenLabels(r, route.SelectedSubsets(f.Deployments.Of(r), r.ClusterName(), &simulate.Options{}).Matches...)
 }
 
 const simulatedTogether = "so its hosts are simulated together, without the cluster"

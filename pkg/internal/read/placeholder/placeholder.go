@@ -111,6 +111,8 @@ var (
 	bracedName = compile(`^#?\{([A-Za-z_][\w.]*)\}#?`)
 	// bareWord matches a word in capitals where an address, port or file belongs, as replaced by sed.
 	bareWord = compile(`\b(?:address|port_value|hostname|sni|path|filename)["']?: *["']?([_%<]*([A-Z][A-Z\d_]*[A-Z\d])[_%>]*)(?:["',}\s]|$)`)
+	// underscoredWord matches such a word in a form that is unusual enough to count anywhere.
+	underscoredWord = compile(`__[A-Z][A-Z\d_]*__`)
 )
 
 func compile(pattern string) func() *regexp.Regexp {
@@ -126,6 +128,14 @@ func Find(src []byte) []Mark { return find(src, false) }
 
 // FindInTemplate is like Find for a text that is known to be a template, where every form counts.
 func FindInTemplate(src []byte) []Mark { return find(src, true) }
+
+// FindInLabel is FindInTemplate for the value of a host's label, where a word such as __CANARY__ counts too. That has no variable.
+func FindInLabel(value string) []Mark {
+	if word := underscoredWord().FindString(value); word != "" {
+		return []Mark{{Text: word, Engine: "sed"}}
+	}
+	return FindInTemplate([]byte(value))
+}
 
 func find(src []byte, isTemplate bool) []Mark {
 	if !isTemplate && !mayHaveMark(src) { // one search of the whole text is much faster than one of each line
