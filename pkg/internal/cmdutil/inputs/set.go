@@ -30,6 +30,7 @@ type Request struct {
 	BareAddresses bool   // see source.Resolver
 	WantsState    bool   // a client without assignments is no error if it says why
 	HoldsServers  bool   // control planes are not read, but returned in HeldServers
+	NeedsSubsets  bool   // see workspace.Config
 
 	AllFindings bool     // whatever --max-findings says
 	RulesOff    []string // whatever --rule says

@@ -62,6 +62,7 @@ func (set *Set) FlagConfig() workspace.Config {
 		PathMap:      o.PathMap,
 		Variables:    o.Variables.Values(),
 		ClusterFile:  o.ClusterFile,
+		NeedsSubsets: set.request.NeedsSubsets,
 		Confidential: env.Confidential,
 		Renderings:   set.Rendered,
 		Profile:      set.Profile().Resolve(env.ClientGetenv()),

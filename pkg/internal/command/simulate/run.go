@@ -74,6 +74,7 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process
 	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh}
 	if !o.UsesRoutes() {
 		request.Focus = o.name
+		request.NeedsSubsets = !cmd.Flags().Changed("metadata-match")
 	}
 	set := o.Open(cmd, env, request)
 	if err := o.CheckHeader(cmd.Flags(), set.OnlyFiles); err != nil {

@@ -54,6 +54,17 @@ func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arriva
 	return Arrivals{List: withoutMetadataFirst(withMirrors)}
 }
 
+// DependsOnFilter reports whether the result of a cluster would fail all requests only because it lacks a filter's metadata.
+func DependsOnFilter(d *deployment.Deployment, r *eds.Resource) bool {
+	if !r.HasSubsets() || !lacksFallback(r) {
+		return false
+	}
+
+	routes := SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).Routes
+	alwaysFails := func(s Selection) bool { return lacksMatch(s) && !s.FilterMayChooseSubset() }
+	return slices.ContainsFunc(routes, Selection.FilterMayChooseSubset) && !slices.ContainsFunc(routes, alwaysFails)
+}
+
 // arriving returns how the cluster gets the requests of some routes, and leaves out those of which it gets none.
 func (all Selections) arriving(routes []Selection) []Selection {
 	return slices.DeleteFunc(grouping.Map(routes, all.withFractions), Selection.isIdle)

@@ -63,7 +63,7 @@ func (w *Workspace) routeLenders(files []*File) func() []*deployment.Deployment 
 
 // inventoryOf returns the inventory of all parts.
 func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
-	selectForTraffic(parts[0].files)
+	selectForTraffic(parts[0].files, w.config.NeedsSubsets)
 	for _, p := range parts {
 		parts[0].mesh.markInvalid(p.files)
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // selectForTraffic narrows inputs that were linked with neighbours to what is simulated or compared: their own listeners and routes,
-// and each distinct use of their assignments.
-func selectForTraffic(files []*File) {
+// and each distinct use of their assignments. needsSubsets is Config.NeedsSubsets.
+func selectForTraffic(files []*File, needsSubsets bool) {
 	if len(files) == 0 || files[0].selection == nil {
 		return
 	}
@@ -21,7 +21,7 @@ func selectForTraffic(files []*File) {
 	var contents []*eds.File
 	for _, f := range files {
 		if !f.Referenced {
-			f.File = f.simulatedContent()
+			f.File = f.simulatedContent(needsSubsets)
 			contents = append(contents, f.File)
 		}
 	}
@@ -32,7 +32,7 @@ func selectForTraffic(files []*File) {
 	}
 }
 
-func (f *File) simulatedContent() *eds.File {
+func (f *File) simulatedContent(needsSubsets bool) *eds.File {
 	s := f.selection
 	if s.replaced[f] && s.misshapen.has(f.Name) && !f.alone.Skipped { // its resources get a verdict that says why Envoy has none of them
 		content := new(*f.alone)
@@ -45,7 +45,7 @@ func (f *File) simulatedContent() *eds.File {
 	}
 
 	content := new(*f.File)
-	content.Resources = f.distinctUses()
+	content.Resources = f.distinctUses(needsSubsets)
 	content.Configs = f.distinctConfigs()
 	return content
 }
@@ -60,7 +60,7 @@ func definitionOf(r *eds.Resource) definition { return definition{r.File, r.Name
 
 // distinctUses returns a file's resources without the uses by neighbours that repeat another or whose cluster is broken. That cluster's
 // errors would be taken for the assignment's, so an assignment without another cluster gets none.
-func (f *File) distinctUses() (resources []*eds.Resource) {
+func (f *File) distinctUses(needsSubsets bool) (resources []*eds.Resource) {
 	uses := map[definition][]*eds.Resource{}
 	dropped := map[definition]bool{}
 	for _, r := range f.Resources {
@@ -74,6 +74,11 @@ func (f *File) distinctUses() (resources []*eds.Resource) {
 		if !isUseless && !f.Named && f.selection.hasUnreadSubsets(r) {
 			isUseless = true
 			f.notes.Add(diag.Notef(codeContext, "the routes to %s were not read, %s", r.ClusterName(), simulatedTogether))
+		}
+		if !isUseless && !f.Named && needsSubsets && f.leavesSubsetToFilter(r) {
+			isUseless = true
+			const format = "a filter may choose the subset of %s, %s; use --metadata-match KEY=VALUE to check one"
+			f.notes.Add(diag.Notef(codeContext, format, r.ClusterName(), simulatedTogether))
 		}
 
 		if isUseless && f.hasContext(r) {
@@ -98,6 +103,10 @@ func (f *File) distinctUses() (resources []*eds.Resource) {
 // hasUnreadSubsets reports whether the routes that choose among the hosts of a served assignment were skipped.
 func (s *selection) hasUnreadSubsets(r *eds.Resource) bool {
 	return s.isServed(r) && s.unrouted[r.NamedBy.File] && r.HasSubsets()
+}
+
+func (f *File) leavesSubsetToFilter(r *eds.Resource) bool {
+	return f.selection.isServed(r) && route.DependsOnFilter(f.Deployments.Of(r), r)
 }
 
 func haveEqualClusters(a, b *eds.Resource) bool {

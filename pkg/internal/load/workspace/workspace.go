@@ -34,6 +34,8 @@ type Config struct {
 	OmitConfigNotes bool
 	// Subject, if set, is the only cluster or assignment of interest. No note then says that others lack their endpoints.
 	Subject string
+	// NeedsSubsets is set if the caller simulates each cluster on its own, and only the routes can tell it the subset.
+	NeedsSubsets bool
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
 	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.
