@@ -7,13 +7,20 @@ import (
 )
 
 // codeTables are the sections of the page. Each lists the constants of the block whose comment starts with block.
+// Each paragraph of a constant's comment becomes a row.
 var codeTables = []struct{ title, intro, dir, block string }{
 	{
 		title: "The gate",
-		intro: "The kinds of reasons that [`diff --gate`](../guide/diff.md#the-gate) gives and `--accept` takes. A change whose\n" +
-			"effect is not computed has the name of its field as the kind, and is a REVIEW. So is lowering a timeout or a circuit\n" +
-			"breaker; raising one passes. A change to `lb_policy` or `hash_policy` that loses session affinity is a FAIL.\n" +
-			"A [new warning](gate.md#new-warnings) has the id of its rule as the kind.",
+		intro: "[The gate](../guide/diff.md#the-gate) gives reasons for its verdict. The code of a reason is called its *kind*, and you pass it to\n" +
+			"`--accept` to approve the reason, as in `--accept shift:web`. The report prints that argument for each reason that blocks the\n" +
+			"change. Add `-v` to see it for the others too.\n\n" +
+			"FAIL means that the change is known to do harm, and REVIEW that edsctl cannot judge it. An *advisory* REVIEW blocks a change only\n" +
+			"under `--gate strict`. [Modes and approvals](gate.md#modes-and-approvals) says when the others do.\n\n" +
+			"Two groups of kinds are not in the table:\n\n" +
+			"- If edsctl does not compute the effect of a field, a change to it is a REVIEW, and the kind is the field's name. For example,\n" +
+			"  lowering a timeout or a circuit breaker is a REVIEW, although raising one passes. A change to `lb_policy` or `hash_policy` is\n" +
+			"  a FAIL if it loses session affinity.\n" +
+			"- For a [new warning](gate.md#new-warnings), the kind is the id of its rule.",
 		dir:   "pkg/internal/task/impact",
 		block: "The kinds of reasons.",
 	},
@@ -26,20 +33,21 @@ var codeTables = []struct{ title, intro, dir, block string }{
 	},
 	{
 		title: "status",
-		intro: "The reasons for [the state of a proxy](diagnosis.md#the-state-of-a-proxy), each with that state and its evidence.",
+		intro: "The reasons for [the state of a proxy](diagnosis.md#the-state-of-a-proxy). Each begins with the state that it leads to.",
 		dir:   "pkg/internal/load/drift",
 		block: "The codes.",
 	},
 	{
 		title: "Missing updates",
-		intro: "The `explanation` that `why` and `status` give for [an update that did not arrive](../guide/control-planes.md#my-update-did-not-arrive).",
+		intro: "The `explanation` that `why` and `status` give for [an update that did not arrive](../guide/control-planes.md#my-update-did-not-arrive).\n" +
+			"To find it, edsctl opens a *new stream* to the control plane as the proxy's node, and compares the answer with what the proxy holds.",
 		dir:   "pkg/internal/read/delivery",
 		block: "The codes.",
 	},
 	{
 		title: "watch and replay",
-		intro: "Faults of a [control plane](../guide/control-planes.md#watch-and-record). Something counts as missing after five\n" +
-			"seconds, or after one if the watch ends. A warning appears once in a run.",
+		intro: "Faults of a [control plane](../guide/control-planes.md#watch-and-record). A resource counts as missing after five\n" +
+			"seconds, or after one second if the watch ends sooner. Each warning appears once in a run.",
 		dir:   "pkg/internal/task/monitor",
 		block: "The codes.",
 	},
@@ -55,10 +63,13 @@ func TestDocsCodes(t *testing.T) {
 			if !strings.HasPrefix(c.blockComment, table.block) {
 				continue
 			}
-			if c.comment == "" {
+			if c.paragraphs[0] == "" {
 				t.Errorf("%s: the code %q needs a comment", table.dir, c.value)
 			}
-			rows = append(rows, fmt.Sprintf("| `%s` | %s |", c.value, c.comment))
+			rows = append(rows, fmt.Sprintf("| `%s` | %s |", c.value, c.paragraphs[0]))
+			for _, paragraph := range c.paragraphs[1:] {
+				rows = append(rows, fmt.Sprintf("| | %s |", paragraph))
+			}
 		}
 		if len(rows) == 0 {
 			t.Errorf("%s has no constants under the comment %q", table.dir, table.block)

@@ -32,8 +32,9 @@ type declaration struct {
 }
 
 type constant struct {
-	typeName, value, comment string
-	blockComment             string
+	typeName, value string
+	paragraphs      []string // of its comment, each as the text of a table cell
+	blockComment    string
 }
 
 func newSource(t *testing.T) *source {
@@ -119,7 +120,10 @@ func (s *source) constant(spec *ast.ValueSpec) (constant, bool) {
 	if !ok || literal.Kind != token.STRING {
 		return constant{}, false
 	}
-	c := constant{value: s.unquote(literal), comment: cell(spec.Doc, spec.Comment)}
+	c := constant{value: s.unquote(literal)}
+	for paragraph := range strings.SplitSeq(spec.Doc.Text()+spec.Comment.Text(), "\n\n") {
+		c.paragraphs = append(c.paragraphs, cellText(paragraph))
+	}
 	if name, ok := spec.Type.(*ast.Ident); ok {
 		c.typeName = name.Name
 	}
@@ -136,9 +140,13 @@ func (s *source) unquote(literal *ast.BasicLit) string {
 
 // cell joins comments into the text of a table cell.
 func cell(comments ...*ast.CommentGroup) string {
-	var words []string
+	var text strings.Builder
 	for _, comment := range comments {
-		words = append(words, strings.Fields(comment.Text())...)
+		text.WriteString(comment.Text())
 	}
-	return strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(strings.Join(words, " "))
+	return cellText(text.String())
+}
+
+func cellText(text string) string {
+	return strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(strings.Join(strings.Fields(text), " "))
 }

@@ -40,57 +40,64 @@ type Code string
 const (
 	// Unreachable: there is no reply, or it is truncated, larger than `--max-msg-size` or not from Envoy.
 	CodeUnreachable Code = "unreachable"
-	// Disconnected: `connected_state` is 0, or the server's cluster has no active request, for ADS or any stream of its
-	// own. With REST, no poll has lately succeeded, and connections are refused or polls get errors.
+	// Disconnected: the proxy gets no updates. Check that the control plane is running, and that the proxy can reach it.
+	//
+	// With gRPC, the evidence is a `connected_state` of 0, or a subscription whose server has no active request. With REST,
+	// recent polls were refused or got errors, and none succeeded.
 	CodeDisconnected Code = "disconnected"
-	// Disconnected: the request to the server is only pending, although `connected_state` is 1.
+	// Disconnected: the proxy's request to the control plane still waits for a connection, although `connected_state` is 1.
 	CodeConnectionPending Code = "connection_pending"
-	// Rejected: a cluster, assignment, listener, route configuration, filter or secret has `update_rejected` above 0 or an
-	// `error_state`, or gRPC sent a NACK.
+	// Rejected: the proxy refused an update of a cluster, assignment, listener, route configuration, filter or secret. Envoy
+	// shows this in `update_rejected` or an `error_state`, and gRPC as a NACK.
 	CodeRejected Code = "rejected"
-	// Rejected: `update_failure` is above 0 for a resource that comes from a file.
+	// Rejected: Envoy could not parse a file that it watches (`update_failure` is above 0).
 	CodeFileUnparsable Code = "file_unparsable"
-	// Stale: `workers_started` is 0, or `server.state` says so.
+	// Stale: the proxy has not finished starting, according to `workers_started` or `server.state`.
 	CodeInitializing Code = "initializing"
-	// Stale: `listener_stopped` is above 0, except after a hot restart, which inherits that counter.
+	// Stale: listeners were stopped (`listener_stopped` is above 0). This is not reported after a hot restart, which inherits
+	// that counter.
 	CodeListenersStopped Code = "listeners_stopped"
 	// Stale: the proxy has no active or warming listener, although LDS has been answered or its server has listeners.
 	CodeNoListeners Code = "no_listeners"
-	// Stale: CDS, LDS, routes, a filter, a secret, LEDS or a cluster without endpoints has had no successful update. An
-	// empty assignment counts as received.
+	// Stale: the proxy asked for clusters, endpoints (EDS or LEDS), listeners, routes, a filter or a secret, and never
+	// received them. An empty assignment counts as received.
 	CodeNotReceived Code = "not_received"
-	// Stale: a cluster has no endpoints, and `assignment_stale` is above 0.
+	// Stale: a cluster lost its endpoints because no update came within `endpoint_stale_after` (`assignment_stale` is above
+	// 0).
 	CodeExpired Code = "expired"
 	// Stale: a cluster or a listener is warming.
 	CodeWarming Code = "warming"
 	// Stale: an active listener routes to a cluster that the proxy lacks, or to an aggregate cluster of which it lacks all
 	// members. This does not apply with on-demand CDS.
 	CodeClusterMissing Code = "cluster_missing"
-	// Stale: it holds other endpoints, cluster settings, routes or listeners than it should.
+	// Stale: the proxy holds other endpoints, cluster settings, routes or listeners than it should.
 	CodeDiffers Code = "differs"
 	// Stale: with REST, a cluster returns to earlier endpoints within a few polls.
 	CodeAlternates Code = "alternates"
-	// Stale: a host is in `pending_dynamic_removal`, and is not draining.
+	// Stale: the proxy still holds a removed host (`pending_dynamic_removal`), and that host is not draining.
 	CodePendingRemoval Code = "pending_removal"
-	// Unknown: the control plane did not answer for it, none of its clusters is in the reference, a required file
-	// is missing or broken, or the second sample failed.
+	// Unknown: the source that `--against` names did not answer for this proxy, has none of its clusters, or has a missing or
+	// broken file.
+	//
+	// Unknown: edsctl had to read the proxy a second time, and that failed.
 	CodeComparisonFailed Code = "comparison_failed"
 	// Unknown: `stats_matcher` hides every sign of the connection.
 	CodeConnectionUnknown Code = "connection_unknown"
-	// Unknown: a cluster has no endpoints, its `initial_fetch_timeout` is not 0s, and `stats_matcher` hides why.
-	// `--against` settles it.
+	// Unknown: a cluster has no endpoints, and `stats_matcher` hides whether its assignment is empty or never arrived. Pass
+	// `--against` to find out. This does not apply if `initial_fetch_timeout` is 0s.
 	CodeAssignmentUnknown Code = "assignment_unknown"
-	// Any state: outlier detection has ejected hosts, which is not drift.
+	// Any state: outlier detection has ejected hosts. That does not put the proxy out of sync.
 	CodeHostsEjected Code = "hosts_ejected"
-	// Any state: LDS counts a rejection and a success, and no listener has an `error_state`. Envoy sets none for a
-	// violated constraint of the API, so use `--against` the control plane to settle it.
+	// Any state: the proxy has both rejected and accepted updates of its listeners, and does not show which came last. No
+	// listener has an `error_state`, but Envoy sets none for a violated constraint of the API. Give `--against` the control
+	// plane to find out.
 	CodeRejectedEarlier Code = "rejected_earlier"
 	// Any state: the control plane keeps closing the connection, probably because of the proxy's keepalive pings.
 	CodeStreamsReset Code = "streams_reset"
 	// Any state: some REST polls have failed, and the last one may be among them. The pages were saved, or no poll ended
 	// while the proxy was read.
 	CodePollsFailed Code = "polls_failed"
-	// In sync: there was no reference, and no other proxy with the same EDS clusters.
+	// In sync: there was nothing to compare the proxy with. Pass `--against`, or another proxy with the same EDS clusters.
 	CodeNotCompared Code = "not_compared"
 )
 

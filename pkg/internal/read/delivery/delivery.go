@@ -20,16 +20,16 @@ type Code string
 
 // The codes. docs/reference/codes.md is made of these comments.
 const (
-	// The proxy and the server have the same version with other content. This is not said of istiod, which reuses
-	// versions by design.
+	// The server changed the content without changing the version. This is not reported for istiod, which reuses versions by
+	// design.
 	CodeVersionReused Code = "version_reused"
-	// The proxy is connected, but a new stream gets another version or other content.
+	// The server has not pushed an update. The proxy is connected, but a new stream gets another version or other content.
 	CodeNoPush Code = "no_push"
 	// The proxy never received a resource that a new stream gets.
 	CodeRequestIgnored Code = "request_ignored"
 	// The proxy never received a resource that a new stream gets, and the `update_failure` of that subscription is above 0.
 	CodeStreamsBroken Code = "streams_broken"
-	// CDS changed the cluster after its last assignment.
+	// CDS changed the cluster, and no assignment followed. Make the server send the assignment again after each such change.
 	CodeNotResent Code = "not_resent"
 	// The proxy uses delta xDS, and holds a cluster or listener that the server lacks.
 	CodeRemovalNotSent Code = "removal_not_sent"
@@ -39,35 +39,45 @@ const (
 	CodeNeedsRestart Code = "needs_restart"
 	// The server has listeners, but the bootstrap has no `lds_config` and no static listener.
 	CodeNotSubscribed Code = "not_subscribed"
-	// The server sent GOAWAY on three or more connections, on average within ten minutes or 30 pings, and the proxy pings more
-	// often than every five minutes.
+	// The server probably closes connections because the proxy pings it too often. Raise `connection_keepalive.interval` to
+	// five minutes.
+	//
+	// The evidence is a shorter interval, and a GOAWAY on three or more connections, on average within ten minutes or 30
+	// pings.
 	CodePingsRefused Code = "pings_refused"
-	// A subscription has no stream, and at least half of the connections to the server could not be established.
+	// The proxy cannot reach the server. It has no stream, and at least half of its attempts to connect have failed.
 	CodeServerDown Code = "server_down"
-	// A subscription has no stream, and the server has closed most connections without a GOAWAY.
+	// The proxy has no stream, because the server closes most connections without a GOAWAY.
 	CodeConnectionsClosed Code = "connections_closed"
-	// Every connection to a gRPC server has used HTTP/1.1, and the server has never answered with status 200.
+	// The cluster that leads to a gRPC server must enable HTTP/2. All its connections have used HTTP/1.1, and none got status
+	// 200.
 	CodeNeedsHTTP2 Code = "needs_http2"
-	// A subscription has no stream, and TLS errors account for most failed connections to the server, or no handshake has succeeded.
+	// The proxy has no stream, because TLS fails. TLS errors account for most failed connections, or no handshake has
+	// succeeded.
 	CodeHandshakeFailed Code = "handshake_failed"
-	// A subscription has no stream, and the circuit breaker of the server's cluster has overflowed.
+	// The proxy cannot open a stream, because a circuit breaker of the server's cluster has overflowed.
 	CodeStreamLimit Code = "stream_limit"
 	// A response is larger than the proxy accepts.
 	CodeTooLarge Code = "too_large"
 	// The server does not send the resource to a new stream either, or a gRPC client lacks a listener, route or cluster.
 	CodeNotServed Code = "not_served"
-	// The server answers no request for assignments by name, and has one that the request leaves out; or it does not answer a gRPC
-	// client that asks for one of its several listeners; or it pushes nothing to a proxy that also asks for an assignment that it lacks.
+	// The server ignores a request that leaves out any of its assignments, as go-control-plane does with `ads=true`. Remove
+	// the assignments that no cluster uses, and request the others over ADS, or create the cache with `ads=false`.
+	//
+	// Such a server also ignores a gRPC client that asks for only one of its listeners.
+	//
+	// Other servers push nothing while the proxy also asks for an assignment that they lack. Send an empty one with that name.
 	CodeWithheld Code = "withheld"
 	// The server does not answer the proxy's node at all.
 	CodeUnknownNode Code = "unknown_node"
 	// The resource is valid, but came in one response with an invalid one.
 	CodeResponseRejected Code = "response_rejected"
-	// The number of rejections rose by five or more while the proxy was read.
+	// The server keeps sending an update that the proxy rejects. edsctl saw at least five rejections while it read the proxy.
 	CodeRejectionLoop Code = "rejection_loop"
 	// The proxy uses REST, and its polls have timed out.
 	CodePollsTimeOut Code = "polls_time_out"
-	// The proxy uses REST, and its next poll may be more than 30 seconds away, or the pages were saved.
+	// The proxy uses REST, and probably has not polled since the change. Wait, or lower `refresh_delay`. This is reported for
+	// saved pages, or if the next poll may be more than 30 seconds away.
 	CodeNotPolled Code = "not_polled"
 	// The proxy uses REST, and its polls get different assignments in turn.
 	CodeReplicasDisagree Code = "replicas_disagree"

@@ -218,7 +218,7 @@ const (
 	noRoute Code = "no-route"
 	// Envoy refuses the request itself, or an access log has a 4xx status without a flag.
 	requestRefused Code = "request-refused"
-	// A route answers by itself.
+	// A route answers the request itself, instead of sending it to a cluster.
 	localReply Code = "local-reply"
 	// An earlier route takes the requests of this one.
 	routeShadowed Code = "route-shadowed"
@@ -234,12 +234,15 @@ const (
 	socketOption Code = "socket-option"
 	// Requests are dropped by `drop_overloads` or a fault filter.
 	dropped Code = "dropped"
-	// The runtime puts the cluster in maintenance mode. If that was set after the start, only a counter shows it, and the
-	// cause is `possible` unless `/runtime_modify` has overrides.
+	// A runtime key puts the cluster in maintenance mode, so Envoy refuses its requests. If the key is not in the bootstrap,
+	// edsctl sees only a count of refused requests. The effect is then `possible`, unless the proxy has overrides from
+	// `/runtime_modify`.
 	maintenance Code = "maintenance-mode"
-	// Too few hosts are healthy, so Envoy ignores their health. If failures were counted, it is in `because` of their cause.
+	// Too few hosts are healthy, so Envoy ignores their health. If the proxy has counted failed requests, `why` reports those
+	// as the cause, and gives the panic as their explanation (the field `because` in JSON).
 	panicMode Code = "panic"
-	// Health divides the load between priorities, degraded hosts or aggregate members.
+	// Too few hosts are healthy, so some requests go to a lower priority, to degraded hosts or to another member of an
+	// aggregate cluster.
 	spillover Code = "spillover"
 	// Hosts fail their active health check.
 	healthCheckFailed Code = "health-check-failed"
@@ -251,7 +254,7 @@ const (
 	pendingRemoval Code = "pending-removal"
 	// Hosts refuse connections, time out, reset or answer with 5xx.
 	hostFailing Code = "host-failing"
-	// The same, but only as a warning.
+	// Hosts have errors like those of `host-failing`, but the effect is only a warning.
 	hostErrors Code = "host-errors"
 	// The hosts of a region, zone or sub-zone fail, while those of the same clusters elsewhere work.
 	localityFailing Code = "locality-failing"

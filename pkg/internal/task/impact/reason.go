@@ -13,35 +13,63 @@ import (
 // The kinds of reasons. A change whose effect is not computed has its field as the kind, and a new warning its rule.
 // docs/reference/codes.md is made of these comments.
 const (
-	// FAIL if more than `--max-shift` of a route's or cluster's traffic moves. REVIEW without that flag, or if a new,
-	// narrower route sends some requests of another route elsewhere. Advisory REVIEW if only the shares under load
-	// exceed the limit. REVIEW if a subset that only the old side routes to starts or stops falling back.
+	// FAIL: more of a route's or cluster's traffic moves to other hosts than `--max-shift` allows.
+	//
+	// REVIEW: traffic moves, and you have not set `--max-shift`.
+	//
+	// REVIEW: a new, narrower route takes some requests from another route, and sends them elsewhere.
+	//
+	// REVIEW: the requests for a subset start or stop falling back to other hosts, and only the old side has their route.
+	//
+	// Advisory REVIEW: the limit is exceeded only while the hosts are busy.
 	reasonShift = "shift"
-	// FAIL if a host's load factor is above `--max-load`. Without that flag, an advisory REVIEW if it is above 2 and no
-	// shift is reported. Advisory REVIEW if only the shares under load exceed the limit.
+	// FAIL: a host's load grows by a larger factor than `--max-load` allows.
+	//
+	// Advisory REVIEW: a host's load more than doubles, no limit on load is set, and no shift is reported.
+	//
+	// Advisory REVIEW: the limit is exceeded only while the hosts are busy.
 	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
-	// REVIEW if that depends on which subset they select, and the input does not show it.
-	// Also REVIEW for a failover.
+	//
+	// REVIEW: the requests for a subset would fail, but the input does not show whether any request selects it.
+	//
+	// REVIEW: you empty a member of an aggregate cluster, so the other members must take its requests.
 	reasonFailures = "failures"
-	// FAIL if a client newly rejects the configuration, or traffic moves to a new cluster whose EDS file should not be empty.
-	// REVIEW if an old error affects the change.
+	// FAIL: the change adds an error for which a client rejects the configuration.
+	//
+	// FAIL: traffic moves to a new cluster whose EDS file is empty, although all old files in that directory had hosts.
+	//
+	// REVIEW: an error that was already there affects the change.
 	reasonRejected = "rejected"
-	// FAIL if a listener or filter chain is gone, or a cluster or route configuration that is still in use is removed or renamed.
-	// REVIEW if the input does not show whether it is in use. FAIL also if a file that held configuration is now empty or holds other text.
+	// FAIL: a listener or filter chain is gone.
+	//
+	// FAIL: a cluster or route configuration that is still in use is removed or renamed.
+	//
+	// FAIL: a file that held configuration is now empty, or holds other text.
+	//
+	// REVIEW: a cluster or route configuration is removed or renamed, and the input does not show whether it is in use.
 	reasonRemoved = "removed"
-	// FAIL: a referenced file is gone. Advisory REVIEW if a new one seems generated.
+	// FAIL: a file that the configuration names is gone, or a new path leads to no file.
+	//
+	// REVIEW: an assignment moves from a file that Envoy loads to one that nothing loads.
+	//
+	// Advisory REVIEW: a new EDS or RDS file is missing, but so are all the others in its directory, so another program
+	// probably generates them.
 	reasonMissing = "missing-file"
 	// FAIL: a cluster keeps hosts, but every endpoint gets another port.
 	reasonPort = "port_value"
-	// FAIL: more requests meet a circuit breaker of 0. Advisory REVIEW if the input shows no requests to the cluster.
+	// FAIL: more requests reach a cluster with a circuit breaker of 0.
+	//
+	// Advisory REVIEW: a circuit breaker is now 0, but the input shows no requests to its cluster.
 	reasonBreaker = "circuit-breaker-zero"
-	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder. Advisory
-	// REVIEW if another file changes one of its variables.
+	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder.
+	//
+	// Advisory REVIEW: another file, such as `.env`, changes a variable of a template.
 	templateFile = "template"
-	// REVIEW: an Istio, Gateway API or Ingress object, a Service or a workload changed, and no translation shows the effect.
+	// REVIEW: an Istio, Gateway API or Ingress object, a Service or a workload changed. Either istiod did not translate it, or
+	// its output does not show the effect.
 	meshFile = "mesh-object"
-	// REVIEW: another file with Envoy's type URLs changed, and was compared only as text.
+	// REVIEW: a changed file contains Envoy's type URLs, but edsctl can compare it only as text.
 	xdsFile = "unread-resource"
 	// REVIEW: a file that the configuration names changed, such as a Lua script, a certificate or an SDS file. Runtime
 	// directories are not read.
@@ -49,24 +77,30 @@ const (
 	// REVIEW: a git submodule changed, and its files are not compared.
 	reasonSubmodule = "submodule"
 	// REVIEW: configuration moves to another directory, key, ConfigMap or Secret, or pods mount other configuration.
-	// Advisory REVIEW if a path is no longer followed, although its key still exists.
+	//
+	// Advisory REVIEW: edsctl can no longer tell which key of a ConfigMap or Secret a path means, although the key still
+	// exists.
 	kindMount = "mount"
-	// Advisory REVIEW with `--base`: an assignment is no longer in a discovery response, and no bootstrap is known to load it.
+	// Advisory REVIEW with `--base`: an assignment has lost the discovery response around it, which an EDS file needs. edsctl
+	// found no bootstrap that loads the file.
 	reasonLostResponse = "lost-response"
 	// REVIEW: a new regular expression may exceed Envoy's limit.
 	reasonRegex = "regex-too-large"
-	// Advisory REVIEW: a change to a chart, its values or a kustomization shows only in a rendering, and there is none.
+	// Advisory REVIEW: a chart, its values or a kustomization changed. Pass `--render` so that the gate can see the effect.
 	reasonUnrendered = "unrendered"
 	// Advisory REVIEW: a configuration or rendering changed, and one of its versions cannot be parsed.
 	reasonUnparsed = "unparsed"
-	// Advisory REVIEW: a resource or a file with Envoy's configuration changed, and edsctl cannot compare it. Also if the
-	// old side is a file or a pipe without configuration.
+	// Advisory REVIEW: a resource or a file with Envoy's configuration changed, and edsctl cannot compare it.
+	//
+	// Advisory REVIEW: the old side is a file or a pipe without configuration, as after a failed download.
 	reasonUncompared = "not-compared"
 	// Advisory REVIEW: the old side cannot be rendered.
 	reasonBaseUnrendered = "base-unrendered"
-	// Advisory REVIEW: a new host's port, health-check port or transport label differs from the old hosts', or only it has
-	// a loopback address. The port does not count if three or more old hosts all have different ones. Also if a move
-	// changes the transport label of a host.
+	// Advisory REVIEW: a new host has another port or health-check port than the old hosts, or is the only one with a loopback
+	// address. Its port does not count if three or more old hosts all have different ones.
+	//
+	// Advisory REVIEW: a new host has other socket labels than the old hosts, or moving a host changes them. These labels are
+	// the `envoy.transport_socket_match` metadata, which selects settings such as TLS.
 	reasonEndpoint = "new-host"
 	// Advisory REVIEW: a healthy new host gets less than a tenth of the share of a host that leaves.
 	reasonReplacement = "replacement"
@@ -78,16 +112,18 @@ const (
 	// Advisory REVIEW: a running Envoy does not apply a change to an existing endpoint.
 	reasonBlindSpot = "in-place-update-blind-spots"
 	// Advisory REVIEW: requests fail, or a host's load more than doubles, while new hosts await their first health check or
-	// begin their slow start. Also if every host that served leaves before the new ones are checked.
+	// begin their slow start.
+	//
+	// Advisory REVIEW: every host that served requests leaves before the new ones are checked.
 	reasonWarmUp = "warm-up"
 	// Advisory REVIEW with `--max-load`: a host is no longer marked UNHEALTHY or TIMEOUT.
 	reasonUnmarked = "unhealthy-mark"
-	// Advisory REVIEW: a CDS cluster is removed or renamed together with a route to it inside an LDS listener, whose open
-	// connections keep the old routes.
+	// Advisory REVIEW: one change removes or renames a CDS cluster, and edits the route to it inside an LDS listener. Open
+	// connections keep the old route, so their requests fail.
 	reasonOpenConnections = "open-connections"
 	// Advisory REVIEW: a DNS name changes.
 	reasonDNSName = "dns-name"
-	// Advisory REVIEW: a host comes from another cluster.
+	// Advisory REVIEW: a new host belonged to another cluster before the change.
 	reasonTaken = "taken-host"
 	// Advisory REVIEW: the only standby priority is gone.
 	reasonStandby = "standby"

@@ -39,36 +39,37 @@ type Code string
 
 // The codes. docs/reference/codes.md is made of these comments.
 const (
-	// The server sends nothing new of any type five times in a row, each within half a second of the ACK or NACK. If the
-	// versions are new and do not follow at once, it takes 30 times, because resources of other types may have changed.
+	// The server keeps sending the same content, and clients must process it each time. Make it send a response, and change
+	// the version, only when the content changes.
 	CodeResendLoop Code = "resend_loop"
-	// It gives other content one of a resource's last eight versions. This is not reported for istiod, which does so by
-	// design.
+	// The server sends new content under one of the resource's last eight versions. This is not reported for istiod, which
+	// does so by design.
 	CodeVersionReused Code = "version_reused"
-	// It sends new content with one of the last eight nonces of that type and stream.
+	// The server sends new content with one of the last eight nonces of that type and stream.
 	CodeNonceReused Code = "nonce_reused"
-	// It changes only the order of lists in a cluster, for which Envoy rebuilds it. Not for gRPC.
+	// The server changes only the order of lists in a cluster, which makes Envoy rebuild it. This does not apply to gRPC.
 	CodeReordered Code = "reordered"
-	// It responds with another `type_url`, and what was requested is still missing.
+	// The server responds with another `type_url`, and what was requested is still missing.
 	CodeWrongType Code = "wrong_type"
-	// It responds with other names, and what was requested is still missing.
+	// The server responds with other names, and what was requested is still missing.
 	CodeWrongName Code = "wrong_name"
-	// It sends no assignment after a new or changed cluster whose `initial_fetch_timeout` is 0s, so the cluster warms for
-	// ever. The event is `stalled`. Not for gRPC.
+	// The server sends no assignment after a new or changed cluster whose `initial_fetch_timeout` is 0s, so the cluster warms
+	// for ever. The event is `stalled`. This does not apply to gRPC.
 	CodeWarming Code = "warming"
-	// It lets `endpoint_stale_after` pass without sending the assignment again. The event is `expired`. Not for gRPC.
+	// The server lets `endpoint_stale_after` pass without sending the assignment again. The event is `expired`. This does not
+	// apply to gRPC.
 	CodeStaleAfter Code = "stale_after"
-	// It has answered, and a second later neither an assignment nor a cluster has a name that you gave.
+	// A name that you gave matches no assignment or cluster, one second after the server has answered.
 	CodeUnknownName Code = "unknown_name"
-	// It answers no request of the node.
+	// The server answers no request of the node.
 	CodeNoResponse Code = "no_response"
-	// Its first response after a reconnection removes all endpoints of an assignment, or all clusters.
+	// The server's first response after a reconnection removes all endpoints of an assignment, or all clusters.
 	CodeEmptied Code = "emptied"
 	// A watched Envoy or gRPC client has rejected an update. The event is `error`.
 	CodeProxyRejected Code = "proxy_rejected"
 	// A watched Envoy has lost its stream to the server.
 	CodeProxyDisconnected Code = "proxy_disconnected"
-	// It has one again. The event is `connected`.
+	// A watched Envoy has a stream to the server again. The event is `connected`.
 	CodeProxyConnected Code = "proxy_connected"
 	// Something else is wrong with a watched Envoy or gRPC client: a resource is warming, missing or expired. The message names the rule.
 	CodeClientState Code = "client_state"
