@@ -33,8 +33,9 @@ import (
 
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, env Env, args []string) int {
-	env.Stderr = console.MessageWriter(env.Stderr)
-	return run(ctx, console.NewProcess(&env), args)
+	process := console.NewProcess(&env)
+	process.Stderr = process.MessageWriter(env.Stderr)
+	return run(ctx, process, args)
 }
 
 func run(ctx context.Context, env *console.Process, args []string) int {

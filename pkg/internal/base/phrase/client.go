@@ -18,10 +18,15 @@ var clauseStarts = [...]string{" | caused by ", "Proto constraint validation fai
 // deprecationAdvice starts the sentences that Envoy appends to every message about a deprecated field.
 const deprecationAdvice = " This configuration will be removed from Envoy soon."
 
-// LastClause cuts a message of Envoy to its cause, which can still be searched for in a log.
+// priorityDump starts the Go map of all localities that gRPC appends to its message about a missing priority.
+const priorityDump = " (with different priorities map["
+
+// LastClause cuts a message of a client to its cause, which can still be searched for in a log.
 func LastClause(message string) string {
-	if cause, _, found := strings.Cut(message, deprecationAdvice); found {
-		return cause + " …"
+	for _, appendix := range []string{deprecationAdvice, priorityDump} {
+		if cause, _, found := strings.Cut(message, appendix); found {
+			return cause + " …"
+		}
 	}
 	for _, start := range clauseStarts {
 		before, clause, found := cutLast(message, start)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
@@ -25,7 +26,11 @@ type Remarks struct {
 }
 
 func NewRemarks(env *console.Process, cmd *cobra.Command, verbose int) *Remarks {
-	return &Remarks{Cmd: cmd, Out: env.RawStderr(), Verbose: verbose, options: layout.Options{Color: console.UseColor(cmd, env, env.Stderr)}}
+	options := layout.Options{Color: console.UseColor(cmd, env, env.Stderr)}
+	if console.IsTerminal(env.Stderr) {
+		options.Width = env.Width(env.Stderr)
+	}
+	return &Remarks{Cmd: cmd, Out: env.RawStderr(), Verbose: verbose, options: options}
 }
 
 // Note says something that the user should know, in one line.
@@ -68,8 +73,12 @@ func (r *Remarks) Event(ev *xds.Event) {
 	}
 }
 
-func (r *Remarks) Findings(v *validateview.Validation, failOn string) {
+// Findings prints a validation. failure is the error with which it ends the run, or nil.
+func (r *Remarks) Findings(v *validateview.Validation, failOn string, failure error) {
 	options := r.options
+	if failure != nil {
+		options.Outcome = &outcome.Run{Failure: failure.Error()}
+	}
 	options.FailOn = failOn
 	options.Verbose = r.Verbose > 0
 	if err := v.Write(r.Out, validateview.Formats()[0], options); err != nil {

@@ -56,7 +56,14 @@ type Version struct {
 }
 
 // MessageWriter makes a stream safe for notes and errors, which quote text from files and servers.
-func MessageWriter(w io.Writer) io.Writer { return escape.Writer{Raw: redact.Writer{Raw: w}} }
+// On a terminal it also wraps them. That comes last, because a line break could hide a secret from the redaction.
+func (e *Process) MessageWriter(stream io.Writer) io.Writer {
+	w := stream
+	if IsTerminal(stream) {
+		w = wrappingWriter{terminal: stream, width: func() int { return e.Width(stream) }}
+	}
+	return escape.Writer{Raw: redact.Writer{Raw: w}}
+}
 
 // Unfiltered returns the stream behind a MessageWriter.
 func Unfiltered(stream any) any {
@@ -64,7 +71,9 @@ func Unfiltered(stream any) any {
 	case escape.Writer:
 		return Unfiltered(w.Raw)
 	case redact.Writer:
-		return w.Raw
+		return Unfiltered(w.Raw)
+	case wrappingWriter:
+		return w.terminal
 	}
 	return stream
 }

@@ -176,7 +176,7 @@ func RenderOptions(cmd *cobra.Command, env *console.Process) func(Target) layout
 	return func(t Target) layout.Options {
 		return layout.Options{
 			Color: t.File == "" && console.UseColor(cmd, env, env.Stdout), Terminal: t.File == "" && console.IsTerminal(env.Stdout),
-			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: t.Width(env),
+			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: t.Width(env), Rows: t.rows(env),
 		}
 	}
 }
@@ -187,4 +187,11 @@ func (t Target) Width(env *console.Process) int {
 		return 0
 	}
 	return env.Width(env.Stdout)
+}
+
+func (t Target) rows(env *console.Process) int {
+	if t.File != "" {
+		return 0
+	}
+	return console.Rows(env.Stdout)
 }

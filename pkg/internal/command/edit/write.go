@@ -37,12 +37,23 @@ func writeEdits(ctx context.Context, r *editing.Request, edits []*editing.Planne
 		if e.Target.IsImplied && !e.IsEmpty() && !r.DryRun {
 			descriptions[i].Notes.Add(diag.Notef("file-written", "wrote %s", e.Target.Name))
 		}
-		reportEdit(e, descriptions[i], r.DryRun, r.Verbose)
-		if err := cmp.Or(finishEdit(ctx, e, r.DryRun), e.Refusal); err != nil {
+		if err := cmp.Or(showEdit(ctx, r, e, descriptions[i]), e.Refusal); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// showEdit prints the report on one file. In a dry run it follows the diff, so that it stays on the screen.
+func showEdit(ctx context.Context, r *editing.Request, e *editing.Planned, description *rewrite.Report) error {
+	if r.DryRun {
+		err := finishEdit(ctx, e, r.DryRun)
+		reportEdit(e, description, r.DryRun, r.Verbose)
+		return err
+	}
+
+	reportEdit(e, description, r.DryRun, r.Verbose)
+	return finishEdit(ctx, e, r.DryRun)
 }
 
 // summarizeEdits prints one report for several files. It comes after their diffs, so that its warnings stay on the screen.

@@ -65,7 +65,7 @@ func (c *xdsCheck) reportOn(v *validateview.Validation, say *connect.Remarks, ch
 
 	hasVerdict := !check.Off && check.Rejection() == nil
 	if len(v.Findings) > 0 || needsVerdict && hasVerdict {
-		say.Findings(v, c.failOn)
+		say.Findings(v, c.failOn, failed)
 	}
 	return failed
 }

@@ -132,7 +132,11 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 
 	rejections := slices.DeleteFunc(slices.Clone(out), func(r *Reason) bool { return r.State != Rejected })
 	if len(rejections) > 0 && !slices.ContainsFunc(rejections, func(r *Reason) bool { return r.Detail != "" }) {
-		s.remark("Envoy counts rejected updates since it started; its log has their time and reason")
+		text := "Envoy counts rejected updates since it started; its log has their time and reason"
+		if !hasReference {
+			text += ", and --against with its control plane or files shows whether it has the current version"
+		}
+		s.remark(text)
 	}
 	return out
 }

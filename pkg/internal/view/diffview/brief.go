@@ -38,7 +38,7 @@ func briefText(d *Diff, o layout.Options) layout.Blocks {
 	if !d.Same() { // the command then prints them on standard error
 		page.Add(layout.Notes{Texts: remarks, Wrap: layout.WrapOnTerminal})
 	}
-	return append(page, layout.Closing(func() layout.Paragraph { return verdict }))
+	return append(page, layout.Closing{Answer: func() layout.Paragraph { return verdict }})
 }
 
 // briefMarkdown is briefText as a comment for a pull request.

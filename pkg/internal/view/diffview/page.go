@@ -21,7 +21,7 @@ func diffText(w io.Writer, d *Diff, o layout.Options) error {
 	groups := d.groups(o)
 	parts := Parts{Medium: layout.InText, showAll: o.ShowAll, Verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
 	var page layout.Blocks
-	var end layout.Block = layout.Closing(groups.verdict)
+	var end layout.Block = layout.Closing{Answer: groups.verdict}
 	if parts.needsOverview(groups.computed) {
 		page.Add(diffOverview(groups.computed))
 		end = layout.Blocks{layout.Gap{}, groups.verdict()}
@@ -115,7 +115,7 @@ func (c changeLine) paragraph(indent, owner string) layout.Paragraph {
 	if owner != "" {
 		text = slices.Insert(text, 2, layout.Strong(owner), layout.Span{Text: " "})
 	}
-	return layout.Paragraph{Prefix: indent, Marker: "- ", Text: text}
+	return layout.Paragraph{Prefix: indent, Marker: "- ", Text: text, Hang: 4, Wrap: layout.WrapOnTerminal}
 }
 
 // findings has one block for each finding. Many that say the same about different hosts share one.

@@ -73,8 +73,11 @@ type Gap struct{}
 // Verbatim is a chart or a piece of source, already escaped and laid out. Only text shows it.
 type Verbatim string
 
-// Closing repeats the verdict at the end of a text that is longer than a screen. The other formats are read from the top.
-type Closing func() Paragraph
+// Closing repeats the answer at the end of a text that is longer than a screen. The other formats are read from the top.
+type Closing struct {
+	Answer  func() Paragraph
+	Details Block // repeated only on a terminal; may be nil
+}
 
 func (Closing) isBlock()   {}
 func (Blocks) isBlock()    {}

@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
 )
 
-// ScreenLines is what a terminal of 40 lines shows beside the command and the next prompt.
+// ScreenLines is the length of a screen where a layout must not depend on the terminal, or there is none.
 const ScreenLines = 38
 
 // pageWidth is the width of prose, and of tables if the width of the output is not known.
@@ -57,12 +57,22 @@ func (t *TextWriter) Write(page ...Block) {
 		case Gap:
 			t.gapDue = true
 		case Closing:
-			if t.Height > ScreenLines {
-				t.Write(Gap{}, b())
-			}
+			t.closing(b)
 		case Verbatim:
-			t.Line(string(b))
+			for line := range strings.SplitSeq(string(b), "\n") {
+				t.Line(line)
+			}
 		}
+	}
+}
+
+func (t *TextWriter) closing(c Closing) {
+	const reservedRows = 4 // for the notes on standard error, and the prompt
+	switch {
+	case t.Rows > 0 && t.Height > t.Rows-reservedRows:
+		t.Write(Gap{}, c.Answer(), c.Details)
+	case t.Rows == 0 && t.Height > ScreenLines:
+		t.Write(Gap{}, c.Answer())
 	}
 }
 

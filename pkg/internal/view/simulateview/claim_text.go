@@ -206,10 +206,13 @@ func destinations(r *simulate.Result) string {
 		where = " in cluster " + used[0].Name
 	}
 
+	idle := len(r.Endpoints) - len(serving)
 	switch {
 	case len(serving) == 1:
 		return fmt.Sprintf("%s%s gets 100%% of %s", serving[0].Address, where, unitOf(r))
-	case len(serving) < len(r.Endpoints) && len(used) == len(r.Clusters):
+	case idle > 0 && countStandbys(r) == idle:
+		return fmt.Sprintf("%d endpoints%s share all %s, with %d on standby", len(serving), where, unitOf(r), idle)
+	case idle > 0 && len(used) == len(r.Clusters):
 		return fmt.Sprintf("%d of %d endpoints%s share all %s", len(serving), len(r.Endpoints), where, unitOf(r))
 	}
 	return fmt.Sprintf("%d endpoints%s share all %s", len(serving), where, unitOf(r))

@@ -55,7 +55,7 @@ func (a *answer) detailBlocks(label string, verbose bool) (page layout.Blocks) {
 }
 
 func subsetWords(s *simulate.Subset) string {
-	if s.Route != "" {
+	if s.Route != "" || s.Kind == "subset" {
 		return s.Reason
 	}
 	return s.Kind + ", " + layout.JoinNonEmpty(": ", escape.Count(s.Hosts, "endpoint"), s.Reason)

@@ -245,7 +245,7 @@ func (a *answer) allClear() string {
 	case hasRetries(atFirst):
 		return "none after retries"
 	case a.context.FailsHosts, len(a.Failures) > 0:
-		return "none once the endpoints are marked unhealthy"
+		return "none of the requests, once the endpoints are marked unhealthy"
 	case a.before != nil && countDead(a.Result) > countDead(a.before):
 		return "none"
 	}

@@ -71,6 +71,11 @@ func (h headline) paragraph() layout.Paragraph {
 
 func (h headline) blocks() layout.Blocks { return layout.Blocks{layout.Gap{}, h.paragraph(), h.facts} }
 
+// closing has the facts too, because the share of failing requests is often the worst news.
+func (h headline) closing() layout.Closing {
+	return layout.Closing{Answer: h.paragraph, Details: h.facts}
+}
+
 func (h headline) html() htmlreport.Lead {
 	return htmlreport.Lead{Text: h.text(), Place: h.place, Facts: h.facts.HTML(), Alert: h.alert}
 }

@@ -67,3 +67,13 @@ func hostReason(r *simulate.Result, e *simulate.Endpoint) string {
 	}
 	return "never chosen"
 }
+
+// countStandbys counts the healthy hosts that get no requests only because their priority is unused.
+func countStandbys(r *simulate.Result) (n int) {
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; isHealthy(e) && hostReason(r, e) == "unused priority" {
+			n++
+		}
+	}
+	return n
+}

@@ -33,7 +33,7 @@ func (s *Simulation) page(m layout.Medium, o layout.Options) (body, end layout.B
 	if m == layout.InText { // the other formats have them among the notes about the run
 		texts = append(texts, s.Context.EditNotes.Format(nil)...)
 	}
-	return body, append(closingNotes(m, texts, s.Notes), layout.Closing(v.lead().paragraph))
+	return body, append(closingNotes(m, texts, s.Notes), v.lead().closing())
 }
 
 // closingNotes has the notes of the results, and those about the run. Beside text, the command prints the latter to

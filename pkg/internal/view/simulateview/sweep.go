@@ -162,7 +162,16 @@ func (s *Sweeps) page(m layout.Medium, o layout.Options) (page layout.Blocks) {
 	case len(s.Rejected) > 0:
 		page.Add(body...)
 	}
-	return append(page, closingNotes(m, append(shared, texts...), s.Notes))
+	page.Add(closingNotes(m, append(shared, texts...), s.Notes))
+
+	switch {
+	case o.Rows == 0:
+	case leads:
+		page.Add(unswept.lead().closing())
+	default:
+		page.Add(sweeps[0].closing())
+	}
+	return page
 }
 
 // sweepBlocks says where panic mode applies, and lists the points under a title, which may be empty.

@@ -45,7 +45,8 @@ func validationGitHub(w io.Writer, v *Validation, o layout.Options) error {
 		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), report.MaxAnnotations)
 	}
 	if logged > 0 || !o.Quiet {
-		for _, text := range v.ending(omissions{otherClients: otherClients, namesOthers: true, inputs: o.IsIncomplete()}) {
+		omitted := omissions{otherClients: otherClients, namesOthers: true, inputs: o.IsIncomplete()}
+		for _, text := range v.ending(findings, omitted, o) {
 			_, _ = fmt.Fprintln(out, text)
 		}
 	}

@@ -19,7 +19,7 @@ func validationMarkdown(w io.Writer, v *Validation, o layout.Options) error {
 	sortBySeverity(findings)
 	var b strings.Builder
 	head := []layout.Block{layout.Heading{Title: "edsctl validate"}}
-	for _, text := range v.ending(omitted) {
+	for _, text := range v.ending(findings, omitted, o) {
 		head = append(head, layout.Paragraph{Text: text})
 	}
 	b.WriteString(layout.MarkdownWriter{}.Render(head...))

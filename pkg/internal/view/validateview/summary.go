@@ -14,11 +14,30 @@ import (
 )
 
 // ending returns the last paragraphs of a report.
-func (v *Validation) ending(omitted omissions) []layout.Spans {
-	if refusals := v.todaysRefusals(); refusals != "" {
-		return []layout.Spans{layout.Plain(refusals), v.summary(omitted)}
+func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.Options) []layout.Spans {
+	summary := v.summary(omitted)
+	if last := v.conclusion(shown, o); last != "" {
+		summary = append(summary, layout.Span{Text: " " + last})
 	}
-	return []layout.Spans{v.summary(omitted)}
+
+	if refusals := v.todaysRefusals(); refusals != "" {
+		return []layout.Spans{layout.Plain(refusals), summary}
+	}
+	return []layout.Spans{summary}
+}
+
+// conclusion keeps a report that is not clean from ending with what the clients accept. It is empty for a clean one.
+func (v *Validation) conclusion(shown []*diag.Finding, o layout.Options) string {
+	isProblem := func(f *diag.Finding) bool { return f.Severity >= diag.Warning }
+	switch {
+	case o.HasFailed(), o.IsIncomplete():
+		return "Validation failed."
+	case slices.ContainsFunc(shown, isProblem):
+		return "Review the findings."
+	case v.Coverage.HasStateNotes:
+		return "Review the notes."
+	}
+	return ""
 }
 
 // summary ends a report: what was checked, what was found, and what the selected clients do.

@@ -20,6 +20,8 @@ import (
 func validationText(w io.Writer, v *Validation, o layout.Options) error {
 	t := findingWriter{TextWriter: layout.NewTextWriter(w, o), v: v}
 	findings, omitted := v.forPeople(o)
+	ending := v.ending(findings, omitted, o)
+
 	var folded map[*diag.Finding][]*diag.Finding
 	var spellings []*diag.Finding
 	if !o.ShowsEverything() {
@@ -38,7 +40,7 @@ func validationText(w io.Writer, v *Validation, o layout.Options) error {
 	t.spellingLines(spellings)
 	t.verdicts(advice)
 	if !o.Quiet && !v.omitsEnding {
-		for _, text := range v.ending(omitted) {
+		for _, text := range ending {
 			t.Paragraph(layout.Paragraph{Text: text, Wrap: layout.WrapOnTerminal})
 		}
 	}

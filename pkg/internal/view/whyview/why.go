@@ -68,11 +68,27 @@ func Write(w io.Writer, format string, r *diagnose.Report, o layout.Options) err
 	p.caveats(r)
 
 	if len(own) > 0 && own[0].Effect != diagnose.Warning {
-		p.Add(layout.Closing(func() layout.Paragraph {
-			return layout.Paragraph{Text: append(layout.Plain("The first cause again: "), causeHeadline(own[0])...), Hang: 4, Wrap: layout.WrapOnTerminal}
-		}))
+		p.Add(closing(own))
 	}
 	return layout.WriteText(w, o, p.Blocks)
+}
+
+// closing repeats the first cause of each effect. Warnings are not causes.
+func closing(causes []*diagnose.Cause) layout.Closing {
+	repeat := func(label string, c *diagnose.Cause) layout.Paragraph {
+		return layout.Paragraph{Text: append(layout.Plain(label), causeHeadline(c)...), Hang: 4, Wrap: layout.WrapOnTerminal}
+	}
+
+	var others layout.Blocks
+	byEffect := layout.GroupBy(causes, func(c *diagnose.Cause) diagnose.Effect { return c.Effect })
+	for _, same := range byEffect[1:] {
+		if same[0].Effect != diagnose.Warning {
+			others.Add(repeat("Also: ", same[0]))
+		}
+	}
+
+	first := func() layout.Paragraph { return repeat("The first cause again: ", causes[0]) }
+	return layout.Closing{Answer: first, Details: others}
 }
 
 // caveats lists what was not checked, and the notes.

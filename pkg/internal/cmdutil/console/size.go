@@ -25,3 +25,16 @@ func (e *Process) Width(stream any) int {
 	}
 	return max(columns, narrowest)
 }
+
+// Rows returns the height of a stream's terminal, or 0 if that is not known.
+func Rows(stream any) int {
+	f, ok := Unfiltered(stream).(interface{ Fd() uintptr })
+	if !ok {
+		return 0
+	}
+	_, rows, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		return 0
+	}
+	return rows
+}
