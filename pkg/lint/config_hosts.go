@@ -89,11 +89,12 @@ func hasEndpoints(r *eds.Resource) bool {
 
 // routesChooseSubsets reports whether the filters before some routes are known, and cannot set metadata.
 func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
+	mayChoose := func(m *hcmv3.HttpConnectionManager) bool { return fieldclass.MayChooseSubset(m, rc) }
 	if manager, inline := k.enclosing.(*hcmv3.HttpConnectionManager); inline {
-		return !fieldclass.MayChooseSubset(manager)
+		return !mayChoose(manager)
 	}
 	managers := k.managersOf(rc)
-	return len(managers) > 0 && !slices.ContainsFunc(managers, fieldclass.MayChooseSubset)
+	return len(managers) > 0 && !slices.ContainsFunc(managers, mayChoose)
 }
 
 // destination checks that the requests of a route, or the connections of a TCP proxy, find a host in a cluster.

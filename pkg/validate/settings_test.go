@@ -192,7 +192,8 @@ static_resources:
 		{proxy: v1 + ", weighted_clusters: {clusters: [{name: web, weight: 1, " + v2 + "}]}", want: true},
 		{proxy: "cluster: web", listenerFilter: proxyProtocol(""), want: true},
 		{proxy: "cluster: web", listenerFilter: proxyProtocol("{tlv_type: 224, on_tlv_present: {metadata_namespace: envoy.lb, key: version}}")},
-		{proxy: "cluster: web", networkFilter: wasm},
+		{proxy: "cluster: web", networkFilter: wasm, want: true},
+		{proxy: "cluster: web", networkFilter: `{name: own, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.network.dynamic_modules.v3.DynamicModuleNetworkFilter}},`},
 	} {
 		expectRule(t, "destination-without-hosts", tt.want, fmt.Sprintf(bootstrap, tt.listenerFilter, tt.networkFilter, tt.proxy), "")
 	}

@@ -219,6 +219,11 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	unchecked := r.inputs.UnreadTypes()
+	if r.gated() {
+		subsets, notes := report.UncheckedSubsets()
+		unchecked = slices.Concat(unchecked, subsets)
+		report.Notes = append(report.Notes, notes...)
+	}
 	if r.maxLoad.IsSet {
 		loads, notes := report.UncheckedLoads()
 		unchecked = slices.Concat(unchecked, loads)

@@ -66,7 +66,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 				subjects = append(subjects, scenario.Subject{
 					Name: flow.Name, Client: client, Resource: &eds.Resource{File: p.File, Bootstrap: p.Bootstrap}, Options: options,
 					Obstacle: p.Obstacle(),
-					Simulate: func(o *simulate.Options) (*simulate.Result, error) { return p.Simulate(flow, client, o) },
+					Simulate: func(o *simulate.Options) (*simulate.Result, error) { return simulateFlow(p, flow, client, o) },
 				})
 			}
 		}
@@ -82,6 +82,22 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	}
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"),
 		"pass a bootstrap with listeners, its LDS and RDS files, a config dump, or the output of 'edsctl fetch --with-listeners'")
+}
+
+// simulateFlow simulates a flow without the labels that a filter may set, and says so if they could matter.
+func simulateFlow(p *workspace.Proxy, flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
+	result, err := p.Simulate(flow, client, o)
+	filterMatters := client == diag.Envoy && o.MetadataMatch == nil && flow.FilterMayChooseSubset()
+	if err != nil || !filterMatters {
+		return result, err
+	}
+
+	for _, cluster := range result.Clusters {
+		if p.Assignment(cluster.Name).HasSubsets() {
+			result.AddNotes(route.NoteFilterChooses(cluster.Name))
+		}
+	}
+	return result, nil
 }
 
 func (l *subjectLoader) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {

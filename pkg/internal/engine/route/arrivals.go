@@ -25,20 +25,56 @@ type Arrivals struct {
 	FirstIsArbitrary bool
 	// Unfollowed names the routes that select subsets, if the result ignores them because other requests may select none.
 	Unfollowed []string
+
+	unchecked     diag.Notes // about the subsets that no known route selects
+	leftToFilters bool       // requests without metadata would fail, but each passes a filter that may set it
 }
 
 // ArrivalsAt finds the requests to a cluster in o.Clusters, if that is a deployment. o may be nil.
 func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arrivals {
 	all := selectionsFor(r, client, o)
-	if slices.ContainsFunc(all.Routes, Selection.FilterMayChooseSubset) {
-		return Arrivals{List: []Arrival{nil}, Unfollowed: namesOfMatching(all.Routes)}
+	if all.users == nil {
+		return Arrivals{List: []Arrival{nil}}
 	}
 
 	routes := withoutShadowed(all.Routes)
+	hasFallback := !lacksFallback(r)
+	arrivals := all.arrivalsOf(routes, hasFallback)
+
+	senders := slices.Concat(routes, all.allMirrors())
+	followsRoutes := len(arrivals.List[0]) > 0
+	switch {
+	case slices.ContainsFunc(senders, Selection.FilterMayChooseSubset):
+		arrivals.unchecked = diag.Notes{NoteFilterChooses("the cluster")}
+		arrivals.leftToFilters = !hasFallback && filtersSeeAllUnlabelled(senders)
+	case followsRoutes && !all.IsComplete && !all.HasAllRoutes():
+		arrivals.unchecked = diag.Notes{noteUnknownRoutes()}
+	}
+	return arrivals
+}
+
+func filtersSeeAllUnlabelled(senders []Selection) bool {
+	unlabelled := slices.DeleteFunc(slices.Clone(senders), func(s Selection) bool { return s.unlabelledShare() == 0 })
+	return Selections{Routes: unlabelled}.FilterChoosesAll()
+}
+
+// ShareLeftToFilters returns the share of an arrival's requests that have a subset only if a filter chooses one.
+func (all Arrivals) ShareLeftToFilters(arrival Arrival) float64 {
+	if !all.leftToFilters {
+		return 0
+	}
+	if followed := all.counterpart(arrival); len(followed) > 0 {
+		return followed[0].unlabelledShare()
+	}
+	return 1
+}
+
+// arrivalsOf groups the reachable routes. Unknown requests are assumed to lack metadata only if a fallback would serve them.
+func (all Selections) arrivalsOf(routes []Selection, hasFallback bool) Arrivals {
 	arriving := all.arriving(routes)
 	withMirrors := slices.Concat(arriving, all.mirrors())
-	mayLackMetadata := !all.IsComplete || slices.ContainsFunc(routes, lacksMatch)
-	if len(routes) == 0 || mayLackMetadata {
+	othersMayFallBack := !all.IsComplete && hasFallback
+	if len(routes) == 0 || othersMayFallBack || slices.ContainsFunc(routes, lacksMatch) {
 		return Arrivals{List: withoutMetadataFirst(withMirrors), Unfollowed: namesOfMatching(routes)}
 	}
 
@@ -48,7 +84,7 @@ func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arriva
 		}
 		return Arrivals{List: distinct(slices.Insert(withMirrors, 0, followed))}
 	}
-	if lacksFallback(r) && len(arriving) > 0 {
+	if !hasFallback && len(arriving) > 0 {
 		return Arrivals{List: distinct(withMirrors), FirstIsArbitrary: true}
 	}
 	return Arrivals{List: withoutMetadataFirst(withMirrors)}

@@ -59,7 +59,7 @@ func HasMetadataFilter(c *deployment.Chain) bool {
 	if c.TCP != nil {
 		return fieldclass.MayChooseTCPSubset(c.Listener, c.Filters)
 	}
-	return fieldclass.MayChooseSubset(c.HTTP)
+	return c.HTTPFilterMayChooseSubset
 }
 
 // IsMonitoring reports whether the flow leads to the proxy's own readiness, statistics or admin pages.

@@ -64,6 +64,16 @@ func (s Selection) isIdle() bool { return len(s.Subsets) == 0 }
 
 func lacksMatch(s Selection) bool { return len(s.Subsets) == 1 && len(s.Subsets[0].Match) == 0 }
 
+// unlabelledShare returns the share of the requests that have no metadata.
+func (s Selection) unlabelledShare() float64 {
+	for _, subset := range s.Subsets {
+		if len(subset.Match) == 0 {
+			return subset.Share
+		}
+	}
+	return 0
+}
+
 // HasMatch reports whether any of the requests have metadata.
 func (s Selection) HasMatch() bool { return !lacksMatch(s) }
 

@@ -11,6 +11,9 @@ import (
 // OtherSubsets is the code of the note that names the routes which a cluster's result leaves out.
 const OtherSubsets = "other-subsets"
 
+// UncheckedSubsets is the code of the notes that requests may select other subsets than the known routes do.
+const UncheckedSubsets = "subsets-unchecked"
+
 // ClusterSimulator is simulate.FromResource for certain requests.
 type ClusterSimulator func(*eds.Resource, diag.Client, *simulate.Options) (*simulate.Result, error)
 
@@ -48,7 +51,7 @@ func (all Arrivals) notesOn(followed Arrival) (notes diag.Notes) {
 	if names := all.routesBeside(followed); len(names) > 0 {
 		notes = append(notes, noteLeftOut(names))
 	}
-	return notes
+	return append(notes, all.unchecked...)
 }
 
 // routesBeside names the routes of the other arrivals. It leaves out mirrors, which have no result under any flag.
@@ -74,5 +77,18 @@ func noteLeftOut(routes []string) diag.Note {
 		note = diag.Notef(OtherSubsets, "routes %s select other subsets and are left out", names)
 	}
 	note.Needs = diag.NeedsAllRoutes
+	return note
+}
+
+// NoteFilterChooses says that a result does not cover the subsets which a filter chooses in some clusters.
+func NoteFilterChooses(clusters string) diag.Note {
+	note := diag.Notef(UncheckedSubsets, "a filter may choose subsets of %s, and those are not checked", clusters)
+	note.Needs = diag.NeedsMetadata
+	return note
+}
+
+func noteUnknownRoutes() diag.Note {
+	note := diag.Notef(UncheckedSubsets, "other routes may lead to the cluster, and their subsets are not checked")
+	note.Needs = diag.NeedsMetadata
 	return note
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
 // Part is a listener or a route configuration, with the file that it is in.
@@ -35,6 +36,8 @@ type Chain struct {
 	HTTP   *hcmv3.HttpConnectionManager
 	Config *routev3.RouteConfiguration // nil for TCP, and if the routes are not in the input
 	TCP    *tcpv3.TcpProxy
+
+	HTTPFilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
 }
 
 // ListenerName returns the name of the listener, or its address if it has none.
@@ -92,6 +95,7 @@ func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name 
 				c.Config, c.Parts = found.Message, append(c.Parts, Part{found.File, found.Message})
 			}
 		}
+		c.HTTPFilterMayChooseSubset = fieldclass.MayChooseSubset(c.HTTP, c.Config)
 		if c.Config != nil {
 			used[c.Config.GetName()] = true // a config dump also repeats inline routes
 		}

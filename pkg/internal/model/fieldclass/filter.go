@@ -1,13 +1,9 @@
 package fieldclass
 
 import (
-	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 
-	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
-	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
 
@@ -80,36 +76,4 @@ func UnmodelledFilters[F interface {
 		}
 	}
 	return names
-}
-
-// metadataFilter matches the filters that write metadata to any namespace, run the user's code or wrap other filters.
-var metadataFilter = regexp.MustCompile(`metadata|lua|wasm|ext_proc|golang|dynamic_modules|composite|filter_chain`)
-
-// MayChooseSubset reports whether a filter of a connection manager, which may be nil, can give a request the envoy.lb metadata
-// that selects a subset. A filter of an unknown type can.
-func MayChooseSubset(m *hcmv3.HttpConnectionManager) bool {
-	return slices.ContainsFunc(m.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
-		return writesMetadata("http", f.GetName(), f.GetTypedConfig())
-	})
-}
-
-// MayChooseTCPSubset is MayChooseSubset for the listener filters and network filters before a TCP proxy.
-func MayChooseTCPSubset(l *listenerv3.Listener, chain *listenerv3.FilterChain) bool {
-	inListener := func(f *listenerv3.ListenerFilter) bool {
-		return writesMetadata("listener", f.GetName(), f.GetTypedConfig())
-	}
-	inChain := func(f *listenerv3.Filter) bool { return writesMetadata("network", f.GetName(), f.GetTypedConfig()) }
-	return SetsSubsetLabels(l) || slices.ContainsFunc(l.GetListenerFilters(), inListener) || slices.ContainsFunc(chain.GetFilters(), inChain)
-}
-
-// SetsSubsetLabels reports whether the settings of a listener filter name the envoy.lb metadata, as a rule of proxy_protocol can.
-func SetsSubsetLabels(l *listenerv3.Listener) bool {
-	return slices.ContainsFunc(l.GetListenerFilters(), func(f *listenerv3.ListenerFilter) bool {
-		return bytes.Contains(f.GetTypedConfig().GetValue(), []byte("envoy.lb"))
-	})
-}
-
-func writesMetadata(layer, name string, config *anypb.Any) bool {
-	kind, isKnown := strings.CutPrefix(FilterKind(name, config), "extensions.filters."+layer+".")
-	return Filter(name, config) == Shares && (!isKnown || metadataFilter.MatchString(kind))
 }

@@ -118,6 +118,8 @@ type Result struct {
 	explained bool
 	circumstances
 	subsetShift float64 // the share that a route moves between subsets
+	// filterChooses is set for a changed cluster whose subsets a filter may choose.
+	filterChooses bool
 
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string

@@ -55,9 +55,13 @@ func (c *comparison) skipsSubsets(u *update, groups []hostGroup) bool {
 func (report *Report) UncheckedLoads() (unchecked []string, notes diag.Notes) {
 	skipped := slices.DeleteFunc(slices.Clone(report.Results), func(r *Result) bool { return r.loadGap == noLoadGap })
 	for _, same := range grouping.By(skipped, func(r *Result) loadGap { return r.loadGap }) {
-		names := phrase.List(grouping.Distinct(grouping.Map(same, func(r *Result) string { return r.Name })), phrase.Few)
+		names := listNames(same)
 		unchecked = append(unchecked, "--max-load for "+names)
 		notes.Add(diag.Notef("load-unchecked", "--max-load is not checked for %s, because %s", names, same[0].loadGap))
 	}
 	return unchecked, notes
+}
+
+func listNames(results []*Result) string {
+	return phrase.List(grouping.Distinct(grouping.Map(results, func(r *Result) string { return r.Name })), phrase.Few)
 }

@@ -28,6 +28,8 @@ func (c *comparison) checkSubsets() error {
 			continue
 		}
 
+		u.result.filterChooses = u.routed.New.HasSubsets() && slices.ContainsFunc(u.routes.now.Routes, route.Selection.FilterMayChooseSubset)
+
 		var err error
 		u.result.subsetHarm, err = c.worstSubsetHarm(u)
 		if err != nil {
@@ -35,6 +37,16 @@ func (c *comparison) checkSubsets() error {
 		}
 	}
 	return nil
+}
+
+// UncheckedSubsets names the changed clusters whose subsets a filter may choose, for Policy.Unchecked. The note says how to check one.
+func (report *Report) UncheckedSubsets() (unchecked []string, notes diag.Notes) {
+	skipped := slices.DeleteFunc(slices.Clone(report.Results), func(r *Result) bool { return !r.filterChooses })
+	if len(skipped) == 0 {
+		return nil, nil
+	}
+	names := listNames(skipped)
+	return []string{"the subsets of " + names + " that a filter chooses"}, diag.Notes{route.NoteFilterChooses(names)}
 }
 
 // worstSubsetHarm returns the first harm of the most serious kind, or nil.

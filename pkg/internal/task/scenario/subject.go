@@ -48,10 +48,10 @@ type Simulator = func(*simulate.Options) (*simulate.Result, error)
 func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subject {
 	arrivals := route.ArrivalsAt(r, client, o)
 	simulatorFor := func(arrival route.Arrival) Simulator {
-		run := arrivals.Follow(arrival)
+		run := followArrival(arrivals, arrival)
 		return func(current *simulate.Options) (*simulate.Result, error) {
 			if !maps.Equal(current.Runtime, o.Runtime) { // it sets the weights and fractions of routes
-				return route.ArrivalsAt(r, client, current).Follow(arrival)(r, client, current)
+				return followArrival(route.ArrivalsAt(r, client, current), arrival)(r, client, current)
 			}
 			return run(r, client, current)
 		}

@@ -228,7 +228,8 @@ func (a *answer) mayOmitSubsets() bool {
 	if a.Subset == nil || a.Route != nil {
 		return false
 	}
-	return a.Subset.Route == "" || slices.ContainsFunc(a.TypedNotes(), func(n diag.Note) bool { return n.Code == route.OtherSubsets })
+	namesOthers := func(n diag.Note) bool { return n.Code == route.OtherSubsets || n.Code == route.UncheckedSubsets }
+	return a.Subset.Route == "" || slices.ContainsFunc(a.TypedNotes(), namesOthers)
 }
 
 // allClear says from when on no requests fail. It is empty unless endpoints fail, and the claim leaves that question open.
