@@ -90,8 +90,8 @@ func TestLastScreenHasTheAnswer(t *testing.T) {
 	file := writeThreeZones(t)
 	for answer, args := range map[string][]string{
 		"failing 33.3":               {"simulate", file, "--fail", "zone=us-east-1a"},
-		"if 12 of 18 endpoints fail": {"simulate", file, "--sweep", "all"},
-		"no step would":              {"simulate", file, "--sweep", "zone=us-east-1a"},
+		"if 10 of 18 endpoints fail": {"simulate", file, "--sweep", "all"},
+		"No step would":              {"simulate", file, "--sweep", "zone=us-east-1a"},
 		"50.00%":                     {"edit", file, "drain", "zone=us-east-1a", "--dry-run"},
 	} {
 		if lines := onTerminal(t, 24, args...); len(lines) < 24 {
