@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // FalseError says that the condition of a watch is false for an assignment.
@@ -25,6 +26,28 @@ func (e *FalseError) Error() string {
 		return fmt.Sprintf("it is false for %q in cluster %q", e.Name, e.Cluster)
 	}
 	return fmt.Sprintf("it is false for %q", e.Name)
+}
+
+// recordMatches remembers which selectors of the condition match a host, unless the wait is not for that assignment.
+func (w *Watcher) recordMatches(r *xds.Resource, v *version) {
+	switch {
+	case len(w.Until) == 0:
+	case w.awaits(r):
+		w.seen.Add(w.Until, v.traffic)
+	default:
+		w.skipsInline = true
+	}
+}
+
+// awaits reports whether an assignment is among the subscriptions. Only those inside a cluster come without being requested.
+func (w *Watcher) awaits(r *xds.Resource) bool {
+	switch {
+	case !r.Inline:
+		return true
+	case len(w.Names) > 0:
+		return slices.Contains(w.Names, r.Name)
+	}
+	return w.awaitsInline()
 }
 
 // evaluate explains why the condition does not hold in some cluster of an accepted assignment, or returns nil.
@@ -69,6 +92,9 @@ func (w *Watcher) Unmatched() (warnings []string) {
 	}
 	for _, a := range w.Until {
 		warnings = append(warnings, w.seen.Unmatched(a, results)...)
+	}
+	if len(warnings) > 0 && w.skipsInline {
+		warnings[len(warnings)-1] += "; to wait for a cluster without EDS, name it"
 	}
 	return warnings
 }

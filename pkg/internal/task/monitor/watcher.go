@@ -42,17 +42,18 @@ type Watcher struct {
 	// SelectWarnings, if set, picks the findings that get an event of their own when their rule begins to apply.
 	SelectWarnings func(*validate.Report) []*diag.Finding
 
-	states   map[string]*state
-	clusters clusterLog
-	warnings warningLog
-	run      *run
-	proxy    proxyState
-	reading  *source.Snapshot           // the latest of a running client, or nil
-	copies   map[string][]*eds.Resource // of a running client: each assignment as its clusters after the first have it
-	seen     assertion.Scope            // every accepted version, so that Until can wait for an endpoint to be removed
-	updates  int
-	polled   bool // the events come from a running client, which has accepted whatever it holds
-	down     bool // a disconnect has been reported
+	states      map[string]*state
+	clusters    clusterLog
+	warnings    warningLog
+	run         *run
+	proxy       proxyState
+	reading     *source.Snapshot           // the latest of a running client, or nil
+	copies      map[string][]*eds.Resource // of a running client: each assignment as its clusters after the first have it
+	seen        assertion.Scope            // every awaited version, so that Until can wait for an endpoint to be removed
+	skipsInline bool                       // Until ignores a cluster, because it has no EDS and was not named
+	updates     int
+	polled      bool // the events come from a running client, which has accepted whatever it holds
+	down        bool // a disconnect has been reported
 }
 
 // state is what is known about one name.
@@ -321,7 +322,7 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 		if len(out.Change.Changes) > 0 {
 			out.Change.Move = w.largestMove(r.Name, previous, next)
 		}
-		w.seen.Add(w.Until, next.traffic)
+		w.recordMatches(r, next)
 		if !w.polled && !r.Inline && !s.isUnused && w.Checker.Client == diag.Envoy {
 			w.restartExpiry(ev, r)
 		}
