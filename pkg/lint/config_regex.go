@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"strings"
 
 	xdsmatcherv3 "github.com/cncf/xds/go/xds/type/matcher/v3"
@@ -13,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/re2"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -21,7 +21,6 @@ const (
 	ruleRegexInvalid  = "regex-invalid"
 	ruleRegexTooLarge = "regex-too-large"
 
-	programSizeKey = "re2.max_program_size.error_level"
 	// latin1Since is the first minor version in which regular expressions match bytes instead of UTF-8.
 	latin1Since = 39
 )
@@ -59,19 +58,10 @@ func (k configCheck) compile(pattern string, at diag.Path) int {
 }
 
 func (k configCheck) programSize(size int, m *matcherv3.RegexMatcher, at diag.Path) {
-	limit := uint64(re2.DefaultLimit)
-	if value := k.c.Bootstrap.Runtime()[programSizeKey]; value != nil {
-		var isNumber bool
-		limit, isNumber = eds.RuntimeInteger(value)
-		if !isNumber {
-			limit = math.MaxUint32 // a placeholder
-		}
-	}
-
-	advice := "shorten it, or raise the runtime key " + programSizeKey
+	limit, isOwn := deployment.RegexLimit(m, k.c.Bootstrap)
+	advice := "shorten it, or raise the runtime key " + deployment.RegexLimitKey
 	limitIsKnown := admindump.ShowsRuntime(k.bootstrap())
-	if own := m.GetGoogleRe2().GetMaxProgramSize(); own != nil { //nolint:staticcheck // deprecated, and in use
-		limit = uint64(own.GetValue())
+	if isOwn {
 		limitIsKnown = true
 		advice = "shorten it, or raise max_program_size"
 	} else if k.beforeRuntime {

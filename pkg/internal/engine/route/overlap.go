@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // Handover says that requests which one route took may go to another one after a change.
@@ -25,7 +26,8 @@ type Handover struct {
 
 // Handovers compares two versions of the routes of a virtual host. origins has, for each new route, the index of the old
 // route with the same conditions, or -1. The result errs towards listing a handover that no request makes.
-func Handovers(before, after []*routev3.Route, origins []int, clients []diag.Client) (handovers []Handover) {
+// b is the bootstrap of the new version, or nil.
+func Handovers(before, after []*routev3.Route, origins []int, clients []diag.Client, b *eds.Bootstrap) (handovers []Handover) {
 	successors := slices.Repeat([]int{-1}, len(before))
 	for j, i := range origins {
 		if i >= 0 {
@@ -45,7 +47,7 @@ func Handovers(before, after []*routev3.Route, origins []int, clients []diag.Cli
 	}
 	for i, set := range was {
 		if successors[i] < 0 {
-			set.implied, set.undecided = widenedConditions(set, edited, clients)
+			set.implied, set.undecided = widenedConditions(set, edited, clients, b)
 		}
 	}
 	for _, set := range slices.Concat(was, now) {

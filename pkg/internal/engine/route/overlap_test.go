@@ -79,7 +79,7 @@ func TestHandovers(t *testing.T) {
 			origins[j] = slices.Index(c.before, match)
 		}
 		var handovers []string
-		for _, h := range Handovers(routes(c.before), routes(c.after), origins, []diag.Client{diag.Envoy}) {
+		for _, h := range Handovers(routes(c.before), routes(c.after), origins, []diag.Client{diag.Envoy}, nil) {
 			handovers = append(handovers, fmt.Sprintf("{%d %d %t}", h.From, h.To, h.All))
 		}
 		if got := fmt.Sprint(handovers); got != c.want {

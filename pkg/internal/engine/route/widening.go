@@ -1,7 +1,6 @@
 package route
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,6 +11,8 @@ import (
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/re2"
 )
 
@@ -42,7 +43,7 @@ func queryAsHeader(q *routev3.QueryParameterMatcher) *routev3.HeaderMatcher {
 }
 
 // widenedConditions returns the conditions of the edited routes that all requests of a replaced route meet, or may meet.
-func widenedConditions(replaced *requestSet, edited []*requestSet, clients []diag.Client) (certain, undecided []string) {
+func widenedConditions(replaced *requestSet, edited []*requestSet, clients []diag.Client, b *eds.Bootstrap) (certain, undecided []string) {
 	for _, was := range replaced.values {
 		for _, route := range edited {
 			for _, now := range route.values {
@@ -50,7 +51,7 @@ func widenedConditions(replaced *requestSet, edited []*requestSet, clients []dia
 				if !isNewTest || !replaced.overlaps(route) {
 					continue
 				}
-				switch compareConditions(was, now, clients) {
+				switch compareConditions(was, now, clients, b) {
 				case keepsAll:
 					certain = append(certain, now.encoded)
 				case mayKeepAll:
@@ -64,8 +65,8 @@ func widenedConditions(replaced *requestSet, edited []*requestSet, clients []dia
 }
 
 // compareConditions returns the worst result among the clients.
-func compareConditions(was, now valueCondition, clients []diag.Client) widening {
-	if slices.Contains(clients, diag.Envoy) && now.isTooLarge() && !was.isTooLarge() {
+func compareConditions(was, now valueCondition, clients []diag.Client, b *eds.Bootstrap) widening {
+	if slices.Contains(clients, diag.Envoy) && now.isTooLarge(b) && !was.isTooLarge(b) {
 		return losesSome
 	}
 
@@ -182,10 +183,10 @@ func (c valueCondition) isInverted() bool {
 	return wantsMatch == c.InvertMatch
 }
 
-// isTooLarge reports whether Envoy rejects the condition's regular expression unless its runtime raises the limit.
-func (c valueCondition) isTooLarge() bool {
+// isTooLarge reports whether the condition's regular expression exceeds the limit of an Envoy with that bootstrap.
+func (c valueCondition) isTooLarge(b *eds.Bootstrap) bool {
 	regex := headerPattern(c.HeaderMatcher).GetSafeRegex()
-	limit := cmp.Or(regex.GetGoogleRe2().GetMaxProgramSize().GetValue(), re2.DefaultLimit) //nolint:staticcheck // deprecated, and in use
+	limit, _ := deployment.RegexLimit(regex, b)
 	size, err := re2.ProgramSize(regex.GetRegex(), re2.Latin1)
-	return err == nil && size > int(limit)
+	return err == nil && uint64(size) > limit
 }

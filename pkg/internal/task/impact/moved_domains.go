@@ -73,7 +73,7 @@ func (c *chainComparison) followDomain(domain string, m domainMove) error {
 func (c *chainComparison) allHandovers(before, after []*node) []route.Handover {
 	origins := originsOf(before, after, pairNodes(before, after))
 	oldRoutes, newRoutes := grouping.Map(before, (*node).route), grouping.Map(after, (*node).route)
-	handovers := route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies))
+	handovers := route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies), c.proxies.New.Bootstrap)
 
 	index := func(s route.Shadow) int { return s.Index }
 	wasHidden, isHidden := grouping.Set(route.Shadowed(oldRoutes), index), grouping.Set(route.Shadowed(newRoutes), index)

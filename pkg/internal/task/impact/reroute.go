@@ -22,7 +22,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 	origins := originsOf(before, after, pairs)
 	reported := map[string]*Result{}
 	oldRoutes, newRoutes := grouping.Map(before, (*node).route), grouping.Map(after, (*node).route)
-	for _, h := range route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies)) {
+	for _, h := range route.Handovers(oldRoutes, newRoutes, origins, clientsOfProxies(c.proxies), c.proxies.New.Bootstrap) {
 		was, now := before[h.From], &node{}
 		if h.To >= 0 {
 			now = after[h.To]
