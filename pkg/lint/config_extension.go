@@ -53,7 +53,12 @@ func (k configCheck) constraints(m proto.Message, at diag.Path) {
 		if strings.HasPrefix(v.value, `"`) {
 			v.value = "" // it may be a credential
 		}
-		k.reject(problemf("config-constraint", at.Join(v.path), "%s", v.words()), "Proto constraint validation failed ("+v.chain+")")
+
+		words := v.words()
+		if v.message.Name() == "PreviousPrioritiesConfig" { // still a warning, because the policy may never retry
+			words += "; Envoy crashes at the first request that this policy may retry"
+		}
+		k.reject(problemf("config-constraint", at.Join(v.path), "%s", words), "Proto constraint validation failed ("+v.chain+")")
 	}
 }
 

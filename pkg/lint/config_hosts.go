@@ -139,7 +139,13 @@ func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP 
 
 	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria, TCP: isTCP}
 	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, &simulate.Options{Clusters: c.Deployment})
-	return err == nil && result.Unavailable == 1
+	if err != nil {
+		return false
+	}
+
+	const roundingError = 1e-9
+	served := 1 - result.Unavailable - result.Dropped
+	return result.Unavailable > 0 && served < roundingError
 }
 
 // plainlyMatches reports whether a selector has exactly the keys of the criteria, and a host their values. A placeholder matches any
