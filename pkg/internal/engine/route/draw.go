@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
@@ -17,6 +18,14 @@ import (
 type fraction struct{ numerator, denominator uint64 }
 
 func (f fraction) value() float64 { return min(1, float64(f.numerator)/float64(f.denominator)) }
+
+// Fraction returns the part of the matching requests that the runtime_fraction of a route lets it take, or 1 if it has none.
+func Fraction(r *routev3.Route, runtime map[string]*structpb.Value) float64 {
+	if config := r.GetMatch().GetRuntimeFraction(); config != nil {
+		return readFraction(config, runtime).value()
+	}
+	return 1
+}
 
 // readFraction returns a runtime_fraction. In the runtime, a number is a percentage and an object a FractionalPercent.
 func readFraction(config *corev3.RuntimeFractionalPercent, runtime map[string]*structpb.Value) fraction {

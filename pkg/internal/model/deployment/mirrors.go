@@ -1,6 +1,9 @@
 package deployment
 
 import (
+	"maps"
+	"slices"
+
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 
@@ -15,6 +18,11 @@ type Mirror struct {
 
 // Mirrors returns the routes that copy their requests to a cluster. Copies that reach it through an aggregate do not count.
 func (d *Deployment) Mirrors(cluster string) []Mirror { return d.allMirrors()[cluster] }
+
+// MirrorClusters returns the sorted names of the clusters that get copies, apart from those that a header chooses.
+func (d *Deployment) MirrorClusters() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.allMirrors())), func(name string) bool { return name == "" })
+}
 
 func (d *Deployment) allMirrors() map[string][]Mirror {
 	d.routing.indexMirrors.Do(func() { d.routing.mirrors = d.mirrorsByCluster() })

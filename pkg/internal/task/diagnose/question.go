@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -144,21 +142,8 @@ func (w *walk) checkQuestion(all []workspace.Assignment) error {
 			candidates = append(candidates, a.Resource)
 		}
 	}
-	joined := &endpointv3.ClusterLoadAssignment{}
-	for _, r := range candidates {
-		joined.Endpoints = append(joined.Endpoints, hostselect.View(r, r.ClusterName()).GetEndpoints()...)
-	}
-	if len(candidates) == 0 {
-		return nil
-	}
-
-	_, misses := hostselect.SelectEach(*w.Endpoints, joined)
-	for _, err := range misses {
-		w.add(Cause{
-			Code: endpointAbsent, Effect: Share, stage: atShare, Message: "no such host is in the input's assignments: " + err.Error(),
-			Evidence: []Evidence{{File: candidates[0].File, Name: "hosts", Value: fmt.Sprint(countHosts(joined))}},
-			Fix:      "check the selector, and that the control plane lists the host; in Kubernetes, the pod has to be ready and match the Service",
-		})
+	if len(candidates) > 0 {
+		w.explainUnreachedHosts(candidates, all)
 	}
 	return nil
 }

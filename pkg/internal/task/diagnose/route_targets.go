@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -85,6 +86,23 @@ func (w *walk) explainTargets(shares routeShares, proxy string) {
 		} else if target.share < 1-1e-9 {
 			c.Message += fmt.Sprintf("; it gets %s of the requests of %s", phrase.Percent(target.share), target.route)
 		}
+	}
+}
+
+// addMissingMirrors warns of the clusters that a running Envoy lacks, although its routes copy requests to them.
+func (w *walk) addMissingMirrors(p *workspace.Proxy) {
+	for _, cluster := range p.MirrorClusters() {
+		if w.Client != diag.Envoy || !p.Lacks(cluster) {
+			continue
+		}
+
+		first := p.Mirrors(cluster)[0]
+		w.add(Cause{
+			Code: clusterMissing, Effect: Warning, Subject: cluster, stage: atRoute, proxy: w.runningProxy(p.File),
+			Message:  fmt.Sprintf("a route mirrors its requests to cluster %q, which the proxy does not have, so the copies are lost", cluster),
+			Evidence: []Evidence{{File: p.File, Name: "request_mirror_policies", Value: first.Chain.Name + " > " + first.Host.GetName()}},
+			Fix:      "define the cluster, or correct its name in request_mirror_policies",
+		})
 	}
 }
 

@@ -36,6 +36,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 
 	shares := w.newRouteShares()
 	from := w.originOf(p)
+	from.limits = w.routeLimits(flows, runtime, o)
 	for _, flow := range flows {
 		w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 		split := flow.Split(w.Client, runtime, o)
@@ -73,6 +74,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	w.explainTargets(shares, w.runningProxy(p.File))
 	if w.proxies[p.File] != nil && !w.narrowed() { // validate does not check the routes of a running proxy
 		w.addShadowedRoutes(p, nil)
+		w.addMissingMirrors(p)
 	}
 	return w.examineCalls(p, found, o)
 }
@@ -190,7 +192,8 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 
 	w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 	o := w.options(p.SimulationOptions(nil))
-	split := flow.Split(w.Client, route.Runtime(p.Bootstrap, o), o)
+	runtime := route.Runtime(p.Bootstrap, o)
+	split := flow.Split(w.Client, runtime, o)
 	w.path.followed = true
 	w.path.routed = w.path.routed || len(split.Route.Matches) > 0
 	for _, part := range flow.Parts() {
@@ -206,6 +209,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 
 	from := w.originOf(p)
 	from.flow = flow
+	from.limits = w.routeLimits([]*route.Flow{flow}, runtime, o)
 	shares := w.newRouteShares()
 	w.explainSplit(split, from)
 	w.explainAborts(split, from)

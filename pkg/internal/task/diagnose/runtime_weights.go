@@ -45,6 +45,9 @@ func (w *walk) weightKey(p *part) string {
 func (w *walk) explainUnused(p *part) explanation {
 	name := cmp.Or(p.Aggregate, p.Name)
 	switch key := w.weightKey(p); {
+	case p.routeLimit().isOff:
+		return explanation{clusterUnused, fmt.Sprintf("the route to cluster %q has a runtime_fraction of 0 by the values in the input", name),
+			"raise the fraction's default_value, or set its runtime_key; the proxy's /runtime page shows the value in effect"}
 	case key != "":
 		return explanation{clusterUnused, fmt.Sprintf("the runtime key %s decides the weight of cluster %q, which has no share by the values in the input", key, name),
 			fmt.Sprintf("look up %s on the proxy's /runtime page, and set it above 0 if the cluster should get requests", key)}

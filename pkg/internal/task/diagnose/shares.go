@@ -22,7 +22,8 @@ func (w *walk) explainShares(p *part) {
 	}
 
 	w.selected = true
-	if !w.explainShadowedCluster(p) && !p.routed {
+	isUnused := !p.routed || p.routeLimit().isOff && w.Request == nil
+	if !w.explainShadowedCluster(p) && isUnused {
 		x := w.explainUnused(p)
 		w.add(p.cause(x.code, Share, atRoute, x.because, x.fix, p.place(nil, "cluster", p.Name)))
 	}
@@ -38,6 +39,9 @@ func (w *walk) explainShares(p *part) {
 		x, evidence := w.explainShare(p, h, weighted)
 		if failover := p.withFailover(h, x); failover != x {
 			x, evidence = failover, p.failoverEvidence
+		}
+		if h.Share > 0 {
+			x = w.withRouteLimit(x, p.routeLimit())
 		}
 		if busyshare.Differ(h.Share, h.ShareUnderLoad()) {
 			x.because += "; active requests lower each weight"

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -39,7 +40,8 @@ type origin struct {
 	call   *call       // set if the requests are those of a filter
 	routed bool        // requests reach the cluster, or may do so by routes that are not known
 
-	chains []*deployment.Chain // of the proxy that has the flow
+	chains []*deployment.Chain   // of the proxy that has the flow
+	limits map[string]routeLimit // by cluster
 
 	lacksBootstrap bool // the input does not show the static clusters
 	lacksCDS       bool // see subscription.LacksCDS
@@ -221,6 +223,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) {
 			p.collect(split)
 			w.examine(p)
+			w.noteSessions(p, o)
 		} else if p.resource != nil {
 			w.reached[p.resource] = true
 		}
@@ -240,6 +243,13 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 		}
 	}
 	return nil
+}
+
+// noteSessions says if sessions pin requests to the hosts in the question, whatever their shares.
+func (w *walk) noteSessions(p *part, o *simulate.Options) {
+	if w.Endpoints != nil && p.resource != nil && len(w.matching(p.Name, p.resource)) > 0 {
+		w.addNotes(route.FrontOf(p.Name, w.Client, o).FilterNotes(fieldclass.Pins)...)
+	}
 }
 
 // needsNote reports whether a note of a simulation belongs in the answer to the question.
