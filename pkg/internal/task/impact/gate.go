@@ -128,6 +128,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 			if isAboutUse && !r.isSharedByTwins(reason, judged) {
 				reason = reason.inCluster(r.cluster)
 			}
+			reason = reason.withPlaceholderAlias(report.restorer)
 			reason.Blocking = p.Mode.stopsFor(reason)
 			reasons = append(reasons, r.displayed(reason, i))
 		}

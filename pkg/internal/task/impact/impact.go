@@ -23,6 +23,7 @@ package impact
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -97,8 +98,9 @@ type Report struct {
 
 	changed   []filePair
 	setAside  []SharedError
-	warnings  []warning        // that have a reason
-	lastLines map[fileLine]int // where the changed values end, by their first line
+	warnings  []warning         // that have a reason
+	lastLines map[fileLine]int  // where the changed values end, by their first line
+	restorer  *strings.Replacer // see placeholderRestorer
 	// relatedUnread are the changed files that were not read, and whose change bears on Envoy.
 	relatedUnread []string
 	// readFiles and unreadFiles count the changed files.

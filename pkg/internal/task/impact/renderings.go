@@ -22,6 +22,7 @@ func CompareAll(before, after Side, o Options) (*Report, error) {
 		return nil, err
 	}
 	report.addWarnings(after, report.withoutShownErrors(warnings))
+	report.restorer = placeholderRestorer(before, after)
 
 	variants := after.Workspace.VariantNotes(after.Files)
 	report.Notes = slices.Concat(report.Notes, variants, o.Checkout.omittedNotes())

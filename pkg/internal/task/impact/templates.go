@@ -41,6 +41,23 @@ func (s Side) isUnevaluated(name string) bool {
 
 // WithPlaceholders returns a report in which the samples of some sides are replaced by the placeholders that they stand for.
 func WithPlaceholders[T any](report T, sides ...Side) T {
+	if restorer := placeholderRestorer(sides...); restorer != nil {
+		return redact.Replace(report, restorer)
+	}
+	return report
+}
+
+// withPlaceholderAlias names the placeholder in an approval that has a sample, which the user never sees. restorer may be nil.
+func (r Reason) withPlaceholderAlias(restorer *strings.Replacer) Reason {
+	_, subject, _ := strings.Cut(r.Accept, ":")
+	if restorer == nil || restorer.Replace(subject) == subject {
+		return r
+	}
+	return r.withAlias(restorer.Replace(subject))
+}
+
+// placeholderRestorer turns the samples of some sides back into their placeholders. It is nil if there are none.
+func placeholderRestorer(sides ...Side) *strings.Replacer {
 	var pairs []string
 	for _, s := range sides {
 		for _, f := range s.Files {
@@ -54,9 +71,9 @@ func WithPlaceholders[T any](report T, sides ...Side) T {
 		}
 	}
 	if len(pairs) == 0 {
-		return report
+		return nil
 	}
-	return redact.Replace(report, strings.NewReplacer(pairs...))
+	return strings.NewReplacer(pairs...)
 }
 
 // namesOf returns the names of a file, which may be nil, and of those that it references.
