@@ -22,6 +22,7 @@ const (
 	MovedSocket
 	NoStandby
 	LostSessions
+	NotReady
 )
 
 // Doubt is a change of hosts that may do harm which the shares do not show.
@@ -33,6 +34,7 @@ type Doubt struct {
 	now      string
 	hosts    []string // all to which a doubt about a trait or about sessions applies
 	priority uint32   // the only one left, for NoStandby
+	minimum  int      // the percentage that is missed, for NotReady
 }
 
 const socketCheck = "the transport socket that it now gets, with or without TLS, suits it"
@@ -46,6 +48,7 @@ var doubtWords = [...]struct{ trait, check string }{
 	MovedSocket:  {"transport label", socketCheck},
 	NoStandby:    {"standby", "the cluster can do without failover"},
 	LostSessions: {"strict session", "those sessions have ended, or that their clients start new ones"},
+	NotReady:     {"cluster_min_healthy_percentages", "no load balancer or readiness probe takes the proxies out of service for that"},
 }
 
 // Describe says what changes. name refers to the cluster, and is empty if the reader knows which is meant.
@@ -71,6 +74,8 @@ func (d Doubt) Describe(name string) string {
 		return fmt.Sprintf("%s no longer has a %s: only priority %d has hosts that can serve", cluster, trait, d.priority)
 	case LostSessions:
 		return fmt.Sprintf("requests that a %s pins to %s%s will fail, by default with 503", trait, host, others)
+	case NotReady:
+		return fmt.Sprintf("the proxy will fail its own health check, because less than %d%% of the hosts of %s can serve (%s)", d.minimum, cluster, trait)
 	default:
 		return fmt.Sprintf("the new host %s has another %s than the old ones: %s%s", host, trait, values, others)
 	}

@@ -16,7 +16,10 @@ import (
 // ReviewHosts returns at most one doubt of each kind about the changes between two versions of an assignment. The options are
 // those of the new version.
 func ReviewHosts(p diff.Pair, changes []diff.Change, o *simulate.Options) []Doubt {
-	return slices.Concat(reviewNewHosts(p, changes), reviewMovedHosts(p, changes), reviewStandby(p, changes), reviewSessions(p, changes, o))
+	return slices.Concat(
+		reviewNewHosts(p, changes), reviewMovedHosts(p, changes), reviewStandby(p, changes),
+		reviewSessions(p, changes, o), reviewReadiness(p, changes, o),
+	)
 }
 
 // traits are the settings that the hosts of a cluster usually share.

@@ -63,6 +63,9 @@ type routing struct {
 	indexMirrors sync.Once
 	mirrors      map[string][]Mirror
 
+	indexMinimums sync.Once
+	minimums      map[string][]int
+
 	findGaps                     sync.Once
 	lacksListeners, hidesSenders bool
 

@@ -12,7 +12,8 @@ import (
 func (c *comparison) reviewHosts(r *Result, u *update) {
 	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
 	for _, doubt := range hostload.ReviewHosts(u.sent, r.Changes, u.after) {
-		if doubt.Kind == hostload.LostSessions && !includesEnvoy(u.clients()) {
+		isAboutEnvoy := doubt.Kind == hostload.LostSessions || doubt.Kind == hostload.NotReady
+		if isAboutEnvoy && !includesEnvoy(u.clients()) {
 			continue
 		}
 		reason := r.reasonForDoubt(doubt)
@@ -30,6 +31,8 @@ func (r *Result) reasonForDoubt(d hostload.Doubt) Reason {
 	switch d.Kind {
 	case hostload.NoStandby:
 		return advice(reasonStandby)
+	case hostload.NotReady:
+		return advice(reasonNotReady)
 	case hostload.LostSessions:
 		return advice(reasonSessions).causedBy(r.hostsEdit())
 	case hostload.NewDNSName:

@@ -129,6 +129,8 @@ const (
 	reasonStandby = "standby"
 	// Advisory REVIEW: a host in service is removed or marked as down, so requests that a strict `stateful_session` pins to it fail.
 	reasonSessions = "strict-session"
+	// Advisory REVIEW: a cluster falls below its `cluster_min_healthy_percentages`, so the proxy fails its own health check.
+	reasonNotReady = "not-ready"
 	// Advisory REVIEW: traffic starts to reach a cluster with other TLS or protocol settings.
 	reasonUpstream = "upstream-settings"
 	// Advisory REVIEW: requests that a route refused are forwarded.

@@ -105,6 +105,7 @@ var doubtCodes = map[hostload.DoubtKind]string{
 	hostload.MovedSocket:  "moved-socket",
 	hostload.NoStandby:    "no-standby",
 	hostload.LostSessions: "strict-session",
+	hostload.NotReady:     "not-ready",
 }
 
 // hostWarnings names the side effects for which the gate would ask for a review.

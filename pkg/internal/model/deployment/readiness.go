@@ -1,0 +1,29 @@
+package deployment
+
+import (
+	healthv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/health_check/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+)
+
+// MinHealthyPercentages returns how much of a cluster must be usable for each health check filter that depends on it.
+func (d *Deployment) MinHealthyPercentages(cluster string) []int {
+	d.routing.indexMinimums.Do(func() { d.routing.minimums = minimumsByCluster(d.Chains()) })
+	return d.routing.minimums[cluster]
+}
+
+func minimumsByCluster(chains []*Chain) map[string][]int {
+	minimums := map[string][]int{}
+	for _, c := range chains {
+		for _, filter := range c.HTTP.GetHttpFilters() {
+			check, _ := envoyapi.Settings(filter.GetTypedConfig()).(*healthv3.HealthCheck)
+			if check.GetPassThroughMode().GetValue() { // the upstream answers instead
+				continue
+			}
+			for cluster, percent := range check.GetClusterMinHealthyPercentages() {
+				minimums[cluster] = append(minimums[cluster], int(percent.GetValue())) // Envoy truncates it too
+			}
+		}
+	}
+	return minimums
+}
