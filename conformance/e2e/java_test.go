@@ -44,7 +44,7 @@ func TestJavaControlPlane(t *testing.T) {
 	edsctl(t, "validate", "xds://"+loopback(port), "--plaintext", "--node-id", "proxy").want(t, 0)
 	firstAttempt(t, loopback(port), "xds://%s --plaintext --transport sotw", "192.0.2.1:9001", "--node-id", "proxy", "-v")
 	edsctl(t, "fetch", loopback(port), "--timeout", "3s").want(t, 4, "accepted the stream, but sent nothing", `the node "edsctl"`, "--node-id")
-	edsctl(t, "fetch", loopback(port)+"/wbe", "--node-id", "proxy").want(t, 4, `no assignment named "wbe"`, `it has "web"`)
+	edsctl(t, "fetch", loopback(port)+"/wbe", "--node-id", "proxy").want(t, 4, `no assignment named "wbe"`, `did you mean "web"`)
 	edsctl(t, "fetch", "wbe", "--server", loopback(port), "--plaintext", "--node-id", "proxy", "--transport", "delta", "--timeout", "2s").
 		want(t, 4, `no assignment named "wbe"`)
 }

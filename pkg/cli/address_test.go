@@ -309,7 +309,7 @@ func TestUnknownName(t *testing.T) {
 	for _, kind := range []serverKind{ordinaryADS, cacheInADSMode, onlyEDS} {
 		address := base.atAddress(t, kind)
 		stdout, stderr, code := runMain(t, "fetch", address+"/wbe", "-o", "table")
-		if code != exit.Unanswered || stdout != "" || !strings.Contains(stderr, `no assignment named "wbe" for the node "edsctl"; it has "web"`) {
+		if code != exit.Unanswered || stdout != "" || !strings.Contains(stderr, `no assignment named "wbe" for the node "edsctl"; did you mean "web"?`) {
 			t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
 		}
 	}
@@ -317,8 +317,8 @@ func TestUnknownName(t *testing.T) {
 	expectEventually(t, `note: no answer yet for "wbe"; did you mean "web"\?`, "fetch", address+"/wbe", "--timeout=50s")
 	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe")
 	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
-	expectRun(t, exit.Unanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta")
-	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe")
+	expectRun(t, exit.Unanswered, `did you mean "web"`, "fetch", address+"/wbe", "--transport=delta")
+	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*did you mean "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe")
 }
 
 func TestServerIsAskedForTheServiceName(t *testing.T) {

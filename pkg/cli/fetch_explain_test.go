@@ -33,7 +33,7 @@ func TestScreensOfAServerThatSendsOnlyClusters(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{
 		"wbe": `note: no answer yet for "wbe"; did you mean "web"?
-edsctl: fetch: the server has no assignment named "wbe" for the node "edsctl"; it has "web"
+edsctl: fetch: the server has no assignment named "wbe" for the node "edsctl"; did you mean "web"?
 `,
 		"web": `edsctl: fetch: SERVER sent clusters, but no assignment for "web" within 10s
 hint: the server may have no assignment named "web"

@@ -197,6 +197,12 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, opti
 	if err := snapshots.SetSnapshot(t.Context(), "edsctl", snapshot); err != nil {
 		t.Fatal(err)
 	}
+	return serveCache(t, snapshots, kind, options...)
+}
+
+// serveCache is serveSnapshot for a test that changes the snapshot.
+func serveCache(t *testing.T, snapshots cache.SnapshotCache, kind serverKind, options ...grpc.ServerOption) string {
+	t.Helper()
 	var answers cache.Cache = snapshots
 	if kind == muxWithoutRoutes {
 		answers = &cache.MuxCache{Classify: (*cache.Request).GetTypeUrl, Caches: map[string]cache.Cache{

@@ -106,7 +106,12 @@ type Resource struct {
 	FromJSON *eds.Resource
 	// Err says why the body could not be decoded.
 	Err error
+
+	isAdded bool // it was requested only so that the server sends those that are Asked
 }
+
+// isRequested reports whether the client would apply the resource, and so reject the response for its errors.
+func (r *Resource) isRequested() bool { return r.Asked || r.isAdded }
 
 // NamedError is one entry of resource_errors.
 type NamedError struct {

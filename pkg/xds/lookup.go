@@ -18,10 +18,10 @@ import (
 )
 
 // clusterLookup holds the clusters of a client that subscribes to assignments by name (see Options.ClusterWait). They
-// are context only: they neither add names nor cause a NACK.
+// cause no NACK, and add names only if the server withholds the given ones.
 type clusterLookup struct {
-	names    []string
-	clusters map[string]Cluster // those that use one of the names, by cluster name
+	names    map[string]bool
+	clusters map[string]Cluster // by name
 	inline   map[string]bool    // the names that belong to clusters without EDS
 	answered bool               // a CDS response has arrived
 	gate     clusterGate
@@ -41,7 +41,7 @@ func newClusterLookup(o Options, names []string) *clusterLookup {
 		return nil
 	}
 	return &clusterLookup{
-		names: names, inline: map[string]bool{}, gate: clusterGate{isFetch: o.isFetch},
+		names: setOf(names), inline: map[string]bool{}, gate: clusterGate{isFetch: o.isFetch},
 		renews: !o.isFetch && o.Client == diag.Envoy, timeout: o.FetchTimeout,
 	}
 }
@@ -63,18 +63,25 @@ func (l *clusterLookup) receive(r *response, ev *Event, check func(*Event) error
 	nack, stop := splitStop(check(ev))
 	r.isRejected = nack != nil || refuseClusters(ev.Clusters) != nil
 
-	before, isFirst := l.clusters, !l.gate.hasAccepted
+	before, isFirst := l.users(), !l.gate.hasAccepted
 	if l.gate.admit(nack) {
 		l.update(r, ev.Clusters)
 	}
 	if isFirst || stop || !l.renews {
 		return nil, stop
 	}
-	return renewalsBetween(before, l.clusters), false
+	return renewalsBetween(before, l.users()), false
+}
+
+// users returns the clusters that use one of the names.
+func (l *clusterLookup) users() map[string]Cluster {
+	users := maps.Clone(l.clusters)
+	maps.DeleteFunc(users, func(_ string, c Cluster) bool { return !l.names[c.Service] })
+	return users
 }
 
 func (l *clusterLookup) update(r *response, clusters []Cluster) {
-	before, names := l.clusters, setOf(l.names)
+	before := l.clusters
 	l.clusters = map[string]Cluster{}
 	if r.delta {
 		maps.Copy(l.clusters, before)
@@ -86,11 +93,8 @@ func (l *clusterLookup) update(r *response, clusters []Cluster) {
 		if old, isKnown := before[c.Name]; isKnown && c.Err != nil {
 			c = old
 		}
-		delete(l.clusters, c.Name)
-		if names[c.Service] {
-			l.clusters[c.Name] = c
-		}
-		if names[c.Name] {
+		l.clusters[c.Name] = c
+		if l.names[c.Name] {
 			l.inline[c.Name] = subs.HasInlineHosts(c.Message)
 		}
 	}
@@ -113,7 +117,7 @@ func renewalsBetween(before, after map[string]Cluster) (renewals []renewal) {
 	return renewals
 }
 
-// attach gives each assignment its cluster. If several clusters share an assignment, the first by name is used.
+// attach gives each requested assignment its cluster. If several clusters share an assignment, the first by name is used.
 func (l *clusterLookup) attach(r *response) {
 	if l == nil {
 		return
@@ -123,7 +127,8 @@ func (l *clusterLookup) attach(r *response) {
 		byService[l.clusters[name].Service] = l.clusters[name].Message
 	}
 	for _, item := range r.items {
-		if c := byService[item.Name]; c != nil && item.Assignment != nil {
+		isRequested := l.names[item.Name] || item.isAdded
+		if c := byService[item.Name]; c != nil && isRequested && item.Assignment != nil {
 			item.Assignment.Cluster, item.Assignment.Origin = &eds.Cluster{Message: c}, eds.OriginCDS
 		}
 	}
@@ -136,6 +141,9 @@ func (s *session) receiveLookup(r *response, now time.Time, ev *Event, check fun
 	renewals, stop := s.lookup.receive(r, ev, check)
 	s.cds.take(r, all, nil, s.ack != AckNever)
 	s.flush(s.cds)
+	if s.addsNames {
+		s.updateAddedNames()
+	}
 	s.renew(renewals, now)
 	return stop
 }
@@ -151,7 +159,7 @@ func (s *session) renew(renewals []renewal, now time.Time) {
 	case s.needsNewStream:
 		s.restartNames()
 	case len(renewals) > 0 && !s.delta:
-		subscribe(s.eds, s.lookup.names)
+		subscribe(s.eds, s.requestedNames())
 		s.flush(s.eds)
 	}
 }
@@ -160,7 +168,7 @@ func (s *session) renew(renewals []renewal, now time.Time) {
 func (s *session) restartNames() {
 	s.needsNewStream = true
 	s.eds = s.subscription(s.edsURL, false)
-	subscribe(s.eds, s.lookup.names)
+	subscribe(s.eds, s.requestedNames())
 }
 
 // endLink ends a stream without an event. If it is still needed, it is opened again at once.
@@ -176,6 +184,9 @@ func (r *runner) endLink(l *link) {
 // maxDeferred bounds the responses that are kept while waiting for clusters. Some servers resend many times a second.
 const maxDeferred = 1024
 
+// lookUpAfter is how long EDS may be silent before a server without CDS is asked for its clusters over ADS.
+const lookUpAfter = time.Second
+
 // awaitClusters handles a message while the lookup is pending. Assignments are deferred until the clusters arrive, the
 // server turns out to have no CDS, or Options.ClusterWait has passed.
 func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
@@ -183,6 +194,9 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 	case r.mayLookUpOverADS(in):
 		r.endLink(in.link)
 		r.looksUpOverADS = true
+		if r.mayAddNames(ctx) {
+			r.silence = time.After(lookUpAfter)
+		}
 		return nil
 	case in.err != nil && r.rejectsLookup(in):
 		return r.dropLookup(ctx, in.link)
@@ -236,7 +250,7 @@ func (r *runner) mustLeaveADS() bool {
 	}
 
 	used := map[string]bool{}
-	for _, c := range s.lookup.clusters {
+	for _, c := range s.lookup.users() {
 		e, _ := subs.OfCluster(c.Message)
 		if list.IsStatic(c.Name) || list.Stream(e) != subs.Own || list.IsDelta(e, s.delta) != s.delta {
 			return false

@@ -155,7 +155,7 @@ func (s *session) refuseNames(r *response) error {
 	}
 	for i := range r.items {
 		item := &r.items[i]
-		if !item.Asked || item.Passed || item.Heartbeat && s.isHeartbeat(item) || item.Err != nil {
+		if !item.isRequested() || item.Passed || item.Heartbeat && s.isHeartbeat(item) || item.Err != nil {
 			continue
 		}
 		inner := ""

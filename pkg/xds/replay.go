@@ -66,6 +66,9 @@ func (r *replayed) sent(ev *Event, data []byte, delta bool) error {
 	if s := r.session; s.follow && ev.TypeURL == s.edsURL {
 		s.wantsAll = s.wantsAll || len(ev.Names)+len(r.requested) == 0 && !s.warm.applied
 		r.noteNames(ev, delta)
+	} else if ev.TypeURL == s.edsURL {
+		s.added = setOf(ev.Names)
+		maps.DeleteFunc(s.added, func(name string, _ bool) bool { return s.fixed[name] })
 	}
 	return proto.Unmarshal(data, ev.Request)
 }

@@ -211,7 +211,7 @@ func linkSiblings(items []Resource) {
 	sent := make([]*eds.Resource, 0, len(items))
 	for _, item := range items {
 		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat {
-			r.Response.Unrequested = !item.Asked
+			r.Response.Unrequested = !item.isRequested()
 			sent = append(sent, r)
 		}
 	}

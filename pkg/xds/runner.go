@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -37,6 +38,11 @@ type runner struct {
 	releaseAt time.Time      // when they stop waiting
 	waited    bool           // later assignments do not wait again
 	dropped   *clusterLookup // the lookup that was given up, if any
+
+	silence   <-chan time.Time // ends the wait for EDS before clusters are requested over ADS; may be nil
+	wasSilent bool             // it has fired
+	inquiry   inquiry
+	inquiries sync.WaitGroup
 }
 
 func newRunner(o Options, names []string, ads bool, fn func(*Event) error) *runner {
@@ -77,7 +83,7 @@ func (r *runner) methods() []method {
 	case r.session.cds == nil:
 	case !r.looksUpOverADS:
 		out = append(out, method{"/" + n.cdsService + "/" + kind + "Clusters", []string{r.session.cdsURL}})
-	case r.waited || len(r.deferred) > 0: // not before EDS has answered, because a server without it gets one ADS stream for both
+	case r.waited || len(r.deferred) > 0 || r.wasSilent: // not at once, because a server without EDS gets one ADS stream for both
 		out = append(out, method{aggregated, []string{r.session.cdsURL}})
 	}
 	if r.session.follow && !r.session.warm.begun && !r.o.Subscriptions.OneStream {
@@ -93,6 +99,7 @@ func (r *runner) run(ctx context.Context) (err error) {
 		for _, l := range r.links {
 			<-l.done
 		}
+		r.inquiries.Wait()
 		r.disconnect()
 		connfail.ContactOf(ctx).AwaitsClusters.Store(false)
 	}()
@@ -100,6 +107,8 @@ func (r *runner) run(ctx context.Context) (err error) {
 		if err := r.reopen(ctx); err != nil {
 			return endOf(err)
 		}
+		r.inquire(ctx)
+
 		timer := time.NewTimer(r.wait())
 		select {
 		case <-ctx.Done():
@@ -107,6 +116,10 @@ func (r *runner) run(ctx context.Context) (err error) {
 			err = r.tick(ctx)
 		case in := <-r.inbox:
 			err = r.take(ctx, in)
+		case <-r.silence:
+			r.wasSilent = true
+		case <-r.inquiry.confirmed:
+			err = r.addNames(ctx)
 		}
 		timer.Stop()
 		if err != nil {

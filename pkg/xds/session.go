@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // session is the state of one client towards one server over all its streams: pure, driven by its owner. Messages and
@@ -38,6 +39,11 @@ type session struct {
 	needsNewStream bool            // for the fixed names, so that the server sends them again
 	greeted        map[string]bool // type URLs after which the stream has had its node
 	out            []outgoing
+
+	given     []string        // the fixed names, in order
+	proxy     *subs.List      // what the client would request in their place, or nil
+	addsNames bool            // the server withholds them unless the client's other names are requested too
+	added     map[string]bool // those other names
 }
 
 // outgoing is one request to send, on the stream of its type.
@@ -53,7 +59,7 @@ func newSession(o Options, names []string, ads bool) *session {
 		delta: o.Transport == Delta, ads: ads, follow: o.followsClusters(names), client: o.Client, ack: o.Ack, node: o.Node, nodeOnce: o.NodeOnce,
 		edsURL: AssignmentURL(o.ResourceVersion), cdsURL: ClusterURL(o.ResourceVersion),
 		fixed: make(map[string]bool, len(names)), ttl: deadlines{}, greeted: map[string]bool{},
-		waiting: deadlines{}, gate: newClusterGate(o),
+		waiting: deadlines{}, gate: newClusterGate(o), given: names, proxy: o.replaced,
 	}
 	deadline := o.Now().Add(o.FetchTimeout)
 	for _, name := range names {
@@ -184,6 +190,7 @@ func (s *session) receive(r *response, now time.Time, ev *Event, check func(*Eve
 	} else {
 		r.decode(s.loader)
 		r.acceptVersion(s.edsURL)
+		s.markAdded(r)
 		s.lookup.attach(r)
 		if s.follow {
 			r.surround(s.warm)

@@ -13,6 +13,10 @@ type Contact struct {
 	RefusesClusters atomic.Bool // the request for the clusters of named assignments has ended with an error
 	AwaitsClusters  atomic.Bool // named assignments are held back, or not yet polled, until that request is answered
 	IgnoresClusters atomic.Bool // that wait has expired
+
+	// IsWithheld, if set, is called while a request for named assignments is unanswered. It blocks until it can report whether
+	// the server has them and waits for a request for more. An answer cancels ctx.
+	IsWithheld func(ctx context.Context, overADS bool) bool
 }
 
 type contactKey struct{}

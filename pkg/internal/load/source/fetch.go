@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -48,6 +49,8 @@ type Fetched struct {
 
 	// serviceNames has the assignment of each EDS cluster whose name the user has given in its place.
 	serviceNames map[string]string
+	// likeness says how the Others of each absent name relate to it.
+	likeness map[string]suggest.Likeness
 	// knownCauses has the cause of each silence that further requests have settled.
 	knownCauses map[string]delivery.Cause
 
@@ -60,7 +63,7 @@ func newFetched() Fetched {
 	return Fetched{
 		Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{},
 		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{}, serviceNames: map[string]string{},
-		knownCauses: map[string]delivery.Cause{},
+		knownCauses: map[string]delivery.Cause{}, likeness: map[string]suggest.Likeness{},
 	}
 }
 
@@ -85,6 +88,7 @@ type fetch struct {
 	hasNotedName atomic.Bool       // a note has said that a name is probably wrong
 	set          *served.Set
 	requests     *requests
+	listing      *sharedListing
 	polls        *slowPolls
 	awaited      atomic.Value // names the type that was requested last, apart from assignments
 	onStall      func()       // if set, it is called when assignments are slow
@@ -109,6 +113,8 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 
 	ask := func(ctx context.Context, onEvent handler) (*Fetched, error) {
 		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests(), polls: polls}
+		f.listing = shareListing(s.requestListing)
+		s.contact.IsWithheld = s.withholdingCheck(f.listing.get)
 		f.onEvent = func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
 			output.Lock()
@@ -307,7 +313,7 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 
 	isOwed := l.IsOwed(l.Clusters)
 	state := cdsServed
-	err := f.run(ctx, f.server.Options, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
+	err := f.run(ctx, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
 		clusters := &clusterSearch{server: f.server, onEvent: onEvent, onWait: f.onWait}
 		clusters.ask = func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
 			return xds.Fetch(ctx, f.server.withWaits(ctx, o, nil), nil, onEvent)
@@ -366,7 +372,7 @@ func (f *fetch) endpoints(ctx context.Context, names []string) error {
 
 func (f *fetch) runFetch(ctx context.Context, o xds.Options, names []string) error {
 	o.Subscriptions = f.list
-	return f.run(ctx, o, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
+	return f.run(ctx, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
 		return xds.Fetch(ctx, f.server.withWaits(ctx, o, names), names, onEvent)
 	})
 }
@@ -385,12 +391,12 @@ func (f *fetch) assignments(ctx context.Context, names []string) error {
 }
 
 // run calls ask, and looks for the reason if assignments are slow.
-func (f *fetch) run(ctx context.Context, o xds.Options, ask func(context.Context, handler) (*xds.Tracker, error)) (err error) {
+func (f *fetch) run(ctx context.Context, ask func(context.Context, handler) (*xds.Tracker, error)) (err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	var listing sync.WaitGroup
 	defer listing.Wait()
 	defer stop(nil)
-	listing.Go(func() { f.listIfSlow(ctx, stop, o) })
+	listing.Go(func() { f.listIfSlow(ctx, stop) })
 	start := time.Now()
 	f.Tracker, err = ask(ctx, func(ev *xds.Event) error {
 		if ev.Kind == xds.Received {
@@ -411,7 +417,7 @@ func (f *fetch) run(ctx context.Context, o xds.Options, ask func(context.Context
 
 // listIfSlow asks which assignments the server has if some do not come. For a running proxy, which has already waited for
 // them, it calls stop once that list shows that they will not come.
-func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o xds.Options) {
+func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc) {
 	r := f.requests
 	names := r.awaitStall(ctx, listAssignmentsAfter)
 	if names == nil {
@@ -426,7 +432,7 @@ func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o 
 	if f.isNamed {
 		seeking.Go(func() { f.seekNames(ctx, stop, listed) })
 	}
-	f.listAssignments(ctx, o, names[0], lastChance)
+	f.listAssignments(ctx, names[0], lastChance)
 	close(listed)
 	if f.server.IsRunning && !slices.ContainsFunc(r.awaitStall(ctx, lastChance), r.mayCome) {
 		stop(context.DeadlineExceeded)

@@ -13,6 +13,8 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
@@ -23,6 +25,8 @@ import (
 
 // requests records the requests for assignments and their responses. It is safe for concurrent use.
 type requests struct {
+	given []string // if set, other names are requested only for their sake, and are not awaited
+
 	mu        sync.Mutex
 	waiting   map[string]*request // by name
 	arrived   map[string]bool
@@ -58,7 +62,8 @@ func (r *requests) add(ev *xds.Event) {
 	case ev.Kind == xds.Sent && len(ev.Names) > 0:
 		stream.names = ev.Names
 		for _, name := range ev.Names {
-			if !r.arrived[name] {
+			isAwaited := r.given == nil || slices.Contains(r.given, name)
+			if isAwaited && !r.arrived[name] {
 				r.waiting[name] = stream
 			}
 		}
@@ -100,13 +105,9 @@ func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string
 }
 
 // listAssignments asks which assignments the server has, through the service that was asked for one of them.
-func (f *fetch) listAssignments(ctx context.Context, o xds.Options, name string, wait time.Duration) {
+func (f *fetch) listAssignments(ctx context.Context, name string, wait time.Duration) {
 	r := f.requests
-	o.Service = xds.ServiceEDS
-	if r.of(name).isADS {
-		o.Service = xds.ServiceADS
-	}
-	r.listed = served.Names(f.server.list(ctx, o, served.Assignments, wait).resources)
+	r.listed = f.listing.get(ctx, r.of(name).isADS, wait).names
 	r.hasListed = true
 }
 
@@ -169,8 +170,9 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	t, r := f.Tracker, f.requests
 	absent := slices.DeleteFunc(f.absentNames(), f.isInline)
 	if len(absent) > 0 && !r.hasListed && ctx.Err() == nil {
-		f.listAssignments(ctx, f.server.Options, absent[0], minPatience)
+		f.listAssignments(ctx, absent[0], minPatience)
 	}
+	r.listed = f.listing.latest.names // the check for withheld names may have waited longer for them
 	if len(f.server.Names) == 0 {
 		absent = without(absent, f.skipOtherServers(absent))
 	}
@@ -195,7 +197,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	for _, name := range absent {
 		m := served.Missing{Type: served.Assignments, Name: name, Others: nearestFirst(name, others), Silent: true}
 		if f.isNamed {
-			m.Others, _ = f.suggestions(name, others)
+			m.Others, f.likeness[name] = f.suggestions(name, others)
 			if service := f.serviceName(name); service != name {
 				f.serviceNames[name] = service
 			}
@@ -221,7 +223,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 			if len(asked.names) < len(t.Names()) {
 				m.Why = delivery.WithheldFromOwnStream()
 			}
-			f.knownCauses[name] = f.withheldCause(m.Why, unused)
+			f.knownCauses[name] = f.withheldCause(m.Why, without(unused, asked.names))
 		case t.EDSResponses > 0 && (!asked.isAnswered || r.isListed(name)): // the other responses say nothing about this name
 			m.Why = delivery.OutOfTime()
 			f.knownCauses[name] = delivery.Cause{Kind: delivery.Slow, Text: m.Why.Message}
@@ -233,13 +235,34 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	}
 }
 
-// withheldCause blames the server only if the request was the client's own. unused are the assignments that it left out.
-func (f *fetch) withheldCause(why *delivery.Explanation, unused []string) delivery.Cause {
-	if !f.isNamed || len(unused) == 0 {
+// withheldCause blames the server only if the client's own request would be ignored too. omitted are the assignments that
+// edsctl's request left out.
+func (f *fetch) withheldCause(why *delivery.Explanation, omitted []string) delivery.Cause {
+	if !f.isNamed || len(omitted) == 0 {
 		return delivery.Cause{Text: why.Message, Remedy: why.Fix}
 	}
-	const format = "the server withholds assignments from a client that does not also ask for %s, as a snapshot cache in ADS mode does"
-	return delivery.Cause{Text: fmt.Sprintf(format, phrase.QuotedList(unused, phrase.Few)), Remedy: delivery.TryDelta}
+
+	leftovers := f.leftovers()
+	if len(leftovers) == 0 {
+		const format = "the server withholds assignments from a client that does not also ask for %s, as a snapshot cache in ADS mode does"
+		return delivery.Cause{Text: fmt.Sprintf(format, phrase.QuotedList(omitted, phrase.Few)), Remedy: delivery.TryDelta}
+	}
+
+	why = delivery.Withheld(leftovers)
+	if f.server.Proxy.config == nil {
+		return delivery.Cause{Text: why.Message, Remedy: "if a static cluster uses it, pass --bootstrap; otherwise " + why.Fix}
+	}
+	return delivery.Cause{Text: why.Message, Remedy: why.Fix}
+}
+
+// leftovers returns the server's assignments that none of Envoy's clusters uses, or nil if those are unknown.
+func (f *fetch) leftovers() []string {
+	used := grouping.Map(f.edsClusters(), envoyapi.EDSName)
+	lacksClusters := f.list.Asks(f.list.Clusters) && !f.clusters.answered
+	if lacksClusters || len(used) == 0 || !f.server.namesAreSelection() {
+		return nil
+	}
+	return without(f.requests.listed, used)
 }
 
 // nearestFirst moves the name that is most like a given one to the front.

@@ -32,6 +32,7 @@ func (*clusterNamesError) Error() string {
 
 // named asks for the assignments that the user has named. A name that gets none may be that of a cluster.
 func (f *fetch) named(ctx context.Context) error {
+	f.requests.given = f.server.Names
 	err := f.endpoints(ctx, f.server.Names)
 	f.ClusterRequest = f.server.ClusterLookup(f.Tracker.CDSResponses > 0)
 
@@ -170,7 +171,7 @@ func (f *fetch) suggestions(name string, assignments []string) ([]string, sugges
 	return suggest.Names(name, without(known, f.server.Named.Given(f.server.Names)))
 }
 
-// briefSuggestion words a suggestion for the note of a wait.
+// briefSuggestion words a suggestion as the last clause of a note or an error.
 func briefSuggestion(names []string, likeness suggest.Likeness) string {
 	switch {
 	case len(names) == 0:

@@ -16,7 +16,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -198,7 +197,7 @@ func (f *Fetched) insteadOf(name string) string {
 		return fmt.Sprintf("; the cluster of that name has the service_name %q", service)
 	}
 	if others := f.Absent[name].Others; len(others) > 0 {
-		return "; it has " + phrase.QuotedList(others, phrase.Few)
+		return "; " + briefSuggestion(others, f.likeness[name])
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -24,6 +25,10 @@ const (
 	listAssignmentsAfter = time.Second
 	// listPatience is how long seekNames waits for the list of assignments if it has the clusters. Many servers never send it.
 	listPatience = 400 * time.Millisecond
+	// withheldMargin is how much longer than that list named assignments may take before they count as withheld.
+	withheldMargin = 200 * time.Millisecond
+	// untilCancelled leaves it to the context to end a wait.
+	untilCancelled time.Duration = math.MaxInt64
 	// lastChance is how long assignments may still take once the server's list shows why they do not come.
 	lastChance = 3 * time.Second
 	// silenceAfter is how long a user waits without being told for what.
@@ -114,6 +119,11 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	if deadline, ok := ctx.Deadline(); ok {
 		d = min(d, max(time.Until(deadline)/2, 10*time.Millisecond))
 	}
+	return sleepFully(ctx, d)
+}
+
+// sleepFully waits for the given time. It returns false if ctx ends first.
+func sleepFully(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
 	case <-ctx.Done():

@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"context"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+)
+
+func cartAndSearch() resourceSet {
+	return resourceSet(edsCluster("cart", "192.0.2.1")).plus(edsCluster("search", "192.0.2.2"))
+}
+
+func TestFetchOneNameInADSMode(t *testing.T) {
+	t.Parallel()
+	for name, refused := range map[string][]string{
+		"all services": nil,
+		"no CDS":       {"Clusters"},
+		"only ADS":     {"Clusters", "Endpoints"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			streams := new(traffic)
+			address := cartAndSearch().atAddress(t, cacheInADSMode, streams.ofStreams(refused...))
+
+			stdout := expectRun(t, 0, "192.0.2.1.*ADS mode", "fetch", address, "cart", "--timeout=50s")
+			if strings.Contains(stdout, "search") {
+				t.Errorf("another assignment is shown:\n%s", stdout)
+			}
+			if n := streams.count("/Delta"); n > 0 {
+				t.Errorf("opened %d delta streams, want none", n)
+			}
+		})
+	}
+}
+
+func TestWatchOneNameInADSMode(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+
+	snapshots := cache.NewSnapshotCache(true, cache.IDHash{}, nil)
+	publish := func(snapshot *cache.Snapshot) {
+		if err := snapshots.SetSnapshot(ctx, "edsctl", snapshot); err != nil {
+			t.Error(err)
+		}
+	}
+	publish(cartAndSearch().asSnapshot(t))
+
+	// The cache sends this update only if the request grows with the clusters.
+	grown := cartAndSearch().with("192.0.2.1", "192.0.2.9").plus(edsCluster("payments", "192.0.2.3")).asSnapshot(t)
+	for i := range grown.Resources {
+		grown.Resources[i].Version = "2"
+	}
+	out := &awaitedOutput{pattern: regexp.MustCompile("1 endpoint"), onMatch: sync.OnceFunc(func() { publish(grown) })}
+
+	recording := filepath.Join(t.TempDir(), "cart.rec")
+	args := []string{"watch", serveCache(t, snapshots, cacheInADSMode) + "/cart", "--until", `count("192.0.2.9") == 1`, "--record", recording}
+	if code := Main(ctx, testEnv(out, out, nil), args); code != 0 || ctx.Err() != nil {
+		t.Fatalf("exit code %d (%v):\n%s", code, ctx.Err(), out.text.String())
+	}
+
+	shown := out.text.String() + expectRun(t, 0, "192.0.2.9", "replay", recording)
+	if strings.Contains(shown, "search") || strings.Contains(shown, "payments") {
+		t.Errorf("other assignments are shown:\n%s", shown)
+	}
+}
+
+func TestInvalidNeighbourInADSMode(t *testing.T) {
+	t.Parallel()
+	cart := cartAndSearch().with("192.0.2.2", "db.internal").asServer(t, cacheInADSMode) + "/cart"
+	recording := filepath.Join(t.TempDir(), "cart.rec")
+	expectRun(t, exit.Findings, "endpoint-not-ip", "fetch", cart, "--timeout=50s", "--record", recording)
+	expectRun(t, exit.Findings, "endpoint-not-ip", "replay", recording)
+}
+
+func TestNameStaysWithheldIfTheClientGetsNothing(t *testing.T) {
+	t.Parallel()
+	const lacksSearch = `does not also ask for "search",`
+	for name, tt := range map[string]struct {
+		resources    resourceSet
+		client, want string
+	}{
+		"leftover":    {cartAndSearch().plus("eds cluster_name: retired"), "envoy", `has "retired", which no cluster asks for.*--bootstrap`},
+		"unused name": {cartAndSearch().with("cds name: cart", "cds name: basket"), "envoy", `has "cart", which no cluster asks for`},
+		"own stream":  {cartAndSearch().with(edsOverADS, edsFrom("xds")), "envoy", lacksSearch},
+		"no clusters": {cartAndSearch().without("cds"), "envoy", lacksSearch},
+		"gRPC":        {cartAndSearch(), "grpc", lacksSearch},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			address := tt.resources.atAddress(t, cacheInADSMode)
+			expectAtTimeout(t, 3*time.Second, exit.Unanswered, tt.want, "fetch", address, "cart", "--client", tt.client, shortWait)
+		})
+	}
+}
