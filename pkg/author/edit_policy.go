@@ -166,6 +166,10 @@ func ParseDrop(text string) (DropSetting, error) {
 	if value == None {
 		return s, nil
 	}
+	if strings.HasSuffix(category, "+") || strings.HasPrefix(value, "+") {
+		return DropSetting{}, fmt.Errorf("%q must not have a plus sign; give the new percentage, not an increase", text)
+	}
+
 	var err error
 	s.Percent, err = parseFractionalPercent(value)
 	return s, err

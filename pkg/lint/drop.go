@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 )
 
 var dropRules = []string{"drop-overload-all", "drop-overload-over-100", "drop-overload-percentage-missing", "drop-overloads-multiple"}
@@ -45,6 +46,7 @@ func dropRatio(d *endpointv3.ClusterLoadAssignment_Policy_DropOverload, path dia
 	if p.GetNumerator() == 0 {
 		report(diag.Problem{
 			Rule: "drop-overload-percentage-missing", Path: path, Message: fmt.Sprintf("category %q drops nothing: its drop_percentage is absent or 0", d.GetCategory()),
+			Hint: "to remove the category, run: edsctl edit FILE set-drop " + cmdline.Quote(d.GetCategory()+"=none"),
 		})
 		return
 	}

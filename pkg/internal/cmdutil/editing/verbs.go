@@ -141,6 +141,10 @@ func parseScaleWeights(o *VerbOptions, args []string) (author.Verb, error) {
 	if err != nil {
 		return author.Verb{}, err
 	}
+	if strings.HasPrefix(args[1], "+") {
+		return author.Verb{}, fmt.Errorf("factor %q must not have a plus sign; to raise weights by a tenth, for example, give 110%%", args[1])
+	}
+
 	number, percent := strings.CutSuffix(args[1], "%")
 	factor, ok := new(big.Rat).SetString(number)
 	if !ok || factor.Sign() <= 0 || len(number) > 40 || strings.ContainsAny(number, "eEpPxX") {

@@ -34,6 +34,10 @@ func (e *UnreachableError) Error() string { return e.Reason }
 
 // ParseShare reads a percentage such as "10%" and returns it as a fraction.
 func ParseShare(text string) (float64, error) {
+	if strings.HasPrefix(text, "+") {
+		return 0, fmt.Errorf("share %q must not have a plus sign; give the new share, not an increase", text)
+	}
+
 	percent, err := phrase.ParsePercent(text)
 	if err != nil || !strings.HasSuffix(text, "%") {
 		return 0, fmt.Errorf("share %q must be a percentage, such as 10%%", text)
