@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -21,47 +22,28 @@ func (p Place) namesOnlyZone() bool { return p.Region == nil && p.Zone != nil &&
 // so the second step comes to the same answer.
 func destinationsOf(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref, to Place) map[int]canonical.GroupKey {
 	destinations := map[int]canonical.GroupKey{}
-	keepsHosts := map[string]bool{} // by region
 	for g := range byGroup(refs) {
-		from := canonical.KeyOf(cla.Endpoints[g])
-		destinations[g] = to.from(from)
-		if !isNamedAfter(from.Place.Zone, from.Place.Region) {
-			keepsHosts[from.Place.Region] = true
-		}
+		destinations[g] = to.from(canonical.KeyOf(cla.Endpoints[g]))
 	}
 	if !to.namesOnlyZone() {
 		return destinations
 	}
 
-	for _, place := range placesInZone(cla, *to.Zone) {
-		keepsHosts[place.Region] = true
-	}
-	region := regionOfZone(cla, *to.Zone)
+	regions := map[int]string{}
+	keepsHosts := map[string]bool{} // by region
 	for g, dest := range destinations {
-		if region != "" && !keepsHosts[dest.Place.Region] {
-			dest.Place.Region = region
+		regions[g] = hostlist.RegionOfZone(cla.Endpoints, *to.Zone, cla.Endpoints[g].GetLocality())
+		if regions[g] == "" {
+			keepsHosts[dest.Place.Region] = true
+		}
+	}
+	for g, dest := range destinations {
+		if !keepsHosts[dest.Place.Region] {
+			dest.Place.Region = regions[g]
 			destinations[g] = dest
 		}
 	}
 	return destinations
-}
-
-// regionOfZone returns the longest region of an assignment that a zone is named after, or "".
-func regionOfZone(cla *endpointv3.ClusterLoadAssignment, zone string) (longest string) {
-	for _, group := range cla.GetEndpoints() {
-		if region := group.GetLocality().GetRegion(); isNamedAfter(zone, region) && len(region) > len(longest) {
-			longest = region
-		}
-	}
-	return longest
-}
-
-// isNamedAfter is true for us-east-1a and us-east-1, but not for europe-west10-a and europe-west1.
-func isNamedAfter(zone, region string) bool {
-	const digits = "0123456789"
-	rest, hasPrefix := strings.CutPrefix(zone, region)
-	splitsNumber := strings.TrimRight(region, digits) != region && strings.TrimLeft(rest, digits) != rest
-	return region != "" && hasPrefix && !splitsNumber
 }
 
 func placesInZone(cla *endpointv3.ClusterLoadAssignment, zone string) (places []phrase.Place) {

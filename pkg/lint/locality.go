@@ -12,6 +12,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 var localityRules = []string{
@@ -42,7 +45,7 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 	for i, g := range groups {
 		path := groupPath(i)
 		duplicateLocality(g, i, first, firstWeighted, report)
-		weightMatters := entries[g.GetPriority()] > 1 || c.Cluster == nil || c.Policy(diag.Envoy).LocalityWeights()
+		weightMatters := entries[g.GetPriority()] > 1 || c.Policy(diag.Envoy).LocalityWeights()
 		if g.GetLoadBalancingWeight() != nil && g.GetLocality() == nil && weightMatters {
 			report(diag.Problem{
 				Rule: "locality-weight-without-locality", Path: path.Field("load_balancing_weight"),
@@ -102,36 +105,59 @@ func withoutEndpoints(priority uint32, served map[uint32]bool) string {
 func missingWeights(c *Context, report func(diag.Problem)) {
 	groups := c.Resource.Assignment.GetEndpoints()
 	var missing []int
-	weighted := map[uint32]bool{} // by priority
 	all := 0
 	for i, g := range groups {
-		if len(g.GetLbEndpoints()) == 0 && g.GetLedsClusterLocalityConfig() == nil {
+		if !canonical.HasHosts(g) {
 			continue
 		}
 		all++
 		if g.GetLoadBalancingWeight().GetValue() == 0 {
 			missing = append(missing, i)
-		} else {
-			weighted[g.GetPriority()] = true
 		}
 	}
 	if len(missing) == 0 || !c.Resource.Shows().Has(eds.ShowsPolicy) {
 		return
 	}
+
+	// Whatever an unknown cluster does, Envoy either starves these localities or ignores the weights of the others.
+	weighted := canonical.WeightedIn(c.Resource.Assignment)
+	forgotten := slices.DeleteFunc(slices.Clone(missing), func(i int) bool {
+		return groups[i].GetLoadBalancingWeight() != nil || !weighted.Outweighs(groups[i]) // a weight of 0 has its own rule
+	})
+	if len(forgotten) > 0 && c.Cluster == nil && !coverage.OnlyGRPC(c.Clients) {
+		report(forgottenWeights(groups, forgotten))
+		return
+	}
+
 	p := diag.Problem{
 		Rule: "locality-weight-missing", Path: groupPath(missing[0]),
 		Message: fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic when locality weights are used", len(missing), all),
 	}
 	policy := c.Policy(diag.Envoy)
-	isOutweighed := slices.ContainsFunc(missing, func(i int) bool { return weighted[groups[i].GetPriority()] })
-	if !isOutweighed && policy.LocalityWeights() && policy.Find("ring_hash", "maglev") == nil {
+	isOutweighed := slices.ContainsFunc(missing, func(i int) bool { return weighted.Outweighs(groups[i]) })
+	first := slices.IndexFunc(missing, func(i int) bool { return !weighted.Localities[canonical.KeyOf(groups[i])] })
+	switch {
+	case first < 0:
+		p.Envoy.Effect = new(diag.None) // each is merged with an entry that has a weight
+	case !isOutweighed && policy.LocalityWeights() && policy.Find("ring_hash", "maglev") == nil:
 		p.Envoy.Effect = new(diag.Ignore) // with no weight in a priority, there is no locality to choose
-		p.Message = fmt.Sprintf("no locality of priority %d has a load_balancing_weight", groups[missing[0]].GetPriority())
+		p.Message = fmt.Sprintf("no locality of priority %d has a load_balancing_weight", groups[missing[first]].GetPriority())
 	}
 	if len(missing) == all {
 		p.Message = "no locality has a load_balancing_weight, which gRPC and locality-weighted load balancing need"
 	}
 	report(p)
+}
+
+// forgottenWeights is the problem of the entries that lack a weight while another locality of their priority has one.
+func forgottenWeights(groups []*endpointv3.LocalityLbEndpoints, entries []int) diag.Problem {
+	places := grouping.Distinct(grouping.Map(entries, func(i int) string { return "(" + canonical.Group(groups[i]) + ")" }))
+	return diag.Problem{
+		Rule: "locality-weight-missing", Path: groupPath(entries[0]),
+		Message: "only some localities have a weight, so with locality weights in use, no traffic goes to " + phrase.List(places, phrase.Few),
+		Hint:    "give each locality a weight, as with 'edsctl edit FILE set-weight --locality SELECTOR WEIGHT'",
+		Envoy:   diag.Override{Effect: new(diag.Drop)},
+	}
 }
 
 // priorityGap reports priorities that are not 0, 1, 2 and so on. grpc-go looks at those with a weighted locality only.

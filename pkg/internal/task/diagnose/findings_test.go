@@ -176,7 +176,7 @@ func TestClients(t *testing.T) {
 	weighted := func(endpoints ...string) files {
 		return response("web", zone("a", "load_balancing_weight: 1", hosts(endpoints...)))
 	}
-	noLocality := response("web", object("load_balancing_weight: 1", hosts(host(1))))
+	noLocality := response("web", object("load_balancing_weight: 1", hosts(host(1))), zone("b", "load_balancing_weight: 1", hosts(host(2))))
 	runScenarios(t, []scenario{
 		{name: "Envoy", files: noLocality, causes: []string{"warning locality-weight-without-locality web | !with Envoy"}},
 		{

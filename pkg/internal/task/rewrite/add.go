@@ -71,7 +71,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 		place, weight := h.listed.Place, h.listed.LocalityWeight
 		h.to = slices.IndexFunc(p.groups, place.Matches) // author.Add refuses a place that several groups match
 		if h.to < 0 {
-			place = withSharedRegion(place, p.groups)
+			place = p.withRegion(place)
 			h.to = len(p.groups)
 			p.groups = append(p.groups, completed(place, nil))
 			if forGRPC && weight == nil {
@@ -99,16 +99,13 @@ func (p *syncPlan) weightOfNewGroup(group *endpointv3.LocalityLbEndpoints, hosts
 	return nil
 }
 
-// withSharedRegion gives a place without a region the one that all groups of its priority have, if they agree.
-func withSharedRegion(place hostlist.Place, groups []*endpointv3.LocalityLbEndpoints) hostlist.Place {
+// withRegion gives a place without a region that of its zone, or else the one that all groups of its priority share.
+func (p *syncPlan) withRegion(place hostlist.Place) hostlist.Place {
 	priority := completed(place, nil).GetPriority()
-	var regions []string
-	for _, g := range groups {
-		if g.GetPriority() == priority {
-			regions = append(regions, g.GetLocality().GetRegion())
-		}
-	}
+	hasPriority := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == priority }
+	place = p.withRegionOfZone(place, preferring(p.groups, hasPriority))
 
+	regions := grouping.Map(where(p.groups, hasPriority), regionOf)
 	if place.Region == nil && len(slices.Compact(regions)) == 1 {
 		place.Region = &regions[0]
 	}

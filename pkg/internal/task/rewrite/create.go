@@ -86,12 +86,7 @@ func ReviewNew(item convert.Item, t convert.Target, options validate.Options) ([
 		r.File = "" // so that no message names a line of this text, which the user does not see
 	}
 	report := validate.Run(resources, options)
-
-	findings := slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info })
-	if !slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == ruleWeightMissing }) {
-		findings = append(findings, reviewNewWeights(resources)...)
-	}
-	return findings, nil
+	return slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info }), nil
 }
 
 // EndpointAt returns the endpoint that a finding's path leads into, or nil.

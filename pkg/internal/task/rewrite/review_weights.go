@@ -3,13 +3,9 @@ package rewrite
 import (
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 const (
@@ -97,36 +93,13 @@ func coversMoreHosts(x diag.Finding, before, after *eds.File) bool {
 func outweighedHosts(f *eds.File, name string) map[string]bool {
 	hosts := map[string]bool{}
 	for _, r := range where(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
-		outweighed := outweighedGroups(r.Assignment)
+		weighted := canonical.WeightedIn(r.Assignment)
 		for _, g := range r.Assignment.GetEndpoints() {
-			isOutweighed := slices.Contains(outweighed, g)
+			isOutweighed := weighted.Outweighs(g)
 			for _, e := range g.GetLbEndpoints() {
 				hosts[addressOf(e)] = isOutweighed
 			}
 		}
 	}
 	return hosts
-}
-
-// outweighedGroups returns the localities with hosts that lack a weight while another of their priority has one.
-func outweighedGroups(cla *endpointv3.ClusterLoadAssignment) []*endpointv3.LocalityLbEndpoints {
-	hasWeight := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight().GetValue() > 0 }
-	inUse := where(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
-	isWeighted := grouping.Set(where(inUse, hasWeight), (*endpointv3.LocalityLbEndpoints).GetPriority)
-	return where(inUse, func(g *endpointv3.LocalityLbEndpoints) bool { return isWeighted[g.GetPriority()] && !hasWeight(g) })
-}
-
-// reviewNewWeights warns of outweighed localities. Validation does so only if it knows that the cluster uses the weights, but
-// whoever creates an assignment with weights means to use them.
-func reviewNewWeights(resources []*eds.Resource) (findings []diag.Finding) {
-	for _, r := range resources {
-		places := grouping.Map(outweighedGroups(r.Assignment), func(g *endpointv3.LocalityLbEndpoints) string {
-			return "(" + canonical.Group(g) + ")"
-		})
-		if len(places) > 0 {
-			message := "only some localities have a weight, so with locality weights in use, no traffic goes to " + phrase.List(places, phrase.Few)
-			findings = append(findings, diag.Finding{Rule: ruleWeightMissing, Severity: diag.Warning, Message: message})
-		}
-	}
-	return findings
 }

@@ -111,11 +111,29 @@ func samePlace(a, b *endpointv3.LocalityLbEndpoints) bool {
 	return a.GetPriority() == b.GetPriority() && canonical.Locality(a.GetLocality()) == canonical.Locality(b.GetLocality())
 }
 
-// newGroup creates a group for a host, if all models agree on where it is.
+func regionOf(g *endpointv3.LocalityLbEndpoints) string { return g.GetLocality().GetRegion() }
+
+// withRegionOfZone gives a place without a region the one that its zone is named after, if a peer is named in that way too.
+func (p *syncPlan) withRegionOfZone(place hostlist.Place, peers []*endpointv3.LocalityLbEndpoints) hostlist.Place {
+	if place.Region != nil || place.Zone == nil {
+		return place
+	}
+	for _, peer := range peers {
+		if region := hostlist.RegionOfZone(p.groups, *place.Zone, peer.GetLocality()); region != "" {
+			place.Region = &region
+			break
+		}
+	}
+	return place
+}
+
+// newGroup creates a group for a host, if the models of its region, or else all models, agree on where it is.
 func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEndpoints) (int, error) {
+	known := p.withRegionOfZone(h.Place, models)
+	inRegion := hostlist.Place{Region: known.Region}
 	var candidates []*endpointv3.LocalityLbEndpoints
-	for _, model := range models {
-		group := completed(h.Place, model)
+	for _, model := range preferring(models, inRegion.Matches) {
+		group := completed(known, model)
 		if !slices.ContainsFunc(candidates, func(g *endpointv3.LocalityLbEndpoints) bool { return samePlace(g, group) }) {
 			candidates = append(candidates, group)
 		}
@@ -133,6 +151,7 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 	weights := p.localityWeights(group.GetPriority())
 	switch {
 	case h.LocalityWeight != nil || len(weights) == 0:
+	case p.isUnweighted(group.GetPriority()): // a weight would starve its other localities
 	case len(weights) == 1:
 		group.LoadBalancingWeight = wrapperspb.UInt32(weights[0])
 	default:
@@ -142,6 +161,14 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 	}
 	p.groups = append(p.groups, group)
 	return len(p.groups) - 1, nil
+}
+
+// isUnweighted reports whether a priority has hosts, but none in a locality with a weight.
+func (p *syncPlan) isUnweighted(priority uint32) bool {
+	hasHosts := func(g *endpointv3.LocalityLbEndpoints) bool {
+		return g.GetPriority() == priority && canonical.HasHosts(g)
+	}
+	return slices.ContainsFunc(p.old.GetEndpoints(), hasHosts) && !canonical.WeightedIn(p.old).Priorities[priority]
 }
 
 // localityWeights returns the distinct weights of the localities of a priority or, if it has none, of all localities.
