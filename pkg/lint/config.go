@@ -185,7 +185,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 		case *routev3.RouteConfiguration:
 			k.routeConfig(m, v)
 			k.grpcRDS(m, v.Path)
-			k.perFilterConfigs(m, v.Path, k.managersOf(m)...)
+			k.perFilterConfigs(m, v.Path, k.c.Deployment.ManagersOf(m)...)
 		case *routev3.RetryPolicy_RetryBackOff:
 			k.backOff(m, v.Path)
 		case *tcpv3.TcpProxy:

@@ -93,7 +93,7 @@ func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
 	if manager, inline := k.enclosing.(*hcmv3.HttpConnectionManager); inline {
 		return !mayChoose(manager)
 	}
-	managers := k.managersOf(rc)
+	managers := k.c.Deployment.ManagersOf(rc)
 	return len(managers) > 0 && !slices.ContainsFunc(managers, mayChoose)
 }
 

@@ -20,19 +20,6 @@ import (
 
 const rulePerFilterUnused = "per-filter-config-unused"
 
-// managersOf returns the connection managers that get a route configuration by RDS.
-func (k configCheck) managersOf(rc *routev3.RouteConfiguration) (managers []*hcmv3.HttpConnectionManager) {
-	if k.c.Deployment == nil {
-		return nil
-	}
-	for _, chain := range k.c.Deployment.Chains() {
-		if chain.Config == rc && chain.HTTP.GetRds() != nil {
-			managers = append(managers, chain.HTTP)
-		}
-	}
-	return managers
-}
-
 // perFilterConfigs reports the keys of typed_per_filter_config that name no filter of the managers that use the routes.
 func (k configCheck) perFilterConfigs(rc *routev3.RouteConfiguration, at diag.Path, managers ...*hcmv3.HttpConnectionManager) {
 	if len(managers) == 0 || coverage.LacksValueIn(k.c.Resource, "http_filters") { // a filter may be missing from a manager

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -56,7 +57,7 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 			continue
 		}
 
-		if doubt := c.doubtAbout(s, found, was, now, outside); doubt != "" {
+		if doubt := c.doubtAbout(ctx, s, found, was, now, outside); doubt != "" {
 			c.notes.Add(diag.Notef(codeContext, "the clusters outside the paths are not used, because %s", doubt))
 			continue
 		}
@@ -66,7 +67,7 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 }
 
 // doubtAbout says why the partners in one folder could mislead, or returns "". was and now have its changed assignments.
-func (c *Change) doubtAbout(s *search, partners, was, now []*File, outside []candidate) string {
+func (c *Change) doubtAbout(ctx context.Context, s *search, partners, was, now []*File, outside []candidate) string {
 	home := s.folders[s.folderOf(s.names[0])]
 	lost := namesOnlyIn(was, now)
 
@@ -77,15 +78,25 @@ func (c *Change) doubtAbout(s *search, partners, was, now []*File, outside []can
 		return "the change extends to " + phrase.Names(changed) + `; compare "." to include them`
 	}
 
-	// Only the first of equal clusters gets the hosts. Its routes can show that a loss is harmful, but not that an edit is safe.
-	if rivals := home.rivalBootstraps(partners); len(rivals) > 0 && len(lost) == 0 {
-		return "several bootstraps have them; add one of " + phrase.Names(rivals) + " to the paths"
+	rivals := home.rivalClusters(partners)
+	files := slices.Concat(partners, now)
+	if len(rivals) > 0 {
+		files = append(files, s.readNamesakes(ctx, home, partners)...)
+	}
+	linked := deployment.Link(grouping.Map(files, func(f *File) *eds.File { return f.File })...)
+
+	// If only one proxy gets the hosts, its routes can show that a loss is harmful, but not that an edit is safe.
+	for _, pair := range rivals {
+		if len(lost) == 0 && !linked.HaveSameAssignment(pair[0], pair[1]) {
+			bootstraps := []string{pair[0].Bootstrap.File, pair[1].Bootstrap.File}
+			return "several bootstraps have them; add one of " + phrase.Names(bootstraps) + " to the paths"
+		}
 	}
 
 	if len(lost) == 0 && dependsOnUnknownClient(slices.Concat(was, now), partners) {
 		return "gRPC would use locality weights that Envoy ignores, and no listener shows the client; pass --client"
 	}
-	return s.doubtAboutSubsets(home, partners, lost)
+	return s.doubtAboutSubsets(home, partners, linked, lost)
 }
 
 // dependsOnUnknownClient reports whether some files may be for gRPC, and have locality weights that Envoy ignores under their clusters.
@@ -112,8 +123,8 @@ func dependsOnUnknownClient(files, partners []*File) bool {
 }
 
 // doubtAboutSubsets is doubtAbout for clusters with subsets. Their hosts are judged only through the routes, whereas an assignment
-// without a cluster is judged as a whole.
-func (s *search) doubtAboutSubsets(home *folder, partners []*File, lost []string) string {
+// without a cluster is judged as a whole. linked has the partners together with those hosts.
+func (s *search) doubtAboutSubsets(home *folder, partners []*File, linked *deployment.Set, lost []string) string {
 	Link(partners)
 	divided := slices.DeleteFunc(ResourcesOf(partners), func(r *eds.Resource) bool {
 		isKept := home.names[r.Name] && !slices.Contains(lost, r.Name)
@@ -124,8 +135,10 @@ func (s *search) doubtAboutSubsets(home *folder, partners []*File, lost []string
 	}
 
 	for _, r := range divided {
-		selected := route.SelectedSubsets(partners[0].Deployments.Of(r), r.ClusterName(), &simulate.Options{})
-		if len(selected.Routes) == 0 || slices.ContainsFunc(selected.Routes, route.Selection.FilterMayChooseSubset) {
+		proxy := linked.Of(r)
+		selected := route.SelectedSubsets(proxy, r.ClusterName(), &simulate.Options{})
+		lacksOwnRoutes := proxy.Bootstrap != nil && proxy.MayLackSenders() && len(proxy.Senders(r.ClusterName())) == 0
+		if len(selected.Routes) == 0 || lacksOwnRoutes || slices.ContainsFunc(selected.Routes, route.Selection.FilterMayChooseSubset) {
 			return "the routes do not show which subsets of " + r.ClusterName() + " get requests"
 		}
 		if marks := hostload.OpenLabels(r, selected.Matches...); len(marks) > 0 {
@@ -156,19 +169,34 @@ func (s *search) hasUnreliableRoutes(f *File) bool {
 	})
 }
 
-// rivalBootstraps returns two bootstraps that have the same cluster for one of the folder's assignments, or nil.
-func (d *folder) rivalBootstraps(files []*File) []string {
-	owners := map[string]*eds.Bootstrap{}
+// rivalClusters returns pairs of clusters with one name, which ask for one of the folder's assignments in different bootstraps.
+func (d *folder) rivalClusters(files []*File) (pairs [][2]*eds.Resource) {
+	previous := map[string]*eds.Resource{}
 	for _, r := range ResourcesOf(files) {
 		if !awaitsServer(r) || !d.names[r.Name] || r.Bootstrap == nil {
 			continue
 		}
-		if first := owners[r.ClusterName()]; first != nil && first != r.Bootstrap {
-			return []string{first.File, r.Bootstrap.File}
+		if other := previous[r.ClusterName()]; other != nil && other.Bootstrap != r.Bootstrap {
+			pairs = append(pairs, [2]*eds.Resource{other, r})
 		}
-		owners[r.ClusterName()] = r.Bootstrap
+		previous[r.ClusterName()] = r
 	}
-	return nil
+	return pairs
+}
+
+// readNamesakes returns the further files in and below a folder that may have an assignment with one of its names.
+func (s *search) readNamesakes(ctx context.Context, home *folder, partners []*File) (files []*File) {
+	tree := s.config.Input.Tree
+	isRead := grouping.Set(withFollowed(partners), s.scope.Abs)
+	for _, name := range s.listCandidates(ctx, nil).paths {
+		if isRead[s.scope.Abs(name)] || !isWithin(s.folderOf(name), home.path) {
+			continue
+		}
+		if home.hasNameIn(textIn(tree, name)) && !s.isLeftOut(name) {
+			files = append(files, s.readUnpaired(tree, name)...)
+		}
+	}
+	return files
 }
 
 // includesClusters reports whether the paths have EDS clusters, or a bootstrap that leads to some, in the folder of a directory.

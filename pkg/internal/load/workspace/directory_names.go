@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -44,7 +45,7 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 }
 
 // clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster of their folder
-// asks for in vain. It returns that cluster for each.
+// or of Config.ClusterFile asks for in vain. It returns that cluster for each.
 func (w *Workspace) clustersByTitle(inputs, neighbours []*eds.Resource) map[*eds.Resource]*eds.Resource {
 	meant := map[*eds.Resource]*eds.Resource{}
 	unpaired := slices.DeleteFunc(slices.Clone(inputs), func(r *eds.Resource) bool { return !lacksCluster(r) || r.Name == "" })
@@ -52,28 +53,53 @@ func (w *Workspace) clustersByTitle(inputs, neighbours []*eds.Resource) map[*eds
 		return meant
 	}
 
-	type request struct{ folder, name string }
-	waiting, isSupplied := map[request]*eds.Resource{}, map[request]bool{}
-	for _, r := range slices.Concat(inputs, neighbours) {
-		if key := (request{w.folderOf(r.File), r.Name}); awaitsServer(r) {
-			waiting[key] = r
-		} else if r.Kind() == eds.KindAssignment && !isInline(r) {
-			isSupplied[key] = true
-		}
-	}
-
+	waiting, isAsked := w.findWaiting(slices.Concat(inputs, neighbours))
 	for _, a := range unpaired {
 		home := w.folderOf(a.File)
-		if waiting[request{home, a.Name}] != nil { // it is ambiguous
+		if isAsked[request{home, a.Name}] { // it is ambiguous
 			continue
 		}
 		for _, title := range deployment.TitlesOf(w.scope.Abs(a.File)) {
-			if key := (request{home, title}); waiting[key] != nil && !isSupplied[key] {
-				meant[a] = waiting[key]
+			if cluster := waiting.find(home, title); cluster != nil {
+				meant[a] = cluster
 			}
 		}
 	}
 	return meant
+}
+
+// waitingClusters has the clusters that ask a server for an assignment which the files lack.
+type waitingClusters map[request]*eds.Resource
+
+// anyFolder is the folder of the clusters from Config.ClusterFile.
+const anyFolder = "*"
+
+func (c waitingClusters) find(folder, name string) *eds.Resource {
+	return cmp.Or(c[request{folder, name}], c[request{anyFolder, name}])
+}
+
+// findWaiting also returns what any cluster without an assignment asks for.
+func (w *Workspace) findWaiting(resources []*eds.Resource) (waiting waitingClusters, isAsked map[request]bool) {
+	waiting, isAsked = waitingClusters{}, map[request]bool{}
+	for name, owners := range w.clusters {
+		if i := slices.IndexFunc(owners, awaitsServer); i >= 0 {
+			waiting[request{anyFolder, name}] = owners[i]
+		}
+	}
+
+	var supplied []request
+	for _, r := range resources {
+		if key := (request{w.folderOf(r.File), r.Name}); awaitsServer(r) {
+			waiting[key] = r
+			isAsked[key] = true
+		} else if r.Kind() == eds.KindAssignment && !isInline(r) {
+			supplied = append(supplied, key, request{anyFolder, r.Name})
+		}
+	}
+	for _, key := range supplied {
+		delete(waiting, key)
+	}
+	return waiting, isAsked
 }
 
 // writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
@@ -81,7 +107,7 @@ func (f *File) writtenResources() []*eds.Resource {
 	if f.Referenced || !f.isWrittenConfig() {
 		return nil
 	}
-	return slices.DeleteFunc(f.Used(), (*eds.Resource).Reported)
+	return slices.DeleteFunc(f.Used(), func(r *eds.Resource) bool { return r.Reported() || f.Deployments.SharesAssignment(r) })
 }
 
 // findRename returns the only assignment without a cluster and the only cluster without an assignment, or neither.

@@ -120,7 +120,8 @@ func (inv *Inventory) add(f *File) error {
 			leftOut = append(leftOut, r)
 		default:
 			leftOut = append(leftOut, r)
-			if inv.subject == "" || r.HasName(inv.subject) {
+			isOfInterest := inv.subject == "" || r.HasName(inv.subject)
+			if isOfInterest && !f.Deployments.SharesAssignment(r) {
 				withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
 			}
 			for _, p := range r.ProxyState() {

@@ -61,7 +61,7 @@ type File struct {
 	isCompared func(name string) bool
 	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
 	lendsRoutes bool
-	// lacksRoutes is set for a neighbour with such a cluster, if its folder has routes that could not be read.
+	// lacksRoutes is set for a file with the assignment of such a cluster, if its folder has routes that could not be read.
 	lacksRoutes bool
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.
 	mayBeMisshapen bool

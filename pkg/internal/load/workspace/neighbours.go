@@ -124,6 +124,7 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
 	found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
 	found = s.withRoutes(s.withoutContested(s.withoutRivalTemplates(found)))
+	s.dropRepeatedClusters(found)
 	return Neighbourhood{Files: found, Notes: slices.Concat(list.notes, notes, unusableNotes(s.unusable))}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -15,15 +17,15 @@ import (
 // folder is a directory with its role directories, in which some assignments look for their clusters by name. They look no further
 // up, because a bootstrap there is often for development, or for another environment.
 type folder struct {
-	path  string   // see folderOf
-	files []string // of those assignments
+	path  string  // see folderOf
+	files []*File // of those assignments
+	// environments has the test environments that those files are named for.
+	environments map[string]bool
 	// names has what a cluster may ask for. phrases repeats those that are more than one word.
 	names   map[string]bool
 	phrases []string
 	// These say what the inputs have in the folder.
 	hasClusters, hasBootstrap, hasNamedFile bool
-	// hasUnusableRoutes is set if a neighbour with routes is a template or is damaged.
-	hasUnusableRoutes bool
 }
 
 func (w *Workspace) folderOf(file string) string { return deployment.DirectoryOf(w.scope.Abs(file)) }
@@ -54,7 +56,7 @@ func (s *search) seekClusters(files, inputs []*File) {
 func (s *search) folderFor(f *File) *folder {
 	path := s.folderOf(f.Name)
 	if s.folders[path] == nil {
-		s.folders[path] = &folder{path: path, names: map[string]bool{}}
+		s.folders[path] = &folder{path: path, names: map[string]bool{}, environments: map[string]bool{}}
 	}
 	return s.folders[path]
 }
@@ -66,7 +68,8 @@ func (d *folder) add(f *File, titles []string) {
 		names = append(names, titles...)
 	}
 
-	d.files = append(d.files, f.Name)
+	d.files = append(d.files, f)
+	d.environments[deployment.TestEnvironmentOf(f.Name)] = true
 	d.hasNamedFile = d.hasNamedFile || f.Named
 	for _, name := range names {
 		d.names[name] = true
@@ -88,16 +91,16 @@ func unpairedNames(f *File) (names []string) {
 // mayAskByName reports whether a text may have one of the clusters that are sought in its folder.
 func (s *search) mayAskByName(text eds.FollowedFile) bool {
 	home := s.folders[s.folderOf(text.Name)]
-	if home == nil || !hasEDSClusters(text.Source) {
-		return false
-	}
+	return home != nil && hasEDSClusters(text.Source) && home.hasNameIn(text.Source)
+}
 
-	for word := range bytes.FieldsFuncSeq(text.Source, isSeparator) {
-		if home.names[string(word)] {
+func (d *folder) hasNameIn(text []byte) bool {
+	for word := range bytes.FieldsFuncSeq(text, isSeparator) {
+		if d.names[string(word)] {
 			return true
 		}
 	}
-	return slices.ContainsFunc(home.phrases, func(name string) bool { return containsWord(text.Source, name) })
+	return slices.ContainsFunc(d.phrases, func(name string) bool { return containsWord(text, name) })
 }
 
 // servedFolder returns the folder with an assignment for which one of a file's clusters asks a server, or nil.
@@ -114,37 +117,52 @@ func (s *search) servedFolder(f *File) *folder {
 }
 
 // withoutTestProxies leaves out a directory's clusters if only files such as envoy-dev.yaml have them. Those of production are
-// then elsewhere, and may differ. Otherwise such files go last, because only the first of equal clusters gets the hosts.
+// then elsewhere, and may differ.
 func (s *search) withoutTestProxies(files []*File) (_ []*File, notes diag.Notes) {
-	isForTests := map[*File]bool{}
 	for _, group := range grouping.By(files, s.servedFolder) {
 		home := s.servedFolder(group[0])
-		if home == nil || home.hasNamedFile {
-			continue
-		}
-		for _, f := range group {
-			isForTests[f] = !home.suits(f)
-		}
-		if slices.ContainsFunc(group, func(f *File) bool { return !isForTests[f] }) {
+		if home == nil || home.hasNamedFile || slices.ContainsFunc(group, home.suits) {
 			continue
 		}
 
 		notes.Add(diag.Notef(codeContext, "the clusters in %s are not used, because they seem to be for another environment", phrase.Names(namesOf(group))))
 		files = slices.DeleteFunc(files, func(f *File) bool { return s.servedFolder(f) == home })
 	}
+	return files, notes
+}
 
-	first := slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return isForTests[f] })
-	last := slices.DeleteFunc(files, func(f *File) bool { return !isForTests[f] })
-	return append(first, last...), notes
+// dropRepeatedClusters takes from a directory's test proxies the clusters that another file has too. Their routes may select
+// subsets that only the hosts of their own environment have.
+func (s *search) dropRepeatedClusters(files []*File) {
+	var forTests []*File
+	others := map[request][]*eds.Cluster{}
+	for _, f := range files {
+		switch home := s.servedFolder(f); {
+		case home == nil, home.hasNamedFile:
+		case !home.suits(f):
+			forTests = append(forTests, f)
+		default:
+			for _, r := range f.Resources {
+				if key := (request{home.path, r.Name}); awaitsServer(r) {
+					others[key] = append(others[key], r.Cluster)
+				}
+			}
+		}
+	}
+
+	isRepeated := func(r *eds.Resource) bool {
+		isEqual := func(other *eds.Cluster) bool { return proto.Equal(other.Message, r.Cluster.Message) }
+		return awaitsServer(r) && slices.ContainsFunc(others[request{s.folderOf(r.File), r.Name}], isEqual)
+	}
+	for _, f := range forTests {
+		f.Resources = slices.DeleteFunc(f.Resources, isRepeated)
+	}
 }
 
 // suits is false for a neighbour that references nothing, and is named for a test environment that no assignment is named for.
 func (d *folder) suits(f *File) bool {
 	environment := deployment.TestEnvironmentOf(f.Name)
-	if environment == "" || len(f.Followed) > 0 {
-		return true
-	}
-	return slices.ContainsFunc(d.files, func(name string) bool { return deployment.TestEnvironmentOf(name) == environment })
+	return environment == "" || len(f.Followed) > 0 || d.environments[environment]
 }
 
 func hasEDSCluster(r *eds.Resource) bool {

@@ -17,8 +17,7 @@ func (s *search) withRoutes(files []*File) []*File {
 	byFolder := grouping.By(unread, s.folderOf)
 	paths := grouping.Map(byFolder, func(names []string) string { return s.folderOf(names[0]) })
 
-	homes := grouping.Map(files, s.servedFolder)
-	for _, home := range grouping.Distinct(homes) {
+	for _, home := range grouping.Distinct(grouping.Map(files, s.servedFolder)) {
 		if home == nil || home.hasBootstrap {
 			continue
 		}
@@ -26,10 +25,6 @@ func (s *search) withRoutes(files []*File) []*File {
 		if i := slices.Index(paths, home.path); i >= 0 && !hasRoutesBelow {
 			files = append(files, s.readRoutes(home, byFolder[i])...)
 		}
-	}
-
-	for i, home := range homes {
-		files[i].lacksRoutes = home != nil && home.hasUnusableRoutes
 	}
 	return withoutReferenced(files, nil)
 }
@@ -45,7 +40,9 @@ func (s *search) readRoutes(home *folder, names []string) (files []*File) {
 		switch f := s.fillAddresses(s.parseNeighbour(name, data)); {
 		case f.Unevaluated(), f.isDamaged():
 			s.unusable = append(s.unusable, f)
-			home.hasUnusableRoutes = true
+			for _, hosts := range home.files {
+				hosts.lacksRoutes = true
+			}
 			return nil
 		case !f.isWrittenConfig(): // a dump, or another program's file
 		case s.isForOthers(name, home):
@@ -74,11 +71,11 @@ func hidesClusters(f *File, lenders []*File) bool {
 func (s *search) isForOthers(name string, home *folder) bool {
 	output, _ := placeholder.RenderedName(name)
 	label := deployment.LabelOf(output)
-	if label.IsEmpty() || label.NamesResource() {
+	if !label.MayNameDeployment() {
 		return false
 	}
-	return slices.ContainsFunc(home.files, func(file string) bool {
-		return deployment.LabelOf(s.scope.Abs(file)).OtherDeployments("")(label)
+	return slices.ContainsFunc(home.files, func(f *File) bool {
+		return deployment.LabelOf(s.scope.Abs(f.Name)).OtherDeployments("")(label)
 	})
 }
 

@@ -16,7 +16,6 @@ type selection struct {
 	holders   map[string]*File       // the input that reports a file's resources, by the absolute path of the file
 	replaced  map[*File]bool         // the inputs that only a neighbour loads
 	outside   map[string]bool        // the names of the files that are not reported
-	unrouted  map[string]bool        // the names of those whose folder has routes that could not be read
 	resources map[*eds.Resource]bool // those whose cluster or bootstrap is in such a file
 	broken    map[*eds.Cluster]bool  // for each cluster in such a file, whether a client rejects it on its own
 	served    []*eds.Resource        // an assignment for each sound cluster in such a file that asks a server for it
@@ -27,7 +26,7 @@ type selection struct {
 // newSelection selects the subjects among some unlinked inputs, and the files that they reference.
 func newSelection(files, subjects, neighbours []*File) *selection {
 	s := &selection{
-		holders: map[string]*File{}, replaced: map[*File]bool{}, outside: map[string]bool{}, unrouted: map[string]bool{},
+		holders: map[string]*File{}, replaced: map[*File]bool{}, outside: map[string]bool{},
 		resources: map[*eds.Resource]bool{}, broken: map[*eds.Cluster]bool{}, misshapen: misshapenIn(neighbours),
 	}
 
@@ -51,7 +50,6 @@ func newSelection(files, subjects, neighbours []*File) *selection {
 	for _, f := range neighbours {
 		for _, name := range withFollowed([]*File{f}) {
 			s.outside[name] = true
-			s.unrouted[name] = f.lacksRoutes
 		}
 	}
 	for _, name := range withFollowed(files) {

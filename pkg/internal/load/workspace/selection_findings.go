@@ -52,11 +52,18 @@ func (s *selection) noteServed(files, neighbours []*File) {
 		return
 	}
 
+	sources := grouping.Map(s.served, func(r *eds.Resource) string { return r.Cluster.File })
+	for _, r := range ResourcesOf(neighbours) {
+		if files[0].Deployments.SharesAssignment(r) {
+			sources = append(sources, r.File)
+		}
+	}
+
 	first := s.served[0]
 	note := diag.Note{Code: codeContext, File: first.File, Text: ContextNote(first)}
-	if len(s.served) > 1 {
+	if len(sources) > 1 {
 		note.File = ""
-		note.Text = ClustersNote(grouping.Map(s.served, func(r *eds.Resource) string { return r.Cluster.File }))
+		note.Text = ClustersNote(sources)
 	}
 	note.Text += routesClause(neighbours)
 

@@ -71,7 +71,7 @@ func (f *File) distinctUses(needsSubsets bool) (resources []*eds.Resource) {
 			isUseless = !f.Named // a named file may be simulated for one subset, or with --metadata-match
 			f.notes.Add(openSubsetsNote(r, marks, f.Named))
 		}
-		if !isUseless && !f.Named && f.selection.hasUnreadSubsets(r) {
+		if !isUseless && !f.Named && f.hasUnreadSubsets(r, needsSubsets) {
 			isUseless = true
 			f.notes.Add(diag.Notef(codeContext, "the routes to %s were not read, %s", r.ClusterName(), simulatedTogether))
 		}
@@ -100,9 +100,16 @@ func (f *File) distinctUses(needsSubsets bool) (resources []*eds.Resource) {
 	return resources
 }
 
-// hasUnreadSubsets reports whether the routes that choose among the hosts of a served assignment were skipped.
-func (s *selection) hasUnreadSubsets(r *eds.Resource) bool {
-	return s.isServed(r) && s.unrouted[r.NamedBy.File] && r.HasSubsets()
+// hasUnreadSubsets reports whether the routes that choose among the hosts of a served assignment were skipped, or are unknown
+// although every request would fail without them.
+func (f *File) hasUnreadSubsets(r *eds.Resource, needsSubsets bool) bool {
+	if !f.selection.isServed(r) || !r.HasSubsets() {
+		return false
+	}
+	if f.lacksRoutes {
+		return true
+	}
+	return needsSubsets && route.DependsOnUnreadRoutes(f.Deployments.Of(r), r)
 }
 
 func (f *File) leavesSubsetToFilter(r *eds.Resource) bool {

@@ -17,7 +17,7 @@ import (
 func (s *Set) BorrowRoutes(from func() []*Deployment) { s.lenders = from }
 
 // UsersOf returns d with all its routes, and the other deployments whose routes lead to one of its clusters: those of nearby
-// files, or else of the files that supplied the cluster.
+// files and of proxies that share its assignment, or else of the files that supplied the cluster.
 func (d *Deployment) UsersOf(cluster string) []*Deployment {
 	d = cmp.Or(d.whole, d)
 	own := d.Assignment(cluster)
@@ -25,7 +25,7 @@ func (d *Deployment) UsersOf(cluster string) []*Deployment {
 		return []*Deployment{d}
 	}
 
-	users := d.set.users()[own]
+	users := d.set.usersOf(own)
 	if len(users)+len(d.Listeners()) > 0 {
 		return grouping.Distinct(append([]*Deployment{d}, users...))
 	}
@@ -35,7 +35,7 @@ func (d *Deployment) UsersOf(cluster string) []*Deployment {
 		return []*Deployment{d}
 	}
 	for _, lender := range lenders {
-		if isRouted := len(lender.set.users()[lender.Assignment(cluster)]) > 0; isRouted {
+		if isRouted := len(lender.set.usersOf(lender.Assignment(cluster))) > 0; isRouted {
 			users = append(users, lender.UsersOf(cluster)...)
 		}
 	}
@@ -59,7 +59,8 @@ func (d *Deployment) HasHTTPUser(r *eds.Resource) bool {
 }
 
 // LendersOf returns the proxies from BorrowRoutes that have the cluster of an assignment. Those that load different files may be
-// different environments, so then only the ones that load the assignment's own file count, or else the one that supplied the cluster.
+// different environments, so then only the ones that load the assignment's own file count, or else the one that supplied the cluster
+// and those with the same hosts. Proxies without hosts count together.
 func (s *Set) LendersOf(r *eds.Resource) []*Deployment {
 	if s.lenders == nil {
 		return nil
@@ -78,18 +79,23 @@ func (s *Set) LendersOf(r *eds.Resource) []*Deployment {
 	byFile := map[string][]*Deployment{}
 	for _, d := range all {
 		if lent := d.Assignment(cluster); lent != nil && proto.Equal(lent.Cluster.Message, settings) {
-			file := s.absolute(lent.File)
+			file := s.fileOfHosts(lent)
 			byFile[file] = append(byFile[file], d)
 		}
 	}
 
-	switch loaders := byFile[s.absolute(r.File)]; {
-	case len(loaders) > 0:
+	if loaders := byFile[s.absolute(r.File)]; len(loaders) > 0 {
 		return loaders
-	case len(byFile) == 1:
-		return slices.Collect(maps.Values(byFile))[0]
 	}
-	return []*Deployment{all[supplier]}
+	return byFile[s.fileOfHosts(all[supplier].Assignment(cluster))]
+}
+
+// fileOfHosts returns "" for an EDS cluster whose assignment was not read.
+func (s *Set) fileOfHosts(r *eds.Resource) string {
+	if needsAssignment(r) {
+		return ""
+	}
+	return s.absolute(r.File)
 }
 
 // IsLoadedByLender reports whether a proxy from BorrowRoutes loads the file of an assignment. d may be nil.
@@ -109,13 +115,15 @@ func (s *Set) absolute(name string) string {
 	return filepath.Join(s.cwd, name)
 }
 
+func (s *Set) usersOf(r *eds.Resource) []*Deployment { return s.users()[s.asListed(r)] }
+
 // findUsers returns the deployments whose routes or mirrors lead to each cluster.
 func (s *Set) findUsers() map[*eds.Resource][]*Deployment {
 	users := map[*eds.Resource][]*Deployment{}
 	for _, d := range s.Deployments {
 		routed := slices.Collect(maps.Keys(d.allSenders()))
 		for _, cluster := range slices.AppendSeq(routed, maps.Keys(d.allMirrors())) {
-			if r := d.Assignment(cluster); r != nil {
+			if r := s.asListed(d.Assignment(cluster)); r != nil {
 				users[r] = append(users[r], d)
 			}
 		}

@@ -21,6 +21,11 @@ type Deployment struct {
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses int
 
+	// receivers are the proxies to which a server may send these listeners and routes. See linkServedRouting.
+	receivers []*Deployment
+	// hasServedListeners is set if the proxy is among the receivers of some listeners.
+	hasServedListeners bool
+
 	aggregates []*eds.Cluster
 	routing    routing
 	whole      *Deployment // that this one was narrowed from, or nil
@@ -41,7 +46,12 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	if d.bootstrapIsComplete() {
 		return d.Bootstrap.Assignments[cluster] // a live source lists only the clusters that were asked for
 	}
-	return onlyNearest(d.set.clusters, cluster, d.set.locate(d.File))
+
+	found, _ := d.set.clusters.nearest(cluster, d.set.locate(d.File), parentDirectory)
+	if len(found) == 0 {
+		return d.assignmentOfReceivers(cluster)
+	}
+	return only(found)
 }
 
 // ClientLacks reports whether a running gRPC client says that it has no usable version of a cluster. d may be nil.
@@ -87,11 +97,12 @@ func (d *Deployment) RouteConfig(name string) *eds.RouteConfig {
 			return rc
 		}
 	}
-	return onlyNearest(d.set.routes, name, d.set.locate(d.File))
+	found, _ := d.set.routes.nearest(name, d.set.locate(d.File), parentDirectory)
+	return only(found)
 }
 
-func onlyNearest[T any](x index[*T], name string, from location) *T {
-	if found, _ := x.nearest(name, from, parentDirectory); len(found) == 1 {
+func only[T any](found []*T) *T {
+	if len(found) == 1 {
 		return found[0]
 	}
 	return nil

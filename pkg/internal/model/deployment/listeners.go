@@ -4,10 +4,57 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // LacksListeners reports whether the proxy gets listeners from LDS that are not in the input.
 func (d *Deployment) LacksListeners() bool {
 	usesLDS := d.Bootstrap != nil && d.Bootstrap.Message.GetDynamicResources().GetLdsConfig() != nil
 	return usesLDS && !slices.ContainsFunc(d.listeners, func(l eds.Listener) bool { return l.File != d.Bootstrap.File })
+}
+
+// linkServedRouting gives the listeners and routes without a bootstrap to those of their folder that get listeners from a server.
+// Files in other folders, or with a deployment's name, are often examples or belong to another environment.
+func (s *Set) linkServedRouting() {
+	proxies := index[*Deployment]{}
+	for _, d := range s.Deployments {
+		if d.asksServerForListeners() {
+			proxies.add("", s.locate(d.File), d)
+		}
+	}
+
+	for _, d := range s.Deployments {
+		if d.Bootstrap != nil || len(d.listeners)+len(d.routes) == 0 {
+			continue
+		}
+		at := s.locate(d.File)
+		if label := (FileLabel{at, words(at.label)}); label.MayNameDeployment() {
+			continue
+		}
+
+		d.receivers, _ = proxies.nearest("", at, sameDirectory)
+		for _, proxy := range d.receivers {
+			proxy.hasServedListeners = proxy.hasServedListeners || len(d.listeners) > 0
+		}
+	}
+}
+
+func (d *Deployment) asksServerForListeners() bool {
+	if d.Bootstrap == nil || d.dumped {
+		return false
+	}
+	source := d.Bootstrap.Message.GetDynamicResources().GetLdsConfig()
+	return source != nil && envoyapi.SourceFile(source) == ""
+}
+
+// assignmentOfReceivers returns nil if the cluster has several assignments, because the routes may be meant for only one of them.
+func (d *Deployment) assignmentOfReceivers(cluster string) *eds.Resource {
+	var found []*eds.Resource
+	for _, proxy := range d.receivers {
+		if r := proxy.clusters[cluster]; r != nil && d.set.paired[r] != r {
+			found = append(found, d.set.asListed(r))
+		}
+	}
+	return only(grouping.Distinct(found))
 }

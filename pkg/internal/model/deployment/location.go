@@ -191,9 +191,10 @@ func LabelOf(file string) *FileLabel {
 // IsEmpty reports whether the name of the file has only role words.
 func (l *FileLabel) IsEmpty() bool { return l.label == "" }
 
-// NamesResource reports whether a file is named after what it holds, as routes/main.yaml is, and not after a deployment.
-func (l *FileLabel) NamesResource() bool {
-	return isResourceWord(filepath.Base(l.realDir)) && !slices.ContainsFunc(l.words, isEnvironmentWord)
+// MayNameDeployment is false if the name of a file has only role words, or says what it holds, as routes/main.yaml does.
+func (l *FileLabel) MayNameDeployment() bool {
+	namesResource := isResourceWord(filepath.Base(l.realDir)) && !slices.ContainsFunc(l.words, isEnvironmentWord)
+	return !l.IsEmpty() && !namesResource
 }
 
 // TestEnvironmentOf returns the environment other than production that a file or its directory is named for, or "".

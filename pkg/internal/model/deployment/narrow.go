@@ -46,7 +46,7 @@ func (s *Set) Narrow(files ...*eds.File) *Set {
 func (d *Deployment) withRouting(kept map[proto.Message]bool) *Deployment {
 	return &Deployment{
 		File: d.File, Bootstrap: d.Bootstrap, set: d.set, clusters: d.clusters, aggregates: d.aggregates,
-		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d,
+		retired: d.retired, dumped: d.dumped, cdsResponses: d.cdsResponses, whole: d, receivers: d.receivers,
 		listeners: slices.DeleteFunc(slices.Clone(d.listeners), func(l eds.Listener) bool { return !kept[l.Message] }),
 		routes:    slices.DeleteFunc(slices.Clone(d.routes), func(rc eds.RouteConfig) bool { return !kept[rc.Message] }),
 	}

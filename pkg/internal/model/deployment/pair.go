@@ -76,6 +76,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 	}
 
 	paired := map[*eds.Resource]*eds.Resource{}
+	var offers []offer
 	for _, a := range assignments {
 		candidates, passedOver := byName.nearest(a.Name, s.locationOf(a), limit)
 		distinct, agree := distinctClusters(candidates)
@@ -86,6 +87,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 			for _, c := range distinct {
 				joined := attachCluster(a, c)
 				s.replaced[a], s.replaced[c] = append(s.replaced[a], joined), nil
+				offers = append(offers, offersToEquals(a, joined, candidates)...)
 				if paired[c] != nil {
 					joined = c // with several candidates, the cluster's endpoints remain unknown
 				}
@@ -100,6 +102,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 
 	maps.Copy(paired, s.paired) // nearer pairs take precedence
 	s.paired = paired
+	s.share(offers)
 	return rest
 }
 

@@ -1,13 +1,10 @@
 package deployment
 
 import (
-	"path/filepath"
 	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 )
 
@@ -19,36 +16,18 @@ type otherRequests struct {
 
 // MayGetRequests reports whether anything but a TCP proxy may use a cluster. d may be nil.
 func (d *Deployment) MayGetRequests(cluster string) bool {
-	if !d.Usage(cluster).OnlyTCP() || d.hasHTTPNeighbour(cluster) {
+	if !d.Usage(cluster).OnlyTCP() {
+		return true
+	}
+	return slices.ContainsFunc(d.UsersOf(cluster), func(user *Deployment) bool { return user.maySendRequests(cluster) })
+}
+
+func (d *Deployment) maySendRequests(cluster string) bool {
+	if d.Usage(cluster).HTTP {
 		return true
 	}
 	d.routing.findOthers.Do(func() { d.routing.others = d.findOtherRequests() })
 	return d.routing.others.toAnyCluster || d.routing.others.clusters[cluster]
-}
-
-// hasHTTPNeighbour reports whether another bootstrap of the folder asks a server for the same assignment, and sends it HTTP
-// requests. A served file is linked to only one of them.
-func (d *Deployment) hasHTTPNeighbour(cluster string) bool {
-	own := d.Assignment(cluster)
-	if d.dumped || !asksServer(own) {
-		return false
-	}
-
-	return slices.ContainsFunc(d.set.Deployments, func(other *Deployment) bool {
-		theirs := other.Assignment(cluster)
-		if filepath.Dir(other.File) != filepath.Dir(d.File) || !asksServer(theirs) {
-			return false
-		}
-		return theirs.Absent && theirs.Name == own.Name && other.Usage(cluster).HTTP
-	})
-}
-
-func asksServer(r *eds.Resource) bool {
-	if r == nil || r.Cluster == nil {
-		return false
-	}
-	source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
-	return source != nil && envoyapi.SourceFile(source) == ""
 }
 
 func (d *Deployment) findOtherRequests() otherRequests {

@@ -111,6 +111,28 @@ func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name 
 	return chains
 }
 
+// ManagersOf returns the connection managers, in any linked file, that get a route configuration by RDS. d may be nil.
+func (d *Deployment) ManagersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpConnectionManager {
+	if d == nil {
+		return nil
+	}
+	return d.set.managers()[rc]
+}
+
+type managersByRoutes map[*routev3.RouteConfiguration][]*hcmv3.HttpConnectionManager
+
+func (s *Set) findManagers() managersByRoutes {
+	managers := managersByRoutes{}
+	for _, d := range s.Deployments {
+		for _, c := range d.Chains() {
+			if c.Config != nil && c.HTTP.GetRds() != nil {
+				managers[c.Config] = append(managers[c.Config], c.HTTP)
+			}
+		}
+	}
+	return managers
+}
+
 func listenerChains(l eds.Listener) []*Chain {
 	whole := Chain{Parts: []Part{{l.File, l.Message}}, Listener: l.Message}
 	whole.Name = whole.ListenerName()

@@ -34,10 +34,11 @@ func (d *Deployment) allSenders() map[string][]Sender {
 	return d.routing.senders
 }
 
-// MayLackSenders reports whether listeners or routes that Senders does not know could lead to any cluster.
+// MayLackSenders reports whether listeners or routes that the input lacks could lead to any cluster.
 func (d *Deployment) MayLackSenders() bool {
 	lacksListeners, hidesSenders := d.gaps()
-	return lacksListeners || hidesSenders
+	hasListeners := d.hasServedListeners || !lacksListeners
+	return !hasListeners || hidesSenders
 }
 
 // HasAllSenders reports whether the input has routes, and lacks none. A dump has the listeners of LDS in its bootstrap's file.

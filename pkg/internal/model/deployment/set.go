@@ -26,10 +26,12 @@ type Set struct {
 	docs      map[string][]*document.Document // likewise
 
 	replaced map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
-	paired   map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
+	paired   map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry, or the entry if it has several
+	listed   map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
 
-	users   func() map[*eds.Resource][]*Deployment // see findUsers
-	lenders func() []*Deployment                   // see BorrowRoutes; may be nil
+	users    func() map[*eds.Resource][]*Deployment // see findUsers
+	managers func() managersByRoutes
+	lenders  func() []*Deployment // see BorrowRoutes; may be nil
 
 	groups   map[group]*Deployment
 	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
@@ -48,7 +50,7 @@ func Link(files ...*eds.File) *Set {
 	s := &Set{
 		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
 		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
-		docs: map[string][]*document.Document{},
+		docs: map[string][]*document.Document{}, listed: map[*eds.Resource]*eds.Resource{},
 	}
 	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
 
@@ -77,12 +79,14 @@ func Link(files ...*eds.File) *Set {
 	for _, f := range files {
 		s.addFile(f)
 	}
+	s.linkServedRouting()
 	s.users = sync.OnceValue(s.findUsers)
+	s.managers = sync.OnceValue(s.findManagers)
 	return s
 }
 
 // Resources returns the resources of a linked file. An assignment appears once for each cluster that asks for it, and
-// replaces the entries of those clusters.
+// replaces the entries of those clusters. Of equal clusters, only the first counts.
 func (s *Set) Resources(f *eds.File) []*eds.Resource {
 	out := make([]*eds.Resource, 0, len(f.Resources))
 	for _, r := range f.Resources {

@@ -136,8 +136,11 @@ func (c *comparison) isHiddenByTemplate(p diff.Pair) bool {
 
 // markChanged records that an assignment, which may be nil, differs.
 func (s *side) markChanged(a *workspace.Assignment) {
-	if a != nil && s.proxyOf[a.Deployment] != nil {
-		s.proxyOf[a.Deployment].changed = true
+	if a == nil {
+		return
+	}
+	for _, p := range s.proxiesUsing(a, a.ClusterName()) {
+		p.changed = true
 	}
 }
 
