@@ -1,8 +1,8 @@
 package workspace
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,8 +32,10 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 		}
 	}
 
-	meant := w.clustersByTitle(all, slices.Concat(grouping.Map(neighbours, (*File).writtenResources)...))
+	waiting := w.findWaiting(all, neighbours)
+	meant := w.clustersByTitle(all, waiting)
 	for _, d := range directories {
+		maps.Copy(meant, w.clustersByOwnName(d, written[d.path], waiting))
 		if a, cluster := d.findRename(written[d.path], w.config.Input.Tree); a != nil {
 			meant[a] = cluster
 		}
@@ -46,21 +48,11 @@ func (w *Workspace) checkNames(files, neighbours []*File) {
 
 // clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster of their folder
 // or of Config.ClusterFile asks for in vain. It returns that cluster for each.
-func (w *Workspace) clustersByTitle(inputs, neighbours []*eds.Resource) map[*eds.Resource]*eds.Resource {
+func (w *Workspace) clustersByTitle(inputs []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
 	meant := map[*eds.Resource]*eds.Resource{}
-	unpaired := slices.DeleteFunc(slices.Clone(inputs), func(r *eds.Resource) bool { return !lacksCluster(r) || r.Name == "" })
-	if len(unpaired) == 0 {
-		return meant
-	}
-
-	waiting, isAsked := w.findWaiting(slices.Concat(inputs, neighbours))
-	for _, a := range unpaired {
-		home := w.folderOf(a.File)
-		if isAsked[request{home, a.Name}] { // it is ambiguous
-			continue
-		}
+	for _, a := range w.unaskedAmong(inputs, waiting) {
 		for _, title := range deployment.TitlesOf(w.scope.Abs(a.File)) {
-			if cluster := waiting.find(home, title); cluster != nil {
+			if cluster := waiting.byRequest.find(w.folderOf(a.File), title); cluster != nil {
 				meant[a] = cluster
 			}
 		}
@@ -68,38 +60,27 @@ func (w *Workspace) clustersByTitle(inputs, neighbours []*eds.Resource) map[*eds
 	return meant
 }
 
-// waitingClusters has the clusters that ask a server for an assignment which the files lack.
-type waitingClusters map[request]*eds.Resource
+// clustersByOwnName is clustersByTitle for the assignments that have the name of a cluster instead of its service_name. The whole
+// directory must have been read, because any of its files may have the right assignment.
+func (w *Workspace) clustersByOwnName(d directory, resources []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
+	meant := map[*eds.Resource]*eds.Resource{}
+	for _, a := range w.unaskedAmong(resources, waiting) {
+		if cluster := waiting.byOwnName.find(w.folderOf(a.File), a.Name); cluster != nil {
+			meant[a] = cluster
+		}
+	}
 
-// anyFolder is the folder of the clusters from Config.ClusterFile.
-const anyFolder = "*"
-
-func (c waitingClusters) find(folder, name string) *eds.Resource {
-	return cmp.Or(c[request{folder, name}], c[request{anyFolder, name}])
+	if len(meant) == 0 || slices.ContainsFunc(d.files, (*File).isDamaged) || !d.isComplete(w.config.Input.Tree) {
+		return nil
+	}
+	return meant
 }
 
-// findWaiting also returns what any cluster without an assignment asks for.
-func (w *Workspace) findWaiting(resources []*eds.Resource) (waiting waitingClusters, isAsked map[request]bool) {
-	waiting, isAsked = waitingClusters{}, map[request]bool{}
-	for name, owners := range w.clusters {
-		if i := slices.IndexFunc(owners, awaitsServer); i >= 0 {
-			waiting[request{anyFolder, name}] = owners[i]
-		}
-	}
-
-	var supplied []request
-	for _, r := range resources {
-		if key := (request{w.folderOf(r.File), r.Name}); awaitsServer(r) {
-			waiting[key] = r
-			isAsked[key] = true
-		} else if r.Kind() == eds.KindAssignment && !isInline(r) {
-			supplied = append(supplied, key, request{anyFolder, r.Name})
-		}
-	}
-	for _, key := range supplied {
-		delete(waiting, key)
-	}
-	return waiting, isAsked
+// unaskedAmong returns the assignments without a cluster, except those whose cluster is ambiguous.
+func (w *Workspace) unaskedAmong(resources []*eds.Resource, waiting waitingClusters) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(resources), func(r *eds.Resource) bool {
+		return !lacksCluster(r) || r.Name == "" || waiting.isAsked[request{w.folderOf(r.File), r.Name}]
+	})
 }
 
 // writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
