@@ -72,8 +72,7 @@ func TestOrderOfEqualBootstrapsChangesNoExitCode(t *testing.T) {
 		commands = append(commands,
 			"validate --fail-on warning "+paths,
 			"simulate --max-failed 0% "+paths,
-			"diff --base HEAD --gate harm --max-load 1.5 "+paths,
-			"diff --base HEAD --max-shift 30% "+paths,
+			"diff --base HEAD --gate harm --max-load 1.5 --max-shift 30% "+paths,
 		)
 	}
 

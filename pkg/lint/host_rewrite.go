@@ -16,7 +16,7 @@ func hostRewrite(c *Context, report func(diag.Problem)) {
 	if kind := eds.ClusterType(c.Cluster.Message); kind != eds.TypeStatic && kind != eds.TypeEDS {
 		return
 	}
-	if !c.Deployment.Usage(c.ClusterName()).RewritesHost {
+	if !c.Deployment.JointUsage(c.ClusterName()).RewritesHost {
 		return
 	}
 

@@ -47,6 +47,17 @@ func (d *Deployment) Usage(cluster string) Usage {
 	return d.routing.usages[cluster]
 }
 
+// JointUsage is Usage for all linked routes that lead to the hosts of a cluster, including those of other proxies. d may be nil.
+func (d *Deployment) JointUsage(cluster string) Usage {
+	usage := d.Usage(cluster)
+	if r := d.Assignment(cluster); r != nil {
+		for _, user := range d.set.usersOf(r) {
+			usage = usage.union(user.Usage(cluster))
+		}
+	}
+	return usage
+}
+
 // Usages returns the usage of every cluster that a route, a proxy or an aggregate cluster names.
 func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 	all := map[string]Usage{}

@@ -176,7 +176,7 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 	}
 
 	successor := proxies.New
-	if awaiting := c.now.proxyAwaiting(removed); awaiting != nil || c.was.hasFolderCluster(removed) {
+	if awaiting := c.now.proxyAwaiting(removed, c.was); awaiting != nil || c.was.hasFolderCluster(removed) {
 		successor = awaiting // a cluster that the user did not name never shows a removal to be safe
 	}
 

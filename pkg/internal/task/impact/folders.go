@@ -51,16 +51,16 @@ func (c *chainComparison) servedEdits(targets []simulate.Target) (names []string
 }
 
 // proxyAwaiting returns a proxy in the folder of a removed assignment that uses its cluster, which now asks for it in vain. It may
-// return nil.
-func (s *side) proxyAwaiting(removed *eds.Resource) *proxy {
+// return nil. old is the side that has the assignment.
+func (s *side) proxyAwaiting(removed *eds.Resource, old *side) *proxy {
 	if !isPairedByName(removed) || !shareFolder(removed.File, removed.Cluster.File) {
 		return nil
 	}
 
-	name := removed.ClusterName()
+	name, files := removed.ClusterName(), old.clusterFilesOf(removed)
 	for _, p := range s.proxies {
 		cluster := p.Assignment(name)
-		if cluster == nil || lacksEDS(cluster) || cluster.Cluster.File != removed.Cluster.File {
+		if cluster == nil || lacksEDS(cluster) || !files[cluster.Cluster.File] {
 			continue
 		}
 		isUnpaired := cluster.Kind() == eds.KindCluster && slices.Contains(s.clusters, cluster)
@@ -70,6 +70,17 @@ func (s *side) proxyAwaiting(removed *eds.Resource) *proxy {
 		}
 	}
 	return nil
+}
+
+// clusterFilesOf returns the files with the cluster of an assignment, and with the equal clusters that share it.
+func (s *side) clusterFilesOf(r *eds.Resource) map[string]bool {
+	files := map[string]bool{r.Cluster.File: true}
+	for _, p := range s.proxies {
+		if own := p.Assignment(r.ClusterName()); own != nil && own.File == r.File {
+			files[own.Cluster.File] = true
+		}
+	}
+	return files
 }
 
 // sendsTo is like uses, but leaves out the routes that give a cluster a weight of 0.
