@@ -113,7 +113,7 @@ than doubles the load of a host.`,
 	o.BindVerbose(cmd)
 	cmd.Flags().Lookup("verbose").Usage = "print every edit, host and note, what to check, and the files that were used or skipped"
 	o.Live.Bind(cmd)
-	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file, directory or glob with the clusters and their routes")
+	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
 	flagset.EnumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
 	cmd.Flags().BoolVar(&o.localityWeighted, "locality-weighted", false,

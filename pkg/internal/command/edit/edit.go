@@ -103,7 +103,7 @@ errors, the editor reopens and shows them.`,
 	inputs.BindNodeFlags(flags)
 	o.verb.Bind(cmd)
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
-	flags.StringVar(&o.ClusterFile, "cluster", "", "file, directory or glob with the cluster and its routes")
+	flags.StringVar(&o.ClusterFile, "cluster", "", "file or glob with the cluster and its routes")
 	editing.BindClient(cmd, &o.whatIf)
 	flags.CountVarP(&o.Verbose, "verbose", "v", "list every change, host and table, and the files that were used")
 	flagset.NoEnv(flags, "dry-run")

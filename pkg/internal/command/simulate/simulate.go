@@ -97,7 +97,7 @@ or --max-failed is exceeded.`,
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
 	flagset.DescribeEnum(cmd, "client", "client to simulate (inferred by default)")
-	flags.StringVar(&o.ClusterFile, "cluster", "", "file, directory or glob with the clusters and their routes")
+	flags.StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
 	flags.StringVar(&o.name, "name", "", "simulate only the assignment or cluster with this name")
 	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	output.TargetsVar(cmd, &o.outputs, simulateview.Formats())

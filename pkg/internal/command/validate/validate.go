@@ -88,7 +88,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.BindRender(cmd)
 	o.Profile.Bind(cmd)
 	inputs.BindNodeFlags(cmd.Flags())
-	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file, directory or glob with the clusters and their routes")
+	cmd.Flags().StringVar(&o.ClusterFile, "cluster", "", "file or glob with the clusters and their routes")
 	output.TargetsVar(cmd, &o.outputs, validateview.Formats())
 	flagset.EnumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", output.FailNever}, "exit 1 for findings of this severity or higher")
 	o.MaxFindings = cmd.Flags().Uint("max-findings", fileflags.DefaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")

@@ -123,7 +123,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		out.Clients = w.config.Profile.Validation.Clients
 	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
-	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files))
+	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
 	out.KnownNames = known
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)

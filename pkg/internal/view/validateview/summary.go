@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -16,6 +17,9 @@ import (
 // ending returns the last paragraphs of a report.
 func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.Options) []layout.Spans {
 	summary := v.summary(omitted)
+	if !o.HasFailed() {
+		summary = append(summary, v.missingClusters()...)
+	}
 	if last := v.conclusion(shown, o); last != "" {
 		summary = append(summary, layout.Span{Text: " " + last})
 	}
@@ -24,6 +28,27 @@ func (v *Validation) ending(shown []*diag.Finding, omitted omissions, o layout.O
 		return []layout.Spans{layout.Plain(refusals), summary}
 	}
 	return []layout.Spans{summary}
+}
+
+// missingClusters says that assignments were checked without a cluster. That is expected of a single file.
+func (v *Validation) missingClusters() layout.Spans {
+	var names []string
+	hasCluster := false
+	for i := range v.Resources {
+		if r := &v.Resources[i]; r.Cluster != nil {
+			hasCluster = true
+		} else if !r.Absent && r.Name != "" {
+			names = append(names, escape.Line(r.Name))
+		}
+	}
+
+	switch {
+	case v.Files < 2, len(names) == 0:
+		return nil
+	case hasCluster:
+		return layout.Plain(" No cluster was used for " + phrase.Names(names) + " (see --cluster).")
+	}
+	return layout.Plain(" No cluster was used (see --cluster).")
 }
 
 // conclusion keeps a report that is not clean from ending with what the clients accept. It is empty for a clean one.
