@@ -64,8 +64,10 @@ watch, a management server (xds://HOST:PORT/NAME), a running Envoy
 Exits 1 if there is a change of the first two groups. With --gate it gives a
 verdict instead: FAIL for known harm, REVIEW for a change that could matter and
 that edsctl cannot judge, and otherwise PASS. --gate harm exits 1 only for FAIL.
-Add --max-load 2 to pass drains and replacements, and to fail a change that more
-than doubles the load of a host.`,
+
+With --max-load 2, drains and replacements pass. The gate fails a change that
+loses requests or more than doubles a host's usual share of its cluster's
+traffic. A move between clusters needs review; --max-shift limits it.`,
 		Example: `  edsctl diff old.yaml new.yaml --max-shift 10%
   edsctl diff --base origin/main --gate harm --max-load 2
   edsctl diff eds.yaml xds://127.0.0.1:18000/web --plaintext

@@ -23,7 +23,7 @@ type Load struct {
 	Before float64 `json:"before"`
 	After  float64 `json:"after"`
 	// Usual is the larger of Before and the former average of the serving hosts in the host's locality, or in its cluster
-	// if that locality had no traffic.
+	// if that locality had no traffic. For a route or an aggregate cluster, it is at least the former average weighted by requests.
 	Usual float64 `json:"usual"`
 
 	name string // Address, without the port if that is not needed to identify the host
@@ -35,6 +35,21 @@ func (l Load) Exceeds(limit float64) bool { return l.Factor > limit }
 // Highest returns the first load with the highest factor among the hosts that serve requests afterwards. ok is false if either
 // version serves nothing, or sends requests to a DNS name, which stands for an unknown number of hosts.
 func Highest(before, after *simulate.Result) (highest Load, ok bool) {
+	return highestAbove(0, before, after)
+}
+
+// HighestAcross is Highest for requests that are divided among subsets or the members of an aggregate cluster. Many of those
+// hosts may have been almost idle, so each may grow to the former average weighted by requests.
+func HighestAcross(before, after *simulate.Result) (highest Load, ok bool) {
+	was, _ := servingHosts(before)
+	weightedAverage := 0.0
+	for _, h := range was {
+		weightedAverage += h.share * h.share
+	}
+	return highestAbove(weightedAverage, before, after)
+}
+
+func highestAbove(leastUsual float64, before, after *simulate.Result) (highest Load, ok bool) {
 	was, positions := servingHosts(before)
 	now, _ := servingHosts(after)
 	if len(was) == 0 || len(now) == 0 {
@@ -59,7 +74,7 @@ func Highest(before, after *simulate.Result) (highest Load, ok bool) {
 		if i, served := positions[h.address]; served {
 			l.Before = was[i].share
 		}
-		l.Usual = max(l.Before, average)
+		l.Usual = max(l.Before, average, leastUsual)
 		l.Factor = math.Round(l.After/l.Usual*1e4) / 1e4 // a Maglev table cannot divide its slots exactly
 		if l.Factor > highest.Factor {
 			highest = l

@@ -85,7 +85,7 @@ func (all Selections) selectionsOf(senders []deployment.Sender, kind selectionKi
 
 // selectionOf returns the selection for the targets of a flow. Their shares may have any sum.
 func (all Selections) selectionOf(flow *Flow, kind selectionKind, targets []simulate.Target) Selection {
-	s := newSelection(flow, kind, grouping.Map(targets, func(t simulate.Target) Subset { return Subset{t.MetadataMatch, t.Share} }))
+	s := newSelection(flow, kind, grouping.Map(targets, subsetOf))
 	isAggregate := func(t simulate.Target) bool { return t.Cluster != all.cluster && t.Share > 0 }
 	if kind == mirrored || !slices.ContainsFunc(targets, isAggregate) {
 		return s

@@ -315,7 +315,8 @@ func (u *update) showsPolicy() bool { return (u.Old.Shows() & u.New.Shows()).Has
 
 // judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
 func (c *comparison) judgeHosts(r *Result, u *update) error {
-	groups, err := hostGroups(r, u)
+	r.hosts = c.now.sharedHostsOf(u.New)
+	groups, err := c.hostGroups(r, u)
 	if err != nil {
 		return err
 	}

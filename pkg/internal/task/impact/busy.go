@@ -49,8 +49,8 @@ func (r *Result) withBusyLoad(reasons []Reason, limit *float64) []Reason {
 	if limit == nil || r.busyLoad == nil || !r.busyLoad.Exceeds(*limit) {
 		return reasons
 	}
-	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.busyLoad.sentenceAbout(theSubject, *limit), r.whenSettled(), *limit)
-	reason := newReason(reasonLoad, r.Name, r.changeOfHost(r.busyLoad.Address), message).asAdvice(checkBusy)
+	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.busyLoad.message(*limit), r.whenSettled(), *limit)
+	reason := newReason(reasonLoad, r.busyLoad.assignment, r.changeOfHost(r.busyLoad.Address), message).asAdvice(checkBusy)
 	reason.Load = r.busyLoad
 	return append(reasons, reason)
 }

@@ -123,6 +123,10 @@ type Result struct {
 	// filterChooses is set for a changed cluster whose subsets a filter may choose.
 	filterChooses bool
 
+	hosts             *sharedHosts // of a changed assignment
+	uncheckedClusters []string     // those of a route with a loadGap
+	isUnedited        bool         // the traffic of the route changes only with its clusters
+
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string
 }

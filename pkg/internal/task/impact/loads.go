@@ -18,7 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// HostLoad is the highest load factor in a cluster or subset.
+// HostLoad is the highest load factor in a cluster, a subset or an aggregate cluster.
 type HostLoad struct {
 	Cluster string `json:"cluster"`
 	Subset  string `json:"subset,omitempty"` // such as "version=v2"
@@ -27,11 +27,21 @@ type HostLoad struct {
 	LocalityWeighted bool `json:"locality_weighted,omitempty"`
 	hostload.Load
 
-	byDefault hostload.Load // if LocalityWeighted: the highest load without locality weights
+	byDefault  hostload.Load // if LocalityWeighted: the highest load without locality weights
+	assignment string        // of the host; its name approves the load
+	isRouted   bool          // the shares are those of a route or an aggregate cluster
 }
 
 // Sentence describes the load, with enough digits to compare it with a limit.
 func (l *HostLoad) Sentence(limit float64) string { return l.sentenceAbout(l.Cluster, limit) }
+
+// message is Sentence for a reason. That of a route is about its cluster, because all routes to it have the same load.
+func (l *HostLoad) message(limit float64) string {
+	if l.isRouted {
+		return l.Sentence(limit)
+	}
+	return l.sentenceAbout(theSubject, limit)
+}
 
 func (l *HostLoad) sentenceAbout(cluster string, limit float64) string {
 	where := "in " + subsetOf(cluster, l.Subset) + ", "
@@ -53,20 +63,29 @@ func subsetOf(cluster, subset string) string {
 	return "subset " + subset + " of " + cluster
 }
 
-// hostGroup is a whole cluster or one of its subsets, with the traffic of one client.
+// hostGroup is a whole cluster, one of its subsets or the hosts behind a route, with the traffic of one client.
 type hostGroup struct {
 	subset  string
 	traffic *diff.Traffic
 	options *simulate.Options // of the new version
 	isLent  bool              // only the old side has its routes, so it counts only for the load factors
+
+	was, now *dispatch // set for a route or an aggregate cluster
 }
+
+func (g hostGroup) isRouted() bool { return g.now != nil }
 
 // hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
 // select.
-func hostGroups(r *Result, u *update) ([]hostGroup, error) {
+func (c *comparison) hostGroups(r *Result, u *update) ([]hostGroup, error) {
 	var groups []hostGroup
 	for i := range r.Traffic {
-		groups = append(groups, hostGroup{traffic: &r.Traffic[i], options: u.after})
+		g := hostGroup{traffic: &r.Traffic[i], options: u.after}
+		if len(g.traffic.After.Clusters) > 0 {
+			aggregate := []simulate.Target{{Cluster: u.New.ClusterName(), Share: 1}}
+			g.was, g.now = &dispatch{c.was, u.was.Deployment, aggregate}, &dispatch{c.now, u.now.Deployment, aggregate}
+		}
+		groups = append(groups, g)
 	}
 
 	subsets := u.lastingSubsets()
@@ -76,7 +95,7 @@ func hostGroups(r *Result, u *update) ([]hostGroup, error) {
 			return nil, err
 		}
 		t := &diff.Traffic{Client: diag.Envoy.String(), NewVerdict: now.Verdict, Before: was, After: now}
-		groups = append(groups, hostGroup{name, t, withMatch(*u.after, subsets[name]), u.routes.areLent})
+		groups = append(groups, hostGroup{subset: name, traffic: t, options: withMatch(*u.after, subsets[name]), isLent: u.routes.areLent})
 	}
 	return groups, nil
 }
@@ -103,27 +122,32 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	complete = slices.ContainsFunc(groups, func(g hostGroup) bool { return !g.isLent })
 	var highest *HostLoad
 	for _, g := range groups {
-		hasAllFactors := true
+		hasAllFactors := !g.isRouted()             // a move between subsets or members stays a shift
 		var byDefault, busyByDefault hostload.Load // that mode comes first
 		for _, t := range g.traffic.Modes() {
+			if gap := c.loadGapOf(g, t); gap != noLoadGap {
+				hasAllFactors = false
+				r.addLoadGap(gap, g, t)
+				continue
+			}
+
 			raise := func(highest *HostLoad, load, byDefault hostload.Load) *HostLoad {
 				if highest != nil && load.Factor <= highest.Factor+negligible {
 					return highest
 				}
-				return &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load, byDefault}
+				return g.newLoad(r.Name, t, load, byDefault)
 			}
 
 			if busy := underLoad(t); busy != nil {
-				if load, ok := c.highestLoad(busy.Before, busy.After); ok {
+				if load, ok := g.highestLoad(busy.Before, busy.After); ok {
 					r.busyLoad = raise(r.busyLoad, load, busyByDefault)
 					busyByDefault = load
 				}
 			}
 
-			load, ok := c.highestLoad(t.Before, t.After)
-			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
+			load, ok := g.highestLoad(t.Before, t.After)
+			if !ok {
 				hasAllFactors = false
-				r.loadGap = cmp.Or(r.loadGap, c.loadGapOf(t))
 				continue
 			}
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
@@ -138,17 +162,28 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	}
 
 	if highest != nil {
-		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "").withFigure(highest.Factor)
+		reason := newReason(reasonLoad, highest.assignment, r.changeOfHost(highest.Address), "").withFigure(highest.Factor)
 		reason.Load = highest
 		r.addReason(reason) // the policy decides whether it stays one
 	}
 	return complete
 }
 
-// highestLoad is hostload.Highest, without a result for Pods whose number a translation has assumed.
-func (c *comparison) highestLoad(before, after *simulate.Result) (load hostload.Load, ok bool) {
-	if c.hasAssumedPods(before) || c.hasAssumedPods(after) {
-		return load, false
+func (g hostGroup) newLoad(name string, t *diff.Traffic, load, byDefault hostload.Load) *HostLoad {
+	l := &HostLoad{
+		Cluster: name, Subset: g.subset, Client: t.Client, LocalityWeighted: t != g.traffic, Load: load,
+		byDefault: byDefault, assignment: name, isRouted: g.isRouted(),
+	}
+	if l.isRouted {
+		l.Cluster = g.onlyCluster()
+		l.assignment = g.now.assignmentAt(load.Address, t.After)
+	}
+	return l
+}
+
+func (g hostGroup) highestLoad(before, after *simulate.Result) (load hostload.Load, ok bool) {
+	if g.isRouted() {
+		return hostload.HighestAcross(before, after)
 	}
 	return hostload.Highest(before, after)
 }
@@ -176,17 +211,21 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 	}
 	load := reasons[i]
 	reasons = slices.Delete(reasons, i, i+1)
+	if !r.counts(load.Load, p.MaxLoad) {
+		return nil, reasons
+	}
+
 	limit := *cmp.Or(p.MaxLoad, new(hostload.DefaultLimit))
 	if !load.Load.Exceeds(limit) {
 		return load.Load, r.withBusyLoad(reasons, p.MaxLoad)
 	}
-	load.Message = load.Load.sentenceAbout(theSubject, limit) + r.whenSettled()
+	load.Message = load.Load.message(limit) + r.whenSettled()
 	shift := slices.IndexFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonShift })
 	switch {
 	case p.MaxLoad != nil:
 		load.Message += fmt.Sprintf("; the limit is %g", limit)
 		load.edit = edit{kind: editShares, in: r}
-		if shift >= 0 {
+		if shift >= 0 && !load.isRoutedLoad() { // the name of an assignment must not approve the shift of a route
 			reasons[shift].edit = load.edit
 		}
 	case shift >= 0: // a released approval of the shift must remain enough

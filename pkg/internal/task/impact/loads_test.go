@@ -94,8 +94,8 @@ func TestMaxLoad(t *testing.T) {
 		{"served nothing", web(), web("1"), "pass"},
 		{"within a subset", subsets, bySubsets("", "1"+a, "2"+a, "3"+a, "4"+b), "pass x2"},
 		{"a subset shrinks", subsets, bySubsets("", "1"+a, "4"+b, "5"+b), "fail load x3"},
-		{"a subset falls back", subsets, bySubsets("", "1"+a, "2"+a, "3"+a), "review shift x1"},
-		{"between subsets", subsets, subsets.edited("weight: 10,", "weight: 90,"), "review shift"},
+		{"a subset falls back", subsets, bySubsets("", "1"+a, "2"+a, "3"+a), "review shift x1.1"},
+		{"between subsets", subsets, subsets.edited("weight: 10,", "weight: 90,"), "review shift x0.91"},
 	})
 }
 

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -11,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// loadGap says why the hosts of a changed cluster have no load factors.
+// loadGap says why the hosts of a changed cluster or route have no load factors.
 type loadGap uint8
 
 const (
@@ -19,28 +20,50 @@ const (
 	gapDNSNames
 	gapAssumedPods
 	gapSubsets
+	gapOtherCluster
+	gapUnknownHosts
+	gapOtherRoutes
+	gapFilter
 )
 
 func (g loadGap) String() string {
 	return [...]string{
-		gapDNSNames:    "a DNS name stands for an unknown number of hosts",
-		gapAssumedPods: "the number of Pods is assumed",
-		gapSubsets:     "the routes that select the subsets are not compared",
+		gapDNSNames:     "a DNS name stands for an unknown number of hosts",
+		gapAssumedPods:  "the number of Pods is assumed",
+		gapSubsets:      "the routes that select the subsets are not compared",
+		gapOtherCluster: "a route's requests do not stay in one cluster",
+		gapUnknownHosts: "some requests reach no known host before or after the change",
+		gapOtherRoutes:  "the routes to the hosts differ, or are not all known",
+		gapFilter:       "a filter may choose the subsets",
 	}[g]
 }
 
-// loadGapOf returns the reason why some traffic moves without load factors.
-func (c *comparison) loadGapOf(t *diff.Traffic) loadGap {
-	sameShare := func(a, b simulate.Endpoint) bool { return a.Address == b.Address && a.Share == b.Share }
+// loadGapOf returns the reason why the load factors of a group's traffic do not count.
+func (c *comparison) loadGapOf(g hostGroup, t *diff.Traffic) loadGap {
 	switch {
-	case len(t.After.Clusters) > 0: // each member of an aggregate cluster has its own result
-	case slices.EqualFunc(t.Before.Endpoints, t.After.Endpoints, sameShare):
 	case hostload.UsesDNSNames(t.Before) || hostload.UsesDNSNames(t.After):
 		return gapDNSNames
 	case c.hasAssumedPods(t.Before) || c.hasAssumedPods(t.After):
 		return gapAssumedPods
+	case !g.isRouted():
+		return noLoadGap
+	case g.onlyCluster() == "":
+		return gapOtherCluster
 	}
-	return noLoadGap
+	return cmp.Or(g.was.gap(t.Before, c.Routing), g.now.gap(t.After, c.Routing))
+}
+
+// addLoadGap records the first gap under which any traffic moves.
+func (r *Result) addLoadGap(gap loadGap, g hostGroup, t *diff.Traffic) {
+	sameShare := func(a, b simulate.Endpoint) bool { return a.Address == b.Address && a.Share == b.Share }
+	switch {
+	case r.loadGap != noLoadGap:
+	case g.isRouted() && mayChangeAddress(t) > negligible:
+		r.loadGap = gap
+		r.uncheckedClusters = g.now.clusters()
+	case !g.isRouted() && !slices.EqualFunc(t.Before.Endpoints, t.After.Endpoints, sameShare):
+		r.loadGap = gap
+	}
 }
 
 // skipsSubsets reports whether a cluster has subsets whose load the groups do not describe.
@@ -53,15 +76,26 @@ func (c *comparison) skipsSubsets(u *update, groups []hostGroup) bool {
 
 // UncheckedLoads names the changed clusters that a limit on the load does not cover, for Policy.Unchecked. The notes say why.
 func (report *Report) UncheckedLoads() (unchecked []string, notes diag.Notes) {
-	skipped := slices.DeleteFunc(slices.Clone(report.Results), func(r *Result) bool { return r.loadGap == noLoadGap })
-	for _, same := range grouping.By(skipped, func(r *Result) loadGap { return r.loadGap }) {
-		names := listNames(same)
-		unchecked = append(unchecked, "--max-load for "+names)
-		notes.Add(diag.Notef("load-unchecked", "--max-load is not checked for %s, because %s", names, same[0].loadGap))
+	isChecked := func(r *Result) bool { return r.loadGap == noLoadGap || r.hasJudgedRoute() }
+	skipped := slices.DeleteFunc(slices.Clone(report.Results), isChecked)
+	if len(skipped) == 0 {
+		return nil, nil
 	}
-	return unchecked, notes
+
+	for _, same := range grouping.By(skipped, func(r *Result) loadGap { return r.loadGap }) {
+		notes.Add(diag.Notef("load-unchecked", "--max-load is not checked for %s, because %s", listUnchecked(same), same[0].loadGap))
+	}
+	return []string{"--max-load for " + listUnchecked(skipped)}, notes
 }
 
-func listNames(results []*Result) string {
-	return phrase.List(grouping.Distinct(grouping.Map(results, func(r *Result) string { return r.Name })), phrase.Few)
+// listUnchecked names some results. A route goes by its clusters, if those are known.
+func listUnchecked(results []*Result) string {
+	var names []string
+	for _, r := range results {
+		if len(r.uncheckedClusters) == 0 {
+			names = append(names, r.Name)
+		}
+		names = append(names, r.uncheckedClusters...)
+	}
+	return phrase.List(grouping.Distinct(names), phrase.Few)
 }

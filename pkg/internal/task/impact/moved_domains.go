@@ -98,8 +98,7 @@ func treatmentOf(n *node) string {
 
 // losesRequests reports whether the result of a route shows that more of its requests fail.
 func (r *Result) losesRequests() bool {
-	isFailure := func(reason Reason) bool { return reason.Level == Fail }
-	return slices.ContainsFunc(r.Traffic, failsMore) || slices.ContainsFunc(r.reasons, isFailure)
+	return slices.ContainsFunc(r.Traffic, failsMore) || slices.ContainsFunc(r.reasons, Reason.isFailure)
 }
 
 // describeMovedDomain words the result for requests that a route of another virtual host takes, or none.

@@ -174,7 +174,7 @@ func objectAround(manifest []byte, line int) (span diag.Span) {
 
 // withoutShownErrors leaves out the errors in Istio's objects, such as an empty subset, if the report shows requests failing.
 func (report *Report) withoutShownErrors(warnings []warning) []warning {
-	isOutage := func(r Reason) bool { return r.Level == Fail || r.Kind == reasonUnknown }
+	isOutage := func(r Reason) bool { return r.isFailure() || r.Kind == reasonUnknown }
 	return slices.DeleteFunc(warnings, func(w warning) bool {
 		return w.Severity == diag.Error && slices.ContainsFunc(report.Results, func(r *Result) bool {
 			return slices.ContainsFunc(r.reasons, isOutage) || slices.ContainsFunc(r.Traffic, failsMore)

@@ -61,6 +61,9 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 		key := fmt.Sprint(r.Name, h.To, h.Undecided, destination(*was), len(r.Changes))
 		if reported[key] == nil {
 			reported[key] = r
+			if now.Node != nil {
+				c.addRouteLoads(r, withFraction(*was), withFraction(*now))
+			}
 			c.add(r)
 		}
 		if j := slices.Index(origins, h.From); j >= 0 && after[j].at.resource != nil {

@@ -59,6 +59,7 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 	c.reviewRename(r)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
 	r.hasFactors = c.hasFactors(r)
+	c.addRouteLoads(r, before, after)
 	return c.showKeptHosts(r, after)
 }
 
@@ -221,6 +222,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
 	r.Traffic = traffic
+	r.isUnedited = true
 	if len(edited) == 1 {
 		r.assignment = edited[0]
 	}
@@ -229,6 +231,10 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		r.edit = c.proxies.New.removalOf(targets[i].Cluster)
 	}
 	r.hasFactors = c.hasFactors(r)
+	lacksFactors := func(t simulate.Target) bool { return c.proxies.New.lacksFactors[t.Cluster] } // it may be an aggregate
+	if !r.hasFactors || slices.ContainsFunc(targets, lacksFactors) {
+		c.addRouteLoads(r, was.Flow, now.Flow)
+	}
 	c.affected[key].result = r
 	c.add(r)
 	return c.showKeptHosts(r, now.Flow)

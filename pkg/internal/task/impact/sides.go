@@ -37,6 +37,7 @@ type side struct {
 	// file of the cluster. They are no longer among the resources of that file.
 	pairedByName map[string][]*eds.Resource
 	entries      map[*workspace.File][]entry // of the roots, before the comparison lends clusters or replaces messages
+	sharedHosts  map[assignmentID]*sharedHosts
 }
 
 // proxy is a deployment with a bootstrap, listeners or routes.
@@ -79,7 +80,17 @@ func newSide(in Side, routing *simulate.Options) *side {
 
 	s.addProxies(routing)
 	s.addClusters()
+	s.addHostUsers()
 	return s
+}
+
+// addHostUsers records which clusters of which proxies use each assignment.
+func (s *side) addHostUsers() {
+	s.sharedHosts = map[assignmentID]*sharedHosts{}
+	for _, a := range s.Assignments {
+		hosts := s.sharedHostsOf(a.Resource)
+		hosts.users = append(hosts.users, clusterOfProxy{a.Deployment, a.ClusterName()})
+	}
 }
 
 // addProxies adds a proxy for each deployment that has routing or a bootstrap.

@@ -45,7 +45,7 @@ func (report *Report) UncheckedSubsets() (unchecked []string, notes diag.Notes) 
 	if len(skipped) == 0 {
 		return nil, nil
 	}
-	names := listNames(skipped)
+	names := listUnchecked(skipped)
 	return []string{"the subsets of " + names + " that a filter chooses"}, diag.Notes{route.NoteFilterChooses(names)}
 }
 
