@@ -58,7 +58,7 @@ test-short:
 test-istio: build-istio
 	$(GO) -C cmd/edsctl-istio test -vet=off ./...
 	cd cmd/edsctl-istio && $(GOLANGCI_LINT) run --enable-only errcheck,ineffassign,unused
-	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -vet=off -count=1 -run '^Test(Scripts|RuleInputs)$$/^istio|^TestDocsExamples$$/docs/guide/istio' ./cmd/edsctl
+	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -vet=off -count=1 -run '^Test(Scripts|RuleInputs)$$/^istio|^TestDocsExamples$$/docs/(guide|reference)/istio' ./cmd/edsctl
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
 test-browser: build
