@@ -125,6 +125,9 @@ func missingWeights(c *Context, report func(diag.Problem)) {
 		return groups[i].GetLoadBalancingWeight() != nil || !weighted.Outweighs(groups[i]) // a weight of 0 has its own rule
 	})
 	if len(forgotten) > 0 && c.Cluster == nil && !coverage.OnlyGRPC(c.Clients) {
+		if slices.Contains(c.Clients, diag.GRPC) { // it discards the others too
+			forgotten = slices.Concat(forgotten, missing)
+		}
 		report(forgottenWeights(groups, forgotten))
 		return
 	}

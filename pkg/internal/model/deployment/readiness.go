@@ -17,7 +17,7 @@ func minimumsByCluster(chains []*Chain) map[string][]int {
 	for _, c := range chains {
 		for _, filter := range c.HTTP.GetHttpFilters() {
 			check, _ := envoyapi.Settings(filter.GetTypedConfig()).(*healthv3.HealthCheck)
-			if check.GetPassThroughMode().GetValue() { // the upstream answers instead
+			if filter.GetDisabled() || check.GetPassThroughMode().GetValue() { // the upstream answers instead
 				continue
 			}
 			for cluster, percent := range check.GetClusterMinHealthyPercentages() {

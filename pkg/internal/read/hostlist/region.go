@@ -19,23 +19,25 @@ func RegionOfZone(groups []*endpointv3.LocalityLbEndpoints, zone string, peer *c
 		if region == peer.GetRegion() && group.GetLocality().GetZone() == zone {
 			return region
 		}
-		if isNamedAfter(zone, region) && len(region) > len(longest) {
+		namesOtherRegion := numbersRegion(zone, region) && !numbersRegion(peer.GetZone(), peer.GetRegion())
+		if isNamedAfter(zone, region) && !namesOtherRegion && len(region) > len(longest) {
 			longest = region
 		}
 	}
 	return longest
 }
 
-// isNamedAfter is true for us-east-1a and us-east-1, but not for europe-west10-a and europe-west1, or eastus2-1 and eastus.
+const digits = "0123456789"
+
+// isNamedAfter is true for us-east-1a and us-east-1, but not for europe-west10-a and europe-west1.
 func isNamedAfter(zone, region string) bool {
 	rest, hasPrefix := strings.CutPrefix(zone, region)
-	if region == "" || !hasPrefix {
-		return false
-	}
+	splitsNumber := strings.TrimRight(region, digits) != region && strings.TrimLeft(rest, digits) != rest
+	return region != "" && hasPrefix && !splitsNumber
+}
 
-	const digits = "0123456789"
-	continuesWithDigit := strings.TrimLeft(rest, digits) != rest
-	endsInDigit := strings.TrimRight(region, digits) != region
-	namesLongerRegion := continuesWithDigit && (endsInDigit || strings.Contains(rest, "-"))
-	return !namesLongerRegion
+// numbersRegion is true for eastus2-1 and eastus. That names another region, unless the peer has the same form, like us1-a in us.
+func numbersRegion(zone, region string) bool {
+	rest := strings.TrimPrefix(zone, region)
+	return strings.TrimLeft(rest, digits) != rest && strings.Contains(rest, "-")
 }

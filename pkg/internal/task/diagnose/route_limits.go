@@ -3,6 +3,7 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -23,7 +26,7 @@ type routeLimit struct {
 }
 
 // routeLimits returns, for each cluster, the limit of the flow that gives it most. Only a question about hosts needs them.
-func (w *walk) routeLimits(flows []*route.Flow, runtime map[string]*structpb.Value, o *simulate.Options) map[string]routeLimit {
+func (w *walk) routeLimits(p *workspace.Proxy, flows []*route.Flow, runtime map[string]*structpb.Value, o *simulate.Options) map[string]routeLimit {
 	if w.Endpoints == nil {
 		return nil
 	}
@@ -38,7 +41,17 @@ func (w *walk) routeLimits(flows []*route.Flow, runtime map[string]*structpb.Val
 			}
 		}
 	}
+
+	if w.Request == nil {
+		maps.DeleteFunc(limits, func(cluster string, limit routeLimit) bool { return limit.isOff && mayGetOtherRequests(p, cluster) })
+	}
 	return limits
+}
+
+// mayGetOtherRequests reports whether a mirror, an aggregate cluster or an unknown route may also lead to a cluster.
+func mayGetOtherRequests(p *workspace.Proxy, cluster string) bool {
+	isIndirect := func(s deployment.Sender) bool { return s.Cluster != cluster }
+	return !p.HasAllSenders() || len(p.Mirrors(cluster)) > 0 || slices.ContainsFunc(p.Senders(cluster), isIndirect)
 }
 
 // limitOf examines the targets of a split that lead to one cluster.
@@ -54,14 +67,15 @@ func (w *walk) limitOf(flow *route.Flow, split *simulate.Split, targets []simula
 	for _, m := range split.Route.Matches {
 		r := flow.Matched(m, w.Client)
 		fraction := route.Fraction(r, runtime)
-		if fraction == 1 || !slices.Contains(destinations(r.GetRoute()), targets[0].Cluster) {
-			continue
+		if fraction > 0 && fraction < 1 { // it also decides what is left for later routes
+			limit.hasFraction = true
 		}
 		if w.Request == nil { // the split of a whole route is about the requests that it takes
 			limit.share *= fraction
 		}
-		limit.hasFraction = true
-		limit.isOff = fraction == 0 && limit.share == 0
+		if fraction == 0 && limit.share == 0 && slices.Contains(destinations(r.GetRoute()), targets[0].Cluster) {
+			limit.isOff = true
+		}
 	}
 	return limit
 }

@@ -99,7 +99,7 @@ func (w *walk) addMissingMirrors(p *workspace.Proxy) {
 		first := p.Mirrors(cluster)[0]
 		w.add(Cause{
 			Code: clusterMissing, Effect: Warning, Subject: cluster, stage: atRoute, proxy: w.runningProxy(p.File),
-			Message:  fmt.Sprintf("a route mirrors its requests to cluster %q, which the proxy does not have, so the copies are lost", cluster),
+			Message:  fmt.Sprintf("a route mirrors its requests to cluster %q, which the proxy does not have, so any copies are lost", cluster),
 			Evidence: []Evidence{{File: p.File, Name: "request_mirror_policies", Value: first.Chain.Name + " > " + first.Host.GetName()}},
 			Fix:      "define the cluster, or correct its name in request_mirror_policies",
 		})

@@ -36,7 +36,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 
 	shares := w.newRouteShares()
 	from := w.originOf(p)
-	from.limits = w.routeLimits(flows, runtime, o)
+	from.limits = w.routeLimits(p, flows, runtime, o)
 	for _, flow := range flows {
 		w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 		split := flow.Split(w.Client, runtime, o)
@@ -209,7 +209,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 
 	from := w.originOf(p)
 	from.flow = flow
-	from.limits = w.routeLimits([]*route.Flow{flow}, runtime, o)
+	from.limits = w.routeLimits(p, []*route.Flow{flow}, runtime, o)
 	shares := w.newRouteShares()
 	w.explainSplit(split, from)
 	w.explainAborts(split, from)

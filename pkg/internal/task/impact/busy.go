@@ -52,5 +52,6 @@ func (r *Result) withBusyLoad(reasons []Reason, limit *float64) []Reason {
 	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.busyLoad.message(*limit), r.whenSettled(), *limit)
 	reason := newReason(reasonLoad, r.busyLoad.assignment, r.changeOfHost(r.busyLoad.Address), message).asAdvice(checkBusy)
 	reason.Load = r.busyLoad
+	reason.alias = word(r.Name) // the name of an aggregate cluster is a released approval
 	return append(reasons, reason)
 }

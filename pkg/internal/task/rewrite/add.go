@@ -11,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -65,7 +64,6 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	}
 	added := grouping.Map(hosts, func(h *hostlist.Host) *syncedHost { return &syncedHost{listed: h} })
 	peers := newPeerIndex(p, added)
-	forGRPC := slices.ContainsFunc(users, func(a *workspace.Assignment) bool { return coverage.OnlyGRPC(a.Validation.Clients) })
 	var specs []*author.EndpointSpec
 	for _, h := range added {
 		place, weight := h.listed.Place, h.listed.LocalityWeight
@@ -74,7 +72,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 			place = p.withRegion(place)
 			h.to = len(p.groups)
 			p.groups = append(p.groups, completed(place, nil))
-			if forGRPC && weight == nil {
+			if p.forGRPC && weight == nil {
 				weight = p.weightOfNewGroup(p.groups[h.to], hosts)
 			}
 		}
@@ -83,7 +81,7 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 		specs = append(specs, &author.EndpointSpec{Endpoint: endpoint, Place: author.Place(place), LocalityWeight: weight})
 	}
 	a.Remarks = p.appendAdvice(a.Remarks)
-	return &addPlan{given: hosts, specs: specs, forGRPC: forGRPC}, nil
+	return &addPlan{given: hosts, specs: specs, forGRPC: p.forGRPC}, nil
 }
 
 // weightOfNewGroup returns the weight that one of some hosts gives a group, or else the one that the other groups share, or nil.
@@ -105,7 +103,8 @@ func (p *syncPlan) withRegion(place hostlist.Place) hostlist.Place {
 	hasPriority := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == priority }
 	place = p.withRegionOfZone(place, preferring(p.groups, hasPriority))
 
-	regions := grouping.Map(where(p.groups, hasPriority), regionOf)
+	isOld := func(g *endpointv3.LocalityLbEndpoints) bool { return slices.Contains(p.old.GetEndpoints(), g) }
+	regions := grouping.Map(preferring(where(p.groups, hasPriority), isOld), regionOf)
 	if place.Region == nil && len(slices.Compact(regions)) == 1 {
 		place.Region = &regions[0]
 	}

@@ -151,7 +151,7 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 	weights := p.localityWeights(group.GetPriority())
 	switch {
 	case h.LocalityWeight != nil || len(weights) == 0:
-	case p.isUnweighted(group.GetPriority()): // a weight would starve its other localities
+	case !p.forGRPC && p.isUnweighted(group.GetPriority()): // a weight would starve its other localities
 	case len(weights) == 1:
 		group.LoadBalancingWeight = wrapperspb.UInt32(weights[0])
 	default:

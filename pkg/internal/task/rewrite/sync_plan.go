@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
@@ -31,6 +32,7 @@ type syncPlan struct {
 	// warming are the assignment's clusters in which Envoy holds back new hosts.
 	warming        []*clusterv3.Cluster
 	clusterUnknown bool
+	forGRPC        bool // a locality without a weight is discarded
 
 	listedWeights map[int]uint32 // of localities, by index in groups
 	advice        []Remark
@@ -78,6 +80,7 @@ func isDown(e *endpointv3.LbEndpoint) bool { return hostload.IsDown(e.GetHealthS
 func planOf(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) *syncPlan {
 	p := &syncPlan{old: cla, groups: slices.Clone(cla.GetEndpoints()), listedWeights: map[int]uint32{}}
 	p.around = surroundingsInFile(cla, hostfield.Host, users)
+	p.forGRPC = slices.ContainsFunc(users, func(a *workspace.Assignment) bool { return coverage.OnlyGRPC(a.Validation.Clients) })
 	for g, group := range cla.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
 			p.hosts = append(p.hosts, &syncedHost{address: addressOf(e), old: e, from: g, hostState: hostState{to: g}})
