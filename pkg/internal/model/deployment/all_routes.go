@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -14,7 +15,31 @@ import (
 
 // BorrowRoutes names the proxies whose clusters the set uses although their files were not linked. Call it before any
 // concurrent use.
-func (s *Set) BorrowRoutes(from func() []*Deployment) { s.lenders = from }
+func (s *Set) BorrowRoutes(from func() []*Deployment) {
+	s.lenders = sync.OnceValue(func() lenderIndex { return indexLenders(from()) })
+}
+
+// lenderIndex keeps a lookup from visiting every file of clusters, of which there can be thousands.
+type lenderIndex struct {
+	proxies   []*Deployment            // those with a bootstrap, listeners or routes
+	byCluster map[string][]*Deployment // the others
+}
+
+func indexLenders(all []*Deployment) lenderIndex {
+	x := lenderIndex{byCluster: map[string][]*Deployment{}}
+	for _, d := range all {
+		switch {
+		case d == nil:
+		case d.Bootstrap != nil, len(d.listeners)+len(d.routes) > 0:
+			x.proxies = append(x.proxies, d)
+		default:
+			for _, name := range cmp.Or(d.whole, d).looseClusters {
+				x.byCluster[name] = append(x.byCluster[name], d)
+			}
+		}
+	}
+	return x
+}
 
 // UsersOf returns d with all its routes, and the other deployments whose routes lead to one of its clusters: those of nearby
 // files and of proxies that share its assignment, or else of the files that supplied the cluster.
@@ -66,7 +91,8 @@ func (s *Set) LendersOf(r *eds.Resource) []*Deployment {
 		return nil
 	}
 
-	all, cluster := s.lenders(), r.ClusterName()
+	lenders, cluster := s.lenders(), r.ClusterName()
+	all := slices.Concat(lenders.proxies, lenders.byCluster[cluster])
 	supplier := slices.IndexFunc(all, func(d *Deployment) bool {
 		lent := d.Assignment(cluster)
 		return lent != nil && s.absolute(lent.Cluster.File) == s.absolute(r.Cluster.File)

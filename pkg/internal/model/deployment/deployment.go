@@ -20,6 +20,8 @@ type Deployment struct {
 	unusable  []string // see ClientLacks
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses int
+	// looseClusters names the clusters in its files that have no bootstrap.
+	looseClusters []string
 
 	// receivers are the proxies to which a server may send these listeners and routes. See linkServedRouting.
 	receivers []*Deployment

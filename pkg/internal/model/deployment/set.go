@@ -31,7 +31,7 @@ type Set struct {
 
 	users    func() map[*eds.Resource][]*Deployment // see findUsers
 	managers func() managersByRoutes
-	lenders  func() []*Deployment // see BorrowRoutes; may be nil
+	lenders  func() lenderIndex // see BorrowRoutes; may be nil
 
 	groups   map[group]*Deployment
 	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
@@ -201,6 +201,7 @@ func (s *Set) addCluster(r *eds.Resource) {
 	}
 	d.dumped = d.dumped || r.Shape == eds.ShapeConfigDump
 	if b == nil {
+		d.looseClusters = append(d.looseClusters, name)
 		s.clusters.add(name, s.locate(r.Cluster.File), r)
 		return
 	}
