@@ -101,3 +101,26 @@ func TestNameStaysWithheldIfTheClientGetsNothing(t *testing.T) {
 		})
 	}
 }
+
+// A server that lists at once but is slow for names would start again if names were added.
+func TestNoNamesAreAddedForSlowServer(t *testing.T) {
+	t.Parallel()
+	snapshots := cache.NewSnapshotCache(false, cache.IDHash{}, nil)
+	if err := snapshots.SetSnapshot(t.Context(), "edsctl", cartAndSearch().asSnapshot(t)); err != nil {
+		t.Fatal(err)
+	}
+
+	screen, code := screenOf(t, "fetch", serveCache(t, slowForNames{snapshots}, cacheInADSMode), "cart", "--timeout=50s")
+	if code != exit.OK || strings.Contains(screen, "ADS mode") {
+		t.Errorf("exit code %d:\n%s", code, screen)
+	}
+}
+
+type slowForNames struct{ cache.SnapshotCache }
+
+func (c slowForNames) CreateWatch(r *cache.Request, s cache.Subscription, out chan cache.Response) (func(), error) {
+	if len(r.GetResourceNames()) > 0 && r.GetResponseNonce() == "" {
+		time.Sleep(2 * time.Second)
+	}
+	return c.SnapshotCache.CreateWatch(r, s, out)
+}

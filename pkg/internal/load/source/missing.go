@@ -107,7 +107,7 @@ func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string
 // listAssignments asks which assignments the server has, through the service that was asked for one of them.
 func (f *fetch) listAssignments(ctx context.Context, name string, wait time.Duration) {
 	r := f.requests
-	r.listed = f.listing.get(ctx, r.of(name).isADS, wait).names
+	r.listed = f.listing.get(ctx, r.of(name).isADS, wait)
 	r.hasListed = true
 }
 
@@ -172,7 +172,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	if len(absent) > 0 && !r.hasListed && ctx.Err() == nil {
 		f.listAssignments(ctx, absent[0], minPatience)
 	}
-	r.listed = f.listing.latest.names // the check for withheld names may have waited longer for them
+	r.listed = f.listing.latest // the check for withheld names may have waited longer for them
 	if len(f.server.Names) == 0 {
 		absent = without(absent, f.skipOtherServers(absent))
 	}

@@ -25,7 +25,7 @@ const (
 	listAssignmentsAfter = time.Second
 	// listPatience is how long seekNames waits for the list of assignments if it has the clusters. Many servers never send it.
 	listPatience = 400 * time.Millisecond
-	// withheldMargin is how much longer than that list named assignments may take before they count as withheld.
+	// withheldMargin is how long named assignments may lag behind a later request for more, before they count as withheld.
 	withheldMargin = 200 * time.Millisecond
 	// untilCancelled leaves it to the context to end a wait.
 	untilCancelled time.Duration = math.MaxInt64

@@ -9,33 +9,32 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// listing is the answer to a request for all assignments.
-type listing struct {
-	names []string // sorted
-	took  time.Duration
-}
-
-// lister returns a server's listing, which is empty if ctx or the wait for an answer ends first.
-type lister func(ctx context.Context, overADS bool, wait time.Duration) listing
+// lister returns the sorted names of a server's assignments, or none if ctx or the wait for an answer ends first.
+type lister func(ctx context.Context, overADS bool, wait time.Duration) []string
 
 // requestListing is the lister that asks the server each time.
-func (s *Server) requestListing(ctx context.Context, overADS bool, wait time.Duration) listing {
+func (s *Server) requestListing(ctx context.Context, overADS bool, wait time.Duration) []string {
+	return served.Names(s.requestAside(ctx, overADS, nil, wait).resources)
+}
+
+// requestAside asks for assignments on a stream of its own. Without names, it asks for all.
+func (s *Server) requestAside(ctx context.Context, overADS bool, names []string, wait time.Duration) *reply {
 	o := s.Options
 	o.Service = xds.ServiceEDS
 	if overADS {
 		o.Service = xds.ServiceADS
 	}
 
-	start := time.Now()
-	all := s.list(ctx, o, served.Assignments, wait)
-	return listing{names: served.Names(all.resources), took: time.Since(start)}
+	q := s.newRequester(o, wait)
+	defer q.close()
+	return q.request(ctx, served.Assignments, names, wait)
 }
 
 // sharedListing spares the server a second request for its assignments, which may be large.
 type sharedListing struct {
 	request lister
 	turn    chan struct{} // guards latest; unlike with a mutex, the wait for it can be cancelled
-	latest  listing
+	latest  []string
 }
 
 func shareListing(request lister) *sharedListing {
@@ -43,15 +42,15 @@ func shareListing(request lister) *sharedListing {
 }
 
 // get is a lister that asks only if no earlier request has brought any names.
-func (l *sharedListing) get(ctx context.Context, overADS bool, wait time.Duration) listing {
+func (l *sharedListing) get(ctx context.Context, overADS bool, wait time.Duration) []string {
 	select {
 	case l.turn <- struct{}{}:
 		defer func() { <-l.turn }()
 	case <-ctx.Done():
-		return listing{}
+		return nil
 	}
 
-	if len(l.latest.names) == 0 && ctx.Err() == nil {
+	if len(l.latest) == 0 && ctx.Err() == nil {
 		l.latest = l.request(ctx, overADS, wait)
 	}
 	return l.latest
@@ -74,10 +73,12 @@ func (s *Server) withholdingCheck(list lister) func(context.Context, bool) bool 
 		}
 
 		all := list(ctx, overADS, untilCancelled)
-		others := without(all.names, s.Names)
-		if len(others) == 0 || len(others) == len(all.names) {
+		others := without(all, s.Names)
+		if len(others) == 0 || len(others) == len(all) {
 			return false
 		}
-		return sleepFully(ctx, all.took+withheldMargin) // a server that is merely slow answers meanwhile
+
+		// A server that is merely slow answers the earlier request first. Adding names could make it start again.
+		return s.requestAside(ctx, overADS, all, untilCancelled).answered && sleepFully(ctx, withheldMargin)
 	}
 }
