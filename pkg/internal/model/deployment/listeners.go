@@ -24,12 +24,23 @@ func (s *Set) linkServedRouting() {
 		}
 	}
 
+	var served []*Deployment
+	isDoubtful := map[string]bool{} // by folder; linking only some of its listeners would hide the subsets of the others
 	for _, d := range s.Deployments {
 		if d.Bootstrap != nil || len(d.listeners)+len(d.routes) == 0 {
 			continue
 		}
 		at := s.locate(d.File)
-		if label := (FileLabel{at, words(at.label)}); label.MayNameDeployment() {
+		if label := (FileLabel{at, words(at.label)}); !label.MayNameDeployment() {
+			served = append(served, d)
+		} else if len(d.listeners) > 0 {
+			isDoubtful[at.dir] = true
+		}
+	}
+
+	for _, d := range served {
+		at := s.locate(d.File)
+		if isDoubtful[at.dir] {
 			continue
 		}
 
