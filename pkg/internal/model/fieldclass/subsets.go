@@ -99,7 +99,8 @@ func runsUnseenLua(settings []*anypb.Any) bool {
 		for _, script := range luaScripts(config) {
 			code := script.GetInlineString() + string(script.GetInlineBytes())
 			isElsewhere := script.GetFilename() != "" || script.GetEnvironmentVariable() != ""
-			if isElsewhere || loadsLua.MatchString(code) {
+			hasPlaceholder := strings.Contains(code, "${")
+			if isElsewhere || hasPlaceholder || loadsLua.MatchString(code) {
 				return true
 			}
 			hasHandler = hasHandler || strings.Contains(code, "envoy_on_")

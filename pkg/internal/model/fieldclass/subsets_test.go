@@ -45,6 +45,7 @@ func TestMayChooseSubset(t *testing.T) {
 		true: {
 			unrelatedLua + `, source_codes: {a: {inline_string: "m:set('envoy.lb', 'version', v)"}}`,
 			unrelatedLua + `, source_codes: {a: {inline_string: "require 'labels'"}}`,
+			unrelatedLua + `, source_codes: {a: {inline_string: "${BODY}"}}`,
 			unrelatedLua + `, source_codes: {a: {inline_string: "pcall(dofile, name)"}}`,
 			unrelatedLua + `, source_codes: {a: {filename: a.lua}}`,
 			httpType + `lua.v3.Lua, inline_code: "${SCRIPT}"`,
