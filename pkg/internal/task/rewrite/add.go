@@ -103,8 +103,7 @@ func (p *syncPlan) withRegion(place hostlist.Place) hostlist.Place {
 	hasPriority := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == priority }
 	place = p.withRegionOfZone(place, preferring(p.groups, hasPriority))
 
-	isOld := func(g *endpointv3.LocalityLbEndpoints) bool { return slices.Contains(p.old.GetEndpoints(), g) }
-	regions := grouping.Map(preferring(where(p.groups, hasPriority), isOld), regionOf)
+	regions := grouping.Map(where(p.groups, hasPriority), regionOf)
 	if place.Region == nil && len(slices.Compact(regions)) == 1 {
 		place.Region = &regions[0]
 	}
