@@ -194,12 +194,15 @@ func validateRules(t *testing.T, pages []string) []reported {
 
 func whyCauses(t *testing.T, pages []string) []reported {
 	var report struct {
-		Causes []struct{ Code, Subject string }
+		Causes []struct{ Code, Subject, Effect string }
 	}
 	runForJSON(t, "why", pages, &report)
 	var out []reported
 	for _, c := range report.Causes {
-		out = append(out, reported{c.Code, c.Subject})
+		isMirror := c.Code == "cluster-missing" && c.Effect == "warning" // it does not change the state of a proxy
+		if !isMirror {
+			out = append(out, reported{c.Code, c.Subject})
+		}
 	}
 	return out
 }
