@@ -89,8 +89,8 @@ const (
 	// Any state: outlier detection has ejected hosts. That does not put the proxy out of sync.
 	CodeHostsEjected Code = "hosts_ejected"
 	// Any state: the proxy has both rejected and accepted updates of its listeners, and does not show which came last. No
-	// listener has an `error_state`, but Envoy sets none for a violated constraint of the API. Give `--against` the control
-	// plane to find out.
+	// listener has an `error_state`, but that proves nothing, because Envoy sets none when an update violates a constraint
+	// of the API. Give `--against` the control plane to find out.
 	CodeRejectedEarlier Code = "rejected_earlier"
 	// Any state: the control plane keeps closing the connection, probably because of the proxy's keepalive pings.
 	CodeStreamsReset Code = "streams_reset"

@@ -15,7 +15,7 @@ import (
 const (
 	// FAIL: more of a route's or cluster's traffic moves to other hosts than `--max-shift` allows.
 	//
-	// REVIEW: traffic moves, and you have not set `--max-shift`.
+	// REVIEW: traffic moves, and you have not set `--max-shift`. With `--max-load`, only [some shifts](gate.md#shifts) need review.
 	//
 	// REVIEW: a new, narrower route takes some requests from another route, and sends them elsewhere.
 	//
@@ -56,7 +56,7 @@ const (
 	// Advisory REVIEW: a new EDS or RDS file is missing, but so are all the others in its directory, so another program
 	// probably generates them.
 	reasonMissing = "missing-file"
-	// FAIL: a cluster keeps hosts, but every endpoint gets another port.
+	// FAIL: the cluster still has hosts, but the port of every endpoint changes, as from 80 to 81.
 	reasonPort = "port_value"
 	// FAIL: more requests reach a cluster with a circuit breaker of 0.
 	//
@@ -97,7 +97,7 @@ const (
 	// Advisory REVIEW: the old side cannot be rendered.
 	reasonBaseUnrendered = "base-unrendered"
 	// Advisory REVIEW: a new host has another port or health-check port than the old hosts, or is the only one with a loopback
-	// address. Its port does not count if three or more old hosts all have different ones.
+	// address. The port is not checked if there are at least three old hosts and each has a different port.
 	//
 	// Advisory REVIEW: a new host has other socket labels than the old hosts, or moving a host changes them. These labels are
 	// the `envoy.transport_socket_match` metadata, which selects settings such as TLS.
