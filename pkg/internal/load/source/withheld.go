@@ -68,17 +68,25 @@ func (s *Server) withholdingCheck(list lister) func(context.Context, bool) bool 
 		return nil
 	}
 	return func(ctx context.Context, overADS bool) bool {
-		if !sleepFully(ctx, listAssignmentsAfter) {
-			return false
-		}
-
-		all := list(ctx, overADS, untilCancelled)
-		others := without(all, s.Names)
-		if len(others) == 0 || len(others) == len(all) {
-			return false
-		}
-
-		// A server that is merely slow answers the earlier request first. Adding names could make it start again.
-		return s.requestAside(ctx, overADS, all, untilCancelled).answered && sleepFully(ctx, withheldMargin)
+		listAll := func() []string { return list(ctx, overADS, untilCancelled) }
+		answers := func(names []string) bool { return s.requestAside(ctx, overADS, names, untilCancelled).answered }
+		return areWithheld(ctx, s.Names, listAll, answers)
 	}
+}
+
+// areWithheld reports whether a server answers a request that names all its assignments, but not the pending one for the given
+// names. An answer to that one ends ctx.
+func areWithheld(ctx context.Context, given []string, list func() []string, answers func(names []string) bool) bool {
+	if !sleepFully(ctx, listAssignmentsAfter) {
+		return false
+	}
+
+	all := list()
+	others := without(all, given)
+	if len(others) == 0 || len(others) == len(all) {
+		return false
+	}
+
+	// A server that is merely slow answers the earlier request first. Adding names could make it start again.
+	return answers(all) && sleepFully(ctx, withheldMargin)
 }

@@ -15,25 +15,27 @@ func TestWithholdingCheck(t *testing.T) {
 		lists       int
 		isWithheld  bool
 	}{
-		"prompt answer":       {[]string{"cart", "search"}, 900 * time.Millisecond, 0, false},
-		"as slow as its list": {[]string{"cart", "search"}, 5100 * time.Millisecond, 1, false},
-		"no answer":           {[]string{"cart", "search"}, time.Hour, 1, true},
-		"no other name":       {[]string{"cart"}, time.Hour, 1, false},
-		"only other names":    {[]string{"search"}, time.Hour, 1, false},
+		"prompt answer":      {[]string{"cart", "search"}, 900 * time.Millisecond, 0, false},
+		"slow for any names": {[]string{"cart", "search"}, 9100 * time.Millisecond, 1, false},
+		"no answer":          {[]string{"cart", "search"}, time.Hour, 1, true},
+		"no other name":      {[]string{"cart"}, time.Hour, 1, false},
+		"only other names":   {[]string{"search"}, time.Hour, 1, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				lists := 0
-				s := &Server{Names: []string{"cart"}}
-				check := s.withholdingCheck(func(context.Context, bool, time.Duration) listing {
+				list := func() []string {
 					lists++
-					time.Sleep(2 * time.Second)
-					return listing{names: tt.listed, took: 2 * time.Second}
-				})
+					return tt.listed
+				}
+				answers := func([]string) bool {
+					time.Sleep(8 * time.Second)
+					return true
+				}
 
 				ctx, cancel := context.WithTimeout(t.Context(), tt.answerAfter)
 				defer cancel()
-				if got := check(ctx, true); got != tt.isWithheld || lists != tt.lists {
+				if got := areWithheld(ctx, []string{"cart"}, list, answers); got != tt.isWithheld || lists != tt.lists {
 					t.Errorf("got %t after %d lists, want %t after %d", got, lists, tt.isWithheld, tt.lists)
 				}
 			})
@@ -45,21 +47,21 @@ func TestSharedListing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		lists := 0
-		shared := shareListing(func(context.Context, bool, time.Duration) listing {
+		shared := shareListing(func(context.Context, bool, time.Duration) []string {
 			lists++
 			time.Sleep(time.Minute)
-			return listing{names: []string{"cart"}}
+			return []string{"cart"}
 		})
 		go shared.get(t.Context(), true, untilCancelled)
 		synctest.Wait()
 
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if got := shared.get(ctx, true, untilCancelled); len(got.names) > 0 {
-			t.Errorf("got %q, so the wait outlasted its context", got.names)
+		if got := shared.get(ctx, true, untilCancelled); len(got) > 0 {
+			t.Errorf("got %q, so the wait outlasted its context", got)
 		}
-		if got := shared.get(t.Context(), true, untilCancelled); len(got.names) != 1 || lists != 1 {
-			t.Errorf("got %q after %d requests, want cart after one", got.names, lists)
+		if got := shared.get(t.Context(), true, untilCancelled); len(got) != 1 || lists != 1 {
+			t.Errorf("got %q after %d requests, want cart after one", got, lists)
 		}
 	})
 }
