@@ -19,7 +19,8 @@ var codeTables = []struct{ title, intro, dir, block string }{
 			"Two groups of kinds are not in the table:\n\n" +
 			"- If edsctl does not compute the effect of a field, a change to it is a REVIEW, and the kind is the field's name. For example,\n" +
 			"  lowering a timeout or a circuit breaker is a REVIEW, although raising one passes. A change to `lb_policy` or `hash_policy` is\n" +
-			"  a FAIL if it loses session affinity.\n" +
+			"  a FAIL if it loses session affinity. If the input does not show whether the cluster's routes have a `hash_policy`, there may be\n" +
+			"  no affinity to lose, so the change gets only an advisory REVIEW.\n" +
 			"- For a [new warning](gate.md#new-warnings), the kind is the id of its rule.",
 		dir:   "pkg/internal/task/impact",
 		block: "The kinds of reasons.",
@@ -47,7 +48,9 @@ var codeTables = []struct{ title, intro, dir, block string }{
 	{
 		title: "watch and replay",
 		intro: "Faults of a [control plane](../guide/control-planes.md#watch-and-record). A resource counts as missing after five\n" +
-			"seconds, or after one second if the watch ends sooner. Each warning appears once in a run.",
+			"seconds. When the watch ends, edsctl also reports those for which it has waited at least one second. A warning about the server\n" +
+			"appears once in a run, except that `emptied` can follow each reconnection.\n\n" +
+			"In JSON, the field `event` is `warning` unless the table gives another value.",
 		dir:   "pkg/internal/task/monitor",
 		block: "The codes.",
 	},

@@ -57,7 +57,8 @@ const (
 	// Stale: listeners were stopped (`listener_stopped` is above 0). This is not reported after a hot restart, which inherits
 	// that counter.
 	CodeListenersStopped Code = "listeners_stopped"
-	// Stale: the proxy has no active or warming listener, although LDS has been answered or its server has listeners.
+	// Stale: the proxy has no active or warming listener, so it accepts no connections. Either an LDS update left it without
+	// any, or the control plane has listeners that the proxy does not ask for.
 	CodeNoListeners Code = "no_listeners"
 	// Stale: the proxy asked for clusters, endpoints (EDS or LEDS), listeners, routes, a filter or a secret, and never
 	// received them. An empty assignment counts as received.
@@ -94,8 +95,8 @@ const (
 	CodeRejectedEarlier Code = "rejected_earlier"
 	// Any state: the control plane keeps closing the connection, probably because of the proxy's keepalive pings.
 	CodeStreamsReset Code = "streams_reset"
-	// Any state: some REST polls have failed, and the last one may be among them. The pages were saved, or no poll ended
-	// while the proxy was read.
+	// Any state: some of the proxy's REST polls have failed, and edsctl cannot tell whether they still do. It must [see the next
+	// poll](diagnosis.md#failed-polls) to find out, so you get this for saved pages, or if no poll ends while it waits.
 	CodePollsFailed Code = "polls_failed"
 	// In sync: there was nothing to compare the proxy with. Pass `--against`, or another proxy with the same EDS clusters.
 	CodeNotCompared Code = "not_compared"

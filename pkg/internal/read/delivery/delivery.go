@@ -42,8 +42,8 @@ const (
 	// The server probably closes connections because the proxy pings it too often. Raise `connection_keepalive.interval` to
 	// five minutes.
 	//
-	// The evidence is a shorter interval, and a GOAWAY on three or more connections, on average within ten minutes or 30
-	// pings.
+	// edsctl assumes this if the interval is shorter than that, and the server has closed at least three connections with a
+	// GOAWAY. On average, they must have lasted no more than ten minutes or 30 pings, whichever is longer.
 	CodePingsRefused Code = "pings_refused"
 	// The proxy cannot reach the server. It has no stream, and at least half of its attempts to connect have failed.
 	CodeServerDown Code = "server_down"
@@ -81,7 +81,11 @@ const (
 	CodeNotPolled Code = "not_polled"
 	// The proxy uses REST, and its polls get different assignments in turn.
 	CodeReplicasDisagree Code = "replicas_disagree"
-	// The proxy is not connected, or holds back its request while a cluster is warming.
+	// A resource is out of date because the proxy is not connected. The lost connection is reported separately, and may have its
+	// own explanation, such as `server_down`.
+	//
+	// The proxy's clusters are out of date because one of them is warming. Envoy asks for no more changes to clusters until that
+	// one is ready.
 	CodeNotListening Code = "not_listening"
 )
 

@@ -216,7 +216,8 @@ const (
 	noListener Code = "no-listener"
 	// No virtual host or route matches the request.
 	noRoute Code = "no-route"
-	// Envoy refuses the request itself, or an access log has a 4xx status without a flag.
+	// Envoy refuses the request itself. In an access log, this is a 4xx status without a response flag that Envoy may have sent.
+	// A backend's 4xx does not count.
 	requestRefused Code = "request-refused"
 	// A route answers the request itself, instead of sending it to a cluster.
 	localReply Code = "local-reply"
@@ -234,8 +235,10 @@ const (
 	socketOption Code = "socket-option"
 	// Requests are dropped by `drop_overloads` or a fault filter.
 	dropped Code = "dropped"
-	// A runtime key puts the cluster in maintenance mode, so Envoy refuses its requests. If the key is not in the bootstrap,
-	// edsctl sees only a count of refused requests. The effect is then `possible`, unless the proxy has overrides from
+	// The runtime key `upstream.maintenance_mode.CLUSTER` makes Envoy refuse some or all of the cluster's requests.
+	//
+	// If the bootstrap does not set the key, `why` relies on Envoy's count of refused requests. The maintenance may be over by
+	// now, so that total alone gives the effect `possible`. It gives `requests_fail` if the proxy also has any override from
 	// `/runtime_modify`.
 	maintenance Code = "maintenance-mode"
 	// Too few hosts are healthy, so Envoy ignores their health. If the proxy has counted failed requests, `why` reports those
@@ -254,7 +257,9 @@ const (
 	pendingRemoval Code = "pending-removal"
 	// Hosts refuse connections, time out, reset or answer with 5xx.
 	hostFailing Code = "host-failing"
-	// Hosts have errors like those of `host-failing`, but the effect is only a warning.
+	// Hosts refuse connections, time out, reset or answer with 5xx, but the errors are [too
+	// few](diagnosis.md#what-clients-receive), are over, or are hidden from clients by retries. Unlike `host-failing`, this is
+	// only a warning.
 	hostErrors Code = "host-errors"
 	// The hosts of a region, zone or sub-zone fail, while those of the same clusters elsewhere work.
 	localityFailing Code = "locality-failing"
@@ -272,7 +277,7 @@ const (
 	certificateExpired Code = "certificate-expired"
 	// Requests fail, and no statistic says why.
 	unexplained Code = "unexplained"
-	// No host matches the selector.
+	// No host matches `--endpoint`.
 	endpointAbsent Code = "endpoint-absent"
 	// The host's priority gets no load while a higher one is healthy.
 	standbyPriority Code = "standby-priority"
@@ -288,7 +293,7 @@ const (
 	hostWeight Code = "host-weight"
 	// The host gets the same share as its peers.
 	evenShare Code = "even-share"
-	// The load balancer never picks the host.
+	// The load balancer never picks the host, and no other code says why. For example, the host may be a duplicate of another.
 	neverChosen Code = "never-chosen"
 	// An access log has requests with one of Envoy's response flags.
 	responseFlag Code = "response-flag"

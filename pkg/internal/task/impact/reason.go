@@ -17,21 +17,29 @@ const (
 	//
 	// REVIEW: traffic moves, and you have not set `--max-shift`. With `--max-load`, only [some shifts](gate.md#shifts) need review.
 	//
-	// REVIEW: a new, narrower route takes some requests from another route, and sends them elsewhere.
+	// REVIEW: a new, narrower route takes some requests from another route, and sends them elsewhere. This review is advisory
+	// unless the shift is above `--max-shift`.
 	//
-	// REVIEW: the requests for a subset start or stop falling back to other hosts, and only the old side has their route.
+	// REVIEW: the requests for a subset start or stop falling back to other hosts, and only the old side has routes, as when you
+	// compare a proxy with an EDS file. This review is advisory unless the shift is above `--max-shift`.
 	//
-	// Advisory REVIEW: the limit is exceeded only while the hosts are busy.
+	// Advisory REVIEW: the shift is within `--max-shift` for idle hosts, but above it with the shares that `least_request` gives
+	// [under load](model.md#shares-under-load).
 	reasonShift = "shift"
 	// FAIL: a host's load grows by a larger factor than `--max-load` allows.
 	//
-	// Advisory REVIEW: a host's load more than doubles, no limit on load is set, and no shift is reported.
+	// Advisory REVIEW: you have not set `--max-load`, and a host's load more than doubles. If the gate also reports a `shift`
+	// for that cluster, it mentions the load there instead.
 	//
-	// Advisory REVIEW: the limit is exceeded only while the hosts are busy.
+	// Advisory REVIEW: the factor is within `--max-load` for idle hosts, but above it with the shares that `least_request` gives
+	// [under load](model.md#shares-under-load).
 	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
 	//
-	// REVIEW: the requests for a subset would fail, but the input does not show whether any request selects it.
+	// REVIEW: the requests for a route's subset would fail, but a filter may choose another subset. This review is advisory if
+	// the routes are not compared, as with `--name`.
+	//
+	// Advisory REVIEW: the requests for a subset would fail, but the input does not show whether any request selects it.
 	//
 	// REVIEW: you empty a member of an aggregate cluster, so the other members must take its requests.
 	reasonFailures = "failures"
@@ -45,9 +53,12 @@ const (
 	//
 	// FAIL: a cluster or route configuration that is still in use is removed or renamed.
 	//
-	// FAIL: a file that held configuration is now empty, or holds other text.
+	// FAIL: a file that held configuration is now empty, or holds other text. If the gate already fails because a client rejects
+	// that file, the kind is `rejected` instead.
 	//
 	// REVIEW: a cluster or route configuration is removed or renamed, and the input does not show whether it is in use.
+	//
+	// REVIEW: you remove hosts from a cluster that serves only requests for a subset, and no route in the input leads to it.
 	reasonRemoved = "removed"
 	// FAIL: a file that the configuration names is gone, or a new path leads to no file.
 	//
@@ -56,11 +67,13 @@ const (
 	// Advisory REVIEW: a new EDS or RDS file is missing, but so are all the others in its directory, so another program
 	// probably generates them.
 	reasonMissing = "missing-file"
-	// FAIL: the cluster still has hosts, but the port of every endpoint changes, as from 80 to 81.
+	// FAIL: a cluster keeps at least one of its addresses but none of its ports, as when every endpoint moves from port 80 to
+	// 81. If all the addresses are new too, see `new-host`.
 	reasonPort = "port_value"
 	// FAIL: more requests reach a cluster with a circuit breaker of 0.
 	//
-	// Advisory REVIEW: a circuit breaker is now 0, but the input shows no requests to its cluster.
+	// REVIEW: a circuit breaker is now 0, but the input shows no requests to its cluster. The warning itself is advisory.
+	// However, lowering the limit of an existing cluster needs an ordinary review, so `--max-shift` blocks that change.
 	reasonBreaker = "circuit-breaker-zero"
 	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder.
 	//
@@ -137,7 +150,8 @@ const (
 	reasonUnblocked = "unblocked"
 	// Advisory REVIEW: a new route, filter, tracer, log or stats sink names a cluster that does not exist.
 	reasonUnknown = "unknown-cluster"
-	// Advisory REVIEW: a new route or TCP proxy leads to a cluster that loses its requests. The subject is the cluster.
+	// Advisory REVIEW: a new route or TCP proxy leads to a cluster that loses its requests. The subject is the cluster. If a new
+	// warning such as `destination-without-hosts` already reports the loss, the kind is the id of that rule instead.
 	reasonDeadRoute = "dead-route"
 	// Advisory REVIEW: a newly selected subset has no hosts, so its requests fall back to others. The subject is the cluster.
 	reasonEmptySubset = "empty-subset"

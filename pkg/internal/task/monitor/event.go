@@ -53,10 +53,11 @@ const (
 	CodeWrongType Code = "wrong_type"
 	// The server responds with other names, and what was requested is still missing.
 	CodeWrongName Code = "wrong_name"
-	// The server sends no assignment after a new or changed cluster whose `initial_fetch_timeout` is 0s, so the cluster warms
-	// for ever. The event is `stalled`. This does not apply to gRPC.
+	// The server adds or changes a cluster, but does not send its assignment afterwards. The cluster's `initial_fetch_timeout`
+	// is 0s, so Envoy waits without a time limit, and does not use the new version until the assignment comes. The `event` is
+	// `stalled`. This does not apply to gRPC.
 	CodeWarming Code = "warming"
-	// The server lets `endpoint_stale_after` pass without sending the assignment again. The event is `expired`. This does not
+	// The server lets `endpoint_stale_after` pass without sending the assignment again. The `event` is `expired`. This does not
 	// apply to gRPC.
 	CodeStaleAfter Code = "stale_after"
 	// A name that you gave matches no assignment or cluster, one second after the server has answered.
@@ -65,11 +66,11 @@ const (
 	CodeNoResponse Code = "no_response"
 	// The server's first response after a reconnection removes all endpoints of an assignment, or all clusters.
 	CodeEmptied Code = "emptied"
-	// A watched Envoy or gRPC client has rejected an update. The event is `error`.
+	// A watched Envoy or gRPC client has rejected an update. The `event` is `error`.
 	CodeProxyRejected Code = "proxy_rejected"
 	// A watched Envoy has lost its stream to the server.
 	CodeProxyDisconnected Code = "proxy_disconnected"
-	// A watched Envoy has a stream to the server again. The event is `connected`.
+	// A watched Envoy has a stream to the server again. The `event` is `connected`.
 	CodeProxyConnected Code = "proxy_connected"
 	// Something else is wrong with a watched Envoy or gRPC client: a resource is warming, missing or expired. The message names the rule.
 	CodeClientState Code = "client_state"
