@@ -19,7 +19,9 @@ func RegionOfZone(groups []*endpointv3.LocalityLbEndpoints, zone string, peer *c
 		if region == peer.GetRegion() && group.GetLocality().GetZone() == zone {
 			return region
 		}
-		namesOtherRegion := numbersRegion(zone, region) && !numbersRegion(peer.GetZone(), peer.GetRegion())
+
+		isUsualForm := numbersRegion(peer.GetZone(), peer.GetRegion()) || numbersRegion(group.GetLocality().GetZone(), region)
+		namesOtherRegion := numbersRegion(zone, region) && !isUsualForm
 		if isNamedAfter(zone, region) && !namesOtherRegion && len(region) > len(longest) {
 			longest = region
 		}
@@ -36,7 +38,7 @@ func isNamedAfter(zone, region string) bool {
 	return region != "" && hasPrefix && !splitsNumber
 }
 
-// numbersRegion is true for eastus2-1 and eastus. That names another region, unless the peer has the same form, like us1-a in us.
+// numbersRegion is true for eastus2-1 and eastus. That names another region, unless known zones have that form, like us1-a in us.
 func numbersRegion(zone, region string) bool {
 	rest := strings.TrimPrefix(zone, region)
 	return strings.TrimLeft(rest, digits) != rest && strings.Contains(rest, "-")
