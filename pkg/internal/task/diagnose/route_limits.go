@@ -48,10 +48,15 @@ func (w *walk) routeLimits(p *workspace.Proxy, flows []*route.Flow, runtime map[
 	return limits
 }
 
-// mayGetOtherRequests reports whether a mirror, an aggregate cluster or an unknown route may also lead to a cluster.
+// mayGetOtherRequests reports whether an unknown route, a mirror, an aggregate cluster or a filter may also lead to a cluster.
 func mayGetOtherRequests(p *workspace.Proxy, cluster string) bool {
+	if !p.HasAllSenders() || len(p.Mirrors(cluster)) > 0 {
+		return true
+	}
+
 	isIndirect := func(s deployment.Sender) bool { return s.Cluster != cluster }
-	return !p.HasAllSenders() || len(p.Mirrors(cluster)) > 0 || slices.ContainsFunc(p.Senders(cluster), isIndirect)
+	hasCaller := func(c *deployment.Chain) bool { return slices.Contains(calledClusters(c.HTTP), cluster) }
+	return slices.ContainsFunc(p.Senders(cluster), isIndirect) || slices.ContainsFunc(p.Chains(), hasCaller)
 }
 
 // limitOf examines the targets of a split that lead to one cluster.
