@@ -40,6 +40,12 @@ func TestLoadsFollowTheRequests(t *testing.T) {
 	withProxy := func(files, other repository) repository {
 		return repository{"envoy.yaml": files["envoy.yaml"], "eds.yaml": files["eds.yaml"], "other.yaml": other["envoy.yaml"]}
 	}
+	withUnreadProxy := func(files repository, name string) repository {
+		_, clusters, _ := strings.Cut(files["envoy.yaml"], "  clusters:\n")
+		files = maps.Clone(files)
+		files[name] = "dynamic_resources: {lds_config: {ads: {}}}\nstatic_resources:\n  clusters:\n" + clusters
+		return files
+	}
 	asService := func(files repository) repository {
 		files = withInsertion(files, "eds_cluster_config: {", "service_name: shop, ")
 		files["eds.yaml"] = strings.Replace(files["eds.yaml"], "cluster_name: web", "cluster_name: shop", 1)
@@ -90,6 +96,12 @@ func TestLoadsFollowTheRequests(t *testing.T) {
 		"failover":             {primary, failedOver, limit, exit.Findings, "in front, .*3.0 times.*--accept load:spare"},
 		"failover behind Lua":  {withLua(primary), withLua(failedOver), limit, exit.Findings, "3.0 times"},
 		"shared standby":       {withBusyStandby(primary), withBusyStandby(failedOver), limit, exit.OK, unchecked + "front"},
+		"unread proxy first": {
+			withUnreadProxy(even, "a.yaml"), withUnreadProxy(shrunk, "a.yaml"), limit, exit.Findings, "not checked: --max-load.*3.0 times",
+		},
+		"unread proxy last": {
+			withUnreadProxy(even, "z.yaml"), withUnreadProxy(shrunk, "z.yaml"), limit, exit.Findings, "not checked: --max-load.*3.0 times",
+		},
 		"subset of a member": {
 			aggregate(labelled, "web, spare", "v1 v2 v2"), aggregate(labelled, "spare, web", "v1 v2 v2"), limit, exit.OK, checked,
 		},

@@ -84,7 +84,8 @@ func (d *dispatch) gap(r *simulate.Result, o *simulate.Options) loadGap {
 
 		hosts := d.side.sharedHostsOf(assignment)
 		if hosts.routing == nil {
-			hosts.routing = routingOf(append(hosts.users, clusterOfProxy{d.proxy, cluster}), o)
+			hosts.users = append(hosts.users, clusterOfProxy{d.proxy, cluster})
+			hosts.routing = routingOf(slices.Concat(hosts.users, d.side.possibleUsers(hosts)), o)
 		}
 		switch {
 		case hosts.routing.gap != noLoadGap:
@@ -125,6 +126,21 @@ func (s *side) sharedHostsOf(r *eds.Resource) *sharedHosts {
 		s.sharedHosts[key] = &sharedHosts{}
 	}
 	return s.sharedHosts[key]
+}
+
+// possibleUsers returns the proxies that have a cluster of some hosts, and whose unknown routes could lead to it.
+func (s *side) possibleUsers(hosts *sharedHosts) (users []clusterOfProxy) {
+	for _, p := range s.proxies {
+		if !p.MayLackSenders() {
+			continue
+		}
+		for _, known := range hosts.users {
+			if r := p.Assignment(known.name); r != nil && s.sharedHostsOf(r) == hosts {
+				users = append(users, clusterOfProxy{p.Deployment, known.name})
+			}
+		}
+	}
+	return users
 }
 
 func routingOf(users []clusterOfProxy, o *simulate.Options) *hostRouting {
