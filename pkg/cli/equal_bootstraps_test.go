@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -102,6 +103,47 @@ func TestOrderOfEqualBootstrapsChangesNoExitCode(t *testing.T) {
 	for _, command := range commands {
 		if n := failures[command]; n == 0 || n == seeds {
 			t.Errorf("%q fails for %d of %d seeds", command, n, seeds)
+		}
+	}
+}
+
+func TestReadinessOfEitherProxyCounts(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+
+	const gate = "diff --base HEAD --gate strict --max-load 2 --max-shift 50%"
+	const approved = gate + " --accept not-ready"
+	plain := fmt.Sprintf(sharingBootstrap, "route: {cluster: cart, "+matchV1+"}", "NO_FALLBACK")
+	check := httpFilterOf("health_check.v3.HealthCheck, pass_through_mode: false, cluster_min_healthy_percentages: {cart: {value: 80}}")
+	strict := strings.Replace(plain, "http_filters: [", "http_filters: ["+check, 1)
+	drained := sharedCartHosts + "    health_status: DRAINING\n"
+
+	for position, proxies := range map[string][2]string{"first": {strict, plain}, "second": {plain, strict}} {
+		codes := exitCodesWithProxies(t, proxies[0], proxies[1], drained, []string{gate, approved})
+		if codes[gate] != 1 || codes[approved] != 0 {
+			t.Errorf("with the minimum in the %s proxy, the exit codes are %v", position, codes)
+		}
+	}
+}
+
+func TestEmptiedSubsetBesideProxyWithUnreadRoutes(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+
+	const gate = "diff --base HEAD --gate strict --max-load 2 --max-shift 50% ."
+	routed := fmt.Sprintf(sharingBootstrap, "route: {cluster: cart, "+matchV1+"}", "NO_FALLBACK")
+	unread := regexp.MustCompile(`(?s)static_resources:.*\n  clusters:`).ReplaceAllString(routed, "  lds_config: {ads: {}}\nstatic_resources:\n  clusters:")
+	emptied := strings.ReplaceAll(sharedCartHosts, "v2}}}", "v2}}}\n    health_status: DRAINING")
+	halved := sharedCartHosts + "    health_status: DRAINING\n"
+
+	for position, proxies := range map[string][2]string{"first": {unread, routed}, "second": {routed, unread}, "absent": {routed, routed}} {
+		for hosts, needsReview := range map[string]bool{emptied: position != "absent", halved: false} {
+			code := exitCodesWithProxies(t, proxies[0], proxies[1], hosts, []string{gate})[gate]
+			if (code == 1) != needsReview || code > 1 {
+				t.Errorf("with the unread proxy %s, the gate exits %d for:\n%s", position, code, hosts)
+			}
 		}
 	}
 }

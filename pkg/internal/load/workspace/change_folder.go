@@ -137,8 +137,8 @@ func (s *search) doubtAboutSubsets(home *folder, partners []*File, linked *deplo
 	for _, r := range divided {
 		proxy := linked.Of(r)
 		selected := route.SelectedSubsets(proxy, r.ClusterName(), &simulate.Options{})
-		lacksOwnRoutes := proxy.Bootstrap != nil && proxy.MayLackSenders() && len(proxy.Senders(r.ClusterName())) == 0
-		if len(selected.Routes) == 0 || lacksOwnRoutes || slices.ContainsFunc(selected.Routes, route.Selection.FilterMayChooseSubset) {
+		lacksRoutes := len(selected.Routes) == 0 || proxy.LacksRoutesTo(r.ClusterName())
+		if lacksRoutes || slices.ContainsFunc(selected.Routes, route.Selection.FilterMayChooseSubset) {
 			return "the routes do not show which subsets of " + r.ClusterName() + " get requests"
 		}
 		if marks := hostload.OpenLabels(r, selected.Matches...); len(marks) > 0 {

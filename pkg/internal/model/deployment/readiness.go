@@ -6,10 +6,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
-// MinHealthyPercentages returns how much of a cluster must be usable for each health check filter that depends on it.
-func (d *Deployment) MinHealthyPercentages(cluster string) []int {
-	d.routing.indexMinimums.Do(func() { d.routing.minimums = minimumsByCluster(d.Chains()) })
-	return d.routing.minimums[cluster]
+// MinHealthyPercentages returns how much of a cluster must be usable for each health check filter that depends on it, in all
+// proxies that use its hosts.
+func (d *Deployment) MinHealthyPercentages(cluster string) (minimums []int) {
+	for _, user := range d.UsersOf(cluster) {
+		user.routing.indexMinimums.Do(func() { user.routing.minimums = minimumsByCluster(user.Chains()) })
+		minimums = append(minimums, user.routing.minimums[cluster]...)
+	}
+	return minimums
 }
 
 func minimumsByCluster(chains []*Chain) map[string][]int {

@@ -41,6 +41,11 @@ func (d *Deployment) MayLackSenders() bool {
 	return !hasListeners || hidesSenders
 }
 
+// LacksRoutesTo reports whether a proxy has routes outside the input, and no known one to a cluster. d may be nil.
+func (d *Deployment) LacksRoutesTo(cluster string) bool {
+	return d != nil && d.Bootstrap != nil && d.MayLackSenders() && len(d.Senders(cluster)) == 0
+}
+
 // HasAllSenders reports whether the input has routes, and lacks none. A dump has the listeners of LDS in its bootstrap's file.
 func (d *Deployment) HasAllSenders() bool {
 	lacksListeners, hidesSenders := d.gaps()

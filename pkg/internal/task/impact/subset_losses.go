@@ -75,7 +75,8 @@ func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 	}
 
 	knowsSelections := u.routes.showAllRequests() && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
-	if !c.comparesAll() && !knowsSelections {
+	skipsRoutes := !c.comparesAll() && !knowsSelections
+	if skipsRoutes || u.now.Deployment.SharesWithUnreadProxy(clusterOf(u.routed.New).GetName()) {
 		emptied, err := u.emptiedSubsetHarms()
 		if err != nil {
 			return nil, err
