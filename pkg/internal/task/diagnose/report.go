@@ -237,9 +237,9 @@ const (
 	dropped Code = "dropped"
 	// The runtime key `upstream.maintenance_mode.CLUSTER` makes Envoy refuse some or all of the cluster's requests.
 	//
-	// If the bootstrap does not set the key, `why` relies on Envoy's count of refused requests. The maintenance may be over by
-	// now, so that total alone gives the effect `possible`. It gives `requests_fail` if the proxy also has any override from
-	// `/runtime_modify`.
+	// If the bootstrap does not set the key, `why` relies on Envoy's count of refused requests. That count does not show whether the
+	// maintenance is over, so the effect is `possible`. If the proxy also has any override from `/runtime_modify`, the effect is
+	// `requests_fail`.
 	maintenance Code = "maintenance-mode"
 	// Too few hosts are healthy, so Envoy ignores their health. If the proxy has counted failed requests, `why` reports those
 	// as the cause, and gives the panic as their explanation (the field `because` in JSON).

@@ -72,8 +72,9 @@ const (
 	reasonPort = "port_value"
 	// FAIL: more requests reach a cluster with a circuit breaker of 0.
 	//
-	// REVIEW: a circuit breaker is now 0, but the input shows no requests to its cluster. The warning itself is advisory.
-	// However, lowering the limit of an existing cluster needs an ordinary review, so `--max-shift` blocks that change.
+	// REVIEW: a circuit breaker is now 0, but the input shows no requests to its cluster. This review is advisory. If the
+	// cluster already existed, lowering its limit also gets an ordinary review of the kind `circuit_breakers`, which `--max-shift`
+	// blocks. You must approve that review separately.
 	reasonBreaker = "circuit-breaker-zero"
 	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder.
 	//
