@@ -31,7 +31,7 @@ func (w *walk) explainUnreachedHosts(inQuestion []*eds.Resource, all []workspace
 				Code: clusterUnused, Effect: Share, stage: atRoute,
 				Message:  fmt.Sprintf("%s is in cluster %s, to which this request is not routed", member, phrase.QuotedList(clusterNames(owners), phrase.Few)),
 				Evidence: []Evidence{{File: inQuestion[0].File, Name: "the request goes to", Value: phrase.List(clusterNames(inQuestion), phrase.Few)}},
-				Fix:      "give --route and --header a request that a route to that cluster matches, or ask without --route",
+				Fix:      "give --route and --request-header a request that a route to that cluster matches, or ask without --route",
 			})
 			continue
 		}
