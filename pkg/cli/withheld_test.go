@@ -93,6 +93,10 @@ func TestNameStaysWithheldIfTheClientGetsNothing(t *testing.T) {
 		"own stream":  {cartAndSearch().with(edsOverADS, edsFrom("xds")), "envoy", lacksSearch},
 		"no clusters": {cartAndSearch().without("cds"), "envoy", lacksSearch},
 		"gRPC":        {cartAndSearch(), "grpc", lacksSearch},
+		"all clients": {cartAndSearch(), "all", lacksSearch},
+		"rejected cluster": {
+			cartAndSearch().with("cds name: search", "cds name: search, lb_policy: MAGLEV, maglev_lb_config: {table_size: 10}"), "envoy", lacksSearch,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

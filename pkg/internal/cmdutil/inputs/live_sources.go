@@ -277,6 +277,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 	validation := set.Profile().Resolve(set.env.ClientGetenv()).Validation
 	check := connect.NewChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
+	sub.JudgedFor = check.Options.Clients
 	in.Fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
 		say.Event(ev)
 		return check.Event(ev)

@@ -42,6 +42,7 @@ func (r *fetchRun) ask(ctx context.Context, server connect.Server, names []strin
 	sub.Reconnect = r.retry
 
 	check := r.checker(r.env, &sub.Options)
+	sub.JudgedFor = check.Options.Clients
 	isGating := !check.Off && r.FlagSet.Changed("fail-on") && r.failOn != output.FailNever
 	switch {
 	case r.printsDump(), isGating:

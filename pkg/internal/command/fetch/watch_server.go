@@ -28,6 +28,7 @@ func (o *watchOptions) watchServer(
 		sub.ClusterNeed = source.ClustersNeeded
 	}
 	w.Checker = o.checker(env, &sub.Options)
+	sub.JudgedFor = w.Checker.Options.Clients
 	if err := o.resolveTargets(ctx, env, out, sub); err != nil {
 		return err
 	}

@@ -117,6 +117,7 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 		s.contact.IsWithheld = s.withholdingCheck(f.listing.get)
 		f.onEvent = func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
+			s.keepClusters(ev)
 			output.Lock()
 			defer output.Unlock()
 			return onEvent(ev)

@@ -24,6 +24,7 @@ func (s *Server) Watch(ctx context.Context, onEvent handler) error {
 	watch := func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
 		return nil, xds.Watch(ctx, s.withWaits(ctx, o, s.Names), s.Names, func(ev *xds.Event) error {
 			polls.expectAssignments(ev)
+			s.keepClusters(ev)
 			return onEvent(ev)
 		})
 	}

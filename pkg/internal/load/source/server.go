@@ -30,6 +30,8 @@ type Server struct {
 	Named  NamedClusters // see SelectClusters
 	Preset string
 	Proxy  *Proxy
+	// JudgedFor has the clients for which the command judges the answer. Without any, it does so for Client.
+	JudgedFor []diag.Client
 	// HasDefaultNode is set if edsctl has made up the node id.
 	HasDefaultNode bool
 	// ProxyCommand, if set, is the command line that asks this server as a proxy.
@@ -82,6 +84,7 @@ type Server struct {
 	hasAnswered    atomic.Bool
 	mayNeedName    atomic.Bool // it has refused CDS, and is being asked for all its assignments
 	hasExpiredWait atomic.Bool // see hasWaitedInVain
+	latestCDS      atomic.Pointer[xds.Event]
 	contact        connfail.Contact
 }
 

@@ -2,10 +2,14 @@ package source
 
 import (
 	"context"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -59,7 +63,8 @@ func (l *sharedListing) get(ctx context.Context, overADS bool, wait time.Duratio
 // namesAreSelection reports whether the client would request more than Names. Those of a gRPC client or a running proxy are
 // its whole request.
 func (s *Server) namesAreSelection() bool {
-	return len(s.Names) > 0 && s.Client == diag.Envoy && !s.IsRunning
+	isOnlyForEnvoy := s.Client == diag.Envoy && !slices.Contains(s.JudgedFor, diag.GRPC)
+	return len(s.Names) > 0 && isOnlyForEnvoy && !s.IsRunning
 }
 
 // withholdingCheck returns the value for connfail.Contact.IsWithheld.
@@ -68,10 +73,37 @@ func (s *Server) withholdingCheck(list lister) func(context.Context, bool) bool 
 		return nil
 	}
 	return func(ctx context.Context, overADS bool) bool {
-		listAll := func() []string { return list(ctx, overADS, untilCancelled) }
+		listAll := sync.OnceValue(func() []string { return list(ctx, overADS, untilCancelled) })
 		answers := func(names []string) bool { return s.requestAside(ctx, overADS, names, untilCancelled).answered }
-		return areWithheld(ctx, s.Names, listAll, answers)
+		return areWithheld(ctx, s.Names, listAll, answers) && !s.rejectsClusterOf(without(listAll(), s.Names))
 	}
+}
+
+// keepClusters saves a CDS response for rejectsClusterOf. Judging every cluster at once would slow down each named fetch.
+func (s *Server) keepClusters(ev *xds.Event) {
+	if ev.Kind == xds.Received && ev.IsCDS() && s.namesAreSelection() {
+		kept := *ev
+		kept.Resources = slices.Clone(ev.Resources)
+		s.latestCDS.Store(&kept)
+	}
+}
+
+// rejectsClusterOf reports whether Envoy applies the served clusters, except one that uses one of some assignments. Envoy does
+// not request that assignment, so it gets no answer either.
+func (s *Server) rejectsClusterOf(assignments []string) bool {
+	ev := s.latestCDS.Load()
+	if ev == nil {
+		return false
+	}
+
+	_, faults := JudgeClusters(ev, s.Dial.Target, validate.Options{EnvoyVersion: s.EnvoyVersion})
+	return slices.ContainsFunc(faults, func(f validate.Fault) bool {
+		if f.Early { // the result reports that Envoy has no cluster at all
+			return false
+		}
+		e, _ := subscription.OfCluster(f.Resource.Cluster.Message)
+		return slices.Contains(assignments, e.Name)
+	})
 }
 
 // areWithheld reports whether a server answers a request that names all its assignments, but not the pending one for the given
