@@ -25,7 +25,7 @@ import (
 
 // requests records the requests for assignments and their responses. It is safe for concurrent use.
 type requests struct {
-	given []string // if set, other names are requested only for their sake, and are not awaited
+	given map[string]bool // if set, other names are requested only for their sake, and are not awaited
 
 	mu        sync.Mutex
 	waiting   map[string]*request // by name
@@ -62,7 +62,7 @@ func (r *requests) add(ev *xds.Event) {
 	case ev.Kind == xds.Sent && len(ev.Names) > 0:
 		stream.names = ev.Names
 		for _, name := range ev.Names {
-			isAwaited := r.given == nil || slices.Contains(r.given, name)
+			isAwaited := len(r.given) == 0 || r.given[name]
 			if isAwaited && !r.arrived[name] {
 				r.waiting[name] = stream
 			}

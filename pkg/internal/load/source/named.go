@@ -32,7 +32,7 @@ func (*clusterNamesError) Error() string {
 
 // named asks for the assignments that the user has named. A name that gets none may be that of a cluster.
 func (f *fetch) named(ctx context.Context) error {
-	f.requests.given = f.server.Names
+	f.requests.given = grouping.Set(f.server.Names, func(name string) string { return name })
 	err := f.endpoints(ctx, f.server.Names)
 	f.ClusterRequest = f.server.ClusterLookup(f.Tracker.CDSResponses > 0)
 
