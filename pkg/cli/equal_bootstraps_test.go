@@ -49,10 +49,6 @@ endpoints:
 
 // TestOrderOfEqualBootstrapsChangesNoExitCode is not parallel, because --base uses the working directory.
 func TestOrderOfEqualBootstrapsChangesNoExitCode(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
-	}
-
 	actions := []string{
 		"route: {cluster: cart, metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}}",
 		"route: {cluster: cart, metadata_match: {filter_metadata: {envoy.lb: {version: v2}}}}",
@@ -108,10 +104,6 @@ func TestOrderOfEqualBootstrapsChangesNoExitCode(t *testing.T) {
 }
 
 func TestReadinessOfEitherProxyCounts(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
-	}
-
 	const gate = "diff --base HEAD --gate strict --max-load 2 --max-shift 50%"
 	const approved = gate + " --accept not-ready"
 	plain := fmt.Sprintf(sharingBootstrap, "route: {cluster: cart, "+matchV1+"}", "NO_FALLBACK")
@@ -128,17 +120,22 @@ func TestReadinessOfEitherProxyCounts(t *testing.T) {
 }
 
 func TestEmptiedSubsetBesideProxyWithUnreadRoutes(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
-	}
-
 	const gate = "diff --base HEAD --gate strict --max-load 2 --max-shift 50% ."
 	routed := fmt.Sprintf(sharingBootstrap, "route: {cluster: cart, "+matchV1+"}", "NO_FALLBACK")
 	unread := regexp.MustCompile(`(?s)static_resources:.*\n  clusters:`).ReplaceAllString(routed, "  lds_config: {ads: {}}\nstatic_resources:\n  clusters:")
+	zeroWeight := "route: {weighted_clusters: {clusters: [{name: other, weight: 1}, {name: cart, weight: 0, " + matchV1 + "}]}}"
+	idle := fmt.Sprintf(sharingBootstrap, zeroWeight, "NO_FALLBACK") + "  - {name: other, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}\n"
 	emptied := strings.ReplaceAll(sharedCartHosts, "v2}}}", "v2}}}\n    health_status: DRAINING")
 	halved := sharedCartHosts + "    health_status: DRAINING\n"
 
-	for position, proxies := range map[string][2]string{"first": {unread, routed}, "second": {routed, unread}, "absent": {routed, routed}} {
+	layouts := map[string][2]string{
+		"first":              {unread, routed},
+		"second":             {routed, unread},
+		"before an idle one": {unread, idle},
+		"after an idle one":  {idle, unread},
+		"absent":             {routed, routed},
+	}
+	for position, proxies := range layouts {
 		for hosts, needsReview := range map[string]bool{emptied: position != "absent", halved: false} {
 			code := exitCodesWithProxies(t, proxies[0], proxies[1], hosts, []string{gate})[gate]
 			if (code == 1) != needsReview || code > 1 {
@@ -151,6 +148,10 @@ func TestEmptiedSubsetBesideProxyWithUnreadRoutes(t *testing.T) {
 // exitCodesWithProxies commits two bootstraps with sharedCartHosts, replaces the hosts, and runs the commands.
 func exitCodesWithProxies(t *testing.T, first, second, hosts string, commands []string) map[string]int {
 	t.Helper()
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+
 	repository{"edge.yaml": first, "mesh.yaml": second, "eds/cart.yaml": sharedCartHosts}.commit(t)
 	if err := os.WriteFile("eds/cart.yaml", []byte(hosts), 0o600); err != nil {
 		t.Fatal(err)

@@ -52,7 +52,8 @@ func (report *Report) UncheckedSubsets() (unchecked []string, notes diag.Notes) 
 // worstSubsetHarm returns the first harm of the most serious kind, or nil.
 func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 	routes := u.routes.now
-	if routes.IsIdle() {
+	hasUnreadUser := u.now.Deployment.SharesWithUnreadProxy(clusterOf(u.routed.New).GetName())
+	if routes.IsIdle() && !hasUnreadUser {
 		return nil, nil
 	}
 
@@ -76,7 +77,7 @@ func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 
 	knowsSelections := u.routes.showAllRequests() && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
 	skipsRoutes := !c.comparesAll() && !knowsSelections
-	if skipsRoutes || u.now.Deployment.SharesWithUnreadProxy(clusterOf(u.routed.New).GetName()) {
+	if skipsRoutes || hasUnreadUser {
 		emptied, err := u.emptiedSubsetHarms()
 		if err != nil {
 			return nil, err
