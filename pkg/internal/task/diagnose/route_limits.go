@@ -55,7 +55,10 @@ func mayGetOtherRequests(p *workspace.Proxy, cluster string) bool {
 	}
 
 	isIndirect := func(s deployment.Sender) bool { return s.Cluster != cluster }
-	hasCaller := func(c *deployment.Chain) bool { return slices.Contains(calledClusters(c.HTTP), cluster) }
+	hasCaller := func(c *deployment.Chain) bool {
+		called := slices.Concat(calledClusters(c.Filters), calledClusters(c.HTTP), calledClusters(c.Config))
+		return slices.Contains(called, cluster)
+	}
 	return slices.ContainsFunc(p.Senders(cluster), isIndirect) || slices.ContainsFunc(p.Chains(), hasCaller)
 }
 
