@@ -74,7 +74,7 @@ const (
 	//
 	// REVIEW: a circuit breaker is now 0, but the input shows no requests to its cluster. This review is advisory. If the
 	// cluster already existed, lowering its limit also gets an ordinary review of the kind `circuit_breakers`, which `--max-shift`
-	// blocks. You must approve that review separately.
+	// blocks.
 	reasonBreaker = "circuit-breaker-zero"
 	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder.
 	//
