@@ -28,12 +28,17 @@ var causes = []struct {
 // constraintOrLookup matches the expected reasons for a broken constraint. Another one may hide an extension that does not validate.
 var constraintOrLookup = regexp.MustCompile(`Proto constraint|Didn't find a registered|could not find @type|Unable to unpack|doesn't support virtual host`)
 
+// unsupportedByMachine is part of Envoy's reason if it rejects a bootstrap that it accepts on another kernel.
+const unsupportedByMachine = "MPTCP is not supported by the operating system"
+
 // report prints the comparison and returns an error if there is a false reject or an unexpected miss.
 func report(cases []testCase) error {
 	var accepted, rejected, falseRejects int
 	var misses []testCase
 	for _, c := range cases {
 		switch {
+		case c.edsctl == "" && strings.Contains(c.envoy, unsupportedByMachine):
+			fmt.Printf("skipped %s %q: %s\n", c.path, c.name, unsupportedByMachine)
 		case c.envoy == "" && c.edsctl == "":
 			accepted++
 		case c.envoy == "":
