@@ -126,8 +126,14 @@ func (all Selections) AreKnown() bool {
 
 // HasAllRoutes reports whether the input has routes, and lacks none that could lead to the cluster.
 func (all Selections) HasAllRoutes() bool {
-	hasGaps := func(d *deployment.Deployment) bool { return d.MayLackSenders() && !d.HasAllSenders() }
-	return slices.ContainsFunc(all.users, (*deployment.Deployment).HasAllSenders) && !slices.ContainsFunc(all.users, hasGaps)
+	hasRoutes := slices.ContainsFunc(all.users, (*deployment.Deployment).HasAllSenders)
+	return hasRoutes && !slices.ContainsFunc(all.users, (*deployment.Deployment).HasUnknownRoutes)
+}
+
+// HasUnreadProxy reports whether several proxies use the cluster's hosts, and the routes of one of them are unknown.
+func (all Selections) HasUnreadProxy() bool {
+	proxies := slices.DeleteFunc(slices.Clone(all.users), func(d *deployment.Deployment) bool { return d.Bootstrap == nil })
+	return len(proxies) > 1 && slices.ContainsFunc(proxies, func(d *deployment.Deployment) bool { return d.LacksRoutesTo(all.cluster) })
 }
 
 // Clusters returns those of the cluster's proxy, including the ones that the input was not narrowed to.

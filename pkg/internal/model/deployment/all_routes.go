@@ -143,12 +143,18 @@ func (s *Set) absolute(name string) string {
 
 func (s *Set) usersOf(r *eds.Resource) []*Deployment { return s.users()[s.asListed(r)] }
 
-// findUsers returns the deployments whose routes or mirrors lead to each cluster.
+// findUsers returns the deployments whose routes or mirrors lead to each cluster. Unknown routes may lead to any cluster of
+// their proxy.
 func (s *Set) findUsers() map[*eds.Resource][]*Deployment {
 	users := map[*eds.Resource][]*Deployment{}
 	for _, d := range s.Deployments {
-		routed := slices.Collect(maps.Keys(d.allSenders()))
-		for _, cluster := range slices.AppendSeq(routed, maps.Keys(d.allMirrors())) {
+		used := slices.Collect(maps.Keys(d.allSenders()))
+		used = slices.AppendSeq(used, maps.Keys(d.allMirrors()))
+		if d.HasUnknownRoutes() {
+			used = slices.AppendSeq(used, maps.Keys(d.clusters))
+		}
+
+		for _, cluster := range used {
 			if r := s.asListed(d.Assignment(cluster)); r != nil {
 				users[r] = append(users[r], d)
 			}

@@ -41,6 +41,9 @@ func (d *Deployment) MayLackSenders() bool {
 	return !hasListeners || hidesSenders
 }
 
+// HasUnknownRoutes is MayLackSenders, except that it is false for the complete dump of a proxy with LDS.
+func (d *Deployment) HasUnknownRoutes() bool { return d.MayLackSenders() && !d.HasAllSenders() }
+
 // LacksRoutesTo reports whether a proxy has routes outside the input, and no known one to a cluster. d may be nil.
 func (d *Deployment) LacksRoutesTo(cluster string) bool {
 	return d != nil && d.Bootstrap != nil && d.MayLackSenders() && len(d.Senders(cluster)) == 0

@@ -29,10 +29,9 @@ type Set struct {
 	paired   map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry, or the entry if it has several
 	listed   map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
 
-	users        func() map[*eds.Resource][]*Deployment // see findUsers
-	partlyRouted func() map[*eds.Resource]bool          // see findPartlyRouted
-	managers     func() managersByRoutes
-	lenders      func() lenderIndex // see BorrowRoutes; may be nil
+	users    func() map[*eds.Resource][]*Deployment // see findUsers
+	managers func() managersByRoutes
+	lenders  func() lenderIndex // see BorrowRoutes; may be nil
 
 	groups   map[group]*Deployment
 	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
@@ -82,7 +81,6 @@ func Link(files ...*eds.File) *Set {
 	}
 	s.linkServedRouting()
 	s.users = sync.OnceValue(s.findUsers)
-	s.partlyRouted = sync.OnceValue(s.findPartlyRouted)
 	s.managers = sync.OnceValue(s.findManagers)
 	return s
 }

@@ -42,24 +42,5 @@ func (s *Set) HaveSameAssignment(a, b *eds.Resource) bool {
 	return s.paired[a] != nil && s.asListed(s.paired[a]) == s.asListed(s.paired[b])
 }
 
-// SharesWithUnreadProxy reports whether equal clusters share the assignment of a cluster, and the routes of one are unknown.
-// d may be nil.
-func (d *Deployment) SharesWithUnreadProxy(cluster string) bool {
-	r := d.Assignment(cluster)
-	return r != nil && d.set.partlyRouted()[d.set.asListed(r)]
-}
-
-// findPartlyRouted returns the shared assignments, as listed, for which SharesWithUnreadProxy is true.
-func (s *Set) findPartlyRouted() map[*eds.Resource]bool {
-	found := map[*eds.Resource]bool{}
-	for joined, listed := range s.listed {
-		cluster := listed.ClusterName()
-		if s.Of(joined).LacksRoutesTo(cluster) || s.Of(listed).LacksRoutesTo(cluster) {
-			found[listed] = true
-		}
-	}
-	return found
-}
-
 // asListed returns the same resource for all clusters that share an assignment.
 func (s *Set) asListed(r *eds.Resource) *eds.Resource { return cmp.Or(s.listed[r], r) }

@@ -52,7 +52,7 @@ func (report *Report) UncheckedSubsets() (unchecked []string, notes diag.Notes) 
 // worstSubsetHarm returns the first harm of the most serious kind, or nil.
 func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 	routes := u.routes.now
-	hasUnreadUser := u.now.Deployment.SharesWithUnreadProxy(clusterOf(u.routed.New).GetName())
+	hasUnreadUser := routes.HasUnreadProxy()
 	if routes.IsIdle() && !hasUnreadUser {
 		return nil, nil
 	}
