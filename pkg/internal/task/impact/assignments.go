@@ -324,10 +324,16 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 		groups = slices.DeleteFunc(groups, func(g hostGroup) bool { return g.subset == "" })
 	}
 
-	if len(r.Changes) > 0 && c.skipsSubsets(u, groups) {
-		r.loadGap = gapSubsets
+	if c.staysIdle(u) {
+		r.noteIdle(groups)
+		r.hasFactors = true // no move among the hosts needs one
+	} else {
+		if len(r.Changes) > 0 && c.skipsSubsets(u, groups) {
+			r.loadGap = gapSubsets
+		}
+		r.hasFactors = c.addLoads(r, groups)
 	}
-	r.hasFactors = c.addLoads(r, groups)
+
 	groups = slices.DeleteFunc(groups, func(g hostGroup) bool { return g.isLent })
 	r.reviewReplacements(groups)
 	name := clusterOf(u.routed.New).GetName()

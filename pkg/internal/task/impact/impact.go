@@ -125,7 +125,6 @@ type Result struct {
 
 	hosts             *sharedHosts // of a changed assignment
 	uncheckedClusters []string     // those of a route with a loadGap
-	isUnedited        bool         // the traffic of the route changes only with its clusters
 
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string

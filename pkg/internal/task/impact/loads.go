@@ -211,7 +211,7 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 	}
 	load := reasons[i]
 	reasons = slices.Delete(reasons, i, i+1)
-	if !r.counts(load.Load, p.MaxLoad) {
+	if p.MaxLoad == nil && load.isRoutedLoad() { // only a limit applies to routes and aggregate clusters
 		return nil, reasons
 	}
 
@@ -222,6 +222,8 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 	load.Message = load.Load.message(limit) + r.whenSettled()
 	shift := slices.IndexFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonShift })
 	switch {
+	case p.MaxLoad != nil && load.Load.Subset != "" && shift < 0 && r.routeFailsLike(load, limit):
+		return load.Load, reasons // the route's reason has the same approval, and there is no shift for that to cover
 	case p.MaxLoad != nil:
 		load.Message += fmt.Sprintf("; the limit is %g", limit)
 		load.edit = edit{kind: editShares, in: r}

@@ -164,14 +164,14 @@ func (r *Result) hasJudgedRoute() bool {
 	return r.hosts != nil && slices.ContainsFunc(r.hosts.judgedRoutes, func(judged *Result) bool { return judged.doubt == "" })
 }
 
-// counts reports whether a policy judges one of a result's loads. Only a limit applies to those of routes and aggregate clusters.
-// An edited route then replaces its subsets, whose factors assume that their requests stay the same.
-func (r *Result) counts(load *HostLoad, limit *float64) bool {
-	if limit == nil {
-		return !load.isRouted
+// routeFailsLike reports whether a route to a result's hosts exceeds a limit, and has the approval of the result's own load.
+func (r *Result) routeFailsLike(load Reason, limit float64) bool {
+	failsAlike := func(routed Reason) bool {
+		return routed.isRoutedLoad() && routed.Accept == load.Accept && routed.Load.Exceeds(limit)
 	}
-	replacesSubsets := func(judged *Result) bool { return judged.doubt == "" && !judged.isUnedited }
-	return load.Subset == "" || !slices.ContainsFunc(r.hosts.judgedRoutes, replacesSubsets)
+	return slices.ContainsFunc(r.hosts.judgedRoutes, func(judged *Result) bool {
+		return judged.doubt == "" && slices.ContainsFunc(judged.reasons, failsAlike)
+	})
 }
 
 func (r Reason) isRoutedLoad() bool { return r.Load != nil && r.Load.isRouted }

@@ -55,15 +55,19 @@ func (c *comparison) loadGapOf(g hostGroup, t *diff.Traffic) loadGap {
 
 // addLoadGap records the first gap under which any traffic moves.
 func (r *Result) addLoadGap(gap loadGap, g hostGroup, t *diff.Traffic) {
-	sameShare := func(a, b simulate.Endpoint) bool { return a.Address == b.Address && a.Share == b.Share }
 	switch {
 	case r.loadGap != noLoadGap:
 	case g.isRouted() && mayChangeAddress(t) > negligible:
 		r.loadGap = gap
 		r.uncheckedClusters = g.now.clusters()
-	case !g.isRouted() && !slices.EqualFunc(t.Before.Endpoints, t.After.Endpoints, sameShare):
+	case !g.isRouted() && changesShares(t):
 		r.loadGap = gap
 	}
+}
+
+func changesShares(t *diff.Traffic) bool {
+	sameShare := func(a, b simulate.Endpoint) bool { return a.Address == b.Address && a.Share == b.Share }
+	return !slices.EqualFunc(t.Before.Endpoints, t.After.Endpoints, sameShare)
 }
 
 // skipsSubsets reports whether a cluster has subsets whose load the groups do not describe.
@@ -71,7 +75,7 @@ func (c *comparison) skipsSubsets(u *update, groups []hostGroup) bool {
 	if u.routes == nil || len(u.before.MetadataMatch) > 0 {
 		return false
 	}
-	return len(groups) == 0 || !c.comparesAll()
+	return len(groups) == 0 || !c.comparesAll() || !u.routes.now.HasAllRoutes()
 }
 
 // UncheckedLoads names the changed clusters that a limit on the load does not cover, for Policy.Unchecked. The notes say why.

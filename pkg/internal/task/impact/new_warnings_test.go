@@ -94,6 +94,7 @@ func TestBreakerOfZero(t *testing.T) {
 		closed = "circuit_breakers: {thresholds: [{max_pending_requests: 0}]}"
 		fails  = "fail circuit-breaker-zero+circuit_breakers x1"
 		review = "review circuit-breaker-zero+circuit_breakers x1"
+		idle   = "review circuit-breaker-zero+circuit_breakers"
 	)
 	with := func(action, settings string) files {
 		aggregate := func(name, members string) string {
@@ -112,8 +113,8 @@ func TestBreakerOfZero(t *testing.T) {
 		closing("mirrored", "cluster: next, request_mirror_policies: [{cluster: web}]", fails),
 		closing("first member", "cluster: first", fails),
 		closing("standby member", "cluster: last", review),
-		closing("unused", "cluster: next", review),
-		closing("weight of zero", "weighted_clusters: {clusters: [{name: web, weight: 0}, {name: next, weight: 1}]}", review),
+		closing("unused", "cluster: next", idle),
+		closing("weight of zero", "weighted_clusters: {clusters: [{name: web, weight: 0}, {name: next, weight: 1}]}", idle),
 		closing("another priority", "cluster: web, priority: HIGH", review),
 		{"connections of HTTP", with("cluster: web", ""), web.edited("max_pending_requests", "max_connections"), "review circuit_breakers x1"},
 		{"ignore comment", with("cluster: web", ""), web.edited("\n  clusters:", "\n  # edsctl:ignore circuit-breaker-zero\n  clusters:"), fails},

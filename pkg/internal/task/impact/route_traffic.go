@@ -222,7 +222,6 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
 	r.Traffic = traffic
-	r.isUnedited = true
 	if len(edited) == 1 {
 		r.assignment = edited[0]
 	}

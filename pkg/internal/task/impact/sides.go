@@ -38,6 +38,7 @@ type side struct {
 	pairedByName map[string][]*eds.Resource
 	entries      map[*workspace.File][]entry // of the roots, before the comparison lends clusters or replaces messages
 	sharedHosts  map[assignmentID]*sharedHosts
+	idleFacts    func() idleFacts
 }
 
 // proxy is a deployment with a bootstrap, listeners or routes.
@@ -81,6 +82,7 @@ func newSide(in Side, routing *simulate.Options) *side {
 	s.addProxies(routing)
 	s.addClusters()
 	s.addHostUsers()
+	s.idleFacts = sync.OnceValue(s.findIdleFacts)
 	return s
 }
 

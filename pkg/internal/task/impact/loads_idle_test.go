@@ -1,0 +1,69 @@
+package impact
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+	"testing"
+)
+
+// blueGreen writes a proxy whose cluster blue has the given hosts.
+func blueGreen(routes string, hosts ...string) files {
+	return proxyWith(routes, cluster("blue", "", group("", hosts...)), cluster("green", "", group("", "9")))
+}
+
+func withBlueWeight(weight, settings string) string {
+	return to("/", fmt.Sprintf("weighted_clusters: {%sclusters: [{name: blue%s}, {name: green, weight: 100}]}", settings, weight))
+}
+
+func TestIdleClusterHasNoLoadFactors(t *testing.T) {
+	t.Parallel()
+	const overloads = "fail load x3"
+	zero := withBlueWeight(", weight: 0", "")
+	shrinks := func(name, routes, want string) verdictCase {
+		return verdictCase{name, blueGreen(routes, "1", "2", "3"), blueGreen(routes, "1"), want}
+	}
+	checkLoadVerdicts(t, []verdictCase{
+		shrinks("weight of 0", zero, "pass"),
+		shrinks("no route", to("/", "cluster: green"), "pass"),
+		shrinks("small weight", withBlueWeight(", weight: 1", ""), overloads),
+		shrinks("runtime key", withBlueWeight(", weight: 0", "runtime_key_prefix: split, "), overloads),
+		shrinks("preview route", to("/preview", "cluster: blue")+zero, overloads),
+		shrinks("chosen by a header", to("/any", "cluster_header: to")+zero, overloads),
+		shrinks("mirror", to("/", "cluster: green, request_mirror_policies: [{cluster: blue}]"), overloads),
+	})
+
+	const note = "its hosts have no load factors"
+	checkNote(t, "idle", compareFiles(t, blueGreen(zero, "1", "2", "3"), blueGreen(zero, "1")), note, true)
+
+	busy := withBlueWeight(", weight: 100", "")
+	for name, report := range map[string]*Report{
+		"switched away": compareFiles(t, blueGreen(busy, "1", "2", "3"), blueGreen(zero, "1")),
+		"switched back": compareFiles(t, blueGreen(zero, "1", "2", "3"), blueGreen(busy, "1")),
+	} {
+		if got := byLoad(report); !strings.HasPrefix(got, "fail load") {
+			t.Errorf("%s: got %q, want a failure for the load", name, got)
+		}
+		checkNote(t, name, report, note, false)
+	}
+}
+
+func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
+	t.Parallel()
+	idle := to("/", "cluster: xds")
+	beside := func(other string, hosts ...string) files {
+		f := maps.Clone(withEDS(idle, "", group(zoneA, hosts...)))
+		f["other.yaml"] = other
+		return f
+	}
+	shrinks := func(name, other, want string) verdictCase {
+		return verdictCase{name, beside(other, "1", "2", "3"), beside(other, "1"), want}
+	}
+	const unread = "dynamic_resources: {lds_config: {ads: {}}, cds_config: {ads: {}}}\n"
+	checkLoadVerdicts(t, []verdictCase{
+		shrinks("idle too", withEDS(idle, "")["e.yaml"], "pass"),
+		shrinks("busy", withEDS(to("/", "cluster: web"), "")["e.yaml"], "fail load x3"),
+		shrinks("clusters and routes from a server", unread, "fail load x3"),
+		shrinks("template", "{{ if .edge }}\n"+withEDS(idle, "")["e.yaml"]+"{{ range .more }}\n{{ . }}\n{{ end }}{{ end }}\n", "fail load x3"),
+	})
+}
