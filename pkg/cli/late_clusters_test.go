@@ -2,8 +2,12 @@ package cli
 
 import (
 	"bytes"
+	"strconv"
 	"strings"
 	"testing"
+
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
@@ -60,5 +64,64 @@ func TestOnlyLateClustersLeadToTheBootstrap(t *testing.T) {
 	screen, _ = screenOf(t, "simulate", "xds://"+server+"/web", bootstrapFor(t, server, ""), shortWait)
 	if !matchesUnwrapped("clusters were not read", screen) || matchesUnwrapped("static, pass --bootstrap", screen) {
 		t.Errorf("want a note about the clusters, without the flag that was given:\n%s", screen)
+	}
+}
+
+// serveInTurn returns an ADS server that sends each response once the client has answered the previous one.
+func serveInTurn(t *testing.T, turns ...resourceSet) string {
+	t.Helper()
+	var responses []*discoveryv3.DiscoveryResponse
+	for i, resources := range turns {
+		response := &discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: strconv.Itoa(i + 1)}
+		for _, r := range resources.decoded(t) {
+			response.TypeUrl = r.Any.GetTypeUrl()
+			response.Resources = append(response.Resources, r.Any)
+		}
+		responses = append(responses, response)
+	}
+
+	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
+		for sent := 0; ; {
+			request := &discoveryv3.DiscoveryRequest{}
+			if err := stream.RecvMsg(request); err != nil {
+				return err
+			}
+
+			isFirst := sent == 0 && len(request.GetResourceNames()) > 0
+			isNext := sent < len(responses) && request.GetResponseNonce() == strconv.Itoa(sent)
+			if isFirst || isNext {
+				if err := stream.SendMsg(responses[sent]); err != nil {
+					return err
+				}
+				sent++
+			}
+		}
+	})
+	t.Cleanup(stop)
+	return "xds://" + address
+}
+
+func TestFetchJudgesAssignmentWithLateCluster(t *testing.T) {
+	t.Parallel()
+	cart, search := assignmentOf("cart", "192.0.2.1"), assignmentOf("search", "192.0.2.2")
+	clusters := cartAndSearch().without("eds").plus("cds name: other, " + edsOverADS)
+	with := func(name, fields string) resourceSet { return clusters.with("name: "+name, "name: "+name+", "+fields) }
+	for name, tt := range map[string]struct {
+		clusters resourceSet
+		ack      string
+		code     int
+		want     string
+	}{
+		"valid":             {clusters, "always", exit.OK, ""},
+		"invalid":           {with("cart", invalidMaglev), "always", exit.Findings, "accepts 1, rejects 1"},
+		"refused":           {with("cart", invalidMaglev), "valid", exit.Findings, "accepts 1, rejects 1"},
+		"other is invalid":  {with("other", invalidMaglev), "always", exit.OK, ""},
+		"response rejected": {with("other", "connect_timeout: 0s"), "always", exit.Findings, "rejects both"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := serveInTurn(t, cart, tt.clusters, search)
+			expectRun(t, tt.code, tt.want, "fetch", server, "cart", "search", "--service=ads", "--ack", tt.ack, "--cluster-wait=100ms", "--timeout=50s")
+		})
 	}
 }

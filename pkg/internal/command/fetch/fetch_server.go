@@ -79,8 +79,7 @@ func (r *fetchRun) receive(ctx context.Context, sub *source.Server, check *monit
 			return xds.Stop(nil)
 		}
 		r.say.Event(ev)
-		check.ExpectFetch(sub)
-		return check.Event(ev)
+		return check.FetchEvent(sub, ev)
 	})
 	if err := errors.Join(recordErr, recorder.Close(), r.say.Cmd.Context().Err()); err != nil {
 		return nil, err

@@ -28,6 +28,7 @@ type Checker struct {
 	// fetchedNames are those of a named fetch. Unless NACKs is set, the clusters of other assignments are only screened.
 	fetchedNames []string
 	named        source.NamedClusters
+	fetched      []*xds.Event // its EDS responses, in case their clusters come later
 
 	reports   map[string]validate.Report
 	resources map[string]*eds.Resource // that the reports are about

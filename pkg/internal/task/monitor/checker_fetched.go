@@ -10,24 +10,37 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/validate"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// ExpectFetch takes the names that a fetch is asking for. If they have changed, the next clusters are the first of a new attempt.
-func (c *Checker) ExpectFetch(server *source.Server) {
+// FetchEvent is Event for a fetch. If the names that it asks for have changed, the event belongs to a new attempt.
+func (c *Checker) FetchEvent(server *source.Server, ev *xds.Event) error {
 	if !slices.Equal(c.fetchedNames, server.Names) {
 		c.fetchedNames, c.named = server.Names, server.Named
-		c.clusters = checkedClusters{}
+		c.clusters, c.fetched = checkedClusters{}, nil
 	}
+
+	if len(c.fetchedNames) > 0 && ev.Kind == xds.Received && !ev.IsCDS() {
+		c.fetched = append(c.fetched, ev)
+	}
+	return c.Event(ev)
 }
 
-// CheckRemainingClusters completes the reports of a fetch with the EDS clusters that no response has covered: those that share
-// an assignment with another, and the rejected ones that got none.
+// CheckRemainingClusters completes the reports of a fetch with the EDS clusters that no response has covered: those that came
+// after their assignment, those that share one with another, and the rejected ones that got none.
 func (c *Checker) CheckRemainingClusters(server *source.Server, f *source.Fetched) {
 	if c.Off {
 		return
 	}
 
 	users := c.clustersByAssignment(server, f)
+	hasLateCluster := func(name string) bool { return len(users[name]) > 0 && c.lacksCluster(name) }
+	if slices.ContainsFunc(c.order, hasLateCluster) {
+		for _, ev := range c.fetched { // whole responses, because one assignment can decide the verdict on another
+			_ = c.Event(ev) // it has been answered
+		}
+	}
+
 	for _, held := range f.Assignments {
 		if held.Assignment == nil || held.Inline || len(users[held.Name]) < 2 {
 			continue
@@ -47,10 +60,16 @@ func (c *Checker) CheckRemainingClusters(server *source.Server, f *source.Fetche
 		isNamed := slices.Contains(server.Names, e.Name) && !c.named.Excludes(e.Cluster)
 		isWanted := len(server.Names) == 0 || isNamed
 		isShadowed := slices.Contains(c.StaticClusters, e.Cluster.GetName())
-		if usesEDS && isWanted && !isShadowed && !fault.Early && c.latest(e.Name) == nil {
+		if usesEDS && isWanted && !isShadowed && !fault.Early && c.lacksCluster(e.Name) {
 			c.addReport(e.Name, fault.Resource)
 		}
 	}
+}
+
+// lacksCluster reports whether no report has judged an assignment together with a cluster.
+func (c *Checker) lacksCluster(name string) bool {
+	report := c.latest(name)
+	return report == nil || report.Resources[0].Cluster == nil
 }
 
 func (c *Checker) clustersByAssignment(server *source.Server, f *source.Fetched) map[string][]*clusterv3.Cluster {
