@@ -318,8 +318,12 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return cause, []string{hint}
 	case cause != "":
 		return cause, nil
-	case has("already an active stream from this node"):
+	case failure.IsNodeInUse():
 		return "Kuma allows one stream per node id, and this id is in use", []string{"read the running proxy with 'edsctl fetch --admin' instead"}
+	case has("could not parse token") && o.Dial.RawToken:
+		return "Kuma got no token that it can read", []string{"give the proxy's dataplane token with --bearer-token-file"}
+	case has("could not parse token"):
+		return "Kuma got no token that it can read", []string{"add --as kuma, and give the proxy's dataplane token with --bearer-token-file"}
 	case has("too_many_pings"):
 		return "the server refuses keepalive pings at this interval", []string{"raise the interval in the bootstrap or --keepalive, or lower the server's keepalive enforcement (MinTime)"}
 	case err.Code == codes.Unimplemented:

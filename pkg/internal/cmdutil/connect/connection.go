@@ -80,9 +80,11 @@ func (c Connector) Subscription(
 	if err != nil {
 		return nil, err
 	}
+	options, kumaNotes := source.AdaptToKuma(c.as, conn.Options)
 	say.notes(conn.notes)
+	say.notes(kumaNotes)
 
-	s := &source.Server{Options: conn.Options, Names: names, Preset: c.as, Proxy: source.NewProxy(conn.Node, conn.envoyBootstrap), SkipRouting: !withRouting}
+	s := &source.Server{Options: options, Names: names, Preset: c.as, Proxy: source.NewProxy(options.Node, conn.envoyBootstrap), SkipRouting: !withRouting}
 	s.Focus, _ = c.FlagSet.GetString("name") // in fetch and watch it is a list, and among the names
 	s.Open = conn.open
 	s.TLSAdvice = conn.security.advice()

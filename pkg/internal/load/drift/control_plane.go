@@ -59,6 +59,10 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
 	}
+	o, notes := source.AdaptToKuma(cp.Preset, o)
+	for _, text := range notes {
+		s.note(text)
+	}
 	if cp.CheckNode != nil {
 		if err := cp.CheckNode(o.Node); err != nil {
 			return err

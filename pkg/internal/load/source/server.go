@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -84,7 +82,9 @@ type Server struct {
 	hasAnswered    atomic.Bool
 	mayNeedName    atomic.Bool // it has refused CDS, and is being asked for all its assignments
 	hasExpiredWait atomic.Bool // see hasWaitedInVain
+	hasHeldNode    atomic.Bool // a watch has had a response; see checkNodeIsFree
 	latestCDS      atomic.Pointer[xds.Event]
+	withheldFor    atomic.Pointer[[]string] // the other assignments that the server wants to be asked for
 	contact        connfail.Contact
 }
 
@@ -264,15 +264,4 @@ func failedNames(what string, f *Fetched, names []string) error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// IsKuma reports whether a node belongs to Kuma, judging by the value of --as or by the metadata that kuma-dp sets. Kuma
-// allows one stream per node id, so connecting as a live proxy can lock that proxy out.
-func IsKuma(preset string, node *corev3.Node) bool {
-	for key := range node.GetMetadata().GetFields() {
-		if strings.HasPrefix(key, "dataplane.") {
-			return true
-		}
-	}
-	return preset == "kuma"
 }

@@ -1,0 +1,134 @@
+package cli
+
+import (
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/encoding/prototext"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+)
+
+const kumaNode = `{id: edsctl, cluster: edge, metadata: {dataplane.proxyType: dataplane, dataplane.resource: '{"name": "edsctl"}'}}`
+
+// Kuma's refusals.
+var (
+	errNodeInUse       = errors.New("there is already an active stream from this node, try again later")
+	errUnreadableToken = errors.New("authentication failed: could not parse token")
+)
+
+// loggedStream records the requests of a stream.
+type loggedStream struct {
+	grpc.ServerStream
+	requests *traffic
+}
+
+func (s loggedStream) RecvMsg(m any) error {
+	err := s.ServerStream.RecvMsg(m)
+	s.requests.add(prototext.Format(m.(proto.Message)), nil)
+	return err
+}
+
+func (tr *traffic) ofMessages() grpc.ServerOption {
+	return grpc.ChainStreamInterceptor(func(server any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+		return handle(server, loggedStream{stream, tr})
+	})
+}
+
+// refuseStreams ends each stream for whose number, counted from 1, refusal returns an error.
+func refuseStreams(refusal func(n int32) error) grpc.ServerOption {
+	var streams atomic.Int32
+	return grpc.StreamInterceptor(func(server any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+		if err := refusal(streams.Add(1)); err != nil {
+			return err
+		}
+		return handle(server, stream)
+	})
+}
+
+func kumaBootstrapFor(t *testing.T, server string) string {
+	t.Helper()
+	return editBootstrap(t, bootstrapFor(t, server, ""), "{id: edsctl, cluster: edge}", kumaNode)
+}
+
+func TestNoCommandRegistersADataplane(t *testing.T) {
+	t.Parallel()
+	resources := shopResources(socketListener)
+	cluster := strings.TrimPrefix(inlineCluster("local", "STATIC", "192.0.2.50"), "cds ")
+	listener := strings.Replace(socketListener, rdsSource, "route_config: {}", 1)
+	const usesADS = "dynamic_resources: {cds_config: {ads: {}}, ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: local}}]}}"
+	dump := dumpOf(t, "{node: "+kumaNode+", "+usesADS+"}", cluster, listener, "EndpointsConfigDump")
+	token := saveIn(t, t.TempDir(), "token", "t0ken")
+
+	for line, code := range map[string]int{
+		"fetch SERVER BOOTSTRAP":                       exit.OK,
+		"watch SERVER BOOTSTRAP --max-updates=1":       exit.OK,
+		"validate SERVER BOOTSTRAP":                    exit.OK,
+		"diff SERVER SERVER BOOTSTRAP":                 exit.OK,
+		"status DUMP --against SERVER --allow-lockout": exit.Findings,
+		"why DUMP SERVER --allow-lockout":              exit.Findings,
+	} {
+		t.Run(strings.Fields(line)[0], func(t *testing.T) {
+			t.Parallel()
+			seen := new(traffic)
+			server := serveSnapshot(t, resources.asSnapshot(t), ordinaryADS, seen.ofStreams(), seen.ofMessages())
+			args := strings.NewReplacer("SERVER", server, "BOOTSTRAP", kumaBootstrapFor(t, server), "DUMP", dump).Replace(line)
+
+			expectRun(t, code, "dataplane.resource is not sent", append(strings.Fields(args), "--plaintext", "--bearer-token-file", token)...)
+			if seen.count("dataplane.resource") > 0 || seen.count("dataplane.proxyType") == 0 {
+				t.Errorf("want the node's metadata without its Dataplane: %q", seen.lines)
+			}
+			if seen.count("Bearer") > 0 || seen.count("t0ken") == 0 {
+				t.Errorf("want the token without Bearer: %q", seen.lines)
+			}
+		})
+	}
+}
+
+func TestUnreadableTokenLeadsToItsFlag(t *testing.T) {
+	t.Parallel()
+	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return errUnreadableToken }))
+	expectRun(t, exit.Failure, "hint: add --as kuma, and give .* --bearer-token-file$", "fetch", server)
+	expectRun(t, exit.Failure, "hint: give .* --bearer-token-file$", "fetch", server, "--as=kuma", "--node-id=default.web")
+}
+
+func TestWatchEndsIfItsNodeIsInUse(t *testing.T) {
+	t.Parallel()
+	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return errNodeInUse }))
+	for _, args := range [][]string{{server}, {server, "cart"}, {kumaBootstrapFor(t, server)}} {
+		expectRun(t, exit.Failure, "this id is in use", append([]string{"watch", "--for=50s"}, args...)...)
+	}
+}
+
+func TestFetchCanWaitForItsNode(t *testing.T) {
+	t.Parallel()
+	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(n int32) error {
+		if n <= 2 {
+			return errNodeInUse
+		}
+		return nil
+	}))
+	expectRun(t, exit.OK, "192.0.2.1", "fetch", kumaBootstrapFor(t, server), "--retry", "--timeout=50s")
+}
+
+func TestConnectedWatchWaitsForItsNode(t *testing.T) {
+	t.Parallel()
+	var streams atomic.Int32
+	server, stop := serveStream(t, func(stream grpc.ServerStream) error {
+		switch streams.Add(1) {
+		case 1:
+			return stream.SendMsg(sotw(string(served.Assignments), "1", "1", withHost("cart", "192.0.2.1")))
+		case 2:
+			return errNodeInUse
+		}
+		return stream.SendMsg(sotw(string(served.Assignments), "2", "2", withHost("cart", "192.0.2.9")))
+	})
+	t.Cleanup(stop)
+
+	expectRun(t, exit.OK, "192.0.2.9", "watch", "xds://"+server, "cart", "--cluster-wait=0", "--max-updates=2", "--timeout=50s")
+}

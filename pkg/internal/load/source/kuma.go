@@ -1,0 +1,61 @@
+package source
+
+import (
+	"errors"
+	"strings"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// dataplaneKey is the node metadata in which kuma-dp sends its Dataplane. Kuma adds that to the mesh, even if its host is
+// stopped. Soon after the stream ends it deletes the Dataplane, even one that was registered by other means.
+const dataplaneKey = "dataplane.resource"
+
+// IsKuma reports whether a node belongs to Kuma, judging by the value of --as or by the metadata that kuma-dp sets. Kuma
+// allows one stream per node id, so connecting as a live proxy can lock that proxy out.
+func IsKuma(preset string, node *corev3.Node) bool {
+	for key := range node.GetMetadata().GetFields() {
+		if strings.HasPrefix(key, "dataplane.") {
+			return true
+		}
+	}
+	return preset == "kuma"
+}
+
+// AdaptToKuma returns options whose token Kuma can read and whose node registers no Dataplane, with notes for the user.
+// Every node must pass through it before it is sent to a server.
+func AdaptToKuma(preset string, o xds.Options) (_ xds.Options, notes []string) {
+	if !IsKuma(preset, o.Node) {
+		return o, nil
+	}
+
+	o.Dial.RawToken = true
+	if _, hasDataplane := o.Node.GetMetadata().GetFields()[dataplaneKey]; !hasDataplane {
+		return o, nil
+	}
+
+	o.Node = proto.CloneOf(o.Node)
+	delete(o.Node.Metadata.Fields, dataplaneKey)
+	return o, []string{"the node's " + dataplaneKey + " is not sent, because Kuma would register that Dataplane and later delete it; Kuma must already have it"}
+}
+
+// checkNodeIsFree returns the error that ends a watch whose node id another client has. If the watch retried, it would take
+// the id at that proxy's next restart. After a response, the other client may be the watch's own previous stream.
+func (s *Server) checkNodeIsFree(ev *xds.Event) error {
+	if ev.Kind == xds.Received {
+		s.hasHeldNode.Store(true)
+	}
+	if ev.Kind != xds.Closed || s.hasHeldNode.Load() {
+		return nil
+	}
+
+	failed, ok := errors.AsType[*xds.StreamError](ev.Err)
+	if !ok || !(connfail.Failure{Text: failed.Text}).IsNodeInUse() {
+		return nil
+	}
+	return s.Explain(failed) // not a StreamError, which the search would retry
+}
