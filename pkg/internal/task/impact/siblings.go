@@ -20,8 +20,17 @@ func (c *comparison) setOldSiblingsAside(u *update) {
 	})
 	u.before.Judge = withoutSibling(u.before.Judge, func(coverage.Decision) bool { return !isStillRejected() })
 	u.after.Judge = withoutSibling(judgeNew, func(d coverage.Decision) bool {
-		return d.Kind == diag.Unknown && c.errors.labelOf(diag.Envoy, d.Cause) != newError
+		return d.Kind == diag.Unknown && c.hasOldCounterpart(d.Cause)
 	})
+}
+
+// hasOldCounterpart reports whether the old version is known to have an error of the new one, or a similar error.
+func (c *comparison) hasOldCounterpart(f *diag.Finding) bool {
+	label := c.errors.labelOf(diag.Envoy, f)
+	if label == noLabel { // a file is unchanged then, but a served resource that was not requested was never compared
+		return !c.now.isServed()
+	}
+	return label != newError
 }
 
 // withoutSibling returns a judge that accepts a valid resource despite the siblings that isSetAside selects.
