@@ -14,6 +14,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
 
+// invalidMaglev makes Envoy reject a cluster, but not the others of its response.
+const invalidMaglev = "lb_policy: MAGLEV, maglev_lb_config: {table_size: 10}"
+
 func cartAndSearch() resourceSet {
 	return resourceSet(edsCluster("cart", "192.0.2.1")).plus(edsCluster("search", "192.0.2.2"))
 }
@@ -95,7 +98,7 @@ func TestNameStaysWithheldIfTheClientGetsNothing(t *testing.T) {
 		"gRPC":        {cartAndSearch(), "grpc", lacksSearch},
 		"all clients": {cartAndSearch(), "all", lacksSearch},
 		"rejected cluster": {
-			cartAndSearch().with("cds name: search", "cds name: search, lb_policy: MAGLEV, maglev_lb_config: {table_size: 10}"), "envoy", lacksSearch,
+			cartAndSearch().with("cds name: search", "cds name: search, "+invalidMaglev), "envoy", `rejects the cluster "search".*correct that cluster: .*10`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -104,6 +107,30 @@ func TestNameStaysWithheldIfTheClientGetsNothing(t *testing.T) {
 			expectAtTimeout(t, 3*time.Second, exit.Unanswered, tt.want, "fetch", address, "cart", "--client", tt.client, shortWait)
 		})
 	}
+}
+
+func TestRefusedClusterIsNotTakenForALeftover(t *testing.T) {
+	t.Parallel()
+	address := cartAndSearch().with("cds name: search", "cds name: search, "+invalidMaglev).atAddress(t, cacheInADSMode)
+	expectAtTimeout(t, 3*time.Second, exit.Unanswered, `hint: Envoy rejects the cluster "search"`, "fetch", address, "--ack=valid")
+}
+
+func TestRejectedClusterWithholdsNothingIfAnotherAsks(t *testing.T) {
+	t.Parallel()
+	twin := "cds name: twin, type: EDS, eds_cluster_config: {service_name: search, eds_config: {ads: {}}}, " + invalidMaglev
+	expectRun(t, exit.OK, "192.0.2.1", "fetch", cartAndSearch().plus(twin).atAddress(t, cacheInADSMode), "cart", "--timeout=50s")
+}
+
+func TestGateReviewsSiblingThatItHasNotCompared(t *testing.T) {
+	t.Parallel()
+	invalid := cartAndSearch().with("192.0.2.2", "db.internal")
+	server := invalid.with("192.0.2.1", "192.0.2.9").atAddress(t, cacheInADSMode)
+
+	sound := cartAndSearch().atAddress(t, cacheInADSMode)
+	saved := saveIn(t, t.TempDir(), "cart.yaml", expectRun(t, exit.OK, "", "fetch", sound, "cart", "--with-clusters", "--timeout=50s"))
+	expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, server+"/cart", "--gate=strict", "--timeout=50s")
+
+	expectRun(t, exit.OK, "192.0.2.9", "diff", invalid.atAddress(t, cacheInADSMode), server, "--name=cart", "--gate=strict", shortWait)
 }
 
 // A server that lists at once but is slow for names would start again if names were added.

@@ -238,6 +238,9 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 // withheldCause blames the server only if the client's own request would be ignored too. omitted are the assignments that
 // edsctl's request left out.
 func (f *fetch) withheldCause(why *delivery.Explanation, omitted []string) delivery.Cause {
+	if fault := f.server.rejectedClusterOf(omitted); fault != nil {
+		return withheldByRejection(fault)
+	}
 	if !f.isNamed || len(omitted) == 0 {
 		return delivery.Cause{Text: why.Message, Remedy: why.Fix}
 	}

@@ -31,6 +31,13 @@ func (s *Server) causesOf(t *xds.Tracker) (causes []delivery.Cause) {
 
 // PossibleCauses corrects the causes that one stream shows by what the run has asked and received on others.
 func (s *Server) PossibleCauses(causes []delivery.Cause) (possible []delivery.Cause) {
+	mayWantAll := slices.ContainsFunc(causes, func(c delivery.Cause) bool { return c.Kind == delivery.WantsAllNames })
+	if others := s.withheldFor.Load(); mayWantAll && others != nil {
+		if fault := s.rejectedClusterOf(*others); fault != nil {
+			return []delivery.Cause{withheldByRejection(fault)}
+		}
+	}
+
 	for _, c := range causes {
 		switch {
 		case c.IsAboutNode() && (s.HasAnswered() || s.AwaitsClusters()):

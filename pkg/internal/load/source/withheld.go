@@ -2,13 +2,16 @@ package source
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -63,8 +66,13 @@ func (l *sharedListing) get(ctx context.Context, overADS bool, wait time.Duratio
 // namesAreSelection reports whether the client would request more than Names. Those of a gRPC client or a running proxy are
 // its whole request.
 func (s *Server) namesAreSelection() bool {
+	return len(s.Names) > 0 && s.asksAsNewEnvoy()
+}
+
+// asksAsNewEnvoy reports whether the only client that matters is an Envoy without earlier versions of the clusters.
+func (s *Server) asksAsNewEnvoy() bool {
 	isOnlyForEnvoy := s.Client == diag.Envoy && !slices.Contains(s.JudgedFor, diag.GRPC)
-	return len(s.Names) > 0 && isOnlyForEnvoy && !s.IsRunning
+	return isOnlyForEnvoy && !s.IsRunning
 }
 
 // withholdingCheck returns the value for connfail.Contact.IsWithheld.
@@ -75,35 +83,66 @@ func (s *Server) withholdingCheck(list lister) func(context.Context, bool) bool 
 	return func(ctx context.Context, overADS bool) bool {
 		listAll := sync.OnceValue(func() []string { return list(ctx, overADS, untilCancelled) })
 		answers := func(names []string) bool { return s.requestAside(ctx, overADS, names, untilCancelled).answered }
-		return areWithheld(ctx, s.Names, listAll, answers) && !s.rejectsClusterOf(without(listAll(), s.Names))
+		if !areWithheld(ctx, s.Names, listAll, answers) {
+			return false
+		}
+
+		others := without(listAll(), s.Names)
+		s.withheldFor.Store(&others)
+		return s.rejectedClusterOf(others) == nil
 	}
 }
 
-// keepClusters saves a CDS response for rejectsClusterOf. Judging every cluster at once would slow down each named fetch.
+// keepClusters saves a CDS response for rejectedClusterOf. Judging every cluster at once would slow down each named fetch.
 func (s *Server) keepClusters(ev *xds.Event) {
-	if ev.Kind == xds.Received && ev.IsCDS() && s.namesAreSelection() {
+	if ev.Kind == xds.Received && ev.IsCDS() && s.asksAsNewEnvoy() {
 		kept := *ev
 		kept.Resources = slices.Clone(ev.Resources)
 		s.latestCDS.Store(&kept)
 	}
 }
 
-// rejectsClusterOf reports whether Envoy applies the served clusters, except one that uses one of some assignments. Envoy does
-// not request that assignment, so it gets no answer either.
-func (s *Server) rejectsClusterOf(assignments []string) bool {
+// rejectedClusterOf returns the error of a served cluster that keeps Envoy from requesting one of some assignments, or nil. A
+// server that waits for a request for them all then answers Envoy no more than edsctl.
+func (s *Server) rejectedClusterOf(assignments []string) *validate.Fault {
 	ev := s.latestCDS.Load()
 	if ev == nil {
-		return false
+		return nil
 	}
 
-	_, faults := JudgeClusters(ev, s.Dial.Target, validate.Options{EnvoyVersion: s.EnvoyVersion})
-	return slices.ContainsFunc(faults, func(f validate.Fault) bool {
-		if f.Early { // the result reports that Envoy has no cluster at all
-			return false
+	entries, faults := JudgeClusters(ev, s.Dial.Target, validate.Options{EnvoyVersion: s.EnvoyVersion})
+	if len(faults) == 0 || faults[0].Early { // after an early fault, the result reports that Envoy has no cluster at all
+		return nil
+	}
+
+	acceptedUsers := map[string]int{}
+	for _, entry := range entries {
+		acceptedUsers[assignmentOf(entry)]++
+	}
+	for _, f := range faults {
+		acceptedUsers[assignmentOf(f.Resource)]--
+	}
+
+	for _, f := range faults {
+		if name := assignmentOf(f.Resource); acceptedUsers[name] <= 0 && slices.Contains(assignments, name) {
+			return &f
 		}
-		e, _ := subscription.OfCluster(f.Resource.Cluster.Message)
-		return slices.Contains(assignments, e.Name)
-	})
+	}
+	return nil
+}
+
+func assignmentOf(cluster *eds.Resource) string {
+	e, _ := subscription.OfCluster(cluster.Cluster.Message)
+	return e.Name
+}
+
+// withheldByRejection is the cause of a silence that rejectedClusterOf explains.
+func withheldByRejection(f *validate.Fault) delivery.Cause {
+	const format = "Envoy rejects the cluster %q and does not ask for its assignment, and a snapshot cache in ADS mode then withholds all assignments"
+	return delivery.Cause{
+		Text:   fmt.Sprintf(format, f.Resource.Cluster.Message.GetName()),
+		Remedy: fmt.Sprintf("correct that cluster: %s [%s]", f.Cause.Message, f.Cause.Rule),
+	}
 }
 
 // areWithheld reports whether a server answers a request that names all its assignments, but not the pending one for the given

@@ -2,9 +2,18 @@ package source
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"google.golang.org/protobuf/encoding/prototext"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 func TestWithholdingCheck(t *testing.T) {
@@ -40,6 +49,29 @@ func TestWithholdingCheck(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestRejectedClusterReplacesGuessesAboutSilence(t *testing.T) {
+	t.Parallel()
+	const maglev = `name: "search" type: EDS eds_cluster_config {eds_config {ads {}}} lb_policy: MAGLEV maglev_lb_config {table_size {value: SIZE}}`
+	for size, want := range map[string]string{"10": `rejects the cluster "search"`, "11": delivery.TryDelta} {
+		cluster := &clusterv3.Cluster{}
+		if err := prototext.Unmarshal([]byte(strings.Replace(maglev, "SIZE", size, 1)), cluster); err != nil {
+			t.Fatal(err)
+		}
+		body, err := anypb.New(cluster)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		s := &Server{}
+		s.latestCDS.Store(&xds.Event{TypeURL: string(served.Clusters), Resources: []xds.Resource{{Name: "search", Any: body}}})
+		s.withheldFor.Store(&[]string{"search"})
+		advice := s.silenceHints([]delivery.Cause{{Kind: delivery.WantsAllNames}}, delivery.Asker{})
+		if len(advice) != 1 || !strings.Contains(advice[0], want) {
+			t.Errorf("table size %s: got %q, want %q", size, advice, want)
+		}
 	}
 }
 
