@@ -138,7 +138,8 @@ func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP 
 	}
 
 	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria, TCP: isTCP}
-	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, &simulate.Options{Clusters: c.Deployment})
+	options := &simulate.Options{Clusters: c.Deployment, OnlySubset: &c.labels}
+	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, options)
 	if err != nil {
 		return false
 	}
@@ -159,9 +160,12 @@ func plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
 		labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
 		return !slices.ContainsFunc(keys, func(key string) bool {
 			label := labels[key].GetStringValue()
+			if label == "" {
+				return true
+			}
 			wanted, _ := criteria[key].(string)
 			isVariable := eds.HasPlaceholder(label) || eds.HasPlaceholder(wanted)
-			return label == "" || label != wanted && !isVariable
+			return label != wanted && !isVariable
 		})
 	}
 	hasHost := func(g *endpointv3.LocalityLbEndpoints) bool {

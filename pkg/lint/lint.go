@@ -5,6 +5,7 @@ package lint
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -32,6 +33,7 @@ type Context struct {
 
 	policies     [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
 	isCDSMissing *bool                                // see lacksCDS
+	labels       labelindex.Cache
 }
 
 // Check reports what one rule, or one family of rules that share a walk, finds in a resource. It sets Rule, Path,

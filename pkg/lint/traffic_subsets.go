@@ -66,6 +66,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 	}
 
 	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
+	options.OnlySubset = &w.c.labels
 	result, err := simulate.FromResource(&r, diag.Envoy, options)
 	if err != nil || result.Subset == nil { // other rules report what cannot be simulated
 		return

@@ -109,10 +109,10 @@ func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
 // noteUnknownZone asks for the proxy's locality if the cluster could prefer its zone.
 func (s *run) noteUnknownZone(in *envoy.Input, config *eds.PolicyConfig) {
 	localities, hosts := map[envoy.Locality]bool{}, 0
-	for _, g := range in.Groups {
+	for i, g := range in.Groups {
 		if g.Priority == 0 && g.Locality != nil {
 			localities[*g.Locality] = true
-			hosts += len(g.Endpoints)
+			hosts += s.hostsInGroup(in, i)
 		}
 	}
 	if len(localities) < 2 || hashes(in) || in.Policy.LocalityWeighted {

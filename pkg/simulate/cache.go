@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // Cache keeps the results of clusters from one route to the next, so that many routes to the same cluster build its hash
@@ -17,6 +18,12 @@ type Cache struct {
 	results map[*eds.Resource][]cachedResult
 	// endpoints has the latest list of a route, by its first cluster.
 	endpoints map[string][]Endpoint
+	verdicts  map[judgedResource]coverage.Decisions
+}
+
+type judgedResource struct {
+	resource     *eds.Resource
+	envoyVersion int
 }
 
 // maxCachedResults bounds the results of one cluster, of which a sweep would otherwise keep one for each step.
@@ -34,6 +41,7 @@ type runInput struct {
 	client  diag.Client
 	target  Target
 	rate    float64
+	alone   bool // see Options.OnlySubset
 }
 
 // simulate returns the result of a run, from the cache if possible. c may be nil.
@@ -41,9 +49,9 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	if c == nil || s.arrival.aggregate != nil || s.o.Requests > 0 {
 		return s.simulate(r)
 	}
-	in := runInput{*s.o, s.o.Check != nil || s.o.Judge != nil, s.client, s.arrival.Target, s.rate}
+	in := runInput{*s.o, s.o.Check != nil || s.o.Judge != nil, s.client, s.arrival.Target, s.rate, s.o.OnlySubset != nil}
 	in.options.Check, in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil, nil
-	in.options.Judge, in.options.MayBeElsewhere = nil, nil
+	in.options.Judge, in.options.MayBeElsewhere, in.options.OnlySubset = nil, nil, nil
 	in.target.Share, in.target.Why = 0, ""
 	if !s.o.wantsOutcome() {
 		in.target.Retry = RetryPolicy{}
@@ -53,6 +61,9 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	c.mu.Unlock()
 	if i := slices.IndexFunc(known, func(cached cachedResult) bool { return reflect.DeepEqual(cached.input, in) }); i >= 0 {
 		return known[i].result.forComposite(), nil
+	}
+	if s.o.Judge != nil {
+		s.o = c.judgingOnce(*s.o, r)
 	}
 	result, err := s.simulate(r)
 	if err != nil {
@@ -65,6 +76,34 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	}
 	c.results[r] = append([]cachedResult{{in, result.forComposite()}}, known[:min(len(known), maxCachedResults-1)]...)
 	return result, nil
+}
+
+// judgingOnce returns options that keep the verdicts on a resource for the routes to its other subsets. A copy with what-ifs is
+// judged each time.
+func (c *Cache) judgingOnce(o Options, loaded *eds.Resource) *Options {
+	judge, key := o.Judge, judgedResource{loaded, o.EnvoyVersion}
+	o.Judge = func(r *eds.Resource) coverage.Decisions {
+		if r != loaded {
+			return judge(r)
+		}
+
+		c.mu.Lock()
+		verdicts, isKnown := c.verdicts[key]
+		c.mu.Unlock()
+		if isKnown {
+			return verdicts
+		}
+
+		verdicts = judge(r)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.verdicts == nil {
+			c.verdicts = map[judgedResource]coverage.Decisions{}
+		}
+		c.verdicts[key] = verdicts
+		return verdicts
+	}
+	return &o
 }
 
 // shareEndpoints replaces the endpoints of a route's result with an equal list that another result has. c may be nil.

@@ -27,6 +27,9 @@ func (s *run) envoyInput() (in envoy.Input, names resolved, err error) {
 			names = found
 		}
 	}
+	if s.modelled != nil {
+		names = narrowed(s.assignment(), s.modelled)
+	}
 	s.dnsNotes(names)
 	context, err := s.envoyContext()
 	in = envoyInput(names.cla, context)

@@ -129,7 +129,7 @@ func (s *run) noteOverprovisioning(loaded *eds.Resource) {
 // rerun simulates a variant of the input for its shares alone.
 func (s *run) rerun(r *eds.Resource, o Options) (*Result, error) {
 	o.AssumeAccepted, o.Requests, o.tables = true, 0, nil
-	return (&run{o: &o, client: s.client, arrival: s.arrival}).simulate(r)
+	return (&run{o: &o, client: s.client, arrival: s.arrival, modelled: s.modelled}).simulateModelled(r)
 }
 
 // lacksHashPolicy reports whether the policy picks by a hash that no route supplies.

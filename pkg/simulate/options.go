@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -80,6 +81,10 @@ type Options struct {
 
 	// Cache, if set, is shared by the simulations of routes with these options or copies of them.
 	Cache *Cache
+	// OnlySubset, if set, lets Envoy's result leave out the hosts that the metadata match does not select. Its shares, verdict and
+	// notes stay the same, but it has no hash table, and its priorities and localities do not count every host. It saves edsctl's
+	// own simulations the work for a cluster's other subsets; other programs leave it nil.
+	OnlySubset *labelindex.Cache
 
 	// tables of one step of a sweep are used again by the next.
 	tables *envoy.Tables

@@ -20,7 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// resolved is an assignment whose host names have been replaced by their addresses.
+// resolved is an assignment whose host names have been replaced by their addresses, or that is narrowed to some hosts.
 type resolved struct {
 	cla *endpointv3.ClusterLoadAssignment
 	// origin and name are, by place in cla, the endpoint that it was made from and the host name; nil when nothing was

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // FromResource simulates an assignment or an aggregate cluster for one client. o may be nil. It fails if a what-if
@@ -24,7 +25,7 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 	return (&run{o: o, client: client}).simulate(r)
 }
 
-func (s *run) simulate(r *eds.Resource) (*Result, error) {
+func (s *run) simulateModelled(r *eds.Resource) (*Result, error) {
 	var documentedNotes diag.Notes
 	r, s.o, documentedNotes = applyDocumented(r, s.client, s.o)
 	o, client := s.o, s.client
@@ -74,6 +75,8 @@ type run struct {
 	client  diag.Client
 	arrival arrival
 	rate    float64 // of the requests to the cluster, if it is one of several
+	// modelled has the hosts that Envoy's model gets, or is nil for all of them. Everything else reads the whole resource.
+	modelled []selector.Ref
 
 	resource *eds.Resource // with what-ifs and the policy of the options in it
 	outages

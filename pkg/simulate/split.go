@@ -322,6 +322,9 @@ func (c *composite) newRun(u *upstream, a *arrival) *run {
 	o := *c.o
 	o.Changes, o.Requests, o.Seed, o.RPS, o.tables = u.changes, a.requests, a.seed, 0, nil
 	o.Outcome = c.result.Outcome != nil
+	if len(u.arrivals) > 1 || len(c.clusters) > 1 { // the results are added up by the positions of their endpoints
+		o.OnlySubset = nil
+	}
 	if a.MetadataMatch != nil {
 		o.MetadataMatch = maps.Clone(a.MetadataMatch)
 		maps.Copy(o.MetadataMatch, c.o.MetadataMatch) // like dynamic metadata, it overrides the route's

@@ -67,7 +67,7 @@ func (r *Result) decision() coverage.Decision {
 
 // checkConstraints is the fallback for options that cannot judge: Envoy rejects endpoints that violate the API's constraints.
 func (s *run) checkConstraints() {
-	if s.client != diag.Envoy {
+	if s.client != diag.Envoy || s.modelled != nil { // a subset is simulated alone only if all hosts meet them
 		return
 	}
 	for _, group := range s.assignment().GetEndpoints() {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -27,6 +28,8 @@ type walk struct {
 	endpointsMissing map[string]bool                 // by cluster
 	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
 	weightKeys       map[weightedCluster]string      // see findWeightKeys
+	servedSubsets    map[servedSubset]bool
+	labels           labelindex.Cache
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
 
@@ -80,6 +83,7 @@ func (d *diagnosis) followTraffic() error {
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
 	w.shownByProxies = map[string]bool{}
 	w.weightKeys = map[weightedCluster]string{}
+	w.servedSubsets = map[servedSubset]bool{}
 	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
 
 	follow := w.followRoutes
@@ -166,6 +170,9 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 		return nil
 	}
 	t.RandomHash = false // the target stands for every route to the cluster
+	if w.repeatsServedSubset(t, r, *o, from) {
+		return nil
+	}
 	return w.examineSplit(&simulate.Split{Name: t.Cluster, Targets: []simulate.Target{t}}, o, from)
 }
 

@@ -12,7 +12,7 @@ import (
 
 // noteOmissions names the filters, hashes and retries that make the traffic differ from the shares.
 func (p *Plan) noteOmissions(s *Subject, r *simulate.Result, c *ResultContext) {
-	if r.Route != nil { // it has its own notes on them
+	if r.Route != nil || p.onlyLimits { // a route has its own notes on them, and no limit reads notes
 		return
 	}
 	front := frontOf(s, r)

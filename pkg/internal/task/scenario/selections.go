@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
@@ -69,6 +70,9 @@ func (p *Plan) chooseArrival(ctx context.Context, scope *assertion.Scope, s Subj
 	options := ValidateOnce(s.Options)
 	if p.onlyLimits {
 		options = sharesOnly(options)
+	}
+	if p.onlyLimits && p.Failures == "" {
+		options.OnlySubset = &labelindex.Cache{}
 	}
 
 	var keepers []int
