@@ -44,6 +44,12 @@ func UnderusedReplacement(before, after *simulate.Result, inSubset func(address 
 	return nil
 }
 
+// LosesHost reports whether a serving host is removed or marked as down.
+func LosesHost(before, after *simulate.Result) bool {
+	leaving, _ := turnover(before, after)
+	return len(leaving) > 0
+}
+
 // turnover returns the serving hosts that are removed or marked as down, and the healthy new hosts, each with the busiest first.
 func turnover(before, after *simulate.Result) (leaving, added []simulate.Endpoint) {
 	existed, stays := make(map[string]bool, len(before.Endpoints)), make(map[string]bool, len(after.Endpoints))

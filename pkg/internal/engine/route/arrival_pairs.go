@@ -18,6 +18,14 @@ type FlowID struct {
 // ID is the same however the flow was found.
 func (f *Flow) ID() FlowID { return FlowID{f.chain.Parts[0].File, f.Name, f.index} }
 
+// Without leaves out the file if it is the given one, so that the ID is the same in equal files.
+func (id FlowID) Without(file string) FlowID {
+	if id.file == file {
+		id.file = ""
+	}
+	return id
+}
+
 // IDs also has those of the rivals with which the flow was widened, unless they take other requests too.
 func (f *Flow) IDs() []FlowID {
 	ids := []FlowID{f.ID()}

@@ -31,6 +31,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -159,6 +160,9 @@ type comparison struct {
 	owners          map[string][]string // the old assignments of each address; see otherOwner
 	sharedRoutes    map[firstChains]*sharedRoutes
 	followedDomains map[domainMove]bool
+	labels          labelindex.Cache
+	equalProxies    map[*side]map[*proxy]*proxy // see firstEqual
+	sharedFlows     map[sharedFlow]flowResults
 
 	// These are kept for reviewDeadRoutes and reviewEmptySubsets.
 	addedTargets, editedTargets []newTarget
@@ -174,6 +178,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
 		sharedRoutes: map[firstChains]*sharedRoutes{}, comparedFlows: map[route.FlowID]bool{}, followedDomains: map[domainMove]bool{},
+		equalProxies: map[*side]map[*proxy]*proxy{}, sharedFlows: map[sharedFlow]flowResults{},
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.lastLines = map[fileLine]int{}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -88,27 +88,21 @@ func (c *comparison) hostGroups(r *Result, u *update) ([]hostGroup, error) {
 		groups = append(groups, g)
 	}
 
-	subsets := u.lastingSubsets()
-	for _, name := range slices.Sorted(maps.Keys(subsets)) {
-		was, now, err := u.simulateSubset(u.routed, subsets[name])
-		if err != nil {
-			return nil, err
-		}
-		t := &diff.Traffic{Client: diag.Envoy.String(), NewVerdict: now.Verdict, Before: was, After: now}
-		groups = append(groups, hostGroup{subset: name, traffic: t, options: withMatch(*u.after, subsets[name]), isLent: u.routes.areLent})
-	}
-	return groups, nil
+	subsets, err := c.subsetGroups(u)
+	return append(groups, subsets...), err
 }
 
-// simulateSubset simulates Envoy's requests with some metadata in both versions.
-func (u *update) simulateSubset(p diff.Pair, match map[string]any) (was, now *simulate.Result, _ error) {
-	before, after := u.before, u.after
+// simulateSubset simulates Envoy's requests with some metadata in both versions. labels, which may be nil, is for
+// simulate.Options.OnlySubset.
+func (u *update) simulateSubset(p diff.Pair, match map[string]any, labels *labelindex.Cache) (was, now *simulate.Result, _ error) {
+	before, after := withMatch(*u.before, match), withMatch(*u.after, match)
+	before.OnlySubset, after.OnlySubset = labels, labels
 	if u.isApplied {
 		before, after = hostload.WithoutValidation(before), hostload.WithoutValidation(after)
 	}
 
-	was, oldErr := simulate.FromResource(p.Old, diag.Envoy, withMatch(*before, match))
-	now, err := simulate.FromResource(p.New, diag.Envoy, withMatch(*after, match))
+	was, oldErr := simulate.FromResource(p.Old, diag.Envoy, before)
+	now, err := simulate.FromResource(p.New, diag.Envoy, after)
 	return was, now, errors.Join(oldErr, err)
 }
 

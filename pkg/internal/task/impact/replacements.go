@@ -12,14 +12,7 @@ func (r *Result) reviewReplacements(groups []hostGroup) {
 	if !slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Added }) {
 		return
 	}
-	serving := map[string]bool{}
-	for _, g := range groups {
-		for _, e := range g.traffic.After.Endpoints {
-			if g.subset != "" && e.Share > 0 {
-				serving[e.Address] = true
-			}
-		}
-	}
+	serving := servingInSubsets(groups)
 	inSubset := func(address string) bool { return serving[address] }
 	for _, g := range groups {
 		if found := hostload.UnderusedReplacement(g.traffic.Before, g.traffic.After, inSubset); found != nil {
@@ -28,4 +21,17 @@ func (r *Result) reviewReplacements(groups []hostGroup) {
 			return
 		}
 	}
+}
+
+// servingInSubsets returns the addresses of the hosts that get requests in a subset afterwards.
+func servingInSubsets(groups []hostGroup) map[string]bool {
+	serving := map[string]bool{}
+	for _, g := range groups {
+		for _, e := range g.traffic.After.Endpoints {
+			if g.subset != "" && e.Share > 0 {
+				serving[e.Address] = true
+			}
+		}
+	}
+	return serving
 }

@@ -74,13 +74,17 @@ func (c *chainComparison) hasFactors(r *Result) bool {
 }
 
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
-func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic, err error) {
+func (c *chainComparison) between(was, now *route.Flow) ([]diff.Traffic, error) {
+	return c.trafficFrom(c.simulateFlows, was, now)
+}
+
+func (c *chainComparison) trafficFrom(run flowSimulator, was, now *route.Flow) (traffic []diff.Traffic, err error) {
 	c.simulationsUsed++
 	for _, client := range clientsOfProxies(c.proxies) {
 		if client == diag.GRPC && now.IsHTTPOnly() {
 			continue
 		}
-		before, after, err := c.simulateFlows(was, now, client)
+		before, after, err := run(was, now, client)
 		if err != nil {
 			return nil, err
 		}
@@ -208,7 +212,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	}
 
 	c.affected[key] = &affectedRoutes{count: 1}
-	traffic, err := c.between(was.Flow, now.Flow)
+	traffic, err := c.trafficFrom(c.simulateUnchanged, was.Flow, now.Flow)
 	if err != nil || !slices.ContainsFunc(traffic, differs) {
 		return err
 	}

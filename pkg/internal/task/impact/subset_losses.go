@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -61,7 +62,7 @@ func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 	if c.now.isOverlay(u.now) {
 		compared = nil
 	}
-	harms, err := u.routeHarms(compared)
+	harms, err := u.routeHarms(compared, &c.labels)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +93,7 @@ func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
 }
 
 // routeHarms judges the requests of the routes and mirrors that were not compared. It stops at the first that certainly fail.
-func (u *update) routeHarms(compared map[route.FlowID]bool) (harms []subsetHarm, _ error) {
+func (u *update) routeHarms(compared map[route.FlowID]bool, labels *labelindex.Cache) (harms []subsetHarm, _ error) {
 	if !u.showsPolicy() {
 		return nil, nil
 	}
@@ -105,8 +106,8 @@ func (u *update) routeHarms(compared map[route.FlowID]bool) (harms []subsetHarm,
 	}
 
 	for _, pair := range u.routes.now.PairWith(u.routes.was, compared) {
-		before, oldErr := simulateArrival(pair.Before, u.routed.Old, oldRoutes, u.before)
-		after, err := simulateArrival(pair.After, u.routed.New, u.routes.now, u.after)
+		before, oldErr := simulateArrival(pair.Before, u.routed.Old, oldRoutes, u.before, labels)
+		after, err := simulateArrival(pair.After, u.routed.New, u.routes.now, u.after, labels)
 		if err := errors.Join(oldErr, err); err != nil {
 			return nil, err
 		}
@@ -130,8 +131,9 @@ func (u *update) routeHarms(compared map[route.FlowID]bool) (harms []subsetHarm,
 }
 
 // simulateArrival simulates some requests on a version of their cluster that Envoy accepts, as one of the routes sends them.
-func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, o *simulate.Options) (*simulate.Result, error) {
+func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, o *simulate.Options, labels *labelindex.Cache) (*simulate.Result, error) {
 	o = hostload.WithoutValidation(o)
+	o.OnlySubset = labels
 	if a[0].IsTCP() { // it ignores drops
 		for _, drop := range r.Assignment.GetPolicy().GetDropOverloads() {
 			o.Drops = append(o.Drops, simulate.DropChange{Category: drop.GetCategory()})
@@ -207,7 +209,7 @@ func subsetParts(s *simulate.Subset) []simulate.Subset {
 
 // poolHarms finds what requests lose whichever subset they select: all hosts, or a larger share to drops.
 func (u *update) poolHarms() ([]subsetHarm, error) {
-	before, after, err := u.simulateSubset(diff.Pair{Old: asOnePool(u.routed.Old), New: asOnePool(u.routed.New)}, nil)
+	before, after, err := u.simulateSubset(diff.Pair{Old: asOnePool(u.routed.Old), New: asOnePool(u.routed.New)}, nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -258,7 +260,7 @@ func (u *update) emptiedSubsetHarms() ([]subsetHarm, error) {
 		if _, remains := now[name]; remains {
 			continue
 		}
-		before, after, err := u.simulateSubset(u.routed, was[name])
+		before, after, err := u.simulateSubset(u.routed, was[name], nil)
 		if err != nil {
 			return nil, err
 		}

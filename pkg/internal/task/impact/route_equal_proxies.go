@@ -1,0 +1,94 @@
+package impact
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"reflect"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// firstEqual returns the first proxy of a side that sends requests exactly as p does. It returns nil if no other does, or if p has
+// an obstacle, which isNewObstacle has to record for each proxy.
+func (c *comparison) firstEqual(s *side, p *proxy) *proxy {
+	if c.equalProxies[s] == nil {
+		c.equalProxies[s] = findEqualProxies(s)
+	}
+	first := c.equalProxies[s][p]
+	if first == nil || p.routing.Obstacle() != nil {
+		return nil
+	}
+	return first
+}
+
+// findEqualProxies maps proxies to the first that differs from them only in node.id. It leaves out those without an equal.
+func findEqualProxies(s *side) map[*proxy]*proxy {
+	candidates := slices.DeleteFunc(slices.Clone(s.proxies), func(p *proxy) bool {
+		return p.routing == nil || s.ownFile(p) == nil || s.bootstrapOf(p) == nil
+	})
+
+	firsts := map[*proxy]*proxy{}
+	for _, alike := range grouping.By(candidates, func(p *proxy) proxyText { return textOf(s, p) }) {
+		first := alike[0]
+		for _, p := range alike[1:] {
+			if sameSettings(first, p) && sameClusters(first, p) {
+				firsts[first], firsts[p] = first, first
+			}
+		}
+	}
+	return firsts
+}
+
+// proxyText is equal for the proxies whose files differ only in the first occurrence of their ids. If the ids differ, that is
+// where they are defined.
+type proxyText struct {
+	beforeID, afterID [sha256.Size]byte
+	format, followed  string
+	isUnnamed         bool
+}
+
+func textOf(s *side, p *proxy) proxyText {
+	f := s.ownFile(p)
+	before, after, _ := bytes.Cut(f.Data, []byte(p.Bootstrap.NodeID))
+	return proxyText{sha256.Sum256(before), sha256.Sum256(after), path.Ext(f.Name), fmt.Sprintf("%q", f.Followed), s.Unnamed[f.Name]}
+}
+
+// sameSettings compares what equal texts leave open: settings can depend on a file's path, and a YAML alias can repeat the id.
+func sameSettings(a, b *proxy) bool {
+	validation := func(p *proxy) validate.Options {
+		o := p.routing.Validation
+		o.Getenv, o.Deployments, o.Responses = nil, nil, nil // those of the whole side
+		return o
+	}
+	withoutID := func(p *proxy) proto.Message {
+		bootstrap := envoyapi.ShallowCopy(p.Bootstrap.Message)
+		if bootstrap.Node != nil {
+			bootstrap.Node = envoyapi.ShallowCopy(bootstrap.Node)
+			bootstrap.Node.Id = ""
+		}
+		return bootstrap
+	}
+	return reflect.DeepEqual(validation(a), validation(b)) && proto.Equal(withoutID(a), withoutID(b))
+}
+
+// sameClusters reports whether the clusters of two proxies with equal texts are equal, and get the same assignments.
+func sameClusters(a, b *proxy) bool {
+	differs := func(c *eds.Cluster) bool {
+		x, y := a.Assignment(c.Message.GetName()), b.Assignment(c.Message.GetName())
+		if x == nil || y == nil {
+			return x != y
+		}
+		isInline := x.File == a.File && y.File == b.File
+		isShared := x.File == y.File && x.Name == y.Name && x.Start() == y.Start()
+		return !isInline && !isShared || !proto.Equal(clusterOf(x), clusterOf(y))
+	}
+	return !slices.ContainsFunc(slices.Concat(a.Bootstrap.Clusters, a.Bootstrap.CDSClusters), differs)
+}
