@@ -18,6 +18,8 @@ const (
     listener_filters: [{name: tls, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector}}]`
 )
 
+const localityWeighted = "common_lb_config: {locality_weighted_lb_config: {}}"
+
 // numberedList returns a YAML list of n copies of a template.
 func numberedList(n int, template string) string {
 	items := make([]string, n)
@@ -46,7 +48,7 @@ func edsFiles(n, firstHosts int) map[string]string {
 
 // clustersWithEDSFiles returns a bootstrap that ends within static_resources, and the EDS files of its n clusters.
 func clustersWithEDSFiles(n, hosts int) map[string]string {
-	const cluster = `{name: service-#, type: EDS, common_lb_config: {locality_weighted_lb_config: {}},
+	const cluster = `{name: service-#, type: EDS, ` + localityWeighted + `,
     eds_cluster_config: {eds_config: {path_config_source: {path: eds/service-#.yaml}}}}`
 
 	files := edsFiles(n, hosts)
@@ -61,12 +63,15 @@ func proxyWithChains(chains string, hosts int) map[string]string {
 	return files
 }
 
-func staticRoutes(n, hosts int) map[string]string {
+func proxyWithRoutes(routes string, hosts int) map[string]string {
 	const chains = `[{filters: [{name: http, typed_config: {` + httpFields + `, stat_prefix: edge,
     route_config: {virtual_hosts: [{name: all, domains: ["*"], routes: %s}]}}}]}]`
 
-	routes := numberedList(n, "{match: {prefix: /page-#/}, route: {cluster: service-0}}")
 	return proxyWithChains(fmt.Sprintf(chains, routes), hosts)
+}
+
+func staticRoutes(n, hosts int) map[string]string {
+	return proxyWithRoutes(numberedList(n, "{match: {prefix: /page-#/}, route: {cluster: service-0}}"), hosts)
 }
 
 // sharedRoutes returns a route configuration with a virtual host for each of n sites.
@@ -93,5 +98,29 @@ func targetsWithSharedRoutes(n, hosts int) map[string]string {
 	files["lds.yaml"] = "resources: " + numberedList(n, listener) + "\n"
 	files["rds.yaml"] = sharedRoutes(n)
 	files["cds.yaml"] = "resources: [" + cluster + "]\n"
+	return files
+}
+
+// routedSubsets returns a cluster in which each of n tenants has a subset and a route. The first subset has firstHosts hosts.
+func routedSubsets(n, firstHosts int) map[string]string {
+	const host = `{endpoint: {address: {socket_address: {address: 10.%d.%d.%d, port_value: 80}}},
+    metadata: {filter_metadata: {envoy.lb: {tenant: tenant-%d}}}}`
+	const response = "resources: [{" + configType + "endpoint.v3.ClusterLoadAssignment, cluster_name: service-0, endpoints: [{lb_endpoints: [\n    %s]}]}]\n"
+	const route = "{match: {prefix: /tenant-#/}, route: {cluster: service-0, metadata_match: {filter_metadata: {envoy.lb: {tenant: tenant-#}}}}}"
+
+	var endpoints []string
+	for tenant := range n {
+		hosts := usualHosts
+		if tenant == 0 {
+			hosts = firstHosts
+		}
+		for i := range hosts {
+			endpoints = append(endpoints, fmt.Sprintf(host, tenant/256, tenant%256, i+1, tenant))
+		}
+	}
+
+	files := proxyWithRoutes(numberedList(n, route), firstHosts)
+	files["envoy.yaml"] = strings.Replace(files["envoy.yaml"], localityWeighted, "lb_subset_config: {subset_selectors: [{keys: [tenant]}]}", 1)
+	files["eds/service-0.yaml"] = fmt.Sprintf(response, strings.Join(endpoints, ",\n    "))
 	return files
 }
