@@ -16,17 +16,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// firstEqual returns the first proxy of a side that sends requests exactly as p does. It returns nil if no other does, or if p has
-// an obstacle, which isNewObstacle has to record for each proxy.
+// firstEqual returns the first proxy of a side that sends requests exactly as p does. It returns nil if no other does.
 func (c *comparison) firstEqual(s *side, p *proxy) *proxy {
 	if c.equalProxies[s] == nil {
 		c.equalProxies[s] = findEqualProxies(s)
 	}
-	first := c.equalProxies[s][p]
-	if first == nil || p.routing.Obstacle() != nil {
-		return nil
-	}
-	return first
+	return c.equalProxies[s][p]
 }
 
 // findEqualProxies maps proxies to the first that differs from them only in node.id. It leaves out those without an equal.

@@ -33,6 +33,9 @@ func (c *chainComparison) simulateUnchanged(was, now *route.Flow, client diag.Cl
 	if first.Old == nil || first.New == nil {
 		return c.simulateSubsets(was, now, client)
 	}
+	if first.Old.routing.Obstacle() != nil || current.routing.Obstacle() != nil { // isNewObstacle records it for each proxy
+		return c.simulateSubsets(was, now, client)
+	}
 
 	key := sharedFlow{first, was.ID().Without(old.File), now.ID().Without(current.File), client}
 	if known, found := c.sharedFlows[key]; found {
