@@ -89,12 +89,11 @@ func hasEndpoints(r *eds.Resource) bool {
 
 // routesChooseSubsets reports whether the filters before some routes are known, and cannot set metadata.
 func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
-	mayChoose := func(m *hcmv3.HttpConnectionManager) bool { return fieldclass.MayChooseSubset(m, rc) }
 	if manager, inline := k.enclosing.(*hcmv3.HttpConnectionManager); inline {
-		return !mayChoose(manager)
+		return !fieldclass.MayChooseSubset(k.inListener, manager, rc)
 	}
-	managers := k.c.Deployment.ManagersOf(rc)
-	return len(managers) > 0 && !slices.ContainsFunc(managers, mayChoose)
+	chains := k.c.Deployment.ChainsOf(rc)
+	return len(chains) > 0 && !slices.ContainsFunc(chains, route.HasMetadataFilter)
 }
 
 // destination checks that the requests of a route, or the connections of a TCP proxy, find a host in a cluster.

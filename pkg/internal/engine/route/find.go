@@ -47,19 +47,14 @@ func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteC
 
 // FilterMayChooseSubset reports whether the flow's requests may select another subset than their route does.
 // That excuses failures, and the filters before a TCP proxy seldom choose a subset, so their settings must say that they do.
-func (f *Flow) FilterMayChooseSubset() bool {
-	if f.chain.TCP != nil {
-		return fieldclass.SetsSubsetLabels(f.chain.Listener)
-	}
-	return HasMetadataFilter(f.Chain())
-}
+func (f *Flow) FilterMayChooseSubset() bool { return f.chain.FilterMayChooseSubset }
 
 // HasMetadataFilter reports whether a chain has any filter that is able to choose a subset.
 func HasMetadataFilter(c *deployment.Chain) bool {
 	if c.TCP != nil {
 		return fieldclass.MayChooseTCPSubset(c.Listener, c.Filters)
 	}
-	return c.HTTPFilterMayChooseSubset
+	return c.FilterMayChooseSubset
 }
 
 // IsMonitoring reports whether the flow leads to the proxy's own readiness, statistics or admin pages.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
@@ -37,7 +38,7 @@ type Chain struct {
 	Config *routev3.RouteConfiguration // nil for TCP, and if the routes are not in the input
 	TCP    *tcpv3.TcpProxy
 
-	HTTPFilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
+	FilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
 }
 
 // ListenerName returns the name of the listener, or its address if it has none.
@@ -98,7 +99,7 @@ func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name 
 				c.Config, c.Parts = found.Message, append(c.Parts, Part{found.File, found.Message})
 			}
 		}
-		c.HTTPFilterMayChooseSubset = fieldclass.MayChooseSubset(c.HTTP, c.Config)
+		c.FilterMayChooseSubset = fieldclass.MayChooseSubset(c.Listener, c.HTTP, c.Config)
 		if c.Config != nil {
 			used[c.Config.GetName()] = true // a config dump also repeats inline routes
 		}
@@ -111,22 +112,28 @@ func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name 
 	return chains
 }
 
-// ManagersOf returns the connection managers, in any linked file, that get a route configuration by RDS. d may be nil.
-func (d *Deployment) ManagersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpConnectionManager {
+// ChainsOf returns the chains, in any linked file, that get a route configuration by RDS. d may be nil.
+func (d *Deployment) ChainsOf(rc *routev3.RouteConfiguration) []*Chain {
 	if d == nil {
 		return nil
 	}
 	return d.set.managers()[rc]
 }
 
-type managersByRoutes map[*routev3.RouteConfiguration][]*hcmv3.HttpConnectionManager
+// ManagersOf returns the connection managers of ChainsOf.
+func (d *Deployment) ManagersOf(rc *routev3.RouteConfiguration) []*hcmv3.HttpConnectionManager {
+	return grouping.Map(d.ChainsOf(rc), func(c *Chain) *hcmv3.HttpConnectionManager { return c.HTTP })
+}
+
+// managersByRoutes has the chains whose connection managers request each route configuration.
+type managersByRoutes map[*routev3.RouteConfiguration][]*Chain
 
 func (s *Set) findManagers() managersByRoutes {
 	managers := managersByRoutes{}
 	for _, d := range s.Deployments {
 		for _, c := range d.Chains() {
 			if c.Config != nil && c.HTTP.GetRds() != nil {
-				managers[c.Config] = append(managers[c.Config], c.HTTP)
+				managers[c.Config] = append(managers[c.Config], c)
 			}
 		}
 	}

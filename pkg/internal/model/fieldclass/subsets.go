@@ -17,10 +17,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
-// MayChooseSubset reports whether a filter of a connection manager can give a request the envoy.lb metadata that selects a
-// subset. It reads all routes, because each may have settings for a filter. Either argument may be nil.
-func MayChooseSubset(m *hcmv3.HttpConnectionManager, routes *routev3.RouteConfiguration) bool {
-	return slices.ContainsFunc(m.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
+// MayChooseSubset reports whether a filter of a listener or of its connection manager can give a request the envoy.lb metadata
+// that selects a subset. It reads all routes, because each may have settings for a filter. Any argument may be nil.
+func MayChooseSubset(l *listenerv3.Listener, m *hcmv3.HttpConnectionManager, routes *routev3.RouteConfiguration) bool {
+	return setsSubsetLabels(l) || slices.ContainsFunc(m.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
 		return maySetLabels("http", f.GetName(), f.GetTypedConfig(), routes)
 	})
 }
@@ -31,11 +31,11 @@ func MayChooseTCPSubset(l *listenerv3.Listener, chain *listenerv3.FilterChain) b
 		return maySetLabels("listener", f.GetName(), f.GetTypedConfig(), nil)
 	}
 	inChain := func(f *listenerv3.Filter) bool { return maySetLabels("network", f.GetName(), f.GetTypedConfig(), nil) }
-	return SetsSubsetLabels(l) || slices.ContainsFunc(l.GetListenerFilters(), inListener) || slices.ContainsFunc(chain.GetFilters(), inChain)
+	return setsSubsetLabels(l) || slices.ContainsFunc(l.GetListenerFilters(), inListener) || slices.ContainsFunc(chain.GetFilters(), inChain)
 }
 
-// SetsSubsetLabels reports whether the settings of a listener filter name the envoy.lb metadata, as a rule of proxy_protocol can.
-func SetsSubsetLabels(l *listenerv3.Listener) bool {
+// setsSubsetLabels reports whether the settings of a listener filter name the envoy.lb metadata, as a rule of proxy_protocol can.
+func setsSubsetLabels(l *listenerv3.Listener) bool {
 	return slices.ContainsFunc(l.GetListenerFilters(), func(f *listenerv3.ListenerFilter) bool { return namesLabels(f.GetTypedConfig()) })
 }
 

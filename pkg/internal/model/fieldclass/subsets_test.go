@@ -26,7 +26,7 @@ func managerMayChoose(t *testing.T, manager string) bool {
 	if err := (protojson.UnmarshalOptions{Resolver: envoyapi.Types}).Unmarshal(text, &m); err != nil {
 		t.Fatal(err)
 	}
-	return MayChooseSubset(&m, m.GetRouteConfig())
+	return MayChooseSubset(nil, &m, m.GetRouteConfig())
 }
 
 func TestMayChooseSubset(t *testing.T) {
