@@ -125,7 +125,9 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 			continue
 		}
 		made := newGroup(dest, group)
-		made.LoadBalancingWeight = group.GetLoadBalancingWeight()
+		if gainsLocality := group.GetLocality() == nil && made.GetLocality() != nil; !gainsLocality { // an ignored weight would begin to count
+			made.LoadBalancingWeight = group.GetLoadBalancingWeight()
+		}
 		v, err := literal.FromMessage(made)
 		if err != nil {
 			return err

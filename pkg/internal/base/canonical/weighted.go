@@ -8,11 +8,19 @@ type Weighted struct {
 	Priorities map[uint32]bool   // those in which a locality with hosts has a weight
 }
 
+// LocalityWeight returns the weight of a group's locality, or 0. Envoy ignores a weight without a locality, but not with an empty one.
+func LocalityWeight(g *endpointv3.LocalityLbEndpoints) uint32 {
+	if g.GetLocality() == nil {
+		return 0
+	}
+	return g.GetLoadBalancingWeight().GetValue()
+}
+
 // WeightedIn reads the locality weights of an assignment. A weight of 0 counts as none.
 func WeightedIn(cla *endpointv3.ClusterLoadAssignment) Weighted {
 	w := Weighted{Localities: map[GroupKey]bool{}, Priorities: map[uint32]bool{}}
 	for _, g := range cla.GetEndpoints() {
-		if g.GetLoadBalancingWeight().GetValue() > 0 {
+		if LocalityWeight(g) > 0 {
 			w.Localities[KeyOf(g)] = true
 		}
 	}

@@ -175,7 +175,7 @@ func (p *syncPlan) isUnweighted(priority uint32) bool {
 func (p *syncPlan) localityWeights(priority uint32) []uint32 {
 	var same, all []uint32
 	for _, g := range p.old.GetEndpoints() {
-		if w := g.GetLoadBalancingWeight().GetValue(); w > 0 {
+		if w := canonical.LocalityWeight(g); w > 0 {
 			all = append(all, w)
 			if g.GetPriority() == priority {
 				same = append(same, w)
