@@ -105,11 +105,13 @@ func (d *delivery) duplicate() {
 	case removed:
 		p.Envoy = stage.Delta.Says(fmt.Sprintf("duplicate name %s found in the union of added+removed resources", name))
 		p.Message = fmt.Sprintf("the name %q is both added and removed", name)
-	case d.c.Source == eds.FromSotW:
-		if d.r.Index == first {
-			return // that one is used
-		}
+	case d.c.Source == eds.FromSotW && d.r.Index != first:
 		p.Envoy.Stage = string(stage.Watch)
+	case d.c.Source == eds.FromSotW:
+		if isInFile := d.r.Sent == nil; isInFile {
+			return // the other copies have the finding
+		}
+		p.Envoy.Stage = string(stage.Never) // Envoy uses this copy, and it is the only one that most commands keep
 	default:
 		p.Envoy = stage.EDS.Says(d.wrongCount())
 	}

@@ -148,7 +148,7 @@ func (c *Checker) store(all []checked, ev *xds.Event) {
 				c.order = append(c.order, name)
 			}
 			if stored[name] {
-				report.Findings = slices.Concat(report.Findings, one.Findings)
+				report.Findings = slices.Concat(report.Findings, slices.DeleteFunc(one.Findings, isAboutRepetition))
 			} else {
 				report, c.resources[name] = one.Report, one.resource
 			}
@@ -156,6 +156,9 @@ func (c *Checker) store(all []checked, ev *xds.Event) {
 		}
 	}
 }
+
+// isAboutRepetition is true for the finding that every copy of a repeated name has.
+func isAboutRepetition(f diag.Finding) bool { return f.Rule == "resource-duplicate-name" }
 
 func (c *Checker) forget(name string) {
 	if _, isKnown := c.reports[name]; isKnown {

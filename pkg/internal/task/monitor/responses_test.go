@@ -144,7 +144,7 @@ func TestWatchJudgesWholeResponses(t *testing.T) {
 		"undecodable bytes": {xds.Delta, started(sent{grownAPI, garbage}),
 			start + "api 3 rejected, web 3 rejected web:resource-not-unpackable, NACK"},
 		"a repeated name in delta": {xds.Delta, started(sent{grownAPI, web, web}),
-			start + "api 3 rejected, web 3 rejected web:resource-duplicate-name web:resource-duplicate-name, NACK"},
+			start + "api 3 rejected, web 3 rejected web:resource-duplicate-name, NACK"},
 		"a changed cluster with an invalid sibling": {xds.SotW, started(sent{changedAPI, webCluster}, sent{api, noWeight}, sent{api, web}),
 			start + "clusters 3, api 4 rejected, stalled 4, web 4 rejected web:endpoint-weight-zero, NACK, api 5 1, web 5"},
 		"a changed cluster outside the rejected response": {xds.SotW, []sent{{apiCluster, webCluster}, {grownAPI}, {changedAPI, webCluster}, {noWeight}, {web}, {grownAPI}},
