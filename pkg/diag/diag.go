@@ -144,6 +144,9 @@ type Problem struct {
 	MissingCluster string
 	// Misread is set if a nonstandard spelling may give another value than it seems to, as 010 does.
 	Misread bool
+	// MayReject is set if Envoy rejects a listener or route configuration unless something outside the input prevents that.
+	// The verdict is then Unknown.
+	MayReject bool
 }
 
 // Finding is a problem with everything a user is told about it.

@@ -208,9 +208,14 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 		p.Hint = "set `validate_clusters: false` in the route configuration"
 	case missing && r.isMonitoring() && !r.c.showsStaticClusters(): // the control plane's bootstrap defines it
 		return
-	case missing: // which files belong together is inferred, so this decides no verdict
+	case missing: // which files belong together is inferred, so this is no error
 		p = r.undefinedCluster(rule, name, at)
-		p.Message += " by CDS, so traffic to it fails"
+		p.MayReject = r.validated && !r.lenient && !r.c.onlyGRPC()
+		if p.MayReject {
+			p.Message += " by CDS, so Envoy rejects all these routes"
+		} else {
+			p.Message += " by CDS, so traffic to it fails"
+		}
 		if r.c.nearestBootstrap() == nil {
 			p.Message += " unless the bootstrap defines it"
 			p.GRPC = diag.Override{Effect: new(diag.Drop)}

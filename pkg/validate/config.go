@@ -101,6 +101,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 
 	var decisive decisiveProblems
 	var scoped scopedProblems
+	var doubt *ruled // the first problem for which Envoy may reject the part
 	add := func(p diag.Problem, around bool) {
 		if !build.keep(&p) {
 			return
@@ -117,6 +118,9 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
+		if p.MayReject && doubt == nil {
+			doubt = &problem
+		}
 		if f, ok := finding(&problem, o, forGRPC, finder); ok {
 			emit(f, around)
 		}
@@ -155,6 +159,10 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	out.Verdicts[diag.Envoy] = decisive.verdict(c, diag.Envoy)
 	if out.Verdicts[diag.Envoy].Kind == diag.NotApplicable && config.Message != nil {
 		out.Verdicts[diag.Envoy] = diag.Verdict{Kind: diag.Accept}
+	}
+	if doubt != nil && out.Verdicts[diag.Envoy].Kind == diag.Accept {
+		out.Verdicts[diag.Envoy] = diag.Verdict{Kind: diag.Unknown, Rule: doubt.Rule, Message: doubt.Message}
+		decisive.first[diag.Envoy] = doubt
 	}
 	decisive.addCauses(&out, finder)
 	return out

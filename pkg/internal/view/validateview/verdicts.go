@@ -57,7 +57,7 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 			switch {
 			case r.Subjects[client].Sibling.Decides() && r.Subjects[client].Obstacle == nil: // see siblings
 				continue
-			case verdict.Kind == diag.Unknown: // no finding explains it
+			case verdict.Kind == diag.Unknown && cause == nil: // no finding explains it
 			case quiet, verdict.Kind == diag.Accept, verdict.Kind == diag.NotApplicable:
 				continue
 			case cause == nil: // other programs make reports without causes
