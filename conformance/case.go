@@ -35,6 +35,7 @@ type observed struct {
 	verdict string // accept, reject, ignore, crash
 	message string
 	warned  bool // bootstrap only: the log has a warning
+	hungUp  bool // grpc only: it ended the stream, so the server got no message
 }
 
 // writeCase writes the files of a case below dir. It returns nil when the input cannot take that route: Go's reader of

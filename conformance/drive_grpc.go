@@ -69,6 +69,7 @@ type grpcControl struct {
 	port   int
 	cases  []*testCase
 	done   []chan struct{} // closed when the client has answered
+	once   []sync.Once     // a client that has hung up reconnects, and gets its case again
 }
 
 func startGRPCControl(cases []*testCase) (*grpcControl, error) {
@@ -76,7 +77,7 @@ func startGRPCControl(cases []*testCase) (*grpcControl, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &grpcControl{server: grpc.NewServer(), port: listener.Addr().(*net.TCPAddr).Port, cases: cases}
+	s := &grpcControl{server: grpc.NewServer(), port: listener.Addr().(*net.TCPAddr).Port, cases: cases, once: make([]sync.Once, len(cases))}
 	for range cases {
 		s.done = append(s.done, make(chan struct{}))
 	}
@@ -109,9 +110,13 @@ func (s *grpcControl) drive(ctx context.Context, i int, resolver grpc.DialOption
 func (s *grpcControl) StreamAggregatedResources(stream discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesServer) error {
 	var c *testCase
 	number := 0
+	isSent := false
 	for {
 		request, err := stream.Recv()
 		if err != nil {
+			if isSent {
+				s.observe(number, observed{verdict: "reject", hungUp: true})
+			}
 			return err
 		}
 		if request.TypeUrl == listenerURL && c == nil && len(request.ResourceNames) > 0 {
@@ -120,13 +125,16 @@ func (s *grpcControl) StreamAggregatedResources(stream discoveryv3.AggregatedDis
 			}
 			c = s.cases[number]
 		}
+		if c == nil { // a client that has hung up repeats its requests in any order
+			continue
+		}
 		if request.ResponseNonce != "" {
-			if c != nil && request.ResponseNonce == "case" && request.TypeUrl == c.response.TypeUrl {
-				c.observed = observed{verdict: "accept"}
+			if request.ResponseNonce == "case" && request.TypeUrl == c.response.TypeUrl {
+				answer := observed{verdict: "accept"}
 				if request.ErrorDetail != nil {
-					c.observed = observed{verdict: "reject", message: grpcMessage(request.ErrorDetail.Message)}
+					answer = observed{verdict: "reject", message: grpcMessage(request.ErrorDetail.Message)}
 				}
-				close(s.done[number])
+				s.observe(number, answer)
 				<-stream.Context().Done() // until the channel is closed
 				return nil
 			}
@@ -139,7 +147,16 @@ func (s *grpcControl) StreamAggregatedResources(stream discoveryv3.AggregatedDis
 		if err := stream.Send(response); err != nil {
 			return err
 		}
+		isSent = isSent || response == c.response
 	}
+}
+
+// observe records the first thing that the client does with a case.
+func (s *grpcControl) observe(number int, answer observed) {
+	s.once[number].Do(func() {
+		s.cases[number].observed = answer
+		close(s.done[number])
+	})
 }
 
 // grpcMessage leaves the frame of a NACK away: whose response it was, and which resource.

@@ -32,7 +32,7 @@ func report(w io.Writer, o options, cases []*testCase) bool {
 		if !agrees {
 			different = append(different, c)
 			perRoute[c.route].disagreed++
-		} else if (c.observed.verdict == "reject" || c.observed.verdict == "crash") && !sameMessage(c.predicted.message, c.observed.message) {
+		} else if (c.observed.verdict == "reject" || c.observed.verdict == "crash") && !c.observed.hungUp && !sameMessage(c.predicted.message, c.observed.message) {
 			worded = append(worded, c)
 			perRoute[c.route].silent++
 		}

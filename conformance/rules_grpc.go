@@ -1,5 +1,7 @@
 package main
 
+import "strings"
+
 // grpcRules are those of gRPC alone.
 func grpcRules() []mutation {
 	at := func(rule string, hit, near func(g *generator, a tree)) mutation {
@@ -30,7 +32,15 @@ func grpcRules() []mutation {
 		return func(l tree) { l["lb_endpoints"].([]any)[0].(tree)["endpoint"].(tree)["address"] = address }
 	}
 	locality := func(zone string) func(l tree) { return func(l tree) { l["locality"] = tree{"zone": zone} } }
+	padded := func(size int) func(g *generator, a tree) {
+		return func(g *generator, a tree) {
+			l := g.full(0, 0)
+			l["lb_endpoints"].([]any)[0].(tree)["endpoint"].(tree)["hostname"] = strings.Repeat("x", size)
+			a["endpoints"] = []any{l}
+		}
+	}
 	return []mutation{
+		at("grpc-response-too-large", padded(4<<20), padded(4<<20-4096)),
 		at("locality-missing", func(g *generator, a tree) { delete(g.anyGroup(a), "locality") }, func(g *generator, a tree) {
 			a["endpoints"] = []any{g.group(0, 0)}
 			g.anyGroup(a)["locality"] = tree{}

@@ -94,8 +94,8 @@ func TestFetchTooLargeForGRPC(t *testing.T) {
 	addr, stop := serveStream(t, play([]step{{`^eds`, sotw(xds.AssignmentURL(xds.V3), "1", "1", large)}}))
 	defer stop()
 	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", shortWait, "--output", "table"}
-	want := "grpc rejects the whole response: rpc error: code = ResourceExhausted desc = grpc: received message larger than max ("
-	if _, stderr, code := runMain(t, append(args, "--client", "grpc")...); code != exit.Findings || !strings.Contains(stderr, want) || !strings.HasSuffix(stderr, "vs. 4194304)\n") {
+	const want = "[grpc-response-too-large]"
+	if _, stderr, code := runMain(t, append(args, "--client", "grpc", "-v")...); code != exit.Findings || !strings.Contains(stderr, want) || strings.Contains(stderr, "NACK") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 	if _, stderr, code := runMain(t, args...); code != 0 {

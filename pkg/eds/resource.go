@@ -216,6 +216,8 @@ type Response struct {
 	Sent []*Resource
 	// Unrequested is set if the server sent this resource although the client had not asked for it.
 	Unrequested bool
+	// Surplus is the encoded size, in bytes, of the other resources that the server sent although the client had not asked for them.
+	Surplus int
 }
 
 // ResponseID is equal for the resources of one response, and for copies of them.

@@ -1,6 +1,10 @@
 package lint
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+)
 
 // Entry is one check function with the ids of all rules that it produces.
 type Entry struct {
@@ -15,6 +19,7 @@ func Checks() []Entry { return checks }
 
 var checks = []Entry{
 	{Rules: responseRules, Check: responseChecks},
+	{Rules: []string{served.RuleTooLarge}, Check: grpcResponseSize},
 	{Rules: []string{"duration-invalid"}, Check: clusterDurations},
 	{Rules: clusterBuildRules, Check: clusterBuild},
 	{Rules: configRules, Check: clusterExtensions}, // Config applies these rules outside the clusters

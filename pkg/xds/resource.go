@@ -208,16 +208,30 @@ func (r *response) surround(w *warming) {
 
 // linkSiblings tells each decoded resource what else the response has, so that it can still be judged when the others are filtered out.
 func linkSiblings(items []Resource) {
+	surplus := 0
+	for i := range items {
+		surplus += items[i].surplus()
+	}
+
 	sent := make([]*eds.Resource, 0, len(items))
 	for _, item := range items {
 		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat {
 			r.Response.Unrequested = !item.isRequested()
+			r.Response.Surplus = surplus - item.surplus()
 			sent = append(sent, r)
 		}
 	}
 	for _, r := range sent {
 		r.Response.Sent = sent
 	}
+}
+
+// surplus is the encoded size of a resource that was not requested, and otherwise 0.
+func (r *Resource) surplus() int {
+	if r.isRequested() {
+		return 0
+	}
+	return proto.Size(r.Any)
 }
 
 // markPassed marks the copies of a name that the client does not keep: Envoy keeps the first of a response, grpc-go the

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
@@ -89,4 +91,23 @@ func responseProblems(item xds.Resource, ev *xds.Event) []diag.Problem {
 		}}
 	}
 	return nil
+}
+
+// markOversized adds a problem to each requested cluster of a response that gRPC cannot receive.
+func markOversized(sent []served.Resource, requested []string) {
+	var wanted []*served.Resource
+	surplus := 0
+	for i := range sent {
+		if slices.Contains(requested, sent[i].Name) {
+			wanted = append(wanted, &sent[i])
+		} else {
+			surplus += proto.Size(sent[i].Any)
+		}
+	}
+
+	for _, r := range wanted {
+		if p, isTooLarge := served.TooLarge(served.Clusters, proto.Size(r.Any), surplus); isTooLarge {
+			r.Problems = append(r.Problems, p)
+		}
+	}
 }

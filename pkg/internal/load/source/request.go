@@ -14,6 +14,7 @@ import (
 
 // reply is what a server has sent of one type.
 type reply struct {
+	names     []string          // that were requested; nil for all
 	resources []served.Resource // sorted by name
 	absent    []string          // the names that the server says it does not have
 	version   string
@@ -37,6 +38,9 @@ func (r *reply) add(t served.Type, ev *xds.Event) {
 		if hasBody[item.Name] = item.Any != nil; item.Any != nil {
 			sent = append(sent, decode(t, item, ev))
 		}
+	}
+	if t == served.Clusters && len(r.names) > 0 {
+		markOversized(sent, r.names)
 	}
 	isPartial := ev.IsDelta() || t == served.Routes
 	kept := slices.DeleteFunc(r.resources, func(old served.Resource) bool {
@@ -104,6 +108,7 @@ func (q *requester) request(ctx context.Context, t served.Type, names []string, 
 		q.replies[t] = &reply{}
 	}
 	r := q.replies[t]
+	r.names = names
 	if q.subscriber == nil {
 		q.subscriber, r.err = xds.NewSubscriber(ctx, q.options)
 	}

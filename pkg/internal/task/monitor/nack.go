@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -45,6 +46,7 @@ func grpcNACK(all []checked) error {
 	for _, one := range all {
 		switch text, f, rejected := one.rejectedBy(diag.GRPC); {
 		case !rejected:
+		case one.Resources[0].Verdicts[diag.GRPC].Rule == served.RuleTooLarge: // it ends the stream instead
 		case f == nil:
 			named = append(named, xds.NamedRefusal{Name: one.resource.Name, Text: text})
 		case f.Clients[diag.GRPC].Stage < grpcNamedStage:
