@@ -90,6 +90,9 @@ func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner,
 	if len(edits) == 0 {
 		return noMatch
 	}
+	if err := r.checkUnusedHosts(edits); err != nil {
+		return err
+	}
 	return use(edits)
 }
 
