@@ -2,8 +2,9 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -67,19 +68,45 @@ func dropInAggregate(c *Context, report func(diag.Problem)) {
 	}
 }
 
-// internalListener: connections to an internal address need the extension, or fail.
+// internalListener: connections to an internal address need the extension and the listener, or fail.
 func internalListener(c *Context, report func(diag.Problem)) {
-	if c.Bootstrap.HasInternalListener || !c.EndpointsUsed() {
+	if !c.EndpointsUsed() {
 		return
 	}
+
+	checked := map[string]bool{}
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
 		for j, end := range group.GetLbEndpoints() {
-			address := end.GetEndpoint().GetAddress()
-			if _, ok := address.GetAddress().(*corev3.Address_EnvoyInternalAddress); ok {
-				report(diag.Problem{Rule: "internal-address-needs-extension", Path: endpointPath(i, j).Field("endpoint.address.envoy_internal_address"),
-					Message: fmt.Sprintf("listener %q is reached only with the bootstrap extension envoy.bootstrap.internal_listener", address.GetEnvoyInternalAddress().GetServerListenerName())})
+			address := end.GetEndpoint().GetAddress().GetEnvoyInternalAddress()
+			name := address.GetServerListenerName()
+			if address == nil || checked[name] {
+				continue
+			}
+			checked[name] = true
+
+			const rule = "internal-address-needs-extension"
+			at := endpointPath(i, j).Field("endpoint.address.envoy_internal_address")
+			if !c.Bootstrap.HasInternalListener {
+				report(problemf(rule, at, "listener %q is reached only with the bootstrap extension envoy.bootstrap.internal_listener", name))
 				return
+			}
+			if lacksInternalListener(c.Bootstrap, name) {
+				report(problemf(rule, at, "the bootstrap has no internal listener named %q, so connections to this endpoint fail", name))
 			}
 		}
 	}
+}
+
+// lacksInternalListener reports whether a bootstrap has all listeners of its proxy, and no internal one with the name.
+func lacksInternalListener(b *eds.Bootstrap, name string) bool {
+	dynamic := b.Message.GetDynamicResources()
+	hasLDS := dynamic.GetLdsConfig() != nil || dynamic.GetLdsResourcesLocator() != ""
+	if b.Message == nil || hasLDS || name == "" || eds.HasPlaceholder(name) {
+		return false
+	}
+
+	return !slices.ContainsFunc(b.Message.GetStaticResources().GetListeners(), func(l *listenerv3.Listener) bool {
+		mayHaveName := l.GetName() == name || eds.HasPlaceholder(l.GetName())
+		return mayHaveName && l.GetInternalListener() != nil
+	})
 }
