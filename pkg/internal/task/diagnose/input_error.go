@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -28,8 +28,9 @@ func ExplainReplyAsName(err error, names []string) error {
 
 // inputError turns a finding into the error for a file that cannot be read. named is nil unless the user has named the file.
 func inputError(f *diag.Finding, named *workspace.File) error {
-	if named != nil && isPastedReply(named.Name, named.Data) {
-		return hint.With(fmt.Errorf("%s: this looks like an error message, which is not enough to find its cause", f.File), needsProxy)
+	if named != nil && plays(f.Rule, mayBeCutOff) && !looksLikeConfig(named.Name, named.Data) {
+		err := fmt.Errorf("%s: no line is in a known log format, and this does not look like configuration", f.File)
+		return hint.With(err, needsProxy, "the log can be in Envoy's default format or in JSON")
 	}
 
 	place := f.File
@@ -40,12 +41,15 @@ func inputError(f *diag.Finding, named *workspace.File) error {
 }
 
 var (
-	// lineOfWords is a single word, or a line that has two words in a row before any bracket or comment.
-	lineOfWords = regexp.MustCompile(`^(\pL+|[^{\[#\n]*[\pL\d] \pL.*)$`)
-	configName  = regexp.MustCompile(`(?i)\.(ya?ml|jsonl?|pb|pb_text|textproto|conf)\b`)
+	configName = regexp.MustCompile(`(?i)\.(ya?ml|jsonl?|pb|pb_text|textproto|conf)\b`)
+	// configStart is the beginning of an object, a list of objects or a YAML document, or a first line with only a key.
+	configStart = regexp.MustCompile(`^\s*(\{|\[\s*\{|---\s|[a-z]\w*:[ \t\r]*\n)`)
+	configKey   = regexp.MustCompile(`(?im)^[ \t-]*["']?(@type|apiVersion|(static_?|dynamic_?)?resources|clusters|listeners|cluster_?name|` +
+		`(lb_?)?endpoints|load_?assignment|filter_?chains|virtual_?hosts)["']?[ \t]*[:{]`)
 )
 
-// isPastedReply reports whether an unreadable input is a text such as "no healthy upstream".
-func isPastedReply(name string, data []byte) bool {
-	return !configName.MatchString(filepath.Base(name)) && lineOfWords.Match(bytes.TrimSpace(data))
+// looksLikeConfig reports whether an unreadable input has the name, the beginning or a key of configuration.
+func looksLikeConfig(name string, data []byte) bool {
+	text := document.ToUTF8(data)
+	return configName.MatchString(filepath.Base(name)) || configStart.Match(text) || configKey.Match(text)
 }
