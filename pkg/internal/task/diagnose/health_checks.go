@@ -28,7 +28,12 @@ func (p *part) describeCheck(h host) string {
 	case check.GetTcpHealthCheck() == nil:
 		what = check.GetCustomHealthCheck().GetName()
 	}
-	return fmt.Sprintf("the active health check (%s on %s)", what, p.checkedPort(h))
+
+	where := p.checkedPort(h)
+	if len(p.endpoint(h).GetAdditionalAddresses()) > 0 && override.GetAddress() == nil {
+		where += "; it tries only the first address, not additional_addresses"
+	}
+	return fmt.Sprintf("the active health check (%s on %s)", what, where)
 }
 
 // checkedName returns the host name that a check sends, and says if it is the endpoint's own.
