@@ -54,6 +54,20 @@ func Hints(name string, known []string) []string {
 	return []string{"available names: " + phrase.Names(names)}
 }
 
+// OnServer words the result of Names for a name that a server lacks, as the last clause of a note or an error. Only unrelated
+// names are all that the server has.
+func OnServer(names []string, likeness Likeness) string {
+	switch {
+	case len(names) == 0:
+		return "the server does not list it"
+	case likeness == Unrelated:
+		return "the server has " + phrase.QuotedList(names, phrase.Few)
+	case len(names) == 1:
+		return fmt.Sprintf("did you mean %q?", names[0])
+	}
+	return "names that contain it: " + phrase.QuotedList(names, phrase.Few)
+}
+
 // NoSuchName is the error of a --name that selects no assignment.
 func NoSuchName(name string, known []string) error {
 	if slices.Contains(known, name) {

@@ -22,3 +22,18 @@ func TestHints(t *testing.T) {
 		t.Errorf("without names: got %q, want no hint", got)
 	}
 }
+
+func TestOnServer(t *testing.T) {
+	t.Parallel()
+	known := []string{"photos", "mail/80", "mail/http"}
+	for name, want := range map[string]string{
+		"photo":  `did you mean "photos"?`,
+		"phatos": `did you mean "photos"?`,
+		"mail":   `names that contain it: "mail/80", "mail/http"`,
+		"orders": `the server has "mail/80", "mail/http", "photos"`,
+	} {
+		if got := OnServer(Names(name, known)); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

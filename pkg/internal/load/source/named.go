@@ -158,7 +158,7 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 	}
 	for _, name := range unknown[:min(len(unknown), phrase.Few)] {
 		f.hasNotedName.Store(true)
-		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, briefSuggestion(f.suggestions(name, known))))
+		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, suggest.OnServer(f.suggestions(name, known))))
 	}
 }
 
@@ -169,17 +169,6 @@ func (f *fetch) suggestions(name string, assignments []string) ([]string, sugges
 		known = slices.Concat(known, grouping.Map(f.edsClusters(), (*clusterv3.Cluster).GetName))
 	}
 	return suggest.Names(name, without(known, f.server.Named.Given(f.server.Names)))
-}
-
-// briefSuggestion words a suggestion as the last clause of a note or an error.
-func briefSuggestion(names []string, likeness suggest.Likeness) string {
-	switch {
-	case len(names) == 0:
-		return "the server does not list it"
-	case likeness == suggest.Nearest:
-		return fmt.Sprintf("did you mean %q?", names[0])
-	}
-	return "the server has " + phrase.QuotedList(names, phrase.Few)
 }
 
 // seekClusters asks for all clusters, unless they have come or have been sought.

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -199,10 +200,16 @@ func (f *Fetched) insteadOf(name string) string {
 	if service := f.serviceNames[name]; service != "" {
 		return fmt.Sprintf("; the cluster of that name has the service_name %q", service)
 	}
-	if others := f.Absent[name].Others; len(others) > 0 {
-		return "; " + briefSuggestion(others, f.likeness[name])
+
+	others := f.Absent[name].Others
+	if len(others) == 0 {
+		return ""
 	}
-	return ""
+	likeness, isNarrowed := f.likeness[name]
+	if !isNarrowed {
+		likeness = suggest.Unrelated
+	}
+	return "; " + suggest.OnServer(others, likeness)
 }
 
 // Outcome turns the result of xds.Fetch into the command's error, which explains each name that got no response. what

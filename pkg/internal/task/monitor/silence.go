@@ -56,8 +56,11 @@ func (w *Watcher) awaitNames(ev *xds.Event) {
 		for _, name := range r.tracker.Names() {
 			exists := w.hasAssignment(name) || slices.Contains(known, name) || slices.Contains(w.Checker.StaticClusters, name)
 			if !exists && w.Checker.shows(name) {
-				similar, _ := suggest.Names(name, others)
-				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoAssignment(name, similar).Message)
+				text := delivery.NoAssignment(name, nil).Message
+				if similar, likeness := suggest.Names(name, others); len(similar) > 0 {
+					text += "; " + suggest.OnServer(similar, likeness)
+				}
+				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, text)
 			}
 		}
 	}})
