@@ -82,12 +82,8 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if err := p.checkRange(pools); err != nil {
 		return nil, err
 	}
-	estimate := pools.factorFor(p.aim(pools))
-	if exact, err := p.trySelectedOnly(estimate); exact != nil || err != nil {
-		return exact, err
-	}
 
-	closest, err := p.search(estimate)
+	closest, err := p.search(pools.factorFor(p.aim(pools)))
 	if err != nil {
 		return nil, err
 	}
@@ -98,24 +94,6 @@ func (p *shiftProblem) solve() (*trial, error) {
 		return nil, p.explain(closest)
 	}
 	return closest, nil
-}
-
-// trySelectedOnly returns the trial that changes only the weights of the selection, or nil if that misses the exact share.
-func (p *shiftProblem) trySelectedOnly(factor float64) (*trial, error) {
-	tolerance := 1e-9
-	if usesHashTable(p.before) { // the factor comes from shares that only approximate the weights
-		tolerance = 0.001
-	}
-	cla, ok := p.reweigh(factor, func(weights []weight) bool { return scaleSelected(weights, tolerance) })
-	if !ok {
-		return nil, nil
-	}
-
-	t, err := p.evaluate(cla)
-	if err != nil || !p.needsNoChange(t) {
-		return nil, err
-	}
-	return t, nil
 }
 
 // needsNoChange reports whether a trial is as exact as its policy allows.
@@ -180,7 +158,7 @@ func (p *shiftProblem) search(estimate float64) (closest *trial, err error) {
 	low, high := estimate/100, estimate*100
 	for range searchSteps {
 		factor := math.Sqrt(low * high)
-		cla, ok := p.reweigh(factor, scale)
+		cla, ok := p.reweigh(factor)
 		if !ok {
 			break
 		}

@@ -50,8 +50,8 @@ func ParseShare(text string) (float64, error) {
 //
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
 // estimates that factor, rounds the weights and checks them by simulation, so it needs no knowledge of individual policies.
-// The other weights stay if that gives the exact share; otherwise all become small integers. Locality weights change only if
-// endpoint weights cannot give the share.
+// The weights of the larger side stay if the share is then as exact; otherwise they change as little as possible. Locality
+// weights change only if endpoint weights cannot give the share.
 func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	problems := make([]*shiftProblem, len(simulators))
 	for i, run := range simulators {

@@ -80,7 +80,7 @@ func TestSolve(t *testing.T) {
 		simulator                  simulator
 		want                       string
 	}{
-		{"endpoint weights", twoZones, "zone=b", 0.1, flat, "1[6 3] 1[0]"},
+		{"endpoint weights", twoZones, "zone=b", 0.1, flat, "1[18 9] 1[3]"},
 		{"locality weights", twoZones, "zone=b", 0.1, weighted, "9[20 10] 1[0]"},
 		{"gRPC", twoZones, "zone=b", 0.25, grpc, "3[20 10] 1[0]"},
 		{"part of a locality", "zone=a zone=a zone=b", "address=10.0.0.1", 0.1, weighted, "1[0 4] 1[0]"},
@@ -91,10 +91,10 @@ func TestSolve(t *testing.T) {
 		{"unhealthy endpoint", "zone=a zone=a zone=a,health=unhealthy zone=b", "zone=b", 0.2, flat, "1[2 2 2] 1[0]"},
 		{"already there", "zone=a,weight=90 zone=b,weight=10", "zone=b", 0.1, flat, "1[90] 1[10]"},
 		{"only the selection grows", hundreds, "zone=b", 0.5, flat, "1[100 100] 1[200]"},
-		{"only the selection shrinks", hundreds, "zone=a", 0.5, flat, "1[50 50] 1[100]"},
+		{"the larger side is selected", hundreds, "zone=a", 0.5, flat, "1[100 100] 1[200]"},
 		{"only the selection within its locality", hundreds, "address=10.0.0.1", 0.1, weighted, "1[25 100] 1[100]"},
 		{"only the selection with maglev", hundreds, "zone=b", 0.5, under(diag.Envoy, "maglev", false), "1[100 100] 1[200]"},
-		{"no whole weight for the selection", hundreds, "zone=b", 0.1, flat, "1[9 9] 1[2]"},
+		{"no whole weight for the selection", hundreds, "zone=b", 0.1, flat, "1[99 99] 1[22]"},
 		{"the selection alone would overflow", "zone=a,weight=2000000000 zone=b,weight=2000000000", "zone=b", 0.75, flat, "1[1] 1[3]"},
 		{"tiny share", "zone=a zone=b", "zone=b", 0.0001, flat, "1[9999] 1[0]"},
 		{"maglev", twoZones, "zone=b", 0.1, under(diag.Envoy, "maglev", true), "9[20 10] 1[0]"},
@@ -114,8 +114,8 @@ func TestSolveInBothLocalityModes(t *testing.T) {
 		simulators                 []simulator
 		want                       string
 	}{
-		{"whole locality", twoZones, "zone=b", []simulator{flat, weighted}, "9[6 3] 1[0]"},
-		{"gRPC first", twoZones, "zone=b", []simulator{grpc, flat}, "9[6 3] 1[0]"},
+		{"whole locality", twoZones, "zone=b", []simulator{flat, weighted}, "9[18 9] 1[3]"},
+		{"gRPC first", twoZones, "zone=b", []simulator{grpc, flat}, "9[18 9] 1[3]"},
 		{"only locality weights are off", "zone=a,weight=9 zone=b", "zone=b", []simulator{flat, weighted}, "9[9] 1[0]"},
 		{"part of a locality", "zone=a zone=a zone=b zone=b", "address=10.0.0.1", []simulator{flat, weighted}, "1[2 8] 1[5 5]"},
 	} {
