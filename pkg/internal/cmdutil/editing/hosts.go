@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -96,6 +97,7 @@ func (r *Request) setPlanner(verb, selection string, fields []string) planner {
 		if setsWeight && !r.Flags.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
+		e.remarks = append(e.remarks, joinedLabelWarnings(request.Settings)...)
 		return e, nil
 	}
 }
@@ -118,12 +120,17 @@ func parseSet(selection string, fields []string, owner hostfield.Owner, labels h
 		request.Settings = append(request.Settings, settings...)
 	}
 
-	isGiven := map[string]bool{}
-	for _, setting := range request.Settings {
-		if isGiven[setting.Name] {
-			return nil, fmt.Errorf("the field %q is given twice", setting.Name)
+	return request, hostfield.CheckDistinct(request.Settings)
+}
+
+// joinedLabelWarnings names the values that look like two labels.
+func joinedLabelWarnings(settings []hostfield.Setting) (warnings []rewrite.Remark) {
+	const format = `",%s=" is stored in the value of %s; to set two labels, write ",%s=" in its place`
+	for _, s := range settings {
+		if key, ok := s.SecondKey(); ok {
+			note := diag.Notef("joined-labels", format, key, s.Name, hostfield.IntendedLabel(key).Field().Name)
+			warnings = append(warnings, rewrite.Warning(note))
 		}
-		isGiven[setting.Name] = true
 	}
-	return request, nil
+	return warnings
 }

@@ -11,13 +11,17 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
-// parseMatch takes a list or an object for JSON.
+// parseMatch takes a list or an object for JSON. The key may be spelled out, as in a selector.
 func parseMatch(s string) (keyValue, error) {
 	match, err := parseKeyValue(s)
 	if err == nil && isJSON(match.Value) && !json.Valid([]byte(match.Value)) {
 		return keyValue{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", match.Value, strconv.Quote(match.Value))
+	}
+	if field, err := hostfield.Parse(match.Key, hostfield.Host); err == nil && field.Label.Namespace == hostfield.SubsetNamespace {
+		match.Key = field.Label.Key
 	}
 	return match, err
 }

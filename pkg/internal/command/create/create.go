@@ -60,6 +60,7 @@ Sources can be combined. With --endpoint-slice, NAME defaults to the service.
 A HOST or --endpoint is HOST[:PORT], [IPv6]:PORT or unix:PATH, optionally with
 ",KEY=VALUE" pairs. The keys are weight, health, hostname, region, zone,
 sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
+The envoy.lb keys version, stage and canary need no prefix, except in a table.
 The columns of a CSV file are address, port and the same keys. Plain lines of IP
 or IP:PORT need no header.
 

@@ -50,7 +50,8 @@ priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S.
 The FIELD of set is weight, health, hostname, metadata.NAMESPACE.KEY, or a path
 in the API such as health_check_config.port_value or proximity. A label takes
 the type that the cluster or the other hosts give it; FIELD:=JSON gives an exact
-value. In set and add, an envoy.lb key that is already in use needs no prefix.
+value. In set and add, the envoy.lb keys version, stage and canary need no
+prefix, nor does one that is already in use.
 The FIELD of set-policy is overprovisioning_factor, endpoint_stale_after,
 weighted_priority_health or, in v2 and v3alpha, disable_overprovisioning.
 

@@ -75,6 +75,10 @@ func Parse(name string, owner Owner) (Field, error) {
 		label, err := parseLabel(name[len(prefix):])
 		return label.Field(), err
 	}
+	if owner == Host && isUsualLabel(name) {
+		return Label{SubsetNamespace, name}.Field(), nil
+	}
+
 	short := canonicalName(name, owner)
 	if err := checkOtherVerbs(short); err != nil {
 		return Field{}, err
@@ -190,5 +194,5 @@ func unknownField(name, short string, owner Owner) error {
 	case isNear:
 		return hint.With(err, fmt.Sprintf("did you mean %q?", nearest))
 	}
-	return hint.With(err, "for a label, write metadata.envoy.lb."+name, "'edsctl edit --help' describes the fields")
+	return hint.With(err, LabelHint(name), "'edsctl edit --help' describes the fields")
 }

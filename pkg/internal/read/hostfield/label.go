@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
 // The namespaces of metadata that Envoy acts on.
@@ -23,6 +26,23 @@ type Label struct{ Namespace, Key string }
 // Field returns the label as a field.
 func (l Label) Field() Field { return Field{Name: "metadata." + l.Namespace + "." + l.Key, Label: l} }
 
+// isUsualLabel reports whether a name is an envoy.lb key even where no host has it yet. Other unknown names may be misspelt fields.
+func isUsualLabel(name string) bool { return name == "version" || name == "stage" || name == "canary" }
+
+// guessedPrefix matches what users put before an envoy.lb key in place of "metadata.envoy.lb.".
+var guessedPrefix = regexp.MustCompile(`^((metadata|filter_metadata|meta|envoy|envoy_lb|lb|labels?|tags?)\.)+`)
+
+// IntendedLabel returns the label that a name which is no field probably stands for.
+func IntendedLabel(name string) Label {
+	if key, ok := strings.CutPrefix(name, TransportNamespace+"."); ok {
+		return Label{TransportNamespace, key}
+	}
+	return Label{SubsetNamespace, guessedPrefix.ReplaceAllString(name, "")}
+}
+
+// LabelHint says how to write a name that is no field as a label.
+func LabelHint(name string) string { return "for a label, write " + IntendedLabel(name).Field().Name }
+
 // parseLabel splits a path at its last dot. The keys in Envoy's own namespaces can have dots, as those of Kubernetes do.
 func parseLabel(path string) (Label, error) {
 	dot := strings.LastIndexByte(path, '.')
@@ -31,10 +51,15 @@ func parseLabel(path string) (Label, error) {
 			dot = len(namespace)
 		}
 	}
-	if dot <= 0 || dot >= len(path)-1 {
-		return Label{}, fmt.Errorf("metadata %q must have the form NAMESPACE.KEY, such as envoy.lb.version", path)
+	if dot > 0 && dot < len(path)-1 {
+		return Label{path[:dot], path[dot+1:]}, nil
 	}
-	return Label{path[:dot], path[dot+1:]}, nil
+
+	err := fmt.Errorf("metadata %q must have the form NAMESPACE.KEY, such as envoy.lb.version", path)
+	if isBareKey := dot < 0 && path != ""; isBareKey {
+		err = hint.With(err, LabelHint(path))
+	}
+	return Label{}, err
 }
 
 // In returns the value that a host or a group has, or nil.

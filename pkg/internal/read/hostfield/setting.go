@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -69,6 +70,29 @@ func (f Field) WithJSON(text string) (Setting, error) {
 		return Setting{}, fmt.Errorf("the value of %s must be a JSON string", f.Name)
 	}
 	return f.WithText(text)
+}
+
+// CheckDistinct refuses settings that give one field twice, in whichever spellings.
+func CheckDistinct(settings []Setting) error {
+	isGiven := map[string]bool{}
+	for _, s := range settings {
+		if isGiven[s.Name] {
+			return fmt.Errorf("the field %q is given twice", s.Name)
+		}
+		isGiven[s.Name] = true
+	}
+	return nil
+}
+
+var keyInValue = regexp.MustCompile(`,([A-Za-z_][\w./-]*):?=`)
+
+// SecondKey returns the KEY of a ",KEY=" in the plain value of an envoy.lb label, which may have been meant as another label.
+func (s Setting) SecondKey() (key string, ok bool) {
+	m := keyInValue.FindStringSubmatch(s.Text)
+	if m == nil || s.Label.Namespace != SubsetNamespace || s.exact != nil {
+		return "", false
+	}
+	return m[1], true
 }
 
 // NeedsJSON reports whether an exact value is a number that YAML cannot give Envoy.

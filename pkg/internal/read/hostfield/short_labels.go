@@ -15,7 +15,7 @@ type ShortLabels []map[string]bool
 func (all ShortLabels) has(name string) bool {
 	short := canonicalName(name, Group)
 	isField := findPath(short, Host) != nil || findPath(short, Group) != nil || checkOtherVerbs(short) != nil
-	if isField || name == "" {
+	if isField || name == "" || isUsualLabel(name) { // Parse knows the last
 		return false
 	}
 	return slices.ContainsFunc(all, func(keys map[string]bool) bool { return keys[name] })

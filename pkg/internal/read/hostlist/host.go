@@ -138,7 +138,7 @@ func unknownKey(key string) error {
 	if nearest, ok := diag.Nearest(key, Keys()); ok {
 		return hint.With(err, fmt.Sprintf("did you mean %q?", nearest))
 	}
-	return hint.With(err, "for a label, write metadata.envoy.lb."+key)
+	return hint.With(err, hostfield.LabelHint(key))
 }
 
 // Write gives an endpoint the host's settings.

@@ -39,5 +39,8 @@ func ParseSpec(spec string) (*Host, error) {
 			return nil, err
 		}
 	}
+	if err := hostfield.CheckDistinct(h.Settings); err != nil {
+		return nil, err
+	}
 	return h, nil
 }
