@@ -71,6 +71,8 @@ func TestParseErrors(t *testing.T) {
 		{"unknown level", "rules:\n  port-zero: never", `c.yaml:2:14: unknown severity "never": must be one of off, info, warning, error`},
 		{"unknown flag", "flags: {colour: never}", `c.yaml:1:9: flag "colour" cannot be set here: must be one of client, output, fail-on`},
 		{"flag not for paths", "overrides: [{paths: [a], flags: {output: json}}]", `c.yaml:1:34: flag "output" cannot be set here: must be one of client`},
+		{"top-level key among flags", "flags: {exclude: [a]}", `c.yaml:1:9: "exclude" does not belong under "flags": move it to the top level`},
+		{"key of an override among flags", "overrides: [{paths: [a], flags: {rules: {}}}]", `c.yaml:1:34: "rules" does not belong under "flags": move it up one level`},
 		{"no paths", "overrides: [{rules: {}}]", `c.yaml:1:13: an override needs "paths"`},
 		{"bad glob", "exclude: ['[a']", `c.yaml:1:11: "[a" is not a valid glob`},
 		{"not a list", "exclude: a", "c.yaml:1:10: must be a list"},

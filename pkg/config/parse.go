@@ -34,7 +34,7 @@ func Parse(name string, data []byte, known Known) (*File, error) {
 		p.fields(root, map[string]func(document.Node){
 			"rules":     func(n document.Node) { file.Rules = p.rules(n) },
 			"exclude":   func(n document.Node) { file.Exclude = p.globs(n) },
-			"flags":     func(n document.Node) { file.flags = p.flags(n, known.Flags) },
+			"flags":     func(n document.Node) { file.flags = p.flags(n, known.Flags, nil) },
 			"overrides": func(n document.Node) { file.Overrides = p.overrides(n) },
 		})
 	}
@@ -163,12 +163,26 @@ func flagAdvice(name string, known []string) string {
 	return "flags that write files cannot be configured, and connection flags only in the user configuration; see 'edsctl help environment'"
 }
 
-func (p *parser) flags(n document.Node, known []string) map[string]Setting {
+// refuseFlag says where a key under "flags" belongs, or what it could have been.
+func (p *parser) refuseFlag(key document.Node, known, overrideKeys []string) {
+	const misplaced = `%q does not belong under "flags": move it %s`
+	switch name := key.Text(); {
+	case slices.Contains(overrideKeys, name):
+		p.fail(key, misplaced, name, "up one level, into the override")
+	case slices.Contains([]string{"rules", "exclude", "overrides"}, name):
+		p.fail(key, misplaced, name, "to the top level of the file")
+	default:
+		p.fail(key, "flag %q cannot be set here: %s", name, flagAdvice(name, known))
+	}
+}
+
+// flags reads the value of "flags". overrideKeys are the keys beside it, if it is in an override.
+func (p *parser) flags(n document.Node, known, overrideKeys []string) map[string]Setting {
 	out := map[string]Setting{}
 	p.pairs(n, func(key, value document.Node) {
 		name := key.Text()
 		if !slices.Contains(known, name) {
-			p.fail(key, "flag %q cannot be set here: %s", name, flagAdvice(name, known))
+			p.refuseFlag(key, known, overrideKeys)
 			return
 		}
 		setting := Setting{Where: fmt.Sprintf("%s:%v: %s", p.name, value.Span().Start, name), Dir: filepath.ToSlash(filepath.Dir(p.name))}
@@ -194,7 +208,7 @@ func (p *parser) overrides(n document.Node) (out []Override) {
 		p.fields(item, map[string]func(document.Node){
 			"paths": func(n document.Node) { o.Paths = p.globs(n) },
 			"rules": func(n document.Node) { o.Rules = p.rules(n) },
-			"flags": func(n document.Node) { o.Flags = p.flags(n, p.known.PathFlags) },
+			"flags": func(n document.Node) { o.Flags = p.flags(n, p.known.PathFlags, []string{"paths", "rules"}) },
 		})
 		if len(o.Paths) == 0 {
 			p.fail(item, "an override needs %q", "paths")

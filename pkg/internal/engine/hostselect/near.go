@@ -36,6 +36,9 @@ func (s Selector) noMatch(cla *endpointv3.ClusterLoadAssignment) error {
 		case t.excluded != nil:
 			return &NoMatchError{selector: s.text, reason: fmt.Sprintf("every endpoint has %s %q", t.key, t.value)}
 		}
+		if t.hasAmount(cla) {
+			return &NoMatchError{selector: s.text, reason: amountAdvice, hasCorrection: true}
+		}
 		if key := t.intendedKey(cla); key != "" {
 			reason := fmt.Sprintf("%q is not an address or a locality (did you mean %s=%[1]s?)", t.value, key)
 			return &NoMatchError{selector: s.text, reason: reason, hasCorrection: true}

@@ -2,6 +2,7 @@
 package hostselect
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -56,6 +57,9 @@ func Parse(text string) (Selector, error) {
 	for _, part := range parts {
 		t, err := parseTerm(part)
 		if err != nil {
+			if _, hasAmount := cutAmount(part); hasAmount { // as in all=50%
+				err = errors.New(amountAdvice)
+			}
 			return Selector{}, fmt.Errorf("selector %q: %w", text, err)
 		}
 		t.text = part

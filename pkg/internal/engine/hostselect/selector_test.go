@@ -140,7 +140,7 @@ func TestParseErrors(t *testing.T) {
 		`hostname="a`:        "missing closing quotation mark",
 		"zone=a,":            `"" is not KEY=VALUE`,
 		"a/b,a/c,v=1,v=2":    "only one list",
-		"all=50%":            `"all" takes no value`,
+		"all=yes":            `"all" takes no value`,
 	} {
 		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
