@@ -116,7 +116,9 @@ func (f *File) inspect(p *runningProxy) {
 	for _, r := range p.resources {
 		if r.Cluster != nil || r.status != nil || r.Kind() == KindAssignment {
 			clusters[r.ClusterName()] = r
-			r.noteRuntime(p.state.Overrides, p.state.ClusterStats(r.ClusterName())[admindump.MaintenanceRefused])
+			stats := p.state.ClusterStats(r.ClusterName())
+			r.noteRuntime(p.state.Overrides, stats[admindump.MaintenanceRefused])
+			r.noteDrops(stats)
 		}
 	}
 

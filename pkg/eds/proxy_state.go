@@ -75,6 +75,16 @@ func (r *Resource) noteRuntime(overrides, refused admindump.Stat) {
 	}
 }
 
+// noteDrops marks a cluster that has dropped requests, although it shows no drop rate.
+func (r *Resource) noteDrops(stats admindump.Scope) {
+	hasEndpoints := len(r.Assignment.GetEndpoints()) > 0 // unlike an aggregate cluster
+	showsRate := len(r.Assignment.GetPolicy().GetDropOverloads()) > 0
+	if hasEndpoints && !showsRate && stats.HasDropped() {
+		const format = "cluster %q has dropped requests and may still do so, because %s; 'edsctl why' measures it"
+		r.addStateNote(admindump.DropsMayDiffer, fmt.Sprintf(format, r.ClusterName(), admindump.DropsNeedEndpointChange))
+	}
+}
+
 func nameSpan(n document.Node) diag.Span {
 	if name := envoyjson.Child(n, "name"); name.IsValid() {
 		return name.Span()

@@ -4,6 +4,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/custombuild"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"strings"
 )
 
@@ -18,7 +19,7 @@ func (s *run) noteShape(resource *eds.Resource) {
 		r.note("third-party-policy", "the policy %s is not modelled, so the shares are those of the next policy in the list", name)
 	}
 	if resource.Reported() && s.client == diag.Envoy && len(resource.Assignment.GetPolicy().GetDropOverloads()) > 0 {
-		r.note("drop-maybe-pending", "Envoy reports the last drop rate that it received, but applies it only once an endpoint changes too")
+		r.note(admindump.DropsMayDiffer, admindump.DropRateUnconfirmed)
 	}
 
 	switch {

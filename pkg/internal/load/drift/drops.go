@@ -6,10 +6,10 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-const dropsUnconfirmed = "Envoy applies a new drop rate only once an endpoint changes too, so the rate that it shows may not be in effect; " +
-	"'edsctl why' measures it"
+const dropsUnconfirmed = admindump.DropRateUnconfirmed + "; 'edsctl why' measures it"
 
 // noteDrops names the clusters that have a drop rate, since no page shows the rate in effect.
 func (s *snapshot) noteDrops() {

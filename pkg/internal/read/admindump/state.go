@@ -23,6 +23,7 @@ const (
 
 // The codes of notes about a proxy's state that are not rules, because validation has nothing to say about them.
 const (
+	DropsMayDiffer  = "drop-maybe-pending"
 	FaultBesideName = "other-fault"
 	ListenersAbsent = "listeners-absent"
 	SomeDrained     = "listeners-stopped"
@@ -35,6 +36,7 @@ func IsStateRule(rule string) bool {
 	return slices.Contains([]string{
 		AssignmentNotHeld, ClusterWarming, DumpWithoutEndpoints, ListenerWarming, PagesDisagree, RejectionsCounted, ResourceNotReceived,
 		ClusterNotHeld, ControlPlaneDisconnected, UpdateRejected, UpdateWarming, ListenersAbsent, SomeDrained, RuntimeChanged, SecretMissing,
+		DropsMayDiffer,
 	}, rule)
 }
 

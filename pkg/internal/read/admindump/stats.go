@@ -16,18 +16,17 @@ const (
 )
 
 // statNames are the statistics that ParseStats keeps, without their scope.
-var statNames = []string{
+var statNames = append([]string{
 	updateAttempt, "update_success", "update_rejected", "update_failure", "update_empty", "update_time", "init_fetch_timeout", "version_text",
 	"control_plane.connected_state", "assignment_stale", "assignment_use_cached", "warming_state", "outlier_detection.ejections_active",
 	"upstream_rq_active", "upstream_rq_pending_active", "upstream_cx_active", "upstream_cx_connect_fail",
-	"upstream_rq_pending_overflow", "upstream_rq_active_overflow",
 	"server.state", workersStarted, listenersWarming, clustersWarming,
-	AdminOverrides, MaintenanceRefused, ListenersStopped, ListenersActive, restartEpoch, closedByServer, goAways, requestTimeouts, uptime,
+	AdminOverrides, ListenersStopped, ListenersActive, restartEpoch, closedByServer, goAways, requestTimeouts, uptime,
 	connectionsTried, connectionsHTTP1, handshakes, handshakeErrors, untrustedIssuers, wrongNames, answered, answeredOK,
-}
+}, Outcomes()...)
 
 // StatsPage requests the statistics that ParseStats keeps. It does not pass usedonly, which would hide those that are 0.
-var StatsPage = statsPage(statNames)
+var StatsPage = statsPage(append(slices.Clip(statNames), prefixedCounters))
 
 // UsedStatsPage requests the statistics that have ever been written. A large proxy produces it much faster than a filtered page.
 const UsedStatsPage = "/stats?usedonly"

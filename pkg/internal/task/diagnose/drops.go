@@ -38,8 +38,6 @@ func (w *walk) explainAborts(split *simulate.Split, from origin) (total float64)
 	return total
 }
 
-const dropsNeedEndpointChange = "Envoy applies a new drop rate only once an endpoint changes too"
-
 // explainOverloadDrops accounts for the drop_overloads of an assignment.
 func (w *walk) explainOverloadDrops(p *part) {
 	total := 0.0
@@ -52,7 +50,7 @@ func (w *walk) explainOverloadDrops(p *part) {
 		share := phrase.Percent(total / p.Share)
 		fix := "remove policy.drop_overloads from the assignment"
 		if w.Client == diag.Envoy {
-			fix += "; " + dropsNeedEndpointChange
+			fix += "; " + admindump.DropsNeedEndpointChange
 		}
 		w.add(p.cause(dropped, p.failureOf(total/p.Share), atCluster, fmt.Sprintf("the assignment of cluster %q drops %s of its requests", p.Name, share),
 			fix, p.place(diag.Path{}.Field("policy").Field("drop_overloads"), "drop_overloads", share)))

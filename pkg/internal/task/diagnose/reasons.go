@@ -111,7 +111,7 @@ var (
 	droppedEarly = &reason{
 		flags: "DO UDO", explained: []Code{dropped},
 		code: dropped, text: "the proxy dropped them without trying a host, as drop_overloads does",
-		fix: "remove policy.drop_overloads from the assignment if it is still there; " + dropsNeedEndpointChange,
+		fix: "remove policy.drop_overloads from the assignment if it is still there; " + admindump.DropsNeedEndpointChange,
 	}
 	hostAnswered = &reason{
 		code: hostFailing, text: "HOST answered with a 5xx status", fix: fixByHostLog,

@@ -77,11 +77,8 @@ const (
 )
 
 var (
-	overflows = []string{pendingOverflow, activeOverflow}
-	// outcomes count what became of each try of a request. Each ends in a status or a retry, unless it is open or was given up.
-	outcomes = append([]string{
-		attempts, unconnectable, cancelled, overLimit, authzDenied, noneHealthy, admindump.MaintenanceRefused,
-	}, overflows...)
+	overflows      = []string{pendingOverflow, activeOverflow}
+	outcomes       = admindump.Outcomes()
 	statusCounters = map[int]string{500: "upstream_rq_500", 502: "upstream_rq_502", 503: "upstream_rq_503", 504: "upstream_rq_504"}
 
 	handshakeErrors = []string{"ssl.connection_error", "ssl.fail_verify_error", "ssl.fail_verify_san", "ssl.fail_verify_cert_hash"}
