@@ -34,7 +34,7 @@ static_resources:
       endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}}]}]
 `, admin)))
 	waitForPort(t, admin)
-	firstAttempt(t, loopback(admin), "admin://%s", "192.0.2.1:80")
+	firstAttempt(t, loopback(admin), "admin://%s", "192.0.2.1:80", "-v")
 	edsctl(t, "fetch", loopback(admin), "-H", "authorization: Bearer s3cret").want(t, 3, "--plaintext")
 }
 

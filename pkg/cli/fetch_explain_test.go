@@ -97,6 +97,34 @@ func TestNoteSaysWhyTheClusterIsUnknown(t *testing.T) {
 	expectRun(t, 0, "raise --cluster-wait", "fetch", ignoresClusters, "web", shortWait)
 }
 
+func TestRefusalOfClustersIsSaidOnce(t *testing.T) {
+	t.Parallel()
+	server := "xds://" + shopResources(socketListener).without("lds", "rds", "cds").atAddress(t, onlyEDS)
+	for _, c := range []struct {
+		command, want string
+		hasNote       bool
+	}{
+		{"fetch @/web -o table", "not checked: clusters", false},
+		{"fetch @ -o table", "not checked: clusters", false},
+		{"validate @/web", "not checked: clusters", false},
+		{"validate @", "not checked: clusters", false},
+		{"simulate @/web", "no --cluster", false},
+		{"simulate @", "no --cluster", false},
+		{"diff @/web @/web", "no differences found; not checked: clusters", false},
+		{"validate @/web -v", "", true},
+		{"validate @/web --quiet", "", true},
+		{"validate @ -o junit", "", true},
+		{"diff @ @", "", true},
+		{"why @", "", true},
+	} {
+		stdout, stderr, code := runMain(t, strings.Fields(strings.ReplaceAll(c.command, "@", server)+" --plaintext")...)
+		output := stdout + stderr
+		if code != 0 || !matchesUnwrapped(c.want, output) || strings.Contains(output, "refuses") != c.hasNote {
+			t.Errorf("%s: exit code %d, want 0, %q and the note: %v\n%s", c.command, code, c.want, c.hasNote, output)
+		}
+	}
+}
+
 func TestNamedFetchSurvivesUnavailableClusters(t *testing.T) {
 	t.Parallel()
 	server := &narrowServer{version: xds.V3, method: "StreamAggregatedResources", others: codes.Unavailable}

@@ -63,7 +63,7 @@ func TestEnvoyWithoutServerInfoIsFound(t *testing.T) {
 	pages := http.NewServeMux()
 	pages.Handle("/", shopResources(socketListener).asAdmin(t))
 	pages.Handle("/server_info", http.NotFoundHandler())
-	expectRun(t, exit.OK, "found an Envoy", "fetch", serveHandler(t, pages.ServeHTTP))
+	expectRun(t, exit.OK, "found an Envoy", "fetch", serveHandler(t, pages.ServeHTTP), "-v")
 }
 
 func TestWatchReachesAServerBehindAnHTTP2Front(t *testing.T) {

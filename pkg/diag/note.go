@@ -27,6 +27,8 @@ type Note struct {
 	// Routine is set if sound input often gets the note, and nothing in the input suggests that it changes a figure. Text shows
 	// it only on request.
 	Routine bool
+	// Skipped names what a comparison left out, such as "the bootstrap", without the reason. A report may list that in one note.
+	Skipped string
 
 	format string // of Text; tells apart the statements that share a code
 }
@@ -146,6 +148,7 @@ func (list Notes) Behind(lines []string) (notes Notes) {
 		if n.Format(nil) != line {
 			n.Text = line
 			n.Subject, n.File, n.At = "", "", Position{}
+			n.Skipped = ""
 		}
 		notes = append(notes, n)
 	}

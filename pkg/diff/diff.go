@@ -128,9 +128,7 @@ func Compare(p Pair) *Result {
 	default:
 		c := &comparison{redacted: map[string]string{}}
 		c.compare(p)
-		if text := notCompared(p); text != "" {
-			out.AddNotes(diag.Note{Code: "fields-not-shown", Text: text})
-		}
+		out.AddNotes(notCompared(p)...)
 		out.Changes, out.compared = append(out.Changes, c.changes...), c
 		out.maskUndecoded(p)
 	}

@@ -7,6 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -15,19 +16,28 @@ import (
 // structure returns the part of what an input shows that does not concern health. Policy implies placement, so the results are ordered.
 func structure(r *eds.Resource) eds.Detail { return r.Shows() & (eds.ShowsPlacement | eds.ShowsPolicy) }
 
+// unreported is what none of Envoy's admin pages shows.
+const unreported = "locality metadata, proximity, protocols, health check addresses, disable_active_health_check, " +
+	"endpoint_stale_after, weighted_priority_health and the drop rate in effect"
+
 // notCompared names what the less detailed side of a pair cannot tell.
-func notCompared(p Pair) string {
+func notCompared(p Pair) diag.Notes {
+	const code = "fields-not-shown"
+	skipped := func(reason, fields string) diag.Notes {
+		return diag.Notes{{Code: code, Text: "not compared, because " + reason + ": " + fields, Skipped: fields}}
+	}
+
 	switch both := p.Old.Shows() & p.New.Shows(); {
 	case !both.Has(eds.ShowsPlacement):
-		return "only addresses and health are compared: the host list lacks weights, localities, priorities, metadata and policy"
+		return diag.Notes{{Code: code, Text: "only addresses and health are compared: the host list lacks weights, localities, priorities, metadata and policy"}}
 	case !both.Has(eds.ShowsPolicy):
-		return "not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"
+		return skipped("/clusters lacks them", "locality weights, metadata, additional addresses, health check settings and policy")
 	case !both.Has(eds.ShowsDraining):
-		return "not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, protocols, health check addresses, disable_active_health_check, endpoint_stale_after and weighted_priority_health"
+		return skipped("a config dump lacks them", "DRAINING versus UNHEALTHY, "+unreported)
 	case p.Old.Reported() != p.New.Reported():
-		return "not compared, because Envoy does not report them: locality metadata, proximity, protocols, health check addresses, disable_active_health_check, endpoint_stale_after and weighted_priority_health"
+		return skipped("Envoy does not report them", unreported)
 	}
-	return ""
+	return nil
 }
 
 // sameMetadata compares the metadata of endpoints or localities. If one side is a saved copy without its credentials, it

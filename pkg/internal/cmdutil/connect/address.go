@@ -10,6 +10,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -58,7 +59,7 @@ func (c Connector) Identify(ctx context.Context, env *console.Process, say *Rema
 	if !c.BesideControlPlane {
 		same = append(same, c.AccessFlags()...)
 	}
-	say.Note("found an Envoy; this is the same as " + cmdline.Join(same))
+	say.NotesAbout("", diag.Notes{{Text: "found an Envoy; this is the same as " + cmdline.Join(same), Routine: true}})
 	return ProbedRef{Ref: ref}, nil
 }
 

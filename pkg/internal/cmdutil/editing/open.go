@@ -67,7 +67,7 @@ func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (
 		files = append(files, t)
 	}
 
-	contextNotes := append(r.Scope.ContextNotes(files.originals()), nearby.Notes...)
+	contextNotes := append(r.Scope.ContextNotes(files.originals(), nearby.uses), nearby.Notes...)
 	otherBootstraps := r.Scope.OtherBootstraps(ctx, files.originals())
 	for _, t := range files {
 		t.otherBootstraps = otherBootstraps[t.Name]

@@ -294,11 +294,20 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 
 	in.unanswered = err
 	in.snapshot = in.Fetched.Snapshot
+	in.snapshot.IsRefusalReported = set.reportsRefusal(in)
 	say.NotesAbout("", sub.Skipped(in.Fetched, true))
 	if set.options.ClusterFile == "" {
 		say.NotesAbout("", in.snapshot.ClusterNotes())
 	}
 	return nil
+}
+
+// reportsRefusal reports whether the command's report would make a note about refused clusters redundant.
+func (set *Set) reportsRefusal(in *Live) bool {
+	if len(in.Names) > 0 {
+		return set.request.ReportsNoCluster
+	}
+	return set.request.ReportsUnread && !in.Fetched.IsOwedClusters()
 }
 
 // HasLateClusters reports whether the source is a control plane whose clusters did not come in time.
@@ -319,8 +328,12 @@ func (set *Set) ExplainUnknownName(err error) error {
 // UnreadTypes names what the live sources did not supply.
 func (set *Set) UnreadTypes() (nouns []string) {
 	for _, in := range set.Live {
-		if in.snapshot != nil {
-			nouns = append(nouns, in.snapshot.UnreadTypes()...)
+		if in.snapshot == nil {
+			continue
+		}
+		nouns = append(nouns, in.snapshot.UnreadTypes()...)
+		if set.options.ClusterFile == "" {
+			nouns = append(nouns, in.snapshot.RefusedTypes()...)
 		}
 	}
 	slices.Sort(nouns)

@@ -32,6 +32,10 @@ type Request struct {
 	HoldsServers  bool   // control planes are not read, but returned in HeldServers
 	NeedsSubsets  bool   // see workspace.Config
 
+	// A server's refusal of clusters needs no note if the command's report says the same.
+	ReportsNoCluster bool // it says that a named assignment has no cluster
+	ReportsUnread    bool // it says what a whole server did not supply
+
 	AllFindings bool     // whatever --max-findings says
 	RulesOff    []string // whatever --rule says
 }

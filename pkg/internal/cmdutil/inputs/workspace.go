@@ -3,6 +3,7 @@ package inputs
 import (
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -39,6 +40,11 @@ func BindNodeFlags(flags *pflag.FlagSet) {
 	flags.String("node-id", "", "node id, like Envoy's --service-node")
 	flags.String("node-cluster", "", "node cluster, like Envoy's --service-cluster")
 	flagset.NoProject(flags, "node-id", "node-cluster")
+}
+
+// ShownNotes returns the notes for people, which include the routine ones only under -v.
+func (o *Options) ShownNotes(notes diag.Notes) diag.Notes {
+	return slices.DeleteFunc(slices.Clone(notes), func(n diag.Note) bool { return n.Routine && o.Verbose == 0 })
 }
 
 func (o *Options) BindVerbose(cmd *cobra.Command) {

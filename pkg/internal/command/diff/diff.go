@@ -174,7 +174,7 @@ func (o *diffOptions) resolveSides(cmd *cobra.Command, env *console.Process, bas
 		return o.revisionSides(cmd.Context(), set, base, args)
 	}
 
-	set := o.Open(cmd, env, inputs.Request{Singles: args, Istio: mesh})
+	set := o.Open(cmd, env, inputs.Request{Singles: args, Istio: mesh, ReportsNoCluster: true})
 	return o.argumentSides(cmd.Context(), set, withoutQueries(args))
 }
 
@@ -243,7 +243,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	brief := out
 	if r.Verbose == 0 {
 		brief = new(*out)
-		notes := report.RelevantNotes(out.Gate, passes).WithAdvice(r.shared.Advice)
+		notes := r.ShownNotes(report.RelevantNotes(out.Gate, passes)).WithAdvice(r.shared.Advice)
 		brief.InputNotes = nil
 		brief.AddInputNotes(notes...)
 		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.Confidential)
@@ -254,10 +254,11 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	if out.Same() {
 		isBlank := out.Gate == nil && len(out.Other) == 0 && r.outcome.IsComplete()
-		if isBlank && len(brief.Notes()) > 0 { // a note alone would read as a failure to compare
-			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(r.inputs.UnreadTypes()))
+		notes, unread := brief.ShownNotes(r.render(output.Target{})), r.inputs.UnreadTypes()
+		if isBlank && len(notes)+len(unread) > 0 { // a note alone would read as a failure to compare
+			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(unread))
 		}
-		for _, note := range brief.Notes() { // text output has none when nothing differs
+		for _, note := range notes { // text output has none when nothing differs
 			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
 		}
 	}

@@ -50,6 +50,8 @@ func validationOf(check *monitor.Checker) *validateview.Validation {
 	return &validateview.Validation{Report: check.Report(), Clients: check.Options.Clients, Coverage: check.Coverage()}
 }
 
+func hasVerdict(check *monitor.Checker) bool { return !check.Off && check.Rejection() == nil }
+
 // reportOn prints the findings of severity least or higher, and the verdict if there are any or needsVerdict is set. The error is
 // for those that reach --fail-on.
 func (c *xdsCheck) reportOn(v *validateview.Validation, say *connect.Remarks, check *monitor.Checker, least diag.Severity, needsVerdict bool) error {
@@ -63,8 +65,7 @@ func (c *xdsCheck) reportOn(v *validateview.Validation, say *connect.Remarks, ch
 	v.Findings = slices.DeleteFunc(v.Findings, func(f diag.Finding) bool { return f.Severity < least })
 	say.NotesAbout("", v.Report.Notes(v.Clients))
 
-	hasVerdict := !check.Off && check.Rejection() == nil
-	if len(v.Findings) > 0 || needsVerdict && hasVerdict {
+	if len(v.Findings) > 0 || needsVerdict && hasVerdict(check) {
 		say.Findings(v, c.failOn, failed)
 	}
 	return failed

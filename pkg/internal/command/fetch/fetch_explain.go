@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
@@ -18,6 +19,8 @@ import (
 
 // explain says what is missing from an answer and what is wrong with it, and returns the error of the run.
 func (r *fetchRun) explain(a *answer) error {
+	printsTable := r.printsTable(a.Snapshot, a.failure)
+	a.IsRefusalReported = printsTable && hasVerdict(a.check) && !a.IsOwedClusters()
 	r.noteGaps(a)
 	if a.failure == nil {
 		warnOfNonTargets(r.env, a.server, a.Fetched)
@@ -30,9 +33,10 @@ func (r *fetchRun) explain(a *answer) error {
 	} else {
 		missing = r.reportMissing(a)
 	}
-	v.Coverage = coverage.WithUnread(v.Coverage, a.UnreadTypes(r.routineGaps(a)...))
+	unread := slices.Concat(a.RefusedTypes(), a.UnreadTypes(r.routineGaps(a)...))
+	v.Coverage = coverage.WithUnread(v.Coverage, grouping.Distinct(unread))
 
-	findings := r.reportOn(v, r.say, a.check, diag.Info, r.printsTable(a.Snapshot, a.failure))
+	findings := r.reportOn(v, r.say, a.check, diag.Info, printsTable)
 	return errors.Join(a.failure, cmp.Or(findings, missing))
 }
 
@@ -49,7 +53,7 @@ func (r *fetchRun) noteShadowed(a *answer) {
 // noteGaps says what the output and the verdict do not cover.
 func (r *fetchRun) noteGaps(a *answer) {
 	r.say.NotesAbout("", slices.Concat(
-		a.ClusterRequest.Notes(r.lackingCluster(a)...),
+		a.ClusterNotesFor(r.lackingCluster(a)),
 		a.server.Skipped(a.Fetched, r.printsDump()),
 		a.Notes("", r.routineGaps(a)...),
 		a.server.IgnoredRequest(a.Fetched),

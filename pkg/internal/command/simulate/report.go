@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -59,7 +60,7 @@ func (r *simulateRun) writeResults(result *output.Outcome, outcome *scenario.Out
 	forPeople := &simulateview.Simulation{
 		Results: outcome.Results,
 		Before:  outcome.Before,
-		Notes:   append(slices.Concat(notes.OfEdits, notes.ForPeople).Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
+		Notes:   append(slices.Concat(notes.OfEdits, r.ShownNotes(notes.ForPeople)).Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
 		Context: outcome.Context(notes),
 	}
 	forPrograms := &simulateview.Simulation{
@@ -80,11 +81,20 @@ func (r *simulateRun) writeResults(result *output.Outcome, outcome *scenario.Out
 }
 
 func (r *simulateRun) writeSweeps(result *output.Outcome, outcome *scenario.Outcome, notes scenario.InputNotes) error {
-	out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: notes.All.Format(flagset.AdviceFor(r.cmd))}
-	out.Context = outcome.Context(notes)
-	out = redact.HideConfidential(out, r.env.Confidential)
+	with := func(shown diag.Notes) *simulateview.Sweeps {
+		out := &simulateview.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: shown.Format(flagset.AdviceFor(r.cmd))}
+		out.Context = outcome.Context(notes)
+		return redact.HideConfidential(out, r.env.Confidential)
+	}
+	out := with(r.ShownNotes(notes.All))
 
-	err := result.WriteReports(r.cmd.Context(), r.env, r.outputs, out.Write, output.RenderOptions(r.cmd, r.env))
+	write := func(w io.Writer, format string, options layout.Options) error {
+		if isForPrograms(format) {
+			return with(notes.All).Write(w, format, options)
+		}
+		return out.Write(w, format, options)
+	}
+	err := result.WriteReports(r.cmd.Context(), r.env, r.outputs, write, output.RenderOptions(r.cmd, r.env))
 	if err == nil && r.plot != "" && len(out.Sweeps) > 0 {
 		err = writePlot(r.cmd.Context(), r.env, r.plot, out)
 	}

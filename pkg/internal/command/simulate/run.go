@@ -71,8 +71,9 @@ func (o *simulateOptions) openArguments(cmd *cobra.Command, env *console.Process
 		return nil, err
 	}
 
-	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh}
+	request := inputs.Request{Args: args, Singles: o.callerPaths(), Istio: mesh, ReportsNoCluster: true}
 	if !o.UsesRoutes() {
+		request.ReportsUnread = o.ClusterFile == "" // the listeners do not matter then
 		request.Focus = o.name
 		request.NeedsSubsets = !cmd.Flags().Changed("metadata-match")
 	}
@@ -148,6 +149,7 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 // finish prints the gaps and returns the result of the command. stopped is the error that ended it early, or nil.
 func (r *simulateRun) finish(gaps inputs.Gaps, result *output.Outcome, stopped error) error {
 	r.ListSkipped(r.env, gaps.Skipped)
+	gaps.Notes = r.ShownNotes(gaps.Notes)
 	gaps.PrintNotes(r.env, flagset.AdviceFor(r.cmd))
 	return result.Exit(stopped)
 }

@@ -164,6 +164,7 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 
 	hasBaseline := o.baseline.readFrom != "" || o.baseline.writeTo != ""
 	request := inputs.Request{Args: args, StdinName: o.stdinName, Istio: mesh, Focus: o.name, AllFindings: hasBaseline}
+	request.ReportsNoCluster, request.ReportsUnread = o.printsSummary(), o.printsSummary()
 	if o.name != "" { // comments about the other resources would look unused
 		request.RulesOff = []string{"unused-ignore"}
 	}
@@ -187,6 +188,10 @@ func (o *validateOptions) resolveRun(cmd *cobra.Command, env *console.Process, a
 		validateOptions: o, inputs: set, workspace: ws, outcome: set.NewOutcome(),
 		color: console.UseColor(cmd, env, env.Stdout), advice: flagset.AdviceFor(cmd), canFix: flagset.CanAdd(cmd, "fix"),
 	}, nil
+}
+
+func (o *validateOptions) printsSummary() bool {
+	return !o.quiet && slices.ContainsFunc(o.outputs, func(t output.Target) bool { return t.File == "" && t.Format == "text" })
 }
 
 func runValidate(ctx context.Context, env *console.Process, r *validateRun) error {
@@ -230,7 +235,7 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	noteUnmatched(env, r.ClusterFile, result.Resources)
 	r.ListSkipped(env, checked.Skipped)
 	notes := slices.Concat(checked.Notes, checked.Mesh.Unevaluated.Notes(r.WorkloadCommand("validate", paths)))
-	for _, note := range notes.Format(r.advice) {
+	for _, note := range r.ShownNotes(notes).Format(r.advice) {
 		console.PrintLine(env.Stderr, "note: %s", note)
 	}
 	if err := foundNone(result); err != nil && !r.allowEmpty {

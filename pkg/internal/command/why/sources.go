@@ -20,7 +20,7 @@ import (
 // readInputs reads the live sources. Beside a proxy, a control plane is read later, because it must be asked as
 // that proxy's node.
 func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args []string, mesh *istio.Options) (*inputs.Set, diagnose.Sources, error) {
-	request := inputs.Request{Args: args, Istio: mesh, BareAddresses: true, WantsState: true, HoldsServers: true}
+	request := inputs.Request{Args: args, Istio: mesh, BareAddresses: true, WantsState: true, HoldsServers: true, ReportsNoCluster: true}
 	if o.Route == "" {
 		request.Focus = o.name
 	}

@@ -104,7 +104,7 @@ only possible.`,
 	flags.StringVar(&o.Listener, "listener", "", "`NAME`, address or port of the listener for --route")
 	flagset.NoEnv(flags, "name", "endpoint")
 	output.TextOrJSONVar(cmd, &o.outputs, "text")
-	flags.Bool("show-all", false, "do not shorten long lists")
+	flags.Bool("show-all", false, "do not shorten long lists, and print routine notes too")
 	o.bindObserve(cmd)
 	inputs.BindNodeFlags(flags)
 	o.BindWorkload(cmd)

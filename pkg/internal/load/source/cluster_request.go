@@ -56,7 +56,7 @@ func (r ClusterRequest) Notes(assignments ...*eds.Resource) diag.Notes {
 	}
 
 	names := phrase.QuotedList(grouping.Map(assignments, func(a *eds.Resource) string { return a.Name }), phrase.Many)
-	hasWeights := slices.ContainsFunc(assignments, func(r *eds.Resource) bool { return simulate.HasLocalityWeights(r.Assignment) })
+	hasWeights := slices.ContainsFunc(assignments, hasLocalityWeights)
 	unknown := "load balancing settings are unknown"
 	if hasWeights {
 		unknown = "it is unknown whether locality weights count"
@@ -77,6 +77,20 @@ func (r ClusterRequest) Notes(assignments ...*eds.Resource) diag.Notes {
 	return diag.Notes{note}
 }
 
+func hasLocalityWeights(r *eds.Resource) bool { return simulate.HasLocalityWeights(r.Assignment) }
+
+// RefusedTypes names the clusters for a summary of what was not checked, if the server refuses them and locality weights depend on them.
+func (s *Snapshot) RefusedTypes() []string {
+	if s.ClusterRequest == ClustersRefused && slices.ContainsFunc(s.WithoutCluster(), hasLocalityWeights) {
+		return []string{s.unreadNoun(served.Clusters)}
+	}
+	return nil
+}
+
+func (s *Snapshot) hasReportedRefusal() bool {
+	return s.IsRefusalReported && s.ClusterRequest == ClustersRefused
+}
+
 // WithoutCluster returns the assignments whose cluster is unknown.
 func (s *Snapshot) WithoutCluster() (assignments []*eds.Resource) {
 	isUsed := grouping.Set(cmp.Or(s.Served, &served.Set{}).AssignmentNames(), func(name string) string { return name })
@@ -93,5 +107,14 @@ func (s *Snapshot) ClusterNotes() diag.Notes {
 	if s.Unread[served.Clusters] != "" || s.hasNoClusters {
 		return nil
 	}
-	return s.ClusterRequest.Notes(s.WithoutCluster()...)
+	return s.ClusterNotesFor(s.WithoutCluster())
+}
+
+// ClusterNotesFor says why some of the assignments lack their clusters.
+func (s *Snapshot) ClusterNotesFor(assignments []*eds.Resource) diag.Notes {
+	notes := s.ClusterRequest.Notes(assignments...)
+	for i := range notes {
+		notes[i].Routine = notes[i].Routine || s.hasReportedRefusal()
+	}
+	return notes
 }

@@ -43,6 +43,8 @@ type Snapshot struct {
 	Unread map[served.Type]string
 	// ClusterRequest says why assignments of a control plane may lack their clusters.
 	ClusterRequest ClusterRequest
+	// IsRefusalReported makes the notes about a server's refusal of clusters routine, because the command's report says as much.
+	IsRefusalReported bool
 
 	knownNames []string  // of all that a client holds, whichever were asked for
 	unnarrowed *eds.File // Dump before narrowDump, or nil

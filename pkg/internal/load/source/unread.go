@@ -33,7 +33,8 @@ func (s *Snapshot) Notes(name string, except ...served.Type) (notes diag.Notes) 
 		if slices.Contains(types, served.Clusters) && s.IsLate(served.Clusters) && !hasBootstrap {
 			text += "; if the clusters are static, pass --bootstrap"
 		}
-		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: text})
+		isRoutine := slices.Contains(types, served.Clusters) && s.hasReportedRefusal()
+		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: text, Routine: isRoutine})
 	}
 	if s.StatsError != nil {
 		notes = append(notes, statsNote(name, s.StatsError))

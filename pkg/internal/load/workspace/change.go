@@ -233,7 +233,8 @@ func misfitsOf(f *File) (misfits []string) {
 func (c *Change) loaderNotes(f *File) diag.Notes {
 	for _, r := range f.Resources {
 		if r.NamedBy != nil && c.changed[AbsPath(r.File)] && !f.isCompared(r.NamedBy.File) {
-			return diag.Notes{{Code: codeContext, File: r.File, Text: ContextNote(r)}}
+			isRoutine := len(c.loaders) == 1 && HasObviousCluster(r, f.Resources)
+			return diag.Notes{{Code: codeContext, File: r.File, Text: ContextNote(r), Routine: isRoutine}}
 		}
 	}
 	for _, name := range f.Followed {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -33,6 +34,11 @@ func UsesIn(files []*File) Uses {
 		}
 	}
 	return uses
+}
+
+// Of returns the assignments of a file, once for each cluster and proxy that uses them.
+func (u Uses) Of(name string) []*eds.Resource {
+	return grouping.Map(u.byPath[AbsPath(name)], func(use assignmentUse) *eds.Resource { return use.resource })
 }
 
 // WithClustersFor returns a workspace that gives the assignments of a file the clusters and bootstraps that use them in

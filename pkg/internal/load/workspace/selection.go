@@ -82,21 +82,22 @@ func (s *selection) distribute(files, neighbours []*File, subject string) {
 	}
 
 	sources := neighboursByDeployment(neighbours)
-	noted := map[string]bool{}
+	noted := map[diag.Note]bool{}
 	for _, f := range files {
 		f.selection = s
 		if f.Referenced {
 			continue
 		}
-		texts := s.explain(f, sources) // also for the others, whose clusters it sets aside
+		notes := s.explain(f, sources) // also for the others, whose clusters it sets aside
 		if hasOnlyOthers(f.Resources, subject) {
 			continue
 		}
-		for _, text := range texts {
-			if !noted[text] {
-				f.notes = append(f.notes, diag.Note{Code: codeContext, File: f.Name, Text: text})
+		for _, note := range notes {
+			if !noted[note] {
+				noted[note] = true
+				note.File = f.Name
+				f.notes = append(f.notes, note)
 			}
-			noted[text] = true
 		}
 	}
 

@@ -32,6 +32,22 @@ func ContextNote(r *eds.Resource) string {
 	return origin + ", which loads " + loaded
 }
 
+// HasObviousCluster reports whether ContextNote would be routine: the file of an assignment's cluster lies beside it and loads
+// it by name, and no other does among some resources.
+func HasObviousCluster(r *eds.Resource, among []*eds.Resource) bool {
+	cluster := cmp.Or(r.NamedBy, r).Cluster
+	loaded := envoyapi.SourceFile(cluster.Message.GetEdsClusterConfig().GetEdsConfig())
+	loadsByName := filepath.Base(loaded) == filepath.Base(r.File)
+	isBeside := filepath.Dir(AbsPath(cluster.File)) == filepath.Dir(AbsPath(r.File))
+
+	isRival := func(other *eds.Resource) bool {
+		return other.Cluster != nil && other.Cluster.File != cluster.File && AbsPath(other.File) == AbsPath(r.File)
+	}
+	return loadsByName && isBeside && !slices.ContainsFunc(among, isRival)
+}
+
+func contextRemark(text string) diag.Note { return diag.Note{Code: codeContext, Text: text} }
+
 // ClustersNote is ContextNote for several assignments, whose clusters are in some files.
 func ClustersNote(files []string) string {
 	return "the clusters are taken from " + phrase.Names(grouping.Distinct(files))
@@ -107,11 +123,11 @@ func (s *selection) isServed(r *eds.Resource) bool {
 func readTogetherNote(file string) string { return "the file is read together with " + file }
 
 // explain sets aside the clusters that an input has from its neighbours, and returns notes that name those files.
-func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]string) (notes []string) {
+func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]string) (notes diag.Notes) {
 	for _, r := range f.Resources {
 		if r.NamedBy != nil && s.outside[r.NamedBy.File] {
 			s.resources[r] = true
-			notes = append(notes, s.setAside(r, f.Profile.Validation)...)
+			notes = append(notes, s.setAside(r, f)...)
 		}
 	}
 	if len(notes) > 0 || slices.ContainsFunc(f.Resources, s.isServed) {
@@ -120,7 +136,7 @@ func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]strin
 
 	for _, d := range f.ownDeployments() {
 		if name := neighbours[d]; name != "" {
-			return []string{readTogetherNote(name)}
+			return diag.Notes{contextRemark(readTogetherNote(name))}
 		}
 	}
 	return nil
@@ -128,8 +144,8 @@ func (s *selection) explain(f *File, neighbours map[*deployment.Deployment]strin
 
 // setAside keeps the cluster of an assignment from counting as checked, and records whether it has errors of its own.
 // The notes say how it is used.
-func (s *selection) setAside(r *eds.Resource, options validate.Options) (notes []string) {
-	entry, cluster := r.NamedBy, r.NamedBy.Cluster
+func (s *selection) setAside(r *eds.Resource, in *File) (notes diag.Notes) {
+	entry, cluster, options := r.NamedBy, r.NamedBy.Cluster, in.Profile.Validation
 	if _, isKnown := s.broken[cluster]; isKnown {
 		return nil
 	}
@@ -145,21 +161,21 @@ func (s *selection) setAside(r *eds.Resource, options validate.Options) (notes [
 	entry.Problems = slices.DeleteFunc(slices.Clone(entry.Problems), func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" })
 
 	if s.broken[cluster] {
-		return []string{"the cluster in " + cluster.File + " is not used for verdicts or shares, because it has errors; validate that file to see them"}
+		return diag.Notes{contextRemark("the cluster in " + cluster.File + " is not used for verdicts or shares, because it has errors; validate that file to see them")}
 	}
 	if s.isServed(r) {
 		s.served = append(s.served, r)
 	} else {
-		notes = []string{ContextNote(r)}
+		notes = diag.Notes{{Code: codeContext, Text: ContextNote(r), Routine: HasObviousCluster(r, in.Resources)}}
 	}
 	if !forEnvoy {
 		return notes
 	}
 	if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
-		notes = append(notes, obstacle.Note(cause).Format(nil))
+		notes = append(notes, contextRemark(obstacle.Note(cause).Format(nil)))
 	}
 	if len(faults) > 0 && faults[0].Early {
-		notes = append(notes, "Envoy rejects all clusters in "+cluster.File+", because one is invalid; validate that file to see the error")
+		notes = append(notes, contextRemark("Envoy rejects all clusters in "+cluster.File+", because one is invalid; validate that file to see the error"))
 	}
 	return notes
 }

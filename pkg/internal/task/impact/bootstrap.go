@@ -31,11 +31,11 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 	switch {
 	case hasNeither || !includesEnvoy(clientsOfProxies(p)):
 	case hasBoth && (c.hasServedSide() || c.was.isFullDump() != c.now.isFullDump()):
-		c.note(codeNotCompared, "not compared, because one side has it only as context: the bootstrap")
+		c.skip("one side has it only as context", "the bootstrap")
 	case hasBoth:
 		r.Changes = append(r.Changes, c.bootstrapChanges(p, before, after)...)
 	case !c.whole():
-		c.note(codeNotCompared, "not compared, because only one side has it: the bootstrap")
+		c.skip("only one side has it", "the bootstrap")
 	case before == nil:
 		r.Changes = []diff.Change{c.located(diff.Change{Kind: kindFile, Text: "added", Effect: diff.Computed}, was, now)}
 	default:
@@ -99,7 +99,7 @@ func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was
 	if c.was.isFullDump() != c.now.isFullDump() {
 		was, now = source.AsInFullDump(before), source.AsInFullDump(after)
 		if !proto.Equal(was, before) || !proto.Equal(now, after) {
-			c.note(codeNotCompared, "not compared, because fetch hides them: secrets, the values of headers and the settings of unknown types")
+			c.skip("fetch hides them", "secrets, the values of headers and the settings of unknown types")
 		}
 		return was, now
 	}
@@ -111,7 +111,7 @@ func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was
 		return before, after
 	}
 
-	c.note(codeNotCompared, "not compared, because a config dump hides them: secrets and the values of headers")
+	c.skip("a config dump hides them", "secrets and the values of headers")
 	return redact.Message(before), redact.Message(after)
 }
 

@@ -151,7 +151,8 @@ func (c *comparison) compareProxies() error {
 	}
 
 	if slices.Sort(skipped); len(skipped) > 0 {
-		c.note(codeNotCompared, "not compared, because only one side has their routes: %s", phrase.List(slices.Compact(skipped), phrase.Many))
+		names := phrase.List(slices.Compact(skipped), phrase.Many)
+		c.report.Notes = append(c.report.Notes, skippedNote("only one side has their routes", names, "the routes of "+names))
 	}
 	return nil
 }

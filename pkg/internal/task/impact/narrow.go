@@ -95,7 +95,7 @@ func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool
 		if !onlyEDS {
 			reason = "they come from the bootstrap and not from the server"
 		}
-		notes = append(notes, diag.Notef(codeNotCompared, "not compared, because %s: %s", reason, phrase.List(static, phrase.Many)))
+		notes = append(notes, skippedClusters(reason, static))
 	}
 	if len(untyped) > 0 && len(side)+len(other) > 2 { // single assignments are paired whatever their names
 		text := "only the proxy has these, but they may be static clusters, because the input does not show their type: " + phrase.List(untyped, phrase.Many)

@@ -8,7 +8,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -143,7 +142,7 @@ func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, o
 	}
 
 	if len(unreached) > 0 {
-		c.note(codeNotCompared, "not compared, because no API listener of the server reaches them: %s", phrase.List(unreached, phrase.Many))
+		c.report.Notes = append(c.report.Notes, skippedClusters("no API listener of the server reaches them", unreached))
 	}
 	return kept
 }

@@ -74,14 +74,16 @@ func (s *Scope) Neighbours(ctx context.Context, chosen []*input.File) workspace.
 }
 
 // ContextNotes names the files that supply clusters although the path does not include them.
-func (s *Scope) ContextNotes(files []*File) diag.Notes {
+func (s *Scope) ContextNotes(files []*File, uses workspace.Uses) diag.Notes {
 	var texts, suppliers []string
+	isRoutine := true
 	for _, f := range files {
 		for _, r := range f.Resources {
 			isBorrowed := f.HasNeighbours && r.Cluster != nil && r.Cluster.FromFlag
 			if isBorrowed && !s.includes(r.Cluster.File) {
 				texts = append(texts, workspace.ContextNote(r))
 				suppliers = append(suppliers, r.Cluster.File)
+				isRoutine = isRoutine && workspace.HasObviousCluster(r, uses.Of(r.File))
 			}
 		}
 	}
@@ -90,7 +92,7 @@ func (s *Scope) ContextNotes(files []*File) diag.Notes {
 	if len(files) > 1 && len(texts) > 1 {
 		texts = []string{workspace.ClustersNote(suppliers)}
 	}
-	return grouping.Map(texts, func(text string) diag.Note { return diag.Note{Code: "cluster-context", Text: text} })
+	return grouping.Map(texts, func(text string) diag.Note { return diag.Note{Code: "cluster-context", Text: text, Routine: isRoutine} })
 }
 
 // includes reports whether a file is one of the inputs.

@@ -2,6 +2,7 @@ package diffview
 
 import (
 	"cmp"
+	"path/filepath"
 	"reflect"
 	"slices"
 
@@ -177,7 +178,7 @@ func sharedNotes(parts []report.NotedPart, showAll bool) (notes diag.Notes) {
 
 // withoutSourceNotes returns a copy of the diff without the notes that name the files of clusters and nodes. They stay if
 // only one version of an assignment takes its cluster from another file, because that can surprise.
-// It also omits routine notes, and cuts the clients' messages to their cause.
+// It also omits the notes that add nothing, and cuts the clients' messages to their cause.
 func (d *Diff) withoutSourceNotes() *Diff {
 	out := *d
 	out.Assignments = slices.Clone(d.Assignments)
@@ -190,7 +191,7 @@ func (d *Diff) withoutSourceNotes() *Diff {
 			t.OldMessage = phrase.LastClause(t.OldMessage)
 			t.NewMessage = phrase.LastClause(t.NewMessage)
 
-			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Routine })
+			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return d.isRedundant(n, a) })
 			if !needsSourceNotes(t) {
 				kept = slices.DeleteFunc(kept, func(n diag.Note) bool { return n.Source != "" })
 			}
@@ -199,6 +200,13 @@ func (d *Diff) withoutSourceNotes() *Diff {
 		}
 	}
 	return &out
+}
+
+// isRedundant reports whether the note of a table is routine, restates an argument, or repeats a note of its assignment.
+func (d *Diff) isRedundant(n diag.Note, of *Assignment) bool {
+	isSource := func(side string) bool { return n.Source != "" && filepath.Clean(n.Source) == filepath.Clean(side) }
+	isRepeated := slices.ContainsFunc(of.TypedNotes(), func(own diag.Note) bool { return own.Text == n.Text })
+	return n.Routine || isSource(d.Old) || isSource(d.New) || isRepeated
 }
 
 func needsSourceNotes(t *diff.Traffic) bool {

@@ -221,6 +221,14 @@ func (p Parts) changeLines(changes []diff.Change) (lines []changeLine) {
 // Notes returns the distinct notes about what could not be compared.
 func (d *Diff) Notes() []string { return d.typedNotes().Format(nil) }
 
+// ShownNotes is Notes for people, with one note for all that was not compared unless they have asked for everything.
+func (d *Diff) ShownNotes(o layout.Options) []string {
+	if o.ShowsEverything() {
+		return d.Notes()
+	}
+	return report.JoinSkipped(d.typedNotes()).Format(nil)
+}
+
 func (d *Diff) typedNotes() diag.Notes {
 	notes := d.inputNotes.Behind(d.InputNotes)
 	for _, a := range d.Assignments {

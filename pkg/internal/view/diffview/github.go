@@ -22,7 +22,7 @@ var findingLevels = map[diag.Severity]impact.Level{diag.Info: impact.Pass, diag.
 // review, and notices for the rest.
 func diffGitHub(w io.Writer, d *Diff, o layout.Options) error {
 	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{impact.Fail: len(o.Gaps())}}
-	remarks := d.Notes()
+	remarks := d.ShownNotes(o)
 	if d.Gate != nil {
 		b := newBrief(d.Gate, layout.InText, o)
 		a.entries(b)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -45,7 +46,18 @@ func FoldNotes(notes diag.Notes, showAll bool) []string {
 	if showAll {
 		return notes.Format(nil)
 	}
-	return FoldRemarks(grouping.Map(notes, func(n diag.Note) Remark { return Remark{Note: n} }))
+	return FoldRemarks(grouping.Map(JoinSkipped(notes), func(n diag.Note) Remark { return Remark{Note: n} }))
+}
+
+// JoinSkipped replaces several notes about what was not compared with one at the end, which omits the reasons.
+func JoinSkipped(notes diag.Notes) diag.Notes {
+	skipping, others := layout.Partition(notes, func(n diag.Note) bool { return n.Skipped != "" })
+	if len(skipping) < 2 {
+		return notes
+	}
+
+	things := grouping.Distinct(grouping.Map(skipping, func(n diag.Note) string { return n.Skipped }))
+	return append(others, diag.Note{Text: "not compared: " + strings.Join(things, "; ")})
 }
 
 // RemarksOf returns the notes of all parts. One that every part has needs no subject.
