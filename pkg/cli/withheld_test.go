@@ -121,6 +121,13 @@ func TestRejectedClusterWithholdsNothingIfAnotherAsks(t *testing.T) {
 	expectRun(t, exit.OK, "192.0.2.1", "fetch", cartAndSearch().plus(twin).atAddress(t, cacheInADSMode), "cart", "--timeout=50s")
 }
 
+func TestRejectedClusterWithholdsNothingIfTheBootstrapAsks(t *testing.T) {
+	t.Parallel()
+	const static = "  - {name: own, type: EDS, eds_cluster_config: {service_name: search, eds_config: {ads: {}}}}"
+	server := cartAndSearch().with("cds name: search", "cds name: search, "+invalidMaglev).asServer(t, cacheInADSMode)
+	expectRun(t, exit.OK, "192.0.2.1", "fetch", bootstrapFor(t, server, static), "cart", "--timeout=50s")
+}
+
 func TestGateReviewsSiblingThatItHasNotCompared(t *testing.T) {
 	t.Parallel()
 	invalid := cartAndSearch().with("192.0.2.2", "db.internal")

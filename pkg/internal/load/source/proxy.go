@@ -92,6 +92,11 @@ func (p *Proxy) undefinedClusters() (names []string) {
 	return names
 }
 
+// hasStaticADSCluster reports whether a cluster of the bootstrap requests an assignment over ADS.
+func (p *Proxy) hasStaticADSCluster(assignment string) bool {
+	return p.static[assignment].GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
+}
+
 // Attach gives the assignments of a response the proxy's context.
 func (p *Proxy) Attach(ev *xds.Event) {
 	for i := range ev.Resources {

@@ -124,7 +124,9 @@ func (s *Server) rejectedClusterOf(assignments []string) *validate.Fault {
 	}
 
 	for _, f := range faults {
-		if name := assignmentOf(f.Resource); acceptedUsers[name] <= 0 && slices.Contains(assignments, name) {
+		name := assignmentOf(f.Resource)
+		isRequested := acceptedUsers[name] > 0 || s.Proxy.hasStaticADSCluster(name)
+		if !isRequested && slices.Contains(assignments, name) {
 			return &f
 		}
 	}

@@ -65,7 +65,7 @@ func TestRejectedClusterReplacesGuessesAboutSilence(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		s := &Server{}
+		s := &Server{Proxy: NewProxy(nil, nil)}
 		s.latestCDS.Store(&xds.Event{TypeURL: string(served.Clusters), Resources: []xds.Resource{{Name: "search", Any: body}}})
 		s.withheldFor.Store(&[]string{"search"})
 		advice := s.silenceHints([]delivery.Cause{{Kind: delivery.WantsAllNames}}, delivery.Asker{})
