@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
 
@@ -95,6 +97,13 @@ func TestUnreadableTokenLeadsToItsFlag(t *testing.T) {
 	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return errUnreadableToken }))
 	expectRun(t, exit.Failure, "hint: add --as kuma, and give .* --bearer-token-file$", "fetch", server)
 	expectRun(t, exit.Failure, "hint: give .* --bearer-token-file$", "fetch", server, "--as=kuma", "--node-id=default.web")
+}
+
+func TestAnotherServerIsNotTakenForKuma(t *testing.T) {
+	t.Parallel()
+	refusal := status.Error(codes.Unauthenticated, "could not parse token")
+	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return refusal }))
+	expectRun(t, exit.Failure, "the server requires credentials", "fetch", server)
 }
 
 func TestWatchEndsIfItsNodeIsInUse(t *testing.T) {

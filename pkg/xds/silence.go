@@ -320,10 +320,12 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return cause, nil
 	case failure.IsNodeInUse():
 		return "Kuma allows one stream per node id, and this id is in use", []string{"read the running proxy with 'edsctl fetch --admin' instead"}
-	case has("could not parse token") && o.Dial.RawToken:
-		return "Kuma got no token that it can read", []string{"give the proxy's dataplane token with --bearer-token-file"}
-	case has("could not parse token"):
-		return "Kuma got no token that it can read", []string{"add --as kuma, and give the proxy's dataplane token with --bearer-token-file"}
+	case has("authentication failed: could not parse token"):
+		hint = "give the proxy's dataplane token with --bearer-token-file"
+		if !o.Dial.RawToken {
+			hint = "add --as kuma, and " + hint
+		}
+		return "Kuma got no token that it can read", []string{hint}
 	case has("too_many_pings"):
 		return "the server refuses keepalive pings at this interval", []string{"raise the interval in the bootstrap or --keepalive, or lower the server's keepalive enforcement (MinTime)"}
 	case err.Code == codes.Unimplemented:
