@@ -104,12 +104,12 @@ func (f Failure) IsUnreachable() bool {
 	return f.HTTP == 0 && f.has(InDial, "Error while dialing", "dial tcp", "dial unix", "name resolver error", "produced zero addresses", "dns: ")
 }
 
-// isPlainHTTP reports that a gRPC client has met another kind of HTTP server.
 // IsNodeInUse reports whether Kuma has refused a stream because another one has its node id.
 func (f Failure) IsNodeInUse() bool {
 	return f.has("already an active stream from this node")
 }
 
+// isPlainHTTP reports that a gRPC client has met another kind of HTTP server.
 func (f Failure) isPlainHTTP() bool {
 	return f.HTTP == 0 && !f.REST && f.has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code",
 		"unexpected content-type", "frame too large", "missing selected ALPN property", "no application protocol")
