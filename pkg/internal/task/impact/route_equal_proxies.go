@@ -27,7 +27,7 @@ func (c *comparison) firstEqual(s *side, p *proxy) *proxy {
 // findEqualProxies maps proxies to the first that differs from them only in node.id. It leaves out those without an equal.
 func findEqualProxies(s *side) map[*proxy]*proxy {
 	candidates := slices.DeleteFunc(slices.Clone(s.proxies), func(p *proxy) bool {
-		return p.routing == nil || s.ownFile(p) == nil || s.bootstrapOf(p) == nil
+		return p.routing == nil || s.ownFile(p) == nil || s.bootstrapOf(p) == nil || getsClustersFromServer(p.Bootstrap)
 	})
 
 	firsts := map[*proxy]*proxy{}
@@ -41,6 +41,9 @@ func findEqualProxies(s *side) map[*proxy]*proxy {
 	}
 	return firsts
 }
+
+// getsClustersFromServer reports whether a proxy may have other clusters than one with the same text.
+func getsClustersFromServer(b *eds.Bootstrap) bool { return b.HasCDS && b.CDSFile == "" }
 
 // proxyText is equal for the proxies whose files differ only in the first occurrence of their ids. If the ids differ, that is
 // where they are defined.
