@@ -213,7 +213,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		Name: r.name, Profile: r.inputs.Profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
-		Simulation: r.assignmentOptions, Checkout: r.checkout,
+		Simulation: r.assignmentOptions, Checkout: r.checkout, ListsAllHosts: slices.ContainsFunc(r.outputs, drawsIdleHosts),
 	})
 	progress.Finish()
 	if err != nil {

@@ -10,6 +10,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
+// drawsIdleHosts reports whether an output has diagrams, which also show the hosts that get none of a route's requests.
+func drawsIdleHosts(t output.Target) bool { return t.Format == "html" }
+
 // withFullJSON writes JSON from the diff that has every note, and leaves the other formats to write.
 func withFullJSON(full *diffview.Diff, write func(io.Writer, string, layout.Options) error) func(io.Writer, string, layout.Options) error {
 	return func(w io.Writer, format string, o layout.Options) error {

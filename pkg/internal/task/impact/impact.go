@@ -80,6 +80,8 @@ type Options struct {
 	Shared func(name string) bool
 	// OnlyRelatedNotes leaves out the notes about files that did not change.
 	OnlyRelatedNotes bool
+	// ListsAllHosts keeps the hosts of other subsets in the traffic of each route, for a report that draws them.
+	ListsAllHosts bool
 	// Submodules are git submodules that changed. Their files are not compared.
 	Submodules []string
 	// Checkout is set if the sides are a revision and the working tree.

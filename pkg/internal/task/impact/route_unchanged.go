@@ -53,7 +53,7 @@ func (c *chainComparison) simulateUnchanged(was, now *route.Flow, client diag.Cl
 func (c *chainComparison) simulateSubsets(was, now *route.Flow, client diag.Client) (before, after *simulate.Result, err error) {
 	old, current := c.proxies.Old, c.proxies.New
 	labels := c.labelsIfSeparable()
-	if labels == nil {
+	if labels == nil || c.ListsAllHosts {
 		return c.simulateFlows(was, now, client)
 	}
 
