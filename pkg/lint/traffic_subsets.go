@@ -15,10 +15,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or the routes are not checked
-// themselves, which spares most clusters a simulation.
+// subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or an empty subset may have to be
+// reported here, which spares most clusters a simulation.
 func (w *walk) subsetsAtRisk() route.Selections {
-	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster()
+	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster() || w.hasClusterBeside()
 	if !isAtRisk || w.c.VerdictsOnly {
 		return route.Selections{}
 	}
@@ -37,11 +37,29 @@ func (w *walk) hasDownHost() bool {
 
 func (w *walk) hasBorrowedCluster() bool { return w.c.Cluster != nil && w.c.Cluster.FromFlag }
 
+func (w *walk) hasClusterBeside() bool {
+	return w.c.Deployment.IsBesideCluster(w.c.Resource) && !w.c.Resource.Reported()
+}
+
+// reportsEmptySubsets reports whether the empty subsets of a route are reported at the assignment, because the route will not have
+// the finding. An assignment in another folder may be a fixture, or belong to an environment with other routes.
+func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
+	if w.hasBorrowedCluster() {
+		return true
+	}
+	return w.hasClusterBeside() && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
+}
+
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
 func (w *walk) subsetHealth(selections route.Selections) {
 	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
+	hasListener := func(s route.Selection) bool { return s.Chain().Listener != nil }
+	knowsListeners := slices.ContainsFunc(selections.Routes, hasListener) && selections.HasAllRoutes()
+	hasDownHost := w.hasDownHost()
 	for _, selection := range selections.Routes {
-		if selection.FilterMayChooseSubset() {
+		isSpare := knowsListeners && !hasListener(selection)
+		hasNothingToReport := !hasDownHost && !w.reportsEmptySubsets(selection)
+		if isSpare || hasNothingToReport || selection.FilterMayChooseSubset() {
 			continue
 		}
 
@@ -56,8 +74,7 @@ func (w *walk) subsetHealth(selections route.Selections) {
 	}
 }
 
-// checkSubset reports a subset that is in panic or has no usable host. An empty one is reported at the route, unless that came with a
-// borrowed cluster.
+// checkSubset reports a subset that is in panic or has no usable host.
 func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 	r := *w.c.Resource
 	r.Cluster = w.c.Cluster
@@ -74,7 +91,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
-		if w.hasBorrowedCluster() && needsSubset(&r, selection, match) && result.Unavailable > 0 {
+		if w.reportsEmptySubsets(selection) && needsSubset(&r, selection, match) && result.Unavailable > 0 {
 			w.report(emptySubsetProblem(subject))
 		}
 		return

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -67,7 +68,7 @@ func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (
 		files = append(files, t)
 	}
 
-	contextNotes := append(r.Scope.ContextNotes(files.originals(), nearby.uses), nearby.Notes...)
+	contextNotes := append(r.Scope.ContextNotes(files.originals(), nearby.uses), nearby.Notes.WithAdvice(diag.Advice{diag.NeedsCluster: "--cluster FILE"})...)
 	otherBootstraps := r.Scope.OtherBootstraps(ctx, files.originals())
 	for _, t := range files {
 		t.otherBootstraps = otherBootstraps[t.Name]

@@ -221,9 +221,11 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	unchecked := r.inputs.UnreadTypes()
+	proxies, notes := report.UncheckedProxies()
+	report.Notes = append(report.Notes, notes...)
 	if r.gated() {
 		subsets, notes := report.UncheckedSubsets()
-		unchecked = slices.Concat(unchecked, subsets)
+		unchecked = slices.Concat(unchecked, proxies, subsets)
 		report.Notes = append(report.Notes, notes...)
 	}
 	if r.maxLoad.IsSet {

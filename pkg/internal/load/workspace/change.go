@@ -26,6 +26,7 @@ type Change struct {
 	loaders []string
 	focus   *focus
 	notes   diag.Notes // about the clusters that were found by name
+	seen    *sightings
 }
 
 // FindLoaders searches the working tree, which config reads, for the files outside the paths that load one of the changed files in
@@ -48,6 +49,7 @@ func (c *Change) FindLoaders(ctx context.Context, config Config, changed []strin
 	s.ignores = c.isInput
 	outside := s.listCandidates(ctx, nil)
 	examined := s.examineAll(outside.paths, nil)
+	c.seen = s.seen
 
 	partners := c.findPartners(ctx, exact, changed, examined)
 	if len(partners) > 0 {
@@ -87,6 +89,14 @@ func (c *Change) isInput(name string) bool {
 
 // hasSearched reports whether FindLoaders was called. c may be nil.
 func (c *Change) hasSearched() bool { return c != nil && c.changed != nil }
+
+// sightings returns what FindLoaders has seen. A comparison without a Change, for which c is nil, seeks no cluster by name.
+func (c *Change) sightings() *sightings {
+	if c == nil || c.seen == nil {
+		return newSightings()
+	}
+	return c.seen
+}
 
 // mayReachAnyCluster reports whether either version of a file has other configuration than assignments.
 func (c *Change) mayReachAnyCluster(name string) bool {
@@ -129,7 +139,7 @@ func (w *Workspace) withLoaders(ctx context.Context, files []*File) []*File {
 	var loaders []*File
 	for _, name := range slices.DeleteFunc(slices.Clone(c.loaders), isCompared) {
 		if f := w.readLoader(name, inputs, isCompared); f != nil {
-			f.isCompared = isCompared
+			f.isNeighbour, f.isCompared = true, isCompared
 			f.notes = append(f.notes, c.loaderNotes(f)...)
 			loaders = append(loaders, f)
 		}

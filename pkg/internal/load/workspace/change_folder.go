@@ -48,17 +48,18 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 
 		s.seekClusters(slices.Concat(was, now), nil)
 		s.routing = slices.Clip(routing)
+		s.seen = c.seen
 		s.isPartner = s.mayAskByName
-		found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, withClusters[home])))
+		found := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, withClusters[home])))
 		found = slices.DeleteFunc(found, func(f *File) bool { return s.servedFolder(f) == nil })
 		found = s.withRoutes(s.withoutContested(found))
-		c.notes = slices.Concat(c.notes, notes, unusableNotes(s.unusable))
+		c.notes = append(c.notes, s.explainUnusable()...)
 		if len(found) == 0 {
 			continue
 		}
 
-		if doubt := c.doubtAbout(ctx, s, found, was, now, outside); doubt != "" {
-			c.notes.Add(diag.Notef(codeContext, "the clusters outside the paths are not used, because %s", doubt))
+		if reason := c.doubtAbout(ctx, s, found, was, now, outside); reason != (doubt{}) {
+			c.seen.doubts[home] = reason
 			continue
 		}
 		partners = append(partners, found...)
@@ -66,8 +67,8 @@ func (c *Change) findPartners(ctx context.Context, w *Workspace, changed []strin
 	return partners
 }
 
-// doubtAbout says why the partners in one folder could mislead, or returns "". was and now have its changed assignments.
-func (c *Change) doubtAbout(ctx context.Context, s *search, partners, was, now []*File, outside []candidate) string {
+// doubtAbout says why the partners in one folder could mislead, or returns the zero value. was and now have its changed assignments.
+func (c *Change) doubtAbout(ctx context.Context, s *search, partners, was, now []*File, outside []candidate) doubt {
 	home := s.folders[s.folderOf(s.names[0])]
 	lost := namesOnlyIn(was, now)
 
@@ -75,7 +76,7 @@ func (c *Change) doubtAbout(ctx context.Context, s *search, partners, was, now [
 	changed := slices.DeleteFunc(withFollowed(partners), func(name string) bool { return c.InScope(name) || c.isSame(name) })
 	changed = append(changed, c.findHeirs(s.Workspace, home.path, lost, outside)...)
 	if len(changed) > 0 {
-		return "the change extends to " + phrase.Names(changed) + `; compare "." to include them`
+		return doubt{"the change extends to " + phrase.Names(changed), `compare "." instead`}
 	}
 
 	rivals := home.rivalClusters(partners)
@@ -83,20 +84,19 @@ func (c *Change) doubtAbout(ctx context.Context, s *search, partners, was, now [
 	if len(rivals) > 0 {
 		files = append(files, s.readNamesakes(ctx, home, partners)...)
 	}
-	linked := deployment.Link(grouping.Map(files, func(f *File) *eds.File { return f.File })...)
+	linked := inputsAmong(files).Link(grouping.Map(files, func(f *File) *eds.File { return f.File })...)
 
 	// If only one proxy gets the hosts, its routes can show that a loss is harmful, but not that an edit is safe.
 	for _, pair := range rivals {
 		if len(lost) == 0 && !linked.HaveSameAssignment(pair[0], pair[1]) {
-			bootstraps := []string{pair[0].Bootstrap.File, pair[1].Bootstrap.File}
-			return "several bootstraps have them; add one of " + phrase.Names(bootstraps) + " to the paths"
+			return doubt{"several bootstraps have the cluster", "add the right one to the paths"}
 		}
 	}
 
 	if len(lost) == 0 && dependsOnUnknownClient(slices.Concat(was, now), partners) {
-		return "gRPC would use locality weights that Envoy ignores, and no listener shows the client; pass --client"
+		return doubt{"gRPC would use locality weights that Envoy ignores, and no listener shows the client", "pass --client"}
 	}
-	return s.doubtAboutSubsets(home, partners, linked, lost)
+	return doubt{cause: s.doubtAboutSubsets(home, partners, linked, lost)}
 }
 
 // dependsOnUnknownClient reports whether some files may be for gRPC, and have locality weights that Envoy ignores under their clusters.

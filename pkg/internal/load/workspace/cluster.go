@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -35,7 +36,11 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	profile := Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}}
 	w.clusters, w.misshapen = clusterOwners{}, Misshapen{}
 	var all []*eds.File
-	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return deployment.Link(all...).Deployments })
+	var chosen deployment.Inputs
+	if info, err := w.config.Input.Tree.Stat(w.config.ClusterFile); err != nil || !info.IsDir() { // a glob names its files
+		chosen.Named = grouping.Set(files, func(f *input.File) string { return f.Name })
+	}
+	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return chosen.Link(all...).Deployments })
 
 	for _, file := range files {
 		data, err := w.readInput(ctx, file)

@@ -36,6 +36,7 @@ type Inventory struct {
 	Parts map[string]*Inventory
 
 	configs         map[string]*File // by the file that holds a bootstrap, listener or route configuration
+	leftOut         *leftOutFinder
 	omitConfigNotes bool
 	isCompared      bool // a comparison reports rejections itself
 	subject         string
@@ -51,7 +52,7 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
 	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
-	inv.isCompared = w.config.Compared
+	inv.isCompared, inv.leftOut = w.config.Compared, p.leftOut
 	groupResponses(p.files, (*File).simulationOptions)
 	for _, f := range p.files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
@@ -67,7 +68,7 @@ func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	}
 
 	if !inv.isCompared { // a comparison has them only for its new side
-		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, w.VariantNotes(p.files))
+		inv.Notes = slices.Concat(ClientNotes(p.files...), inv.Notes, p.notes, w.VariantNotes(p.files))
 	}
 	if c := w.config.Change; c != nil && p.rendering == "" && w.config.Input.Tree != c.Old {
 		inv.Notes = append(inv.Notes, c.notes...)

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -57,6 +58,8 @@ type File struct {
 	// selection is set if the inputs were linked with neighbours. alone is then what the file had without them.
 	selection *selection
 	alone     *eds.File
+	// isNeighbour is set if the file is no input, but was found by a search.
+	isNeighbour bool
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
 	isCompared func(name string) bool
 	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
@@ -226,11 +229,33 @@ func linkRoots(files []*File) {
 			roots = append(roots, f.File)
 		}
 	}
-	set := deployment.Link(roots...)
+	set := inputsAmong(files).Link(roots...)
 	for _, f := range files {
 		f.Resources, f.Deployments = set.Resources(f.File), set
 		f.checkGRPCRouting()
 	}
+}
+
+// inputsAmong says how some files were chosen. A file that another references counts like that one, unless it is an input itself.
+func inputsAmong(files []*File) deployment.Inputs {
+	var named, given, neighbours []*File
+	for _, f := range files {
+		switch {
+		case f.isNeighbour:
+			neighbours = append(neighbours, f)
+		case f.Named:
+			named = append(named, f)
+		case !f.Skipped || f.Referenced:
+			given = append(given, f)
+		}
+	}
+
+	itself := func(name string) string { return name }
+	inputs := deployment.Inputs{Named: grouping.Set(withFollowed(named), itself), Neighbours: grouping.Set(withFollowed(neighbours), itself)}
+	for _, name := range withFollowed(slices.Concat(named, given)) {
+		delete(inputs.Neighbours, name)
+	}
+	return inputs
 }
 
 // reference is a file that follows another, and its name for that one.

@@ -49,6 +49,14 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 		found.Files = append(found.Files, own)
 	}
 	Link(found.Files)
+
+	if len(found.Files) == 0 && len(s.seen.withClusters) > 0 {
+		parse()
+	}
+	if own != nil {
+		subject := []*File{own}
+		found.Notes = append(found.Notes, w.newLeftOutFinder(subject, found.Files, s.seen).notes(subject, "")...)
+	}
 	return found
 }
 
@@ -74,6 +82,9 @@ func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names .
 		found.Files = append(found.Files, unpaired...)
 	}
 	Link(found.Files)
+
+	leftOut := w.newLeftOutFinder(inputs, found.Files, s.seen)
+	found.Notes = append(found.Notes, leftOut.notes(unpaired, "")...)
 	return found
 }
 
@@ -100,6 +111,7 @@ type search struct {
 	unusable []*File
 	// templateOf has the unfilled form of each partner that has sample values.
 	templateOf map[*File]*File
+	seen       *sightings
 }
 
 func (w *Workspace) newSearch(names ...string) *search {
@@ -107,6 +119,7 @@ func (w *Workspace) newSearch(names ...string) *search {
 	s.unrelated = map[string]bool{}
 	s.folders = map[string]*folder{}
 	s.templateOf = map[*File]*File{}
+	s.seen = newSightings()
 	s.readsTemplates = !w.config.Compared
 	s.ignores = func(string) bool { return false }
 	s.focus = newFocus(w.config.Input.Tree, w.scope)
@@ -122,10 +135,10 @@ func (s *search) run(ctx context.Context, inputs ...string) Neighbourhood {
 	}
 	list := s.listCandidates(ctx, inputs)
 	names := slices.Concat(s.names, s.focus.addLinks(list.links))
-	found, notes := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
+	found := s.withoutTestProxies(s.parseRelated(s.related(ctx, names, list.paths)))
 	found = s.withRoutes(s.withoutContested(s.withoutRivalTemplates(found)))
 	s.dropRepeatedClusters(found)
-	return Neighbourhood{Files: found, Notes: slices.Concat(list.notes, notes, unusableNotes(s.unusable))}
+	return Neighbourhood{Files: found, Notes: slices.Concat(list.notes, s.explainUnusable())}
 }
 
 // candidate is what a search keeps of a file that it has read.
@@ -172,6 +185,9 @@ func (s *search) examineAll(paths, subjects []string) []candidate {
 		s.focus.edsFiles[c.Name] = c.isEDSFile
 		if c.mayLendRoutes {
 			s.routing = append(s.routing, c.Name)
+		}
+		if c.hasEDSClusters {
+			s.seen.withClusters[c.Name] = true
 		}
 	}
 	return read

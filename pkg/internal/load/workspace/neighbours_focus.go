@@ -182,7 +182,8 @@ func (s *search) parseNeighbour(name string, data []byte) *File {
 		}
 	}
 	if len(s.focus.needed) > before {
-		return s.Parse(name, data, false)
+		f = s.Parse(name, data, false)
 	}
+	f.isNeighbour = true
 	return f
 }

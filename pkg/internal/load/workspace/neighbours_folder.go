@@ -7,10 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -72,10 +70,14 @@ func (d *folder) add(f *File, titles []string) {
 	d.environments[deployment.TestEnvironmentOf(f.Name)] = true
 	d.hasNamedFile = d.hasNamedFile || f.Named
 	for _, name := range names {
-		d.names[name] = true
-		if strings.ContainsFunc(name, isSeparator) {
-			d.phrases = append(d.phrases, name)
-		}
+		d.addName(name)
+	}
+}
+
+func (d *folder) addName(name string) {
+	d.names[name] = true
+	if strings.ContainsFunc(name, isSeparator) {
+		d.phrases = append(d.phrases, name)
 	}
 }
 
@@ -103,6 +105,16 @@ func (d *folder) hasNameIn(text []byte) bool {
 	return slices.ContainsFunc(d.phrases, func(name string) bool { return containsWord(text, name) })
 }
 
+func (d *folder) namesIn(text []byte) (names []string) {
+	for word := range bytes.FieldsFuncSeq(text, isSeparator) {
+		if d.names[string(word)] {
+			names = append(names, string(word))
+		}
+	}
+	phrases := slices.DeleteFunc(slices.Clone(d.phrases), func(name string) bool { return !containsWord(text, name) })
+	return grouping.Distinct(append(names, phrases...))
+}
+
 // servedFolder returns the folder with an assignment for which one of a file's clusters asks a server, or nil.
 func (s *search) servedFolder(f *File) *folder {
 	for _, r := range f.Resources {
@@ -118,17 +130,17 @@ func (s *search) servedFolder(f *File) *folder {
 
 // withoutTestProxies leaves out a directory's clusters if only files such as envoy-dev.yaml have them. Those of production are
 // then elsewhere, and may differ.
-func (s *search) withoutTestProxies(files []*File) (_ []*File, notes diag.Notes) {
+func (s *search) withoutTestProxies(files []*File) []*File {
 	for _, group := range grouping.By(files, s.servedFolder) {
 		home := s.servedFolder(group[0])
 		if home == nil || home.hasNamedFile || slices.ContainsFunc(group, home.suits) {
 			continue
 		}
 
-		notes.Add(diag.Notef(codeContext, "the clusters in %s are not used, because they seem to be for another environment", phrase.Names(namesOf(group))))
+		s.seen.doubts[home.path] = doubt{cause: "the file name suggests another environment"}
 		files = slices.DeleteFunc(files, func(f *File) bool { return s.servedFolder(f) == home })
 	}
-	return files, notes
+	return files
 }
 
 // dropRepeatedClusters takes from a directory's test proxies the clusters that another file has too. Their routes may select

@@ -20,7 +20,7 @@ const (
 )
 
 // linkWithNeighbours links some inputs as if the files that use them had been named too. Each input then has what these found in it.
-func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use purpose) (neighbours []*File) {
+func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use purpose) (neighbours []*File, seen *sightings) {
 	users := w.usersAmong(files)
 	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
 		hasLoaders := users[f] != nil && w.config.Change.hasSearched()
@@ -29,14 +29,15 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 	if len(subjects) == 0 {
 		w.chooseClients(files, nil)
 		Link(files)
-		return nil
+		return nil, newSightings()
 	}
 
-	found := w.searchFor(subjects, users, files, use).run(ctx, namesOf(files)...)
+	s := w.searchFor(subjects, users, files, use)
+	found := s.run(ctx, namesOf(files)...)
 	neighbours = withoutReferenced(found.Files, files)
 	w.chooseClients(files, neighbours)
 	if len(neighbours) > 0 {
-		w.linkAndSelect(ctx, files, subjects, neighbours)
+		w.linkAndSelect(ctx, files, subjects, neighbours, s.seen)
 	} else {
 		Link(files)
 	}
@@ -47,10 +48,10 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 	if i := slices.IndexFunc(files, func(f *File) bool { return !f.Referenced && !f.Skipped }); i >= 0 {
 		files[i].notes = append(files[i].notes, found.Notes...)
 	}
-	return neighbours
+	return neighbours, s.seen
 }
 
-func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbours []*File) {
+func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbours []*File, seen *sightings) {
 	all := slices.Concat(files, neighbours)
 	w.parseUnreached(ctx, all)
 	s := newSelection(files, subjects, neighbours)
@@ -66,7 +67,11 @@ func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbou
 	}
 	linkRoots(all)
 	s.distribute(files, neighbours, w.config.Subject)
-	excuseRivals(slices.DeleteFunc(slices.Clone(subjects), func(f *File) bool { return f.Named || asked[f] != nil }))
+	for _, f := range subjects {
+		if !f.Named && asked[f] == nil && f.excuseRivals() {
+			seen.doubts[w.folderOf(f.Name)] = doubt{cause: "the choice of a cluster is ambiguous"}
+		}
+	}
 }
 
 // parseUnreached parses the inputs that were left to another one which, as its bootstrap reads it, does not lead to them.

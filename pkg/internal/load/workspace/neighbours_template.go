@@ -146,19 +146,20 @@ func (f *File) hasSyntaxError() bool {
 	return unparsed(f.File) || f.Skipped && len(f.Docs) == 0
 }
 
-// unusableNotes names some templates and damaged neighbours in one note, because a folder can have one for each cluster.
-func unusableNotes(files []*File) diag.Notes {
+// explainUnusable names the templates and damaged neighbours in one note, because a folder can have one for each cluster.
+func (s *search) explainUnusable() diag.Notes {
+	files := s.unusable
 	if len(files) == 0 {
 		return nil
+	}
+	for _, f := range files {
+		s.seen.explained[f.Name] = true
 	}
 
 	first := files[0]
 	reason, advice := "has errors", "validate it to see them"
 	if first.Unevaluated() {
-		reason, advice = "is a template", "render it first"
-		if first.template.needsOnlyVariables() {
-			advice = variablesRecipe(first.template.marks)
-		}
+		reason, advice = "is a template", first.template.clusterRecipe()
 	}
 
 	note := diag.Notef(codeContext, "no clusters or routes are taken from %s, because it %s; %s", first.Name, reason, advice)
@@ -166,6 +167,14 @@ func unusableNotes(files []*File) diag.Notes {
 		note.Text += "; nor are any taken from " + phrase.Names(others)
 	}
 	return diag.Notes{note}
+}
+
+// clusterRecipe says how to make the clusters of a template usable.
+func (t *template) clusterRecipe() string {
+	if t.needsOnlyVariables() {
+		return variablesRecipe(t.marks)
+	}
+	return "render it, and pass the result to --cluster"
 }
 
 // subsetPlaceholders returns those in the labels by which routes select the hosts of a served assignment.

@@ -15,7 +15,9 @@ import (
 type part struct {
 	rendering string // the name of that input
 	files     []*File
-	mesh      Mesh // of all parts; only the first has it
+	notes     diag.Notes
+	mesh      Mesh           // of all parts; only the first has it
+	leftOut   *leftOutFinder // likewise
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
@@ -34,7 +36,11 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 	}
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
-	neighbours := w.linkWithNeighbours(ctx, direct.files, use)
+	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
+	if w.config.Compared {
+		seen = w.config.Change.sightings()
+	}
+	direct.leftOut = w.newLeftOutFinder(direct.files, neighbours, seen)
 	w.checkNames(direct.files, neighbours)
 	for _, p := range parts[1:] {
 		w.chooseClients(p.files, nil)
@@ -63,6 +69,9 @@ func (w *Workspace) routeLenders(files []*File) func() []*deployment.Deployment 
 
 // inventoryOf returns the inventory of all parts.
 func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
+	if !w.config.Compared { // a comparison asks only about the hosts that change
+		parts[0].notes = parts[0].leftOut.notes(parts[0].files, w.config.Subject)
+	}
 	selectForTraffic(parts[0].files, w.config.NeedsSubsets)
 	for _, p := range parts {
 		parts[0].mesh.markInvalid(p.files)
@@ -70,7 +79,7 @@ func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
 	if len(parts) == 1 {
 		return w.newInventory(parts[0])
 	}
-	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}}
+	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut}
 	var errs []error
 	for _, p := range parts {
 		inv, err := w.newInventory(p)

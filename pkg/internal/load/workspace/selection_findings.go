@@ -87,30 +87,16 @@ func (s *selection) noteServed(files, neighbours []*File) {
 	holder.notes = append(holder.notes, note)
 }
 
-// excuseRivals reports in one note that the neighbours of some files disagree about their clusters. That is no fault of a
-// directory, which several proxies may share.
-func excuseRivals(files []*File) {
-	var messages, names []string
-	var holder *File
-	for _, f := range files {
-		for _, r := range f.Resources {
-			if i := slices.IndexFunc(r.Problems, isAmbiguity); i >= 0 {
-				holder = f
-				messages = append(messages, r.Problems[i].Message)
-				names = append(names, r.Name)
-				r.Problems = slices.Delete(r.Problems, i, i+1)
-			}
+// excuseRivals removes the problem that the neighbours of a file disagree about its clusters, and reports whether it had any. That is
+// no fault of a directory, which several proxies may share.
+func (f *File) excuseRivals() (hadRivals bool) {
+	for _, r := range f.Resources {
+		if i := slices.IndexFunc(r.Problems, isAmbiguity); i >= 0 {
+			hadRivals = true
+			r.Problems = slices.Delete(r.Problems, i, i+1)
 		}
 	}
-	if holder == nil {
-		return
-	}
-
-	note := diag.Note{Code: codeContext, Text: messages[0], Needs: diag.NeedsCluster}
-	if len(names) > 1 {
-		note.Text += "; nor is one chosen for " + phrase.QuotedList(names[1:], phrase.Few)
-	}
-	holder.notes = append(holder.notes, note)
+	return hadRivals
 }
 
 func isAmbiguity(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" }

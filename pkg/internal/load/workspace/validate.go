@@ -124,6 +124,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	}
 	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes, w.VariantNotes(files), w.skippedAssignmentNotes(files), unreadRoutesNotes(files))
+	out.Notes = append(out.Notes, parts[0].leftOut.notes(parts[0].files, "")...)
 	out.KnownNames = known
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)

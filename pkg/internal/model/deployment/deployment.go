@@ -15,6 +15,7 @@ type Deployment struct {
 	clusters  map[string]*eds.Resource
 	listeners []eds.Listener
 	routes    []eds.RouteConfig
+	requested []eds.RouteConfig // see moveRequestedRoutes
 	retired   []eds.RouteConfig
 	dumped    bool
 	unusable  []string // see ClientLacks
@@ -50,6 +51,9 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	}
 
 	found, _ := d.set.clusters.nearest(cluster, d.set.locate(d.File), parentDirectory)
+	if len(found) == 0 && d.set.isInNamedFile(d.set.clusterFiles, cluster) {
+		found = d.set.clusters.inFile(cluster, d.set.clusterFiles[cluster])
+	}
 	if len(found) == 0 {
 		return d.assignmentOfReceivers(cluster)
 	}
@@ -100,6 +104,9 @@ func (d *Deployment) RouteConfig(name string) *eds.RouteConfig {
 		}
 	}
 	found, _ := d.set.routes.nearest(name, d.set.locate(d.File), parentDirectory)
+	if len(found) == 0 && d.set.isInNamedFile(d.set.routeFiles, name) {
+		found = d.set.routes.inFile(name, d.set.routeFiles[name])
+	}
 	return only(found)
 }
 

@@ -18,33 +18,39 @@ func (d *Deployment) LacksListeners() bool {
 // Files in other folders, or with a deployment's name, are often examples or belong to another environment.
 func (s *Set) linkServedRouting() {
 	proxies := index[*Deployment]{}
+	var named []*Deployment
 	for _, d := range s.Deployments {
 		if d.asksServerForListeners() {
 			proxies.add("", s.locate(d.File), d)
+			if s.inputs.Named[d.File] {
+				named = append(named, d)
+			}
 		}
 	}
 
-	var served []*Deployment
+	var loose []*Deployment
+	isServed := map[*Deployment]bool{}
 	isDoubtful := map[string]bool{} // by folder; linking only some of its listeners would hide the subsets of the others
 	for _, d := range s.Deployments {
 		if d.Bootstrap != nil || len(d.listeners)+len(d.routes) == 0 {
 			continue
 		}
+		loose = append(loose, d)
 		at := s.locate(d.File)
 		if label := (FileLabel{at, words(at.label)}); !label.MayNameDeployment() {
-			served = append(served, d)
+			isServed[d] = true
 		} else if len(d.listeners) > 0 {
 			isDoubtful[at.dir] = true
 		}
 	}
 
-	for _, d := range served {
-		at := s.locate(d.File)
-		if isDoubtful[at.dir] {
-			continue
+	for _, d := range loose {
+		if at := s.locate(d.File); isServed[d] && !isDoubtful[at.dir] {
+			d.receivers, _ = proxies.nearest("", at, sameDirectory)
 		}
-
-		d.receivers, _ = proxies.nearest("", at, sameDirectory)
+		if len(d.receivers) == 0 && s.inputs.Named[d.File] {
+			d.receivers = slices.DeleteFunc(slices.Clone(named), func(proxy *Deployment) bool { return !d.leadsToNamedCluster(proxy) })
+		}
 		for _, proxy := range d.receivers {
 			proxy.hasServedListeners = proxy.hasServedListeners || len(d.listeners) > 0
 		}
@@ -63,7 +69,7 @@ func (d *Deployment) asksServerForListeners() bool {
 func (d *Deployment) assignmentOfReceivers(cluster string) *eds.Resource {
 	var found []*eds.Resource
 	for _, proxy := range d.receivers {
-		if r := proxy.clusters[cluster]; r != nil && d.set.paired[r] != r {
+		if r := proxy.clusters[cluster]; r != nil && !d.set.ambiguous[r] {
 			found = append(found, d.set.asListed(r))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // Role words in a file or directory name say what it contains, not which deployment it belongs to.
@@ -167,6 +168,10 @@ func (l location) areas(limit reach) iter.Seq[area] {
 	}
 }
 
+func (l location) sharesNamespace(other location) bool {
+	return l.namespace == other.namespace || l.namespace == "" || other.namespace == ""
+}
+
 func (l location) labelArea() area { return area{sameLabel, nil, l.dir + "/" + l.label} }
 
 // namesOtherDeployment reports whether l is labelled for a deployment that from does not belong to, as staging.clusters.yaml
@@ -271,14 +276,25 @@ func (x index[T]) add(name string, at location, value T) {
 	}
 }
 
+// within returns the values with a name in one area, apart from those in another namespace.
+func (x index[T]) within(name string, from location, a area) []*located[T] {
+	found := x[indexKey{name, a}]
+	if from.namespace == "" {
+		return found
+	}
+	return slices.DeleteFunc(slices.Clone(found), func(c *located[T]) bool { return !c.at.sharesNamespace(from) })
+}
+
+// inFile returns the values with a name in one file.
+func (x index[T]) inFile(name, file string) []T {
+	return grouping.Map(x[indexKey{name, area{sameFile, nil, file}}], func(c *located[T]) T { return c.value })
+}
+
 // nearest returns the equally near values with a name, and those that it passed over because their file is named for another
 // deployment.
 func (x index[T]) nearest(name string, from location, limit reach) (found, passedOver []T) {
 	for a := range from.areas(limit) {
-		for _, c := range x[indexKey{name, a}] {
-			if c.at.namespace != from.namespace && c.at.namespace != "" && from.namespace != "" {
-				continue
-			}
+		for _, c := range x.within(name, from, a) {
 			if c.at.namesOtherDeployment(from, name) {
 				passedOver = append(passedOver, c.value)
 			} else {

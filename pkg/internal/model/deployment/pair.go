@@ -21,7 +21,7 @@ func (s *Set) pairAssignments(resources []*eds.Resource) {
 	var clusters, assignments, referenced []*eds.Resource
 	for _, r := range resources {
 		switch {
-		case r.Cluster == nil && r.Kind() == eds.KindAssignment:
+		case lacksCluster(r):
 			assignments = append(assignments, r)
 		case needsAssignment(r):
 			clusters = append(clusters, r)
@@ -30,11 +30,16 @@ func (s *Set) pairAssignments(resources []*eds.Resource) {
 		}
 	}
 
-	assignments = s.pairWithin(sameLabel, assignments, clusters)
+	s.lastResorts = s.findLastResorts(resources)
+	rest := s.pairWithin(sameLabel, assignments, clusters)
 	// A labelled file that has found its own endpoints is a deployment by itself and supplies no other file.
-	clusters = slices.DeleteFunc(clusters, func(c *eds.Resource) bool { return s.paired[c] != nil && s.locationOf(c).label != "" })
-	s.pairVersions(s.pairWithin(parentDirectory, assignments, clusters), referenced)
+	clusters = slices.DeleteFunc(clusters, func(c *eds.Resource) bool { return s.HasHosts(c) && s.locationOf(c).label != "" })
+	rest = s.pairWithin(parentDirectory, rest, clusters)
+	s.shareUnlabelled(assignments, clusters)
+	s.pairVersions(rest, referenced)
 }
+
+func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }
 
 // needsAssignment reports whether r is an EDS cluster whose endpoints may be in another input.
 func needsAssignment(r *eds.Resource) bool {
@@ -75,23 +80,24 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 		byName.add(c.Name, s.locationOf(c), c)
 	}
 
-	paired := map[*eds.Resource]*eds.Resource{}
-	var offers []offer
+	found := map[*eds.Resource][]*eds.Resource{} // by cluster
+	var sharings []sharing
 	for _, a := range assignments {
 		candidates, passedOver := byName.nearest(a.Name, s.locationOf(a), limit)
+		if len(candidates) == 0 && limit == parentDirectory {
+			candidates = s.lastResorts[a.Name]
+		}
+
 		distinct, agree := distinctClusters(candidates)
 		switch {
 		case !agree:
 			s.leaveUnpaired(a, "the clusters that ask for %q in %s differ, and none is closest", candidates)
 		case len(distinct) > 0:
 			for _, c := range distinct {
-				joined := attachCluster(a, c)
-				s.replaced[a], s.replaced[c] = append(s.replaced[a], joined), nil
-				offers = append(offers, offersToEquals(a, joined, candidates)...)
-				if paired[c] != nil {
-					joined = c // with several candidates, the cluster's endpoints remain unknown
-				}
-				paired[c] = joined
+				attached := attachCluster(a, c)
+				s.replaced[a], s.replaced[c] = append(s.replaced[a], attached), nil
+				found[c] = append(found[c], attached)
+				sharings = append(sharings, sharingsOf(a, attached, candidates)...)
 			}
 		case len(passedOver) > 0:
 			s.leaveUnpaired(a, "a cluster asks for %q in %s, but the file name suggests another deployment", passedOver)
@@ -100,9 +106,16 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 		}
 	}
 
-	maps.Copy(paired, s.paired) // nearer pairs take precedence
-	s.paired = paired
-	s.share(offers)
+	for c, candidates := range found {
+		switch {
+		case s.HasHosts(c): // nearer pairs take precedence
+		case len(candidates) > 1:
+			s.ambiguous[c] = true
+		default:
+			s.paired[c] = candidates[0]
+		}
+	}
+	s.share(sharings)
 	return rest
 }
 
@@ -113,11 +126,15 @@ func distinctClusters(candidates []*eds.Resource) (distinct []*eds.Resource, agr
 		name := c.Cluster.Message.GetName()
 		if other := first[name]; other == nil {
 			first[name], distinct = c, append(distinct, c)
-		} else if !proto.Equal(other.Cluster.Message, c.Cluster.Message) || !balanceAlike(other.Surroundings(), c.Surroundings()) {
+		} else if !areEquivalent(other, c) {
 			return nil, false
 		}
 	}
 	return distinct, true
+}
+
+func areEquivalent(a, b *eds.Resource) bool {
+	return proto.Equal(a.Cluster.Message, b.Cluster.Message) && balanceAlike(a.Surroundings(), b.Surroundings())
 }
 
 // balanceAlike reports whether the same cluster is certain to get the same traffic under both bootstraps, which may be nil.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/custombuild"
@@ -21,19 +23,25 @@ type Set struct {
 	// Deployments are in the order of the files.
 	Deployments []*Deployment
 
+	inputs    Inputs
 	cwd       string
 	locations map[string]location             // by file
 	docs      map[string][]*document.Document // likewise
 
-	replaced map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
-	paired   map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry, or the entry if it has several
-	listed   map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
+	replaced  map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
+	paired    map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
+	ambiguous map[*eds.Resource]bool            // the clusters with several assignments, whose hosts therefore remain unknown
+	originals map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
+
+	lastResorts              map[string][]*eds.Resource // see findLastResorts
+	clusterFiles, routeFiles soleFiles
 
 	users    func() map[*eds.Resource][]*Deployment // see findUsers
 	managers func() managersByRoutes
 	lenders  func() lenderIndex // see BorrowRoutes; may be nil
 
 	groups   map[group]*Deployment
+	owners   map[proto.Message]group   // of each listener and route configuration
 	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
 	clusters index[*eds.Resource]      // those without a bootstrap
 	routes   index[*eds.RouteConfig]   // likewise
@@ -46,11 +54,16 @@ type group struct {
 }
 
 // Link pairs the assignments in the files with their clusters. Use Resources to get the paired resources of each file.
-func Link(files ...*eds.File) *Set {
+func Link(files ...*eds.File) *Set { return Inputs{}.Link(files...) }
+
+// Link is the function Link for files that were chosen in different ways.
+func (inputs Inputs) Link(files ...*eds.File) *Set {
 	s := &Set{
+		inputs: inputs, clusterFiles: soleFiles{}, routeFiles: soleFiles{}, owners: map[proto.Message]group{},
+		paired: map[*eds.Resource]*eds.Resource{}, ambiguous: map[*eds.Resource]bool{},
 		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
 		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
-		docs: map[string][]*document.Document{}, listed: map[*eds.Resource]*eds.Resource{},
+		docs: map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{},
 	}
 	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
 
@@ -79,6 +92,7 @@ func Link(files ...*eds.File) *Set {
 	for _, f := range files {
 		s.addFile(f)
 	}
+	s.moveRequestedRoutes()
 	s.linkServedRouting()
 	s.users = sync.OnceValue(s.findUsers)
 	s.managers = sync.OnceValue(s.findManagers)
@@ -111,6 +125,9 @@ func (s *Set) Of(r *eds.Resource) *Deployment {
 func (s *Set) OfConfig(c *eds.Config) *Deployment {
 	if s == nil {
 		return nil
+	}
+	if owner, isKnown := s.owners[c.Message]; isKnown && c.Entry.Surroundings() == nil { // it may have moved
+		return s.groups[owner]
 	}
 	return s.groups[s.groupOf(c.Entry.Surroundings(), c.Entry.File)]
 }
@@ -150,6 +167,7 @@ func (s *Set) addFile(f *eds.File) {
 	for _, l := range f.Listeners() {
 		d := s.deployment(l.Bootstrap, l.File)
 		d.listeners = append(d.listeners, l)
+		s.owners[l.Message] = s.groupOf(l.Bootstrap, l.File)
 	}
 
 	for _, rc := range f.RetiredRoutes {
@@ -164,6 +182,8 @@ func (s *Set) addFile(f *eds.File) {
 			continue
 		}
 		d.routes = append(d.routes, rc)
+		s.owners[rc.Message] = s.groupOf(rc.Bootstrap, rc.File)
+		s.routeFiles.add(rc.Message.GetName(), rc.File)
 		if rc.Bootstrap == nil {
 			s.routes.add(rc.Message.GetName(), s.locate(rc.File), &rc)
 		}
@@ -196,6 +216,7 @@ func isEmptyCDSResponse(f *eds.File) bool {
 func (s *Set) addCluster(r *eds.Resource) {
 	name, b := r.Cluster.Message.GetName(), r.Surroundings()
 	d := s.deployment(b, r.Cluster.File)
+	s.clusterFiles.add(name, r.Cluster.File)
 	if r.IsAggregate() {
 		d.aggregates = append(d.aggregates, r.Cluster)
 	}

@@ -125,6 +125,7 @@ type Result struct {
 	subsetShift float64 // the share that a route moves between subsets
 	// filterChooses is set for a changed cluster whose subsets a filter may choose.
 	filterChooses bool
+	leftOut       []workspace.LeftOut // the proxies that may get the changed hosts, but were not checked
 
 	hosts             *sharedHosts // of a changed assignment
 	uncheckedClusters []string     // those of a route with a loadGap
@@ -204,7 +205,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	case o.AssignmentsOnly:
 		steps = []func() error{c.compareAssignments, c.compareProxies}
 	}
-	for _, step := range append(steps, c.checkSubsets) {
+	for _, step := range append(steps, c.checkSubsets, c.findLeftOut) {
 		if err := step(); err != nil {
 			return nil, err
 		}

@@ -116,6 +116,7 @@ func (l *listener) address() string {
 // compareProxies compares the bootstraps, listeners and routes.
 func (c *comparison) compareProxies() error {
 	var skipped []string
+	wasRequested, isRequested := c.was.requestedRoutes(), c.now.requestedRoutes()
 	for _, p := range c.proxies {
 		if c.untouched(p) {
 			continue
@@ -125,6 +126,7 @@ func (c *comparison) compareProxies() error {
 		}
 
 		before, after, oneSided := c.comparedListeners(p)
+		before, after = c.was.withoutRoutes(before, isRequested), c.now.withoutRoutes(after, wasRequested)
 		skipped = append(skipped, oneSided...)
 		bothHaveListeners := len(before) > 0 && len(after) > 0
 		pairs := pairListeners(before, after)

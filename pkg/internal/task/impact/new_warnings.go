@@ -20,7 +20,7 @@ var unreviewedRules = []string{
 	// Spelling and deprecation.
 	"deprecated-field", "enum-case", "json-lenient", "yaml-boolean",
 	// Limits of the input, which notes state.
-	"cluster-ambiguous", "dump-without-endpoints", "limit-exceeded", "no-assignment", "template-unrendered",
+	"dump-without-endpoints", "limit-exceeded", "no-assignment", "template-unrendered",
 	// The gate has its own reasons for these.
 	"config-path-not-found", "eds-empty-update", "eds-path-not-found", "istio-gateway-condition", "istio-object-invalid",
 	reasonRegex, "route-cluster-unknown",

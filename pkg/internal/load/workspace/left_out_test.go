@@ -1,0 +1,68 @@
+package workspace
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestProxiesGetHostsOrAreNamed(t *testing.T) {
+	hosts := cartHosts()
+	sound := staticProxy("", cartCluster(), cartListener("v1"))
+	starved := staticProxy("", cartCluster(), cartListener("v2"))
+	differing := staticProxy("", cartCluster()+"  connect_timeout: 2s\n", cartListener("v2"))
+	template := strings.Replace(starved, "port_value: 80", `port_value: "${PORT}"`, 1)
+	requesting := staticProxy("", cartCluster(), requestingListener())
+	routes := "resources:\n" + cartRoutes("main", "v2")
+
+	for name, tt := range map[string]struct {
+		files   project
+		paths   string
+		emptyIn string // the file in which an empty subset is reported
+		leftOut string
+	}{
+		"equal proxy":     {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved}, ".", "edge.yaml", ""},
+		"equal neighbour": {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved}, "eds.yaml", "", "edge.yaml"},
+		"differing proxy": {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": differing}, ".", "", "edge.yaml"},
+		"test proxy":      {project{"eds.yaml": hosts, "envoy.yaml": sound, "envoy-dev.yaml": starved}, ".", "", "envoy-dev.yaml"},
+		"labelled hosts":  {project{"mesh-eds.yaml": hosts, "mesh.yaml": sound, "edge.yaml": starved}, ".", "", "edge.yaml"},
+		"template":        {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml.tmpl": template}, ".", "", "edge.yaml.tmpl"},
+		"other folder":    {project{"eds.yaml": hosts, "envoy.yaml": sound, "demo/envoy.yaml": starved}, ".", "", ""},
+		"no cluster":      {project{"hosts/a.yaml": hosts, "proxy/b.yaml": starved}, ".", "", "proxy/b.yaml"},
+		"named cluster":   {project{"hosts/a.yaml": hosts, "proxy/b.yaml": starved}, "hosts proxy/b.yaml", "proxy/b.yaml", ""},
+		"two candidates":  {project{"east/a.yaml": hosts, "west/a.yaml": hosts, "proxy/b.yaml": starved}, "east west proxy/b.yaml", "", "proxy/b.yaml"},
+		"own hosts":       {project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved, "edge-eds.yaml": hosts}, "eds.yaml", "", ""},
+		"own hosts above": {project{"demo/a.yaml": hosts, "envoy.yaml": starved, "eds/cart.yaml": hosts}, "demo", "", ""},
+		"hosts of a third": {
+			project{"eds.yaml": hosts, "envoy.yaml": sound, "edge.yaml": starved, "mesh.yaml": sound, "mesh-eds.yaml": hosts}, "eds.yaml", "", "edge.yaml",
+		},
+		"requested routes": {project{"eds/cart.yaml": hosts, "envoy.yaml": requesting, "rds.yaml": routes}, ".", "rds.yaml", ""},
+		"two requesters":   {project{"eds/cart.yaml": hosts, "envoy.yaml": requesting, "edge.yaml": requesting, "rds.yaml": routes}, ".", "eds/cart.yaml", ""},
+		"no listener":      {project{"eds/cart.yaml": hosts, "cds.yaml": cartCluster(), "rds.yaml": routes}, ".", "eds/cart.yaml", ""},
+		"fixture":          {project{"eds.yaml": hosts, "envoy.yaml": sound, "testdata/a.yaml": strings.ReplaceAll(hosts, "v1", "v3")}, ".", "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			tt.files.write(t)
+			v, err := openWith(t, Config{}).Validate(t.Context(), strings.Fields(tt.paths))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			var emptyIn, leftOut []string
+			for _, f := range v.Findings {
+				if f.Rule == "destination-without-hosts" {
+					emptyIn = append(emptyIn, f.File)
+				}
+			}
+			for _, note := range v.Notes {
+				if files, _, found := strings.Cut(note.Text, ` may use "cart"`); found {
+					leftOut = append(leftOut, files)
+				}
+			}
+			if !slices.Equal(emptyIn, strings.Fields(tt.emptyIn)) || !slices.Equal(leftOut, strings.Fields(tt.leftOut)) {
+				t.Errorf("got %v and the notes %q, want a warning in %q and a note on %q", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.leftOut)
+			}
+		})
+	}
+}
