@@ -198,9 +198,9 @@ func (x *leftOutFinder) readFolder(p waitingProxy) {
 			linked = append(linked, name)
 		} else if f := x.readIfWanted(name); f != nil {
 			files = append(files, f)
-			for _, name := range unpairedNames(f) {
+			for _, assignment := range unpairedNames(f) {
 				hasAssignments = true
-				x.supplied[request{p.folder, name}] = true
+				x.supplied[request{p.folder, assignment}] = true
 			}
 		}
 	}

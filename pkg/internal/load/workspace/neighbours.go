@@ -55,6 +55,9 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 	}
 	if own != nil {
 		subject := []*File{own}
+		if own.Deployments == nil { // it may hold its clusters itself
+			Link(subject)
+		}
 		found.Notes = append(found.Notes, w.newLeftOutFinder(subject, found.Files, s.seen).notes(subject, "")...)
 	}
 	return found
@@ -64,10 +67,13 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 // the assignments that do not affect those files. Copies of the files that are among the inputs are also paired by name.
 func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names ...string) Neighbourhood {
 	s := w.newSearch(names...)
-	var unpaired []*File
+	var paired, unpaired []*File
 	for _, f := range inputs {
-		isChosen := s.focus.has(f.Name) && !f.Referenced
-		if isChosen && slices.ContainsFunc(f.Resources, lacksCluster) {
+		switch {
+		case !s.focus.has(f.Name), f.Referenced:
+		case !slices.ContainsFunc(f.Resources, lacksCluster):
+			paired = append(paired, f)
+		default:
 			own := new(*f)
 			own.File = new(*f.File)
 			s.focus.addSubject(own)
@@ -84,7 +90,7 @@ func (w *Workspace) NeighboursAmong(ctx context.Context, inputs []*File, names .
 	Link(found.Files)
 
 	leftOut := w.newLeftOutFinder(inputs, found.Files, s.seen)
-	found.Notes = append(found.Notes, leftOut.notes(unpaired, "")...)
+	found.Notes = append(found.Notes, leftOut.notes(slices.Concat(paired, unpaired), "")...)
 	return found
 }
 

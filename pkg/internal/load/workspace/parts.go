@@ -15,7 +15,7 @@ import (
 type part struct {
 	rendering string // the name of that input
 	files     []*File
-	notes     diag.Notes
+	notes     diag.Notes     // about the proxies that were left out
 	mesh      Mesh           // of all parts; only the first has it
 	leftOut   *leftOutFinder // likewise
 }

@@ -80,7 +80,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 		byName.add(c.Name, s.locationOf(c), c)
 	}
 
-	found := map[*eds.Resource][]*eds.Resource{} // by cluster
+	found := map[*eds.Resource][]*eds.Resource{} // the assignments of each cluster
 	var sharings []sharing
 	for _, a := range assignments {
 		candidates, passedOver := byName.nearest(a.Name, s.locationOf(a), limit)
@@ -106,13 +106,13 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 		}
 	}
 
-	for c, candidates := range found {
+	for c, hosts := range found {
 		switch {
 		case s.HasHosts(c): // nearer pairs take precedence
-		case len(candidates) > 1:
+		case len(hosts) > 1:
 			s.ambiguous[c] = true
 		default:
-			s.paired[c] = candidates[0]
+			s.paired[c] = hosts[0]
 		}
 	}
 	s.share(sharings)
