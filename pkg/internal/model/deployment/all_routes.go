@@ -141,7 +141,7 @@ func (s *Set) absolute(name string) string {
 	return filepath.Join(s.cwd, name)
 }
 
-func (s *Set) usersOf(r *eds.Resource) []*Deployment { return s.users()[s.asListed(r)] }
+func (s *Set) usersOf(r *eds.Resource) []*Deployment { return s.users()[s.originalOf(r)] }
 
 // findUsers returns the deployments whose routes or mirrors lead to each cluster. Unknown routes may lead to any cluster of
 // their proxy.
@@ -155,7 +155,7 @@ func (s *Set) findUsers() map[*eds.Resource][]*Deployment {
 		}
 
 		for _, cluster := range used {
-			if r := s.asListed(d.Assignment(cluster)); r != nil {
+			if r := s.originalOf(d.Assignment(cluster)); r != nil {
 				users[r] = append(users[r], d)
 			}
 		}

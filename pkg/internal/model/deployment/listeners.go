@@ -70,7 +70,7 @@ func (d *Deployment) assignmentOfReceivers(cluster string) *eds.Resource {
 	var found []*eds.Resource
 	for _, proxy := range d.receivers {
 		if r := proxy.clusters[cluster]; r != nil && !d.set.ambiguous[r] {
-			found = append(found, d.set.asListed(r))
+			found = append(found, d.set.originalOf(r))
 		}
 	}
 	return only(grouping.Distinct(found))

@@ -87,8 +87,8 @@ func (s *Set) SharesAssignment(cluster *eds.Resource) bool {
 
 // HaveSameAssignment reports whether two clusters share an assignment.
 func (s *Set) HaveSameAssignment(a, b *eds.Resource) bool {
-	return s.paired[a] != nil && s.asListed(s.paired[a]) == s.asListed(s.paired[b])
+	return s.paired[a] != nil && s.originalOf(s.paired[a]) == s.originalOf(s.paired[b])
 }
 
-// asListed returns the same resource for all clusters that share an assignment.
-func (s *Set) asListed(r *eds.Resource) *eds.Resource { return cmp.Or(s.originals[r], r) }
+// originalOf returns the same resource for all clusters that share an assignment.
+func (s *Set) originalOf(r *eds.Resource) *eds.Resource { return cmp.Or(s.originals[r], r) }
