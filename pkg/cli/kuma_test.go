@@ -106,6 +106,25 @@ func TestAnotherServerIsNotTakenForKuma(t *testing.T) {
 	expectRun(t, exit.Failure, "the server requires credentials", "fetch", server)
 }
 
+func TestSimilarMetadataKeepsBearer(t *testing.T) {
+	t.Parallel()
+	seen := new(traffic)
+	server := serveSnapshot(t, shopResources(socketListener).asSnapshot(t), ordinaryADS, seen.ofStreams(), seen.ofMessages())
+	token := saveIn(t, t.TempDir(), "token", "t0ken")
+
+	expectRun(t, exit.OK, "", "fetch", server, "--plaintext", "--bearer-token-file", token, "--node-metadata", "dataplane.region=eu")
+	if seen.count("Bearer t0ken") == 0 {
+		t.Errorf("want the token with Bearer: %q", seen.lines)
+	}
+}
+
+func TestKumaLacksTheDataplane(t *testing.T) {
+	t.Parallel()
+	refusal := errors.New(`resource "default.web" not found; create a Dataplane in Kuma CP first or pass it as an argument to kuma-dp`)
+	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return refusal }))
+	expectRun(t, exit.Failure, "does not register one.* hint: start .* its Dataplane first$", "fetch", server, "--as=kuma", "--node-id=default.web")
+}
+
 func TestWatchEndsIfItsNodeIsInUse(t *testing.T) {
 	t.Parallel()
 	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return errNodeInUse }))

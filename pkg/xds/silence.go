@@ -326,6 +326,8 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 			hint = "add --as kuma, and " + hint
 		}
 		return "Kuma got no token that it can read", []string{hint}
+	case has("create a Dataplane in Kuma CP first"):
+		return "Kuma has no Dataplane for this node, and edsctl does not register one", []string{"start the proxy and read it with 'edsctl fetch --admin', or apply its Dataplane first"}
 	case has("too_many_pings"):
 		return "the server refuses keepalive pings at this interval", []string{"raise the interval in the bootstrap or --keepalive, or lower the server's keepalive enforcement (MinTime)"}
 	case err.Code == codes.Unimplemented:

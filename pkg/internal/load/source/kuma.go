@@ -2,7 +2,7 @@ package source
 
 import (
 	"errors"
-	"strings"
+	"regexp"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
@@ -15,11 +15,14 @@ import (
 // stopped. Soon after the stream ends it deletes the Dataplane, even one that was registered by other means.
 const dataplaneKey = "dataplane.resource"
 
+// kumaKey matches the keys of the node metadata that kuma-dp sets. Other control planes use names such as dataplane.region.
+var kumaKey = regexp.MustCompile(`^dataplane\.(admin|appProbeProxy|dns|proxyType|readinessReporter|resource|token)(\.|$)`)
+
 // IsKuma reports whether a node belongs to Kuma, judging by the value of --as or by the metadata that kuma-dp sets. Kuma
 // allows one stream per node id, so connecting as a live proxy can lock that proxy out.
 func IsKuma(preset string, node *corev3.Node) bool {
 	for key := range node.GetMetadata().GetFields() {
-		if strings.HasPrefix(key, "dataplane.") {
+		if kumaKey.MatchString(key) {
 			return true
 		}
 	}
