@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
@@ -111,5 +112,31 @@ func TestShiftIsAsExactAsTheReleaseAndIdempotent(t *testing.T) {
 	}
 	if inexact < 100 {
 		t.Errorf("only %d shares were inexact, and only those can change when they are repeated", inexact)
+	}
+}
+
+// A hash ring only approximates a share, and so do host and locality weights that are rounded one after the other.
+func TestApproximateShiftIsIdempotent(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]simulator{"ring": under(diag.Envoy, "ring_hash", false), "weighted": weighted} {
+		random := rand.New(rand.NewPCG(3, 4))
+		for range 60 {
+			var specs string
+			for _, keys := range []string{"zone=a,hostname=new", "zone=a", "zone=b", "zone=b"} {
+				specs += fmt.Sprintf("%s,weight=%d ", keys, 1+random.IntN(20))
+			}
+			cla, target := build(t, specs), float64(100+random.IntN(800))/1000
+
+			once, outcomes, err := solve(t, cla, "hostname=new", target, run)
+			if err != nil {
+				t.Fatalf("%s, %v of %s: %v", name, target, weightsOf(cla), err)
+			}
+			if before, err := run(cla); err != nil || differ(outcomes[0].Moves[0].Before, before.Endpoints[0].Share) {
+				t.Errorf("%s, %v of %s: %v does not begin at the old share: %v", name, target, weightsOf(cla), outcomes[0].Moves, err)
+			}
+			if twice, _, err := solve(t, once, "hostname=new", target, run); err != nil || weightsOf(twice) != weightsOf(once) {
+				t.Errorf("%s, %v of %s: %s becomes %s, %v", name, target, weightsOf(cla), weightsOf(once), weightsOf(twice), err)
+			}
+		}
 	}
 }

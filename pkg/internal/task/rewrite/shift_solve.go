@@ -45,17 +45,51 @@ func ParseShare(text string) (float64, error) {
 	return percent / 100, nil
 }
 
+// maxRounds ends the rounds of solveShift if two simulators keep pulling the weights apart.
+const maxRounds = 10
+
 // solveShift returns a copy of cla in which the selected endpoints get the target share of all requests under every
 // simulator, and the outcome under each. There must be at least one simulator.
+//
+// Weights that only approximate the share may be the start for closer ones. So the solver runs on its own result until that
+// stays, and a repeated shift has nothing left to change.
+func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+	refs, err := s.Select(cla) // only once, because it may match on weights
+	if err != nil {
+		return nil, nil, err
+	}
+	shifted, outcomes, err := solveOnce(cla, s, refs, target, simulators)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	for range maxRounds {
+		closer, after, err := solveOnce(shifted, s, refs, target, simulators)
+		if closer == shifted || isUnreachable(err) {
+			break
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+
+		for i := range after {
+			after[i].Moves[0].Before = outcomes[i].Moves[0].Before
+		}
+		shifted, outcomes = closer, after
+	}
+	return shifted, outcomes, nil
+}
+
+// solveOnce is one round of solveShift for the endpoints in refs. It returns cla itself if it finds no closer weights.
 //
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
 // estimates that factor, rounds the weights and checks them by simulation, so it needs no knowledge of individual policies.
 // The weights of the larger side stay if the share is then as exact; otherwise they change as little as possible. Locality
 // weights change only if endpoint weights cannot give the share.
-func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+func solveOnce(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, refs []selector.Ref, target float64, simulators []simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	problems := make([]*shiftProblem, len(simulators))
 	for i, run := range simulators {
-		p, err := newShiftProblem(cla, s, run)
+		p, err := newShiftProblem(cla, refs, run)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -182,11 +216,7 @@ func solveAll(problems []*shiftProblem) (*trial, error) {
 	return both, err
 }
 
-func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, run simulator) (*shiftProblem, error) {
-	refs, err := s.Select(cla)
-	if err != nil {
-		return nil, err
-	}
+func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref, run simulator) (_ *shiftProblem, err error) {
 	p := &shiftProblem{original: cla, selected: map[selector.Ref]bool{}, simulate: run}
 	for _, r := range refs {
 		p.selected[r] = true
