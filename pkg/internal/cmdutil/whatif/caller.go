@@ -26,7 +26,8 @@ import (
 // CallerFlags supply what the input does not say about the proxy and its requests.
 type CallerFlags struct {
 	NodeLocality, LocalCluster string
-	metadataMatch, Runtime     []keyValue
+	metadataMatch              []labelMatch
+	Runtime                    []keyValue
 	resolve                    []keyValue
 }
 

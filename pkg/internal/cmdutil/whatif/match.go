@@ -14,16 +14,27 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
-// parseMatch takes a list or an object for JSON. The key may be spelled out, as in a selector.
-func parseMatch(s string) (keyValue, error) {
-	match, err := parseKeyValue(s)
-	if err == nil && isJSON(match.Value) && !json.Valid([]byte(match.Value)) {
-		return keyValue{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", match.Value, strconv.Quote(match.Value))
+// labelMatch is one value of --metadata-match.
+type labelMatch struct {
+	keyValue
+	isExact bool // written KEY:=JSON, so the labels of the hosts do not decide its type
+}
+
+// parseMatch takes a list or an object for JSON. The key may be spelled in any way that create accepts for an envoy.lb label.
+func parseMatch(s string) (labelMatch, error) {
+	pair, err := parseKeyValue(s)
+	if err != nil {
+		return labelMatch{}, err
 	}
-	if field, err := hostfield.Parse(match.Key, hostfield.Host); err == nil && field.Label.Namespace == hostfield.SubsetNamespace {
-		match.Key = field.Label.Key
+	if isJSON(pair.Value) && !json.Valid([]byte(pair.Value)) {
+		return labelMatch{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", pair.Value, strconv.Quote(pair.Value))
 	}
-	return match, err
+
+	key, isExact := strings.CutSuffix(pair.Key, ":")
+	if field, err := hostfield.Parse(key, hostfield.Host); err == nil && field.Label.Namespace == hostfield.SubsetNamespace {
+		key = field.Label.Key
+	}
+	return labelMatch{keyValue{key, pair.Value}, isExact}, nil
 }
 
 // isJSON tells whether a value of metadata is written as a list or an object.
@@ -38,7 +49,7 @@ func (o *CallerFlags) matchFor(cla *endpointv3.ClusterLoadAssignment) map[string
 	out := map[string]any{}
 	for _, m := range o.metadataMatch {
 		out[m.Key] = metadataValue(m.Value)
-		if hasLabel(cla, m.Key, m.Value) {
+		if !m.isExact && hasLabel(cla, m.Key, m.Value) {
 			out[m.Key] = m.Value
 		}
 	}

@@ -3,6 +3,7 @@ package hostlist
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
@@ -39,7 +40,9 @@ func ParseSpec(spec string) (*Host, error) {
 			return nil, err
 		}
 	}
-	if err := hostfield.CheckDistinct(h.Settings); err != nil {
+
+	labels := slices.DeleteFunc(slices.Clone(h.Settings), func(s hostfield.Setting) bool { return !s.IsLabel() })
+	if err := hostfield.CheckDistinct(labels); err != nil {
 		return nil, err
 	}
 	return h, nil
