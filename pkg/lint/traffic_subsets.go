@@ -53,13 +53,12 @@ func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
 func (w *walk) subsetHealth(selections route.Selections) {
 	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
-	hasListener := func(s route.Selection) bool { return s.Chain().Listener != nil }
-	knowsListeners := slices.ContainsFunc(selections.Routes, hasListener) && selections.HasAllRoutes()
+	used, spare := separateSpareRoutes(selections)
 	hasDownHost := w.hasDownHost()
-	for _, selection := range selections.Routes {
-		isSpare := knowsListeners && !hasListener(selection)
-		hasNothingToReport := !hasDownHost && !w.reportsEmptySubsets(selection)
-		if isSpare || hasNothingToReport || selection.FilterMayChooseSubset() {
+	for i, selection := range slices.Concat(used, spare) {
+		reportsEmpty := i < len(used) && w.reportsEmptySubsets(selection)
+		hasNothingToReport := !hasDownHost && !reportsEmpty
+		if hasNothingToReport || selection.FilterMayChooseSubset() {
 			continue
 		}
 
@@ -69,13 +68,28 @@ func (w *walk) subsetHealth(selections route.Selections) {
 				continue
 			}
 			isChecked[name] = true
-			w.checkSubset(subset.Match, selection)
+			w.checkSubset(subset.Match, selection, reportsEmpty)
 		}
 	}
 }
 
+// separateSpareRoutes sets apart the routes that no listener requests, if the input has all listeners and one leads to the cluster.
+func separateSpareRoutes(selections route.Selections) (used, spare []route.Selection) {
+	for _, selection := range selections.Routes {
+		if selection.Chain().Listener != nil {
+			used = append(used, selection)
+		} else {
+			spare = append(spare, selection)
+		}
+	}
+	if len(used) == 0 || !selections.HasAllRoutes() {
+		return selections.Routes, nil
+	}
+	return used, spare
+}
+
 // checkSubset reports a subset that is in panic or has no usable host.
-func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
+func (w *walk) checkSubset(match map[string]any, selection route.Selection, reportsEmpty bool) {
 	r := *w.c.Resource
 	r.Cluster = w.c.Cluster
 	if !w.hasDownHost() && plainlyMatches(&r, match) {
@@ -91,7 +105,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection) {
 
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
-		if w.reportsEmptySubsets(selection) && needsSubset(&r, selection, match) && result.Unavailable > 0 {
+		if reportsEmpty && needsSubset(&r, selection, match) && result.Unavailable > 0 {
 			w.report(emptySubsetProblem(subject))
 		}
 		return

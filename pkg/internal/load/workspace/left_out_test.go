@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 func TestProxiesGetHostsOrAreNamed(t *testing.T) {
@@ -64,5 +66,22 @@ func TestProxiesGetHostsOrAreNamed(t *testing.T) {
 				t.Errorf("got %v and the notes %q, want a warning in %q and a note on %q", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.leftOut)
 			}
 		})
+	}
+}
+
+// The listener that requests the routes may be outside the input.
+func TestUnrequestedRoutesKeepTheirPanicWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	down := "192.0.2.2, port_value: 80}}}, health_status: UNHEALTHY, metadata: {filter_metadata: {envoy.lb: {version: v2}}}"
+	project{
+		"cds.yaml": cartCluster(), "lds.yaml": cartListener("v1"), "rds.yaml": "resources:\n" + cartRoutes("other", "v2"),
+		"eds/cart.yaml": strings.Replace(cartHosts(), "192.0.2.2, port_value: 80}}}", down, 1),
+	}.write(t)
+
+	isAboutSubset := func(f diag.Finding) bool { return strings.Contains(f.Message, "panic in subset version=v2") }
+	for _, path := range []string{".", "eds"} {
+		if v := validatePath(t, path); !slices.ContainsFunc(v.Findings, isAboutSubset) {
+			t.Errorf("%s: got %v, want a warning about the subset", path, summarize(v))
+		}
 	}
 }
