@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"regexp"
@@ -40,6 +41,44 @@ func TestSwitchOutsideThePathsIsNotIdle(t *testing.T) {
 				t.Errorf("with an old weight of %d, the gate on %s exits %d, want %d:\n%s", oldWeight, path, code, want, stdout)
 			}
 		}
+	}
+}
+
+func TestProxyOutsideThePathsMaySendRequests(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+	oneHost, _, _ := strings.Cut(sharedCartHosts, "  - endpoint: {address: {socket_address: {address: 192.0.2.2")
+	idle, busy := cartBesideDocs(0), cartBesideDocs(100)
+	unrelated := strings.ReplaceAll(busy, "cart", "shop")
+
+	for name, tt := range map[string]struct {
+		others, changed repository
+		flags           string
+		want            int
+	}{
+		"in another folder":    {others: repository{"far/envoy.yaml": busy}, want: exit.Findings},
+		"with its own hosts":   {others: repository{"far/envoy.yaml": busy, "far/eds.yaml": sharedCartHosts}, want: exit.OK},
+		"gives up the cluster": {others: repository{"edge.yaml": busy}, changed: repository{"edge.yaml": unrelated}, want: exit.Findings},
+		"never had it":         {others: repository{"edge.yaml": unrelated}, changed: repository{"edge.yaml": unrelated + "# x\n"}, want: exit.OK},
+		"given by flag":        {others: repository{"envoy.yaml": busy}, flags: "--cluster envoy.yaml", want: exit.Findings},
+	} {
+		t.Run(name, func(t *testing.T) {
+			before, after := repository{"envoy.yaml": idle, "eds/cart.yaml": sharedCartHosts}, repository{"eds/cart.yaml": oneHost}
+			maps.Copy(before, tt.others)
+			maps.Copy(after, tt.changed)
+			before.commit(t)
+			for file, text := range after {
+				if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			stdout, _, code := runMain(t, strings.Fields("diff --base HEAD --gate harm --max-load 2 eds "+tt.flags)...)
+			if code != tt.want {
+				t.Errorf("the gate exits %d, want %d:\n%s", code, tt.want, stdout)
+			}
+		})
 	}
 }
 

@@ -102,6 +102,15 @@ func (x *leftOutFinder) addWaiting(index map[string][]waitingProxy, f *File) {
 // LeftOut returns the proxies that may get an assignment of the inventory, but were not linked with it.
 func (inv *Inventory) LeftOut(r *eds.Resource) []LeftOut { return inv.leftOut.find(r) }
 
+// HasUnlinkedProxy reports whether the search saw a proxy outside the inputs that asks for an assignment, and has no hosts of its own.
+func (inv *Inventory) HasUnlinkedProxy(r *eds.Resource) bool {
+	x := inv.leftOut
+	if x == nil || !isSeparate(r) {
+		return false
+	}
+	return slices.ContainsFunc(x.unlinkedProxies()[r.Name], func(p waitingProxy) bool { return !x.hasOwnHosts(p, r) })
+}
+
 // find returns every proxy that waits for an assignment without a cluster. If the assignment has one, only the linked proxies of its
 // folder count, and in a comparison those of all folders. x may be nil.
 func (x *leftOutFinder) find(r *eds.Resource) (found []LeftOut) {

@@ -170,6 +170,8 @@ type comparison struct {
 	// These are kept for reviewDeadRoutes and reviewEmptySubsets.
 	addedTargets, editedTargets []newTarget
 
+	outsideChange func() outsideChange
+
 	// These are set if there is a Checkout.
 	advisors       [2]*rendering.Advisor
 	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
@@ -185,6 +187,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.lastLines = map[fileLine]int{}
+	c.outsideChange = sync.OnceValue(c.findOutsideChange)
 
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.was.newNames = c.files.newNames

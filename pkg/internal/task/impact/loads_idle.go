@@ -1,10 +1,14 @@
 package impact
 
 import (
+	"bytes"
+	"context"
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -17,16 +21,50 @@ func (c *comparison) staysIdle(u *update) bool {
 	if isNarrowed || !c.now.isIdle(u.now) || !c.was.isIdle(u.was) {
 		return false
 	}
-	return !c.readsChangeOutsidePaths()
+	return !c.outsideChange().mayHideRoutesTo(u.Old) && !c.now.HasUnlinkedProxy(u.New)
 }
 
-// readsChangeOutsidePaths reports whether the old side may have the new version of a file, and so hide the old routes.
-func (c *comparison) readsChangeOutsidePaths() bool {
+// outsideChange describes the changed files outside the paths. Neither side reads their old versions.
+type outsideChange struct {
+	isRead   bool     // both sides read the new version of one
+	oldTexts [][]byte // of those that configured a proxy
+}
+
+func (c *comparison) findOutsideChange() (found outsideChange) {
 	if c.Checkout == nil {
-		return false
+		return found
 	}
-	return slices.ContainsFunc(c.Checkout.Changed, func(name string) bool {
-		return c.now.idleFacts().isRead[workspace.AbsPath(name)] && !c.Checkout.InScope(name)
+
+	isRead := grouping.Set(slices.Collect(maps.Keys(c.now.contents)), workspace.AbsPath)
+	for _, name := range c.Checkout.Changed {
+		if c.Checkout.InScope(name) {
+			continue
+		}
+		was, now := c.was.textOrNil(name), c.now.textOrNil(name)
+		if bytes.Equal(was, now) { // Changed also has files that were only touched
+			continue
+		}
+
+		found.isRead = found.isRead || isRead[workspace.AbsPath(name)]
+		if configuresProxy(was) {
+			found.oldTexts = append(found.oldTexts, was)
+		}
+	}
+	return found
+}
+
+func (s *side) textOrNil(name string) []byte {
+	text, err := s.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
+	if err != nil {
+		return nil
+	}
+	return text
+}
+
+// mayHideRoutesTo reports whether the old side may lack a route that led to an assignment.
+func (o outsideChange) mayHideRoutesTo(r *eds.Resource) bool {
+	return o.isRead || slices.ContainsFunc(o.oldTexts, func(text []byte) bool {
+		return bytes.Contains(text, []byte(r.Name)) || bytes.Contains(text, []byte(r.ClusterName()))
 	})
 }
 
@@ -40,17 +78,12 @@ func (r *Result) noteIdle(groups []hostGroup) {
 // idleFacts is what isIdle needs to know about all files of a side.
 type idleFacts struct {
 	hasTemplate bool                // one that was not evaluated, and may be a proxy
-	isRead      map[string]bool     // by absolute path
 	isAwaited   map[string]bool     // the assignments that a cluster without hosts asks for
 	aggregates  map[string][]string // by member
 }
 
 func (s *side) findIdleFacts() idleFacts {
-	facts := idleFacts{isRead: map[string]bool{}, isAwaited: map[string]bool{}, aggregates: map[string][]string{}}
-	for name := range s.contents {
-		facts.isRead[workspace.AbsPath(name)] = true
-	}
-
+	facts := idleFacts{isAwaited: map[string]bool{}, aggregates: map[string][]string{}}
 	for _, f := range s.roots() {
 		facts.hasTemplate = facts.hasTemplate || f.Unevaluated()
 		for _, r := range f.Used() {
@@ -75,13 +108,16 @@ func (s *side) isIdle(a *workspace.Assignment) bool {
 	if a.Deployment == nil || s.idleFacts().hasTemplate {
 		return false
 	}
+	if a.Cluster != nil && a.Cluster.FromFlag { // the proxy that lent the cluster is not among those of the side
+		return false
+	}
 	if !lacksEDS(a.Resource) && s.idleFacts().isAwaited[a.Name] {
 		return false
 	}
 
 	hosts := s.sharedHostsOf(a.Resource)
 	users := append([]clusterOfProxy{{a.Deployment, a.ClusterName()}}, hosts.users...)
-	if slices.ContainsFunc(users, func(user clusterOfProxy) bool { return !knowsRoutes(user.proxy, user.name) }) {
+	if slices.ContainsFunc(users, func(user clusterOfProxy) bool { return !s.knowsRoutes(user.proxy, user.name) }) {
 		return false
 	}
 
@@ -97,12 +133,13 @@ func (s *side) isIdle(a *workspace.Assignment) bool {
 }
 
 // knowsRoutes reports whether the input has a route to a cluster, or else a bootstrap with all routes. d may be nil.
-func knowsRoutes(d *deployment.Deployment, cluster string) bool {
+func (s *side) knowsRoutes(d *deployment.Deployment, cluster string) bool {
 	if d == nil {
 		return false
 	}
 	return slices.ContainsFunc(d.UsersOf(cluster), func(user *deployment.Deployment) bool {
-		return len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
+		hasRoutes := len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
+		return hasRoutes && s.proxyOf[user] != nil
 	})
 }
 
