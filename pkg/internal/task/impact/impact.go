@@ -191,7 +191,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.was.newNames = c.files.newNames
-	c.proxies = matchSides(c.was.proxies, c.now.proxies, c.was.proxyKey, c.now.proxyKey)
+	c.proxies = c.pairProxies()
 	c.lendStaticClusters()
 	c.updates = c.pairAssignments()
 	c.unlinked = c.findUnlinked()

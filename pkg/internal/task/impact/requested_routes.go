@@ -1,6 +1,10 @@
 package impact
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
 
 // routesID names a route configuration on both sides.
 type routesID struct{ file, name string }
@@ -14,6 +18,38 @@ func (s *side) requestedRoutes() map[routesID]bool {
 		}
 	}
 	return requested
+}
+
+// pairProxies gives no partner to the routes that a removed proxy leaves behind, or that an added one takes. They are not another
+// version of that proxy.
+func (c *comparison) pairProxies() []proxyPair {
+	before, oldRoutes := c.was.separateRoutes(c.now.requestedRoutes())
+	after, newRoutes := c.now.separateRoutes(c.was.requestedRoutes())
+
+	pairs := matchSides(before, after, c.was.proxyKey, c.now.proxyKey)
+	for _, p := range newRoutes {
+		pairs = append(pairs, proxyPair{New: p})
+	}
+	for _, p := range oldRoutes {
+		pairs = append(pairs, proxyPair{Old: p})
+	}
+	return pairs
+}
+
+// separateRoutes sets apart the proxies that consist only of route configurations which the other side has requested.
+func (s *side) separateRoutes(requested map[routesID]bool) (proxies, routes []*proxy) {
+	isUnrequested := func(rc eds.RouteConfig) bool {
+		return !requested[routesID{s.pairedName(rc.File), rc.Message.GetName()}]
+	}
+	for _, p := range s.proxies {
+		hasOnlyRoutes := p.Bootstrap == nil && len(p.Listeners())+len(p.clusters) == 0
+		if hasOnlyRoutes && !slices.ContainsFunc(p.RouteConfigs(), isUnrequested) {
+			routes = append(routes, p)
+		} else {
+			proxies = append(proxies, p)
+		}
+	}
+	return proxies, routes
 }
 
 // withoutRoutes leaves out the route configurations without a listener that the other side has requested. They would seem to be
