@@ -20,61 +20,38 @@ func cartBesideDocs(weight int) string {
 	return proxy + "  - {name: docs, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}\n"
 }
 
-// The old side has the new version of a file outside the paths, so a busy cluster can look idle on both sides.
-func TestSwitchOutsideThePathsIsNotIdle(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
-	}
-	oneHost, _, _ := strings.Cut(sharedCartHosts, "  - endpoint: {address: {socket_address: {address: 192.0.2.2")
-
-	for oldWeight, want := range map[int]int{0: exit.OK, 100: exit.Findings} {
-		repository{"edge.yaml": cartBesideDocs(oldWeight), "eds/cart.yaml": sharedCartHosts}.commit(t)
-		for name, text := range map[string]string{"edge.yaml": cartBesideDocs(0), "eds/cart.yaml": oneHost} {
-			if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-
-		for _, path := range []string{".", "eds"} {
-			stdout, _, code := runMain(t, "diff", "--base", "HEAD", "--gate", "harm", "--max-load", "2", path)
-			if code != want {
-				t.Errorf("with an old weight of %d, the gate on %s exits %d, want %d:\n%s", oldWeight, path, code, want, stdout)
-			}
-		}
-	}
-}
-
-func TestProxyOutsideThePathsMaySendRequests(t *testing.T) {
+func TestClusterIsIdleOnlyIfThePathsShowIt(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
 	}
 	oneHost, _, _ := strings.Cut(sharedCartHosts, "  - endpoint: {address: {socket_address: {address: 192.0.2.2")
 	idle, busy := cartBesideDocs(0), cartBesideDocs(100)
-	unrelated := strings.ReplaceAll(busy, "cart", "shop")
 
 	for name, tt := range map[string]struct {
-		others, changed repository
-		flags           string
-		want            int
+		before repository
+		args   string
+		want   int
 	}{
-		"in another folder":    {others: repository{"far/envoy.yaml": busy}, want: exit.Findings},
-		"with its own hosts":   {others: repository{"far/envoy.yaml": busy, "far/eds.yaml": sharedCartHosts}, want: exit.OK},
-		"gives up the cluster": {others: repository{"edge.yaml": busy}, changed: repository{"edge.yaml": unrelated}, want: exit.Findings},
-		"never had it":         {others: repository{"edge.yaml": unrelated}, changed: repository{"edge.yaml": unrelated + "# x\n"}, want: exit.OK},
-		"given by flag":        {others: repository{"envoy.yaml": busy}, flags: "--cluster envoy.yaml", want: exit.Findings},
+		"whole repository":         {args: ".", want: exit.OK},
+		"folder of the proxy":      {args: "site", want: exit.OK},
+		"routes outside the paths": {args: "site/eds", want: exit.Findings},
+		"borrowed cluster":         {args: "site/eds --cluster site/envoy.yaml", want: exit.Findings},
+		"switched away":            {before: repository{"site/envoy.yaml": busy}, args: ".", want: exit.Findings},
+		"switched outside":         {before: repository{"site/envoy.yaml": busy}, args: "site/eds", want: exit.Findings},
+		"proxy without hosts":      {before: repository{"far/envoy.yaml": busy}, args: ".", want: exit.Findings},
+		"proxy with its own hosts": {before: repository{"far/envoy.yaml": busy, "far/eds.yaml": sharedCartHosts}, args: ".", want: exit.OK},
 	} {
 		t.Run(name, func(t *testing.T) {
-			before, after := repository{"envoy.yaml": idle, "eds/cart.yaml": sharedCartHosts}, repository{"eds/cart.yaml": oneHost}
-			maps.Copy(before, tt.others)
-			maps.Copy(after, tt.changed)
+			before := repository{"site/envoy.yaml": idle, "site/eds/cart.yaml": sharedCartHosts}
+			maps.Copy(before, tt.before)
 			before.commit(t)
-			for file, text := range after {
+			for file, text := range map[string]string{"site/envoy.yaml": idle, "site/eds/cart.yaml": oneHost} {
 				if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
 
-			stdout, _, code := runMain(t, strings.Fields("diff --base HEAD --gate harm --max-load 2 eds "+tt.flags)...)
+			stdout, _, code := runMain(t, strings.Fields("diff --base HEAD --gate harm --max-load 2 "+tt.args)...)
 			if code != tt.want {
 				t.Errorf("the gate exits %d, want %d:\n%s", code, tt.want, stdout)
 			}

@@ -170,7 +170,7 @@ type comparison struct {
 	// These are kept for reviewDeadRoutes and reviewEmptySubsets.
 	addedTargets, editedTargets []newTarget
 
-	outsideChange func() outsideChange
+	leavesPaths func() bool // see readsOutsidePaths
 
 	// These are set if there is a Checkout.
 	advisors       [2]*rendering.Advisor
@@ -187,7 +187,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	}
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.lastLines = map[fileLine]int{}
-	c.outsideChange = sync.OnceValue(c.findOutsideChange)
+	c.leavesPaths = sync.OnceValue(c.readsOutsidePaths)
 
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.was.newNames = c.files.newNames

@@ -1,14 +1,10 @@
 package impact
 
 import (
-	"bytes"
-	"context"
-	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -21,51 +17,21 @@ func (c *comparison) staysIdle(u *update) bool {
 	if isNarrowed || !c.now.isIdle(u.now) || !c.was.isIdle(u.was) {
 		return false
 	}
-	return !c.outsideChange().mayHideRoutesTo(u.Old) && !c.now.HasUnlinkedProxy(u.New)
+	return !c.leavesPaths() && !c.now.HasUnlinkedProxy(u.New)
 }
 
-// outsideChange describes the changed files outside the paths. Neither side reads their old versions.
-type outsideChange struct {
-	isRead   bool     // both sides read the new version of one
-	oldTexts [][]byte // of those that configured a proxy
-}
-
-func (c *comparison) findOutsideChange() (found outsideChange) {
+// readsOutsidePaths reports whether a comparison with a revision uses a file that the paths do not include. Both sides may
+// then have its new routes, and the search that found it may have missed another proxy.
+func (c *comparison) readsOutsidePaths() bool {
 	if c.Checkout == nil {
-		return found
+		return false
 	}
-
-	isRead := grouping.Set(slices.Collect(maps.Keys(c.now.contents)), workspace.AbsPath)
-	for _, name := range c.Checkout.Changed {
-		if c.Checkout.InScope(name) {
-			continue
-		}
-		was, now := c.was.textOrNil(name), c.now.textOrNil(name)
-		if bytes.Equal(was, now) { // Changed also has files that were only touched
-			continue
-		}
-
-		found.isRead = found.isRead || isRead[workspace.AbsPath(name)]
-		if configuresProxy(was) {
-			found.oldTexts = append(found.oldTexts, was)
+	for name := range c.now.contents {
+		if !c.Checkout.InScope(name) {
+			return true
 		}
 	}
-	return found
-}
-
-func (s *side) textOrNil(name string) []byte {
-	text, err := s.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
-	if err != nil {
-		return nil
-	}
-	return text
-}
-
-// mayHideRoutesTo reports whether the old side may lack a route that led to an assignment.
-func (o outsideChange) mayHideRoutesTo(r *eds.Resource) bool {
-	return o.isRead || slices.ContainsFunc(o.oldTexts, func(text []byte) bool {
-		return bytes.Contains(text, []byte(r.Name)) || bytes.Contains(text, []byte(r.ClusterName()))
-	})
+	return false
 }
 
 // noteIdle says why hosts whose shares change have no load factors.
@@ -105,7 +71,7 @@ func hasHosts(r *eds.Resource) bool { return r != nil && r.Kind() == eds.KindAss
 
 // isIdle reports whether the input proves that nothing sends requests to the hosts of an assignment.
 func (s *side) isIdle(a *workspace.Assignment) bool {
-	if a.Deployment == nil || s.idleFacts().hasTemplate {
+	if s.idleFacts().hasTemplate {
 		return false
 	}
 	if a.Cluster != nil && a.Cluster.FromFlag { // the proxy that lent the cluster is not among those of the side
@@ -117,8 +83,14 @@ func (s *side) isIdle(a *workspace.Assignment) bool {
 
 	hosts := s.sharedHostsOf(a.Resource)
 	users := append([]clusterOfProxy{{a.Deployment, a.ClusterName()}}, hosts.users...)
-	if slices.ContainsFunc(users, func(user clusterOfProxy) bool { return !s.knowsRoutes(user.proxy, user.name) }) {
-		return false
+	for _, user := range users {
+		routed := user.proxy.Assignment(user.name)
+		if !hasHosts(routed) || s.sharedHostsOf(routed) != hosts { // the routes are linked with another version of the hosts
+			return false
+		}
+		if !s.knowsRoutes(user.proxy, user.name) {
+			return false
+		}
 	}
 
 	for _, cluster := range grouping.Distinct(grouping.Map(users, func(user clusterOfProxy) string { return user.name })) {
@@ -132,11 +104,8 @@ func (s *side) isIdle(a *workspace.Assignment) bool {
 	return true
 }
 
-// knowsRoutes reports whether the input has a route to a cluster, or else a bootstrap with all routes. d may be nil.
+// knowsRoutes reports whether the input has a route to a cluster, or else a bootstrap with all routes.
 func (s *side) knowsRoutes(d *deployment.Deployment, cluster string) bool {
-	if d == nil {
-		return false
-	}
 	return slices.ContainsFunc(d.UsersOf(cluster), func(user *deployment.Deployment) bool {
 		hasRoutes := len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
 		return hasRoutes && s.proxyOf[user] != nil

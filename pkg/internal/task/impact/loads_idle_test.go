@@ -48,6 +48,16 @@ func TestIdleClusterHasNoLoadFactors(t *testing.T) {
 	}
 }
 
+func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
+	t.Parallel()
+	withProd := func(hosts ...string) files {
+		f := webOf("", "9")
+		f["eds-prod.yaml"] = webOf("", hosts...)["eds.yaml"]
+		return f
+	}
+	checkLoadVerdicts(t, []verdictCase{{"eds-prod.yaml", withProd("1", "2", "3"), withProd("1"), "fail load x3"}})
+}
+
 func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
 	t.Parallel()
 	idle := to("/", "cluster: xds")
