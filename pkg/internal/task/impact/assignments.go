@@ -111,6 +111,7 @@ func (c *comparison) compareAssignments() error {
 
 // keyAgainst returns the key of diff.Match, with a path that includes the ConfigMap. Against mere EDS files, the assignments of
 // a proxy go by the paths that it loads.
+// A lone west.yaml or west/eds.yaml thus goes with the copy in the directory west.
 func (s *side) keyAgainst(others []workspace.Assignment) func(*eds.Resource) pairing.Key {
 	byLoadedPath := !s.Whole && !slices.ContainsFunc(others, workspace.Assignment.HasOwnCluster)
 	return func(r *eds.Resource) pairing.Key {

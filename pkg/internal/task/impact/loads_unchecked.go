@@ -39,6 +39,8 @@ func (g loadGap) String() string {
 }
 
 // loadGapOf returns the reason why the load factors of a group's traffic do not count.
+// The factors within each subset still apply if a route's weights are placeholders. A change of a runtime_fraction is checked,
+// but a change of only the subset that such a route selects is not.
 func (c *comparison) loadGapOf(g hostGroup, t *diff.Traffic) loadGap {
 	switch {
 	case hostload.UsesDNSNames(t.Before) || hostload.UsesDNSNames(t.After):

@@ -11,6 +11,7 @@ import (
 )
 
 // comparedAssignments leaves out the assignments that were not asked for, and those that the other side cannot have.
+// A client that rejects one of these, and accepted it before, fails the gate even if the file had other errors already.
 func comparedAssignments(before, after Side, name string) (was, now []workspace.Assignment, notes diag.Notes) {
 	was, now = selectedAssignments(before, after, name), selectedAssignments(after, before, name)
 

@@ -27,6 +27,8 @@ type newTarget struct {
 }
 
 // newTargetsOf returns the targets of a route, or of all routes below another node.
+// It leaves out mirrors, destinations with a weight of 0 and the routes that istiod generates, so those get neither
+// dead-route nor empty-subset.
 func (c *comparison) newTargetsOf(n *node, p proxyPair, r *Result) (targets []newTarget) {
 	if !c.comparesAll() || c.generated {
 		return nil

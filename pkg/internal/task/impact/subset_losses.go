@@ -208,6 +208,8 @@ func subsetParts(s *simulate.Subset) []simulate.Subset {
 }
 
 // poolHarms finds what requests lose whichever subset they select: all hosts, or a larger share to drops.
+// An idle cluster may have callers that the routes do not show, so losing all its hosts fails if it has no subsets, or a fallback
+// that serves requests without labels. It passes if each of its routes has a weight of 0 and selects a subset.
 func (u *update) poolHarms() ([]subsetHarm, error) {
 	before, after, err := u.simulateSubset(diff.Pair{Old: asOnePool(u.routed.Old), New: asOnePool(u.routed.New)}, nil, nil)
 	if err != nil {

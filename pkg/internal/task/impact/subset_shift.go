@@ -103,6 +103,7 @@ func joinReplacedSubsets(p proxyPair, moves []*subsetMove, isVariable func(label
 }
 
 // mayBeSameSubset is false if the requests leave hosts that stay in service, as in a switch from blue to green.
+// It is true if a relabelled host keeps serving the route, or if all old hosts leave service, as in a rolling update.
 func mayBeSameSubset(p proxyPair, was, now simulate.Target) (bool, error) {
 	before, oldErr := p.Old.simulateTarget(was, diag.Envoy)
 	after, err := p.New.simulateTarget(now, diag.Envoy)
