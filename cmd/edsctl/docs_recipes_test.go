@@ -45,6 +45,14 @@ const recipeListener = `  listeners:
             virtual_hosts: [{name: shop, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: checkout}}]}]
 `
 
+// recipeProxies is a local cluster, for zone-aware routing.
+const recipeProxies = `
+cluster_name: proxies
+endpoints:
+- locality: {region: eu, zone: a}
+  lb_endpoints: [{endpoint: {address: {socket_address: {address: 198.51.100.2, port_value: 80}}}}]
+`
+
 const recipeBootstrap = `
 node: {id: edge-1, cluster: edge}
 dynamic_resources:
@@ -67,6 +75,8 @@ func newRecipeShell(t *testing.T, bin, line string) *exampleShell {
 		"new.yaml":   strings.Replace(assignment, "192.0.2.3", "192.0.2.4", 1),
 		"envoy.yaml": textOf(t, "testdata/example/shop/envoy.yaml") + recipeListener,
 		"hosts.csv":  textOf(t, "testdata/example/hosts.csv"),
+
+		"proxies.yaml": recipeProxies,
 	}
 	if strings.Contains(line, "HOST:PORT") || strings.Contains(line, "--bootstrap") {
 		shell.serve("edsctl serve deploy")
