@@ -54,6 +54,7 @@ func probeOrder(first, n int, seed uint32) iter.Seq[int] {
 }
 
 // mt19937 is the 32-bit Mersenne Twister with the initialization by one value (std::mt19937).
+// It is written out here because it must match the C++ standard library bit for bit.
 type mt19937 struct {
 	state [624]uint32
 	index int

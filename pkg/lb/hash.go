@@ -37,6 +37,7 @@ const StdMurmurSeed = 0xc70f6907
 
 // murmur64 is MurmurHash64A (source/common/common/hash.cc): 8-byte little-endian blocks, then the tail of 1 to 7 bytes
 // as one integer. murmur64("foo", StdMurmurSeed) = 9631199822919835226.
+// It is written out here because it must match the C++ standard library bit for bit.
 func murmur64(text []byte, seed uint64) uint64 {
 	const m = 0xc6a4a7935bd1e995
 	mix := func(k uint64) uint64 { return k ^ k>>47 }

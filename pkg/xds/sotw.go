@@ -89,6 +89,7 @@ func (s *sotwSubscription) holds(string) (string, bool) { return s.version, true
 
 func (s *sotwSubscription) drop(string) {}
 
+// next puts the type URL in every request, although Envoy does not.
 func (s *sotwSubscription) next() (proto.Message, Ack) {
 	if !s.pending || s.paused {
 		return nil, NoAck

@@ -18,6 +18,7 @@ type inquiry struct {
 }
 
 // mayAddNames reports whether the caller allows more assignments to be requested than it has named.
+// Only state-of-the-world streams need that, and a program that calls this package directly never allows it.
 func (r *runner) mayAddNames(ctx context.Context) bool {
 	return r.session.proxy != nil && !r.session.delta && connfail.ContactOf(ctx).IsWithheld != nil
 }

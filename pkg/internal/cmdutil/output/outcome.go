@@ -85,6 +85,8 @@ func (r *Outcome) Exit(stopped error) error {
 }
 
 // NoteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
+// After an unreadable input, validate writes only the files that do not exist yet, and so does fetch after a partial answer.
+// A run that is interrupted or has no result writes no file.
 func NoteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
 	if cmd == nil || code != exit.Failure && code != exit.Unanswered {
 		return

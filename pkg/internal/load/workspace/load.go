@@ -131,6 +131,7 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 }
 
 // resolveFollowed applies AsDocumented to the referenced files that have it, although the file that names them does not.
+// Apart from that and its rules, a referenced file takes its settings from the overrides of the file that names it.
 func (w *Workspace) resolveFollowed(f *File) {
 	if f.Profile.Validation.AsDocumented {
 		return

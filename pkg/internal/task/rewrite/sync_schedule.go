@@ -32,6 +32,9 @@ func postponeAll(changes []change) {
 }
 
 // schedule postpones the part of the plan that a running Envoy cannot take in one update.
+// New hosts are added in batches if adding them at once would overload a host or make requests fail while they start. They are
+// assumed to answer already, so panic or failover alone causes only a warning. A departure waits if it would cause panic,
+// failover, an empty subset or a load above the limit while the new hosts start.
 func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 	if len(p.warming) == 0 {
 		return nil

@@ -15,6 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+// The flow diagram is laid out in Go, so that the page needs no script library.
+
 // A flow diagram has about flowRows rows, and a node has at most flowBranches children. The rest is folded.
 const (
 	flowRows     = 30

@@ -145,7 +145,7 @@ func healthyCell(r *simulate.Result) layout.Cell {
 	count := countHealth(layout.PointersTo(r.Endpoints))
 	text := count.text("")
 	if lacksHealth(r) {
-		text = fmt.Sprintf("%d assumed", len(r.Endpoints))
+		text = fmt.Sprintf("%d assumed", len(r.Endpoints)) // their health is unknown, which clients treat as healthy
 	}
 	return layout.NumberCell(text, float64(count.healthy)/float64(max(len(r.Endpoints), 1)))
 }
