@@ -165,7 +165,7 @@ func sourceServers(c *Context, s *corev3.ApiConfigSource) *refusal {
 	const message = "envoy.config.core.v3.ApiConfigSource"
 	isGRPC := isGRPCSource(s)
 	names, services, maxServices := len(s.GetClusterNames()), len(s.GetGrpcServices()), 1
-	if c.guardOn("envoy.restart_features.xds_failover_support") {
+	if c.guardOn("envoy.restart_features.xds_failover_support") { // the second service is the failover
 		maxServices = 2
 	}
 	atNames, atServices := diag.Path{}.Field("cluster_names"), diag.Path{}.Field("grpc_services")

@@ -39,7 +39,8 @@ func Highest(before, after *simulate.Result) (highest Load, ok bool) {
 }
 
 // HighestAcross is Highest for requests that are divided among subsets or the members of an aggregate cluster. Many of those
-// hosts may have been almost idle, so each may grow to the former average weighted by requests.
+// hosts may have been almost idle, so each may grow to the former average weighted by requests, which is the sum of the
+// squares of the old shares.
 func HighestAcross(before, after *simulate.Result) (highest Load, ok bool) {
 	was, _ := servingHosts(before)
 	weightedAverage := 0.0

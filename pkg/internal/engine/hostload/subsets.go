@@ -18,7 +18,7 @@ type Subsets map[string]map[string]any
 func (s Subsets) Add(match map[string]any) { s[route.SubsetName(match)] = match }
 
 // LabelledSubsets returns the requests without metadata and each subset of a cluster that has one of the hosts, except for the
-// subsets of single hosts, which come and go.
+// subsets of single hosts, which come and go. A label that is a list counts as one value, even under list_as_any.
 func LabelledSubsets(cluster *clusterv3.Cluster, hosts []Host, envoyVersion int) Subsets {
 	labels := grouping.Distinct(grouping.Map(hosts, Host.GetMetadata)) // hosts share equal metadata
 

@@ -43,6 +43,7 @@ func queryAsHeader(q *routev3.QueryParameterMatcher) *routev3.HeaderMatcher {
 }
 
 // widenedConditions returns the conditions of the edited routes that all requests of a replaced route meet, or may meet.
+// Each condition must be wide enough by itself, so splitting a route for GET|POST into one for each method counts as a loss.
 func widenedConditions(replaced *requestSet, edited []*requestSet, clients []diag.Client, b *eds.Bootstrap) (certain, undecided []string) {
 	for _, was := range replaced.values {
 		for _, route := range edited {

@@ -1,6 +1,14 @@
 // Package drift finds the proxies of a fleet whose configuration is out of date. It inspects the pages of each proxy, compares
 // it with a reference or with the other proxies, and groups equal differences.
 //
+// Besides endpoints, it compares:
+//
+//   - the settings of EDS clusters, and routes from RDS, if both sides show them;
+//   - other clusters from CDS, against a control plane or the proxy's CDS file;
+//   - the destinations of a listener from LDS, if both sides have a listener of that name;
+//   - which listeners exist, against the proxy's LDS file or a control plane that has some listeners for the node;
+//   - static clusters, their hosts and the destinations of static listeners, against a bootstrap.
+//
 // Most proxies hold the same clusters, so each distinct cluster is decoded, stored and compared only once.
 package drift
 

@@ -58,7 +58,8 @@ func (s *snapshot) routingWith(newListeners map[string]*listener, newRoutes map[
 	return listeners, routes
 }
 
-// usedClusters returns the clusters that routes and filters name.
+// usedClusters returns the clusters that routes and filters name. It leaves out the members of an aggregate cluster, so a file that
+// breaks one of those gets no caution.
 func usedClusters(listeners []eds.Listener, routes map[string]*routeConfig) map[string]bool {
 	used := map[string]bool{}
 	for name := range usagesOf(listeners, routes) {

@@ -95,8 +95,8 @@ const (
 	CodeRejectedEarlier Code = "rejected_earlier"
 	// Any state: the control plane keeps closing the connection, probably because of the proxy's keepalive pings.
 	CodeStreamsReset Code = "streams_reset"
-	// Any state: some of the proxy's REST polls have failed, and edsctl cannot tell whether they still do. It must [see the next
-	// poll](diagnosis.md#failed-polls) to find out, so you get this for saved pages, or if no poll ends while it waits.
+	// Any state: some of the proxy's REST polls have failed, and edsctl cannot tell whether they still do. It must see the next
+	// poll to find out, so you get this for saved pages, or if no poll ends while it waits.
 	CodePollsFailed Code = "polls_failed"
 	// In sync: there was nothing to compare the proxy with. Pass `--against`, or another proxy with the same EDS clusters.
 	CodeNotCompared Code = "not_compared"

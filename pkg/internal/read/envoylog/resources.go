@@ -15,7 +15,7 @@ type Resource struct {
 
 const (
 	constraintFailed = "Proto constraint validation failed ("
-	maxResources     = 20
+	maxResources     = 20 // of those printed in one log, only the first are kept for validation
 )
 
 type resourcePatterns struct{ constraint, marker, start *regexp.Regexp }

@@ -13,7 +13,8 @@ const (
 	endOfHost   = 10 // requests, for those to one host
 )
 
-// logEnd is the part of the access logs by which some requests are judged.
+// logEnd is the part of the access logs by which some requests are judged. At one request a second, 20 failures followed by 120
+// successes lie before it, and get only a warning. Without times, all 140 requests are in it.
 type logEnd struct {
 	byAge     map[int64]int // the requests of each recent second
 	successes map[int64]int // those of them that show a recovery

@@ -139,7 +139,8 @@ func overridingClusters(routes *routev3.RouteConfiguration, filter string) []str
 	return clusters
 }
 
-// effectOfFailedCall returns what becomes of requests if the service of a filter cannot be reached.
+// effectOfFailedCall returns what becomes of requests if the service of a filter cannot be reached. They fail if all of
+// them need the call. The effect is only possible if some do, and a warning if the filter fails open.
 func effectOfFailedCall(config proto.Message) Effect {
 	m := config.ProtoReflect()
 	field := func(name protoreflect.Name) protoreflect.FieldDescriptor { return m.Descriptor().Fields().ByName(name) }

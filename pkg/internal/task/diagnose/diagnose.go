@@ -1,6 +1,9 @@
 // Package diagnose says why requests fail, why configuration is not applied, or why a host gets the share that it does. It
 // decides none of that itself: it joins the findings of validate, the facts about proxies, the results of simulations and the
 // events in logs, and orders them along the chain from the control plane to the host.
+//
+// It leaves out what carries no user traffic: the load_assignment of an EDS cluster, which Envoy ignores, the routes that remain
+// only while a listener drains, and the listeners for readiness, statistics and admin pages.
 package diagnose
 
 import (
