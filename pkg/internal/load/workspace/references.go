@@ -21,6 +21,8 @@ import (
 type PathMapping struct{ From, To string }
 
 // ReadReferenced reads a file that the configuration in another file references, and returns the path at which it was found.
+// Unless Config.PathMap translates the path, it tries the path itself and its endings in and near the directory of that other
+// file, and last the top of the work tree.
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	name, candidates := w.placesOf(from, name)
 	missing := fs.ErrNotExist
