@@ -53,7 +53,8 @@ func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
 func (w *walk) subsetHealth(selections route.Selections) {
 	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
-	used, spare := separateSpareRoutes(selections)
+	used, spare := selections.SeparateSpare()
+	isDisputed := selections.DisputedSubsets(w.c.Deployment, w.c.Resource)
 	hasDownHost := w.hasDownHost()
 	for i, selection := range slices.Concat(used, spare) {
 		reportsEmpty := i < len(used) && w.reportsEmptySubsets(selection)
@@ -68,24 +69,9 @@ func (w *walk) subsetHealth(selections route.Selections) {
 				continue
 			}
 			isChecked[name] = true
-			w.checkSubset(subset.Match, selection, reportsEmpty)
+			w.checkSubset(subset.Match, selection, reportsEmpty && !isDisputed[name])
 		}
 	}
-}
-
-// separateSpareRoutes sets apart the routes that no listener requests, if the input has all listeners and one leads to the cluster.
-func separateSpareRoutes(selections route.Selections) (used, spare []route.Selection) {
-	for _, selection := range selections.Routes {
-		if selection.Chain().Listener != nil {
-			used = append(used, selection)
-		} else {
-			spare = append(spare, selection)
-		}
-	}
-	if len(used) == 0 || !selections.HasAllRoutes() {
-		return selections.Routes, nil
-	}
-	return used, spare
 }
 
 // checkSubset reports a subset that is in panic or has no usable host.

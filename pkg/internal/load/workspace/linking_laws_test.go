@@ -174,3 +174,48 @@ func TestRepositoryHasTheFindingsOfItsAssignments(t *testing.T) {
 		t.Errorf("%d empty subsets were found and %d skipped, so the repositories do not vary", found, skipped)
 	}
 }
+
+func TestRoutesOfOneEnvironmentDoNotBlameAnother(t *testing.T) {
+	v1, v2 := cartHosts(), strings.Replace(cartHosts(), "192.0.2.2, port_value: 80}}}", "192.0.2.2, port_value: 80}}}, metadata: {filter_metadata: {envoy.lb: {version: v2}}}", 1)
+	prod := "resources:\n" + cartRoutes("main", "v1")
+	staging := prod + cartRoute("v2")
+	folders := func(prodHosts, stagingHosts string) project {
+		return project{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/prod.yaml": prodHosts, "eds/staging.yaml": stagingHosts}
+	}
+
+	for name, tt := range map[string]struct {
+		files   project
+		paths   string
+		emptyIn string
+		isNoted bool
+	}{
+		"folders":         {folders(v1, v2), ".", "", true},
+		"one folder":      {project{"routes-prod.yaml": prod, "routes-staging.yaml": staging, "eds-prod.yaml": v1, "eds-staging.yaml": v2}, ".", "", true},
+		"one label":       {project{"routes.yaml": prod, "routes-staging.yaml": staging, "eds.yaml": v1, "eds-staging.yaml": v2}, ".", "", true},
+		"common subset":   {folders(strings.ReplaceAll(v1, "v1", "v3"), v2), ".", "eds/prod.yaml", true},
+		"advice":          {folders(v1, v1), "eds/staging.yaml cds.yaml rds/staging.yaml", "eds/staging.yaml", false},
+		"one assignment":  {project{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/cart.yaml": v1}, ".", "eds/cart.yaml", false},
+		"one route table": {project{"rds.yaml": staging, "eds/north.yaml": v1, "eds/south.yaml": v2}, ".", "eds/north.yaml", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			tt.files["cds.yaml"] = cartCluster()
+			tt.files.write(t)
+			v, err := openWith(t, Config{}).Validate(t.Context(), strings.Fields(tt.paths))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			var emptyIn []string
+			for _, f := range v.Findings {
+				if f.Rule == "destination-without-hosts" {
+					emptyIn = append(emptyIn, f.File)
+				}
+			}
+			isNoted := slices.ContainsFunc(v.Notes, func(n diag.Note) bool { return strings.HasPrefix(n.Text, "some subsets of cart are not checked") })
+			if !slices.Equal(emptyIn, strings.Fields(tt.emptyIn)) || isNoted != tt.isNoted {
+				t.Errorf("got %v and the notes %q, want a warning in %q, and a note: %t", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.isNoted)
+			}
+		})
+	}
+}

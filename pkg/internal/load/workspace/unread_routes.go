@@ -3,28 +3,47 @@ package workspace
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// unreadRoutesNotes names, in one note, the clusters in which a validation would miss an empty subset.
-func unreadRoutesNotes(files []*File) diag.Notes {
-	var names []string
+// unreadRoutesNotes names the clusters in which a validation would miss an empty subset, in one note for each cause.
+func unreadRoutesNotes(files []*File) (notes diag.Notes) {
+	var unread, disputed []string
 	for _, f := range files {
 		if options := f.Profile.Validation; options.AssignmentsOnly || coverage.OnlyGRPC(options.Clients) {
 			continue
 		}
 		for _, r := range f.writtenResources() {
-			if r.Kind() == eds.KindAssignment && route.HasUnreadRoutes(f.Deployments.Of(r), r) {
-				names = append(names, r.ClusterName())
+			switch d := f.Deployments.Of(r); {
+			case r.Kind() != eds.KindAssignment:
+			case route.HasUnreadRoutes(d, r):
+				unread = append(unread, r.ClusterName())
+			case hasDisputedSubsets(d, r):
+				disputed = append(disputed, r.ClusterName())
 			}
 		}
 	}
-	if len(names) == 0 {
-		return nil
-	}
 
-	const format = "no route to %s was read, so the subsets are not checked; give --cluster both the clusters and their routes"
-	return diag.Notes{diag.Notef(route.UncheckedSubsets, format, phrase.Names(names))}
+	if len(unread) > 0 {
+		const format = "no route to %s was read, so the subsets are not checked; give --cluster both the clusters and their routes"
+		notes.Add(diag.Notef(route.UncheckedSubsets, format, phrase.Names(unread)))
+	}
+	if len(disputed) > 0 {
+		const format = "some subsets of %s are not checked, because several assignments and routes could go together; " +
+			"validate each assignment with only its own cluster and routes"
+		notes.Add(diag.Notef(route.UncheckedSubsets, format, phrase.Names(grouping.Distinct(disputed))))
+	}
+	return notes
+}
+
+func hasDisputedSubsets(d *deployment.Deployment, r *eds.Resource) bool {
+	if !d.HasRivals(r) || !d.IsBesideCluster(r) || !r.HasSubsets() {
+		return false
+	}
+	return len(route.SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).DisputedSubsets(d, r)) > 0
 }

@@ -20,3 +20,8 @@ func (d *Deployment) IsBesideCluster(r *eds.Resource) bool {
 	}
 	return d.set.locate(r.File).dir == d.set.locate(r.NamedBy.File).dir || len(d.set.lastResorts[r.Name]) > 0
 }
+
+// HasRivals reports whether the cluster of an assignment has other assignments too. d may be nil.
+func (d *Deployment) HasRivals(r *eds.Resource) bool {
+	return d != nil && d.set != nil && d.set.contested[r.NamedBy]
+}

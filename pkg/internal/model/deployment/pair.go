@@ -65,6 +65,7 @@ func (s *Set) pairVersions(assignments, referenced []*eds.Resource) {
 		distinct, _ := distinctClusters(candidates)
 		for _, c := range distinct {
 			s.replaced[a] = append(s.replaced[a], attachCluster(a, c))
+			s.contested[c] = true
 		}
 	}
 }
@@ -107,6 +108,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 	}
 
 	for c, hosts := range found {
+		s.contested[c] = s.HasHosts(c) || len(hosts) > 1
 		switch {
 		case s.HasHosts(c): // nearer pairs take precedence
 		case len(hosts) > 1:

@@ -31,6 +31,7 @@ type Set struct {
 	replaced  map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
 	paired    map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
 	ambiguous map[*eds.Resource]bool            // the clusters with several assignments, whose hosts therefore remain unknown
+	contested map[*eds.Resource]bool            // the clusters with several assignments, even if one takes precedence
 	originals map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
 
 	lastResorts              map[string][]*eds.Resource // see findLastResorts
@@ -60,7 +61,7 @@ func Link(files ...*eds.File) *Set { return Inputs{}.Link(files...) }
 func (inputs Inputs) Link(files ...*eds.File) *Set {
 	s := &Set{
 		inputs: inputs, clusterFiles: soleFiles{}, routeFiles: soleFiles{}, owners: map[proto.Message]group{},
-		paired: map[*eds.Resource]*eds.Resource{}, ambiguous: map[*eds.Resource]bool{},
+		paired: map[*eds.Resource]*eds.Resource{}, ambiguous: map[*eds.Resource]bool{}, contested: map[*eds.Resource]bool{},
 		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
 		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
 		docs: map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{},
