@@ -74,7 +74,8 @@ func isSeparate(r *eds.Resource) bool {
 	return r.Kind() == eds.KindAssignment && !isInline(r) && r.Shape != eds.ShapeConfigDump && !r.Shape.ListsHosts()
 }
 
-// addWaiting indexes the clusters of a file that lack hosts. A text that cannot be evaluated asks for every name that it has.
+// addWaiting indexes the clusters of a file that lack hosts. A text that cannot be evaluated asks for every name that it has,
+// apart from those of its static clusters.
 func (x *leftOutFinder) addWaiting(index map[string][]waitingProxy, f *File) {
 	switch {
 	case f.template != nil && f.template.hasOutput:
@@ -86,7 +87,7 @@ func (x *leftOutFinder) addWaiting(index map[string][]waitingProxy, f *File) {
 		if f.Unevaluated() {
 			proxy.template = f
 		}
-		for _, name := range x.wanted.namesIn(f.Data) {
+		for _, name := range withoutStaticClusters(x.wanted.namesIn(f.Data), f.Data) {
 			index[name] = append(index[name], proxy)
 		}
 	case f.isWrittenConfig():

@@ -85,3 +85,34 @@ func TestUnrequestedRoutesKeepTheirPanicWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestTemplateDoesNotAskForItsStaticCluster(t *testing.T) {
+	const (
+		head   = "node: {id: {{ .ID }}}\nstatic_resources:\n  clusters:\n"
+		static = "    type: STATIC\n    load_assignment:\n      cluster_name: cart\n"
+		served = "    type: EDS\n    eds_cluster_config: {eds_config: {ads: {}}}\n"
+		cart   = "  - name: cart\n"
+		other  = "  - name: {{ .Name }}\n" + served
+	)
+	for name, tt := range map[string]struct {
+		clusters string
+		isNamed  bool
+	}{
+		"static first":        {cart + static + other, false},
+		"static last":         {other + cart + static, false},
+		"served":              {cart + served, true},
+		"choice of fields":    {cart + "{{- if .Static }}\n" + static + "{{- else }}\n" + served + "{{- end }}\n", true},
+		"choice of a cluster": {"{{- if .Static }}\n" + cart + static + "{{- else }}\n" + cart + served + "{{- end }}\n", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			project{"hosts/a.yaml": cartHosts(), "proxy/envoy.yaml": head + tt.clusters}.write(t)
+
+			notes := validatePath(t, ".").Notes
+			isNamed := slices.ContainsFunc(notes, func(n diag.Note) bool { return strings.Contains(n.Text, `may use "cart"`) })
+			if isNamed != tt.isNamed {
+				t.Errorf("got the notes %q, want the template named: %t", notes.Format(nil), tt.isNamed)
+			}
+		})
+	}
+}
