@@ -131,7 +131,7 @@ func (x *leftOutFinder) find(r *eds.Resource) (found []LeftOut) {
 	for _, p := range grouping.Distinct(proxies) {
 		counts := r.Cluster == nil || p.folder == home || x.config.Compared
 		if counts && !x.isCheckedWithSamples(p, r) && !x.hasOwnHosts(p, r) {
-			found = append(found, LeftOut{File: p.name, assignment: r.Name, doubt: x.doubtAbout(p, home), isExplained: x.seen.explained[p.name]})
+			found = append(found, LeftOut{File: p.name, assignment: r.Name, doubt: x.doubtAbout(p, r), isExplained: x.seen.explained[p.name]})
 		}
 	}
 	return found
@@ -144,10 +144,16 @@ func (x *leftOutFinder) isCheckedWithSamples(p waitingProxy, r *eds.Resource) bo
 	return isInput && !x.config.Compared && mentionsAny(p.template.Data, fileWords(r.File))
 }
 
-// doubtAbout says why a proxy was not linked with the assignments of a folder, if that is known.
-func (x *leftOutFinder) doubtAbout(p waitingProxy, home string) doubt {
+// doubtAbout says why a proxy was not linked with an assignment, if that is known.
+func (x *leftOutFinder) doubtAbout(p waitingProxy, r *eds.Resource) doubt {
+	home := x.folderOf(r.File)
 	if p.template == nil {
-		return x.seen.doubts[p.folder]
+		reason := x.seen.doubts[p.folder]
+		lostToAnother := reason == doubt{} && r.Cluster != nil && p.folder == home
+		if lostToAnother && x.config.Compared { // the routes of --cluster are not compared
+			reason.advice = "compare each proxy on its own, with --exclude for the others"
+		}
+		return reason
 	}
 
 	t := p.template.template
