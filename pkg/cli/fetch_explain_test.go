@@ -111,6 +111,9 @@ func TestRefusalOfClustersIsSaidOnce(t *testing.T) {
 		{"simulate @/web", "no --cluster", false},
 		{"simulate @", "no --cluster", false},
 		{"diff @/web @/web", "no differences found; not checked: clusters", false},
+		{"why @/web", "not checked: clusters", false},
+		{"why @/web -o json", "clusters, which the server does not supply", false},
+		{"why @/web --endpoint 192.0.2.9", "not checked: clusters", false},
 		{"validate @/web -v", "", true},
 		{"validate @/web --quiet", "", true},
 		{"validate @ -o junit", "", true},
@@ -123,6 +126,14 @@ func TestRefusalOfClustersIsSaidOnce(t *testing.T) {
 			t.Errorf("%s: exit code %d, want 0, %q and the note: %v\n%s", c.command, code, c.want, c.hasNote, output)
 		}
 	}
+}
+
+func TestDiffWithoutTrafficTableNamesRefusedClusters(t *testing.T) {
+	t.Parallel()
+	resources := shopResources(socketListener).without("lds", "rds", "cds")
+	before := "xds://" + resources.atAddress(t, onlyEDS) + "/web"
+	after := "xds://" + resources.with("cluster_name: web,", "cluster_name: web, policy: {endpoint_stale_after: 60s},").atAddress(t, onlyEDS) + "/web"
+	expectRun(t, 1, "not checked: clusters", "diff", before, after, "--plaintext")
 }
 
 func TestNamedFetchSurvivesUnavailableClusters(t *testing.T) {

@@ -310,6 +310,16 @@ func (set *Set) reportsRefusal(in *Live) bool {
 	return set.request.ReportsUnread && !in.Fetched.IsOwedClusters()
 }
 
+// LeavesRefusalToReport reports whether locality weights depend on refused clusters, and only the command's report can say so.
+func (set *Set) LeavesRefusalToReport() bool {
+	for _, in := range set.Live {
+		if in.snapshot != nil && in.snapshot.IsRefusalReported && len(in.snapshot.RefusedTypes()) > 0 {
+			return set.options.ClusterFile == ""
+		}
+	}
+	return false
+}
+
 // HasLateClusters reports whether the source is a control plane whose clusters did not come in time.
 func (in *Live) HasLateClusters() bool {
 	return in.Fetched != nil && in.Fetched.IsLate(served.Clusters)

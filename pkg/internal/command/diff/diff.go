@@ -254,8 +254,12 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	if err := r.outcome.WriteReports(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
 		return err
 	}
+
+	isBlank := out.Same() && out.Gate == nil && len(out.Other) == 0 && r.outcome.IsComplete()
+	if hasSummary := isBlank || out.Gate != nil; !hasSummary && r.inputs.LeavesRefusalToReport() {
+		_, _ = fmt.Fprintln(env.Stderr, "not checked: clusters")
+	}
 	if out.Same() {
-		isBlank := out.Gate == nil && len(out.Other) == 0 && r.outcome.IsComplete()
 		notes, unread := brief.ShownNotes(r.render(output.Target{})), r.inputs.UnreadTypes()
 		if isBlank && len(notes)+len(unread) > 0 { // a note alone would read as a failure to compare
 			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(unread))

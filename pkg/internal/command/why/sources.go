@@ -51,6 +51,14 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 	return others, sources, nil
 }
 
+// refusedClusters returns the gap that stands for the note about a server's refusal of clusters.
+func refusedClusters(set *inputs.Set) []diagnose.Gap {
+	if !set.LeavesRefusalToReport() {
+		return nil
+	}
+	return []diagnose.Gap{{What: "clusters, which the server does not supply, so it is unknown whether locality weights count"}}
+}
+
 // unreadRoutes returns a gap for each live source that was read without its listeners, because its address has names.
 func unreadRoutes(set *inputs.Set) (gaps []diagnose.Gap) {
 	for _, name := range set.Names {

@@ -138,7 +138,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	}
 
 	q.Sources = sources
-	q.Unread = unreadRoutes(set)
+	q.Unread = slices.Concat(refusedClusters(set), unreadRoutes(set))
 	q.Live = map[string]*source.Client{}
 	var read []*source.Source
 	for name, in := range set.Live {
