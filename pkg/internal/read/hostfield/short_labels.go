@@ -18,7 +18,11 @@ func (all ShortLabels) has(name string) bool {
 	if isField || name == "" || isUsualLabel(name) { // Parse knows the last
 		return false
 	}
-	return slices.ContainsFunc(all, func(keys map[string]bool) bool { return keys[name] })
+	return all.uses(name)
+}
+
+func (all ShortLabels) uses(key string) bool {
+	return slices.ContainsFunc(all, func(keys map[string]bool) bool { return keys[key] })
 }
 
 // expand spells out the name in a FIELD=VALUE if it is a short label.
@@ -48,8 +52,12 @@ func (all ShortLabels) ExpandHost(text string) (_ string, err error) {
 
 // ParseSettings is ParseSetting for several settings with commas between them. A comma belongs to a value unless a field follows it.
 func (all ShortLabels) ParseSettings(text string, owner Owner) (settings []Setting, _ error) {
-	startsField := func(rest string) bool {
+	startsField := func(part, rest string) bool {
 		name := NameOf(rest)
+		if isUsualLabel(name) && all.isFreeText(part, owner) {
+			return all.uses(name)
+		}
+
 		_, err := Parse(name, owner)
 		isPlace := placeName.MatchString(canonicalName(name, owner)) // to be refused, instead of ending up in a label
 		return err == nil || isPlace || all.has(name)
@@ -67,4 +75,14 @@ func (all ShortLabels) ParseSettings(text string, owner Owner) (settings []Setti
 		settings = append(settings, setting)
 	}
 	return settings, nil
+}
+
+// isFreeText reports whether the value of a setting may go on after a comma. A usual label without a prefix rarely holds a list.
+func (all ShortLabels) isFreeText(setting string, owner Owner) bool {
+	name := NameOf(setting)
+	if isUsualLabel(name) || endOfJSON(setting) > 0 {
+		return false
+	}
+	_, err := ParseSetting(setting+",", owner)
+	return err == nil || all.has(name)
 }

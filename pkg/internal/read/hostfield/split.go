@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// Split cuts FIELD=VALUE pairs at each comma that is outside a JSON value, and before a text for which startsField holds.
-func Split(text string, startsField func(rest string) bool) (parts []string) {
+// Split cuts FIELD=VALUE pairs at each comma outside a JSON value, if startsField holds for the pair before it and the text after it.
+func Split(text string, startsField func(part, rest string) bool) (parts []string) {
 	for at := endOfJSON(text); at < len(text); {
-		if text[at] != ',' || !startsField(text[at+1:]) {
+		if text[at] != ',' || !startsField(text[:at], text[at+1:]) {
 			at++
 			continue
 		}
@@ -20,7 +20,7 @@ func Split(text string, startsField func(rest string) bool) (parts []string) {
 }
 
 // SplitAll is Split at every comma outside a JSON value.
-func SplitAll(text string) []string { return Split(text, func(string) bool { return true }) }
+func SplitAll(text string) []string { return Split(text, func(_, _ string) bool { return true }) }
 
 // NameOf returns the FIELD of a text that starts with FIELD= or FIELD:=, or else "".
 func NameOf(text string) string {

@@ -32,6 +32,30 @@ func TestParseSettings(t *testing.T) {
 	}
 }
 
+func TestUsualLabelStaysInFreeText(t *testing.T) {
+	labels := ShortLabels{{"stage": true, "team": true}}
+	for text, want := range map[string][]string{
+		"metadata.app.tags=a,version=3":      {"a,version=3"},
+		"metadata.app.tags=none,canary=true": {"none,canary=true"},
+		"metadata.envoy.lb.x=a,version=3":    {"a,version=3"},
+		"team=a,version=3":                   {"a,version=3"},
+		"hostname=a,version=3":               {"a,version=3"},
+		"metadata.app.tags=a,stage=3":        {"a", "3"}, // in use
+		"metadata.app.tags:=1,version=3":     {"1", "3"},
+		"weight=2,version=3":                 {"2", "3"},
+		"version=3,canary=true":              {"3", "true"},
+	} {
+		settings, err := labels.ParseSettings(text, Host)
+		var got []string
+		for _, s := range settings {
+			got = append(got, s.Text)
+		}
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, %v; want %q", text, got, err, want)
+		}
+	}
+}
+
 // FuzzSplit checks that no text is lost.
 func FuzzSplit(f *testing.F) {
 	for _, text := range []string{"a=1,b=2", `a:={"b":",c="},d:=1,`, ":=,"} {
