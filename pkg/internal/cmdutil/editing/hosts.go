@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -123,11 +124,11 @@ func parseSet(selection string, fields []string, owner hostfield.Owner, labels h
 	return request, hostfield.CheckDistinct(request.Settings)
 }
 
-// joinedLabelWarnings names the values that look like two labels.
+// joinedLabelWarnings names the values that look like two labels. It skips secrets, because it quotes a part of the value.
 func joinedLabelWarnings(settings []hostfield.Setting) (warnings []rewrite.Remark) {
-	const format = `",%s=" is stored in the value of %s; to set two labels, write ",%s=" in its place`
+	const format = "%q is stored in the value of %s; to set two labels, write %s in its place" // no "KEY=", which would be redacted
 	for _, s := range settings {
-		if key, ok := s.SecondKey(); ok {
+		if key, ok := s.SecondKey(); ok && !redact.IsSecretHeader(s.Label.Key) {
 			note := diag.Notef("joined-labels", format, key, s.Name, hostfield.IntendedLabel(key).Field().Name)
 			warnings = append(warnings, rewrite.Warning(note))
 		}
