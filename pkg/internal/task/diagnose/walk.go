@@ -306,6 +306,9 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 		case n.Code == "untraced":
 			w.gap("the way of the request: "+n.Text, "")
 		case n.Code == "filters" && w.Endpoints == nil: // a gap, unless the question is about shares
+		case n.Code == admindump.DropsMayDiffer: // the fix of the cause says so too
+			n.Routine = true
+			w.addNotes(n)
 		case !admindump.IsStateRule(n.Code) && !slices.Contains(covered, n.Code):
 			w.addNotes(n)
 		}
