@@ -3,6 +3,12 @@ bootstrap_extensions:
 - name: envoy.bootstrap.internal_listener
   typed_config: {"@type": type.googleapis.com/envoy.extensions.bootstrap.internal_listener.v3.InternalListener}
 static_resources:
+  listeners:
+  - name: inner
+    internal_listener: {}
+    filter_chains:
+    - filters:
+      - {name: echo, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.network.echo.v3.Echo}}
   clusters:
   - name: backend
     type: STATIC
