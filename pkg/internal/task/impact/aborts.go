@@ -35,7 +35,7 @@ func (c *chainComparison) checkAborts(r *Result, was, now node) error {
 	r.Changes = append(r.Changes, c.located(change, was.at, now.at))
 	r.Traffic = traffic
 	if proto.Equal(was.Message, now.Message) { // one edit further up can reach every route of the chain
-		r.edit = edit{kind: editAborts, in: now.Flow.Parts()[0].Message, name: change.New}
+		r.edit = newEdit(editAborts, now.Flow.Parts()[0].Message, change.New)
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ func entriesOf(f *workspace.File) (entries []entry) {
 
 // reviewUnaccounted asks for a review of the resources in a changed file that were neither compared nor have an equal in its
 // other version. Only directories and revisions are held to that: of two single files, one may well have less, and notes say so.
-func (c *comparison) reviewUnaccounted(p filePair) {
+func (c *fileComparer) reviewUnaccounted(p filePair) {
 	before, after := c.was.entries[p.Old], c.now.entries[p.New]
 	hasReview := func(file string) bool {
 		return isUncompared(c.report.Results, file) || isUncompared(c.report.Results, c.files.newNames[file])

@@ -91,7 +91,7 @@ func (c *chainComparison) checkRouteAffinity(r *Result, was, now node) {
 
 // affinityReason is the failure for a change that ends the session affinity of a cluster. Its kind is the changed field.
 func (r *Result) affinityReason(change *diff.Change, d *deployment.Deployment, cluster string) Reason {
-	reason := r.notComputedReason(change).causedBy(edit{kind: editAffinity, in: d, name: cluster})
+	reason := r.notComputedReason(change).causedBy(newEdit(editAffinity, d, cluster))
 	reason.Level = Fail
 	reason.Message = theSubject + " loses session affinity"
 	reason.Check = ""

@@ -25,7 +25,7 @@ import (
 )
 
 // completeChanges gives each change of an assignment its effect and its place, and adds the rest, from remainingDifferences.
-func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Difference, p diff.Pair, clients []diag.Client) []diff.Change {
+func (c *clusterComparer) completeChanges(changes []diff.Change, rest []protodiff.Difference, p diff.Pair, clients []diag.Client) []diff.Change {
 	out := make([]diff.Change, 0, len(changes))
 	detailed := false
 	for _, change := range changes {

@@ -28,7 +28,7 @@ import (
 
 // pairAssignments matches the assignments of the sides. A version without a cluster or a bootstrap is given that of the other,
 // which decides what errors it has.
-func (c *comparison) pairAssignments() (updates []*update) {
+func (c *comparison) pairAssignments() (updates []*assignmentPair) {
 	before, after, notes := comparedAssignments(c.was.Side, c.now.Side, c.Name)
 	c.report.Notes = append(c.report.Notes, notes...)
 	before, after = c.withoutUnreached(before, c.was, c.now), c.withoutUnreached(after, c.now, c.was)
@@ -87,8 +87,8 @@ func (c *comparison) matchAssignments(before, after []workspace.Assignment) []di
 }
 
 // compareAssignments compares each pair of assignments.
-func (c *comparison) compareAssignments() error {
-	wait := parallel.Go(func() { workAhead(c.updates) }) // the loop below changes the comparison, and so takes one pair at a time
+func (c *clusterComparer) compareAssignments() error {
+	wait := parallel.Go(c.workAhead) // the loop below changes the comparison, and so takes one pair at a time
 	defer wait()
 	for i, u := range c.updates {
 		c.Progress(float64(i) / float64(len(c.updates)))
@@ -173,7 +173,7 @@ func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 }
 
 // compareAssignment compares two versions of one assignment and simulates both for each client.
-func (c *comparison) compareAssignment(u *update) (*Result, error) {
+func (c *clusterComparer) compareAssignment(u *update) (*Result, error) {
 	u.before, u.after = c.Simulation(u.was), c.Simulation(u.now)
 	if u.ignoresDrops {
 		u.after.Clusters = u.before.Clusters
@@ -199,17 +199,22 @@ func (c *comparison) compareAssignment(u *update) (*Result, error) {
 	return r, err
 }
 
-// update is a pair of assignments with what is known about how requests reach them.
-type update struct {
+// assignmentPair has the two versions of an assignment under one cluster and proxy. One is nil if it is added or removed.
+type assignmentPair struct {
 	diff.Pair
 	views
 	groundwork
-	was, now     *workspace.Assignment
-	rest         func() []protodiff.Difference // see remainingDifferences
-	abandonedBy  string                        // see abandonedLoader
-	ignoresDrops bool                          // see staysBehindTCP
 
-	// The comparison of the pair sets the rest.
+	was, now     *workspace.Assignment         // the versions with their deployments
+	rest         func() []protodiff.Difference // finds what diff.Compare does not look at
+	abandonedBy  string                        // a file that loaded the old version, if nothing loads the renamed one
+	ignoresDrops bool                          // only TCP proxies lead to it
+}
+
+// update is a pair of assignments with what its comparison has found out about the requests that reach them.
+type update struct {
+	*assignmentPair
+
 	proxies       proxyPair // either may be nil
 	before, after *simulate.Options
 	result        *Result
@@ -220,13 +225,13 @@ type update struct {
 }
 
 // newUpdate pairs two versions, one of which may be nil.
-func newUpdate(was, now *workspace.Assignment) *update {
+func newUpdate(was, now *workspace.Assignment) *assignmentPair {
 	none := &workspace.Assignment{}
-	return &update{Pair: diff.Pair{Old: cmp.Or(was, none).Resource, New: cmp.Or(now, none).Resource}, was: was, now: now}
+	return &assignmentPair{Pair: diff.Pair{Old: cmp.Or(was, none).Resource, New: cmp.Or(now, none).Resource}, was: was, now: now}
 }
 
 // staysBehindTCP reports whether only TCP proxies, which ignore drops, lead to the old version, and the new one shows nothing else.
-func (u *update) staysBehindTCP() bool {
+func (u *assignmentPair) staysBehindTCP() bool {
 	if u.was == nil || u.now == nil {
 		return false
 	}
@@ -241,7 +246,7 @@ func (u *update) staysBehindTCP() bool {
 }
 
 // listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.
-func (c *comparison) listChanges(u *update) (*Result, error) {
+func (c *clusterComparer) listChanges(u *update) (*Result, error) {
 	compared, _ := u.changes()
 	r := &Result{Result: compared}
 	r.AddNotes(slices.Concat(u.notes, unclearHealth(u.Pair, r.Result))...)
@@ -263,7 +268,7 @@ func (c *comparison) listChanges(u *update) (*Result, error) {
 }
 
 // checkChanges adds the reasons that need no simulation.
-func (c *comparison) checkChanges(r *Result, u *update) {
+func (c *clusterComparer) checkChanges(r *Result, u *update) {
 	c.checkRename(r, u.Pair, u.proxies)
 	r.checkPorts(u.sent)
 	r.checkLabels(u.sent)
@@ -273,7 +278,7 @@ func (c *comparison) checkChanges(r *Result, u *update) {
 }
 
 // judgeUpdate adds the reasons and findings that follow from the traffic.
-func (c *comparison) judgeUpdate(r *Result, u *update) error {
+func (c *clusterComparer) judgeUpdate(r *Result, u *update) error {
 	r.reviewUpstreams(u.before.Clusters, u.after.Clusters)
 	if lacksShares(r.Traffic) {
 		r.markNotComputed()
@@ -315,8 +320,8 @@ func envoyAcceptsBoth(t diff.Traffic) bool {
 func (u *update) showsPolicy() bool { return (u.Old.Shows() & u.New.Shows()).Has(eds.ShowsPolicy) }
 
 // judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
-func (c *comparison) judgeHosts(r *Result, u *update) error {
-	r.hosts = c.now.sharedHostsOf(u.New)
+func (c *clusterComparer) judgeHosts(r *Result, u *update) error {
+	r.judged = &c.now.sharedHostsOf(u.New).judged
 	groups, err := c.hostGroups(r, u)
 	if err != nil {
 		return err

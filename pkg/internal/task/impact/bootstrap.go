@@ -21,7 +21,7 @@ import (
 )
 
 // compareBootstraps compares everything in the bootstraps of a pair but their listeners and clusters.
-func (c *comparison) compareBootstraps(p proxyPair) {
+func (c *routeComparer) compareBootstraps(p proxyPair) {
 	before, after := c.was.bootstrapOf(p.Old), c.now.bootstrapOf(p.New)
 	was, now := c.was.places[before], c.now.places[after]
 	r := newResult("bootstrap", was.file, now.file)
@@ -46,7 +46,7 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 }
 
 // bootstrapChanges lists the differences between two bootstraps, except those that are listed with a cluster.
-func (c *comparison) bootstrapChanges(p proxyPair, before, after *bootstrapv3.Bootstrap) (changes []diff.Change) {
+func (c *routeComparer) bootstrapChanges(p proxyPair, before, after *bootstrapv3.Bootstrap) (changes []diff.Change) {
 	skip := []string{"StaticResources.listeners", "StaticResources.clusters", "RuntimeLayer.static_layer"}
 	if c.was.dumped(p.Old) || c.now.dumped(p.New) { // Envoy describes its build in the node
 		skip = append(skip, "Node.user_agent_name", "Node.user_agent_build_version", "Node.extensions")
@@ -95,7 +95,7 @@ func (c *comparison) clusterOutlivesProxy(old *eds.Resource) bool {
 }
 
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.
-func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was, now proto.Message) {
+func (c *routeComparer) alignSecrets(p proxyPair, before, after proto.Message) (was, now proto.Message) {
 	if c.was.isFullDump() != c.now.isFullDump() {
 		was, now = source.AsInFullDump(before), source.AsInFullDump(after)
 		if !proto.Equal(was, before) || !proto.Equal(now, after) {
@@ -135,7 +135,7 @@ func hasOnlyStaticLayers(b *bootstrapv3.Bootstrap) bool {
 }
 
 // runtimeChanges compares the values of the runtime keys, which can be spelled in several ways and override each other.
-func (c *comparison) runtimeChanges(p proxyPair, at place) (changes []diff.Change) {
+func (c *routeComparer) runtimeChanges(p proxyPair, at place) (changes []diff.Change) {
 	was, now := p.Old.Bootstrap.Runtime(), p.New.Bootstrap.Runtime()
 	for _, d := range protodiff.Compare(&structpb.Struct{Fields: was}, &structpb.Struct{Fields: now}) {
 		key := d.NewPath[0].Name
@@ -188,7 +188,7 @@ func (p *proxy) routesRead(key string) bool {
 }
 
 // listedWithCluster reports whether a change of a bootstrap is already shown with a cluster whose traffic it moves.
-func (c *comparison) listedWithCluster(change diff.Change) bool {
+func (c *routeComparer) listedWithCluster(change diff.Change) bool {
 	return change.Effect == diff.Computed && slices.ContainsFunc(c.report.Results, func(r *Result) bool {
 		i := slices.IndexFunc(r.Changes, func(shown diff.Change) bool {
 			return shown.Kind == diff.Bootstrap && shown.File == change.File && strings.HasPrefix(change.Field, shown.Field)

@@ -12,7 +12,7 @@ import (
 
 // overflowsMore reports whether the new side sends more requests to a circuit breaker of zero in a cluster, which may be nil.
 // Either the breaker or the requests can be new.
-func (c *comparison) overflowsMore(cluster *eds.Resource) bool {
+func (c *fileComparer) overflowsMore(cluster *eds.Resource) bool {
 	return slices.ContainsFunc(c.proxies, func(p proxyPair) bool {
 		if p.New == nil || !slices.Contains(p.New.clusters, cluster) {
 			return false

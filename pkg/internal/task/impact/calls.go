@@ -78,7 +78,7 @@ func (p *proxy) membersOf(cluster string) []string {
 }
 
 // onlyRoutesReach reports whether all requests to the new version of a cluster come from routes that are compared.
-func (c *comparison) onlyRoutesReach(u *update) bool {
+func (c *clusterComparer) onlyRoutesReach(u *update) bool {
 	switch {
 	case !c.comparesAll(), len(u.after.MetadataMatch) > 0:
 		return false

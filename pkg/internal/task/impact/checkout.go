@@ -54,7 +54,7 @@ type unrendered struct {
 
 // reviewCheckout reports the changed charts and kustomizations that no rendering uses. It adds their files to reported,
 // and returns the other changed files that no rendering uses.
-func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) {
+func (c *fileComparer) reviewCheckout(reported map[string]bool) (others []string) {
 	if c.Checkout == nil {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 }
 
 // noteUnusedTemplate names a changed template that the values of the renderings turn off.
-func (c *comparison) noteUnusedTemplate(name string) {
+func (c *fileComparer) noteUnusedTemplate(name string) {
 	if !slices.Concat(c.was.Workspace.Renderings(), c.now.Workspace.Renderings()).Omit(name) {
 		return
 	}
@@ -151,7 +151,7 @@ func changeIn(was, now *side, name string) (at uncompared, differs bool) {
 	return at, changedFile{name, before, after}.differs() && !rendering.ChangesOnlyImages(name, before, after)
 }
 
-func (c *comparison) reportUnrendered(u *unrendered) {
+func (c *fileComparer) reportUnrendered(u *unrendered) {
 	arguments := grouping.Map(u.Commands, func(command string) string { return "--render '" + command + "'" })
 	how := phrase.List(arguments, phrase.Few)
 	if len(arguments) <= phrase.Few {
@@ -174,7 +174,7 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 
 // reviewValues reports the changed values that reach a chart through a HelmRelease, an Application or a directory named
 // values. It returns the other changed files without those.
-func (c *comparison) reviewValues(others []string) []string {
+func (c *fileComparer) reviewValues(others []string) []string {
 	if c.Checkout == nil {
 		return others
 	}

@@ -9,7 +9,7 @@ import (
 
 // A change is judged for the clients of both sides. Otherwise, removing an API listener would also remove the client that needs it.
 
-func (u *update) clients() (clients []diag.Client) {
+func (u *assignmentPair) clients() (clients []diag.Client) {
 	for _, a := range []*workspace.Assignment{u.was, u.now} {
 		if a != nil {
 			clients = workspace.JoinClients(clients, a.Validation.Clients)

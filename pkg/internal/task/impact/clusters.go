@@ -41,7 +41,7 @@ func (s *side) clusterKey(r *eds.Resource) pairing.Key {
 
 // compareClusters compares the clusters that were not compared with an assignment, such as those whose endpoints come from
 // a management server.
-func (c *comparison) compareClusters() error {
+func (c *clusterComparer) compareClusters() error {
 	if c.was.Live.Scheme != "" || c.now.Live.Scheme != "" {
 		return nil
 	}
@@ -50,7 +50,9 @@ func (c *comparison) compareClusters() error {
 		return nil
 	}
 
-	for _, p := range matchSides(c.was.clusters, c.now.clusters, c.was.clusterKey, c.now.clusterKey) {
+	oldKey := func(r *eds.Resource) pairing.Key { return c.was.clusterKey(r) }
+	newKey := func(r *eds.Resource) pairing.Key { return c.now.clusterKey(r) }
+	for _, p := range matchSides(c.was.clusters, c.now.clusters, oldKey, newKey) {
 		either := cmp.Or(p.New, p.Old)
 		oldIsCovered := p.Old == nil || c.was.seenClusters[idOf(p.Old)]
 		newIsCovered := p.New == nil || c.now.seenClusters[idOf(p.New)]
@@ -88,7 +90,7 @@ func (c *comparison) compareClusters() error {
 }
 
 // clusterChanges compares the clusters of a pair. The effect of load balancing settings is computed only with endpoints.
-func (c *comparison) clusterChanges(p diff.Pair, hasEndpoints bool) (changes []diff.Change) {
+func (c *clusterComparer) clusterChanges(p diff.Pair, hasEndpoints bool) (changes []diff.Change) {
 	for _, d := range clusterDifferences(p.Old.Cluster.Message, p.New.Cluster.Message) {
 		if c.meshes.Translated() && isSideEffect(&d, p.Old.Cluster.Message, p.New.Cluster.Message) {
 			continue
@@ -166,7 +168,7 @@ func (c *comparison) proxiesOf(old *eds.Resource) proxyPair {
 
 // checkUnused fails the gate for a removed cluster or assignment that the new side uses, and asks for a review unless it
 // shows that nothing does.
-func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
+func (c *clusterComparer) checkUnused(r *Result, removed *eds.Resource) {
 	proxies := c.proxiesOf(removed)
 	if c.bootstrapRemoved(proxies) || c.unlinked.ledTo(removed.File, removed.Start().Line) {
 		return
@@ -196,7 +198,7 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 
 // checkServiceName fails the gate if a cluster asks for another assignment than before, while the input still has the old
 // assignment and lacks the new one.
-func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
+func (c *clusterComparer) checkServiceName(r *Result, p diff.Pair) {
 	wanted := func(r *eds.Resource) string {
 		return envoyapi.EDSName(clusterOf(r))
 	}
@@ -222,7 +224,7 @@ func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
 }
 
 // checkRename judges the new name of a cluster by the use that its proxy, which may be nil, has for the old one.
-func (c *comparison) checkRename(r *Result, p diff.Pair, proxies proxyPair) {
+func (c *clusterComparer) checkRename(r *Result, p diff.Pair, proxies proxyPair) {
 	successor := proxies.New
 	i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Cluster && c.Field == "name" })
 	if i < 0 {

@@ -133,7 +133,7 @@ func resourceLines(f *workspace.File) map[string][]int {
 }
 
 // wasRival reports whether an old resource is in a key that several ConfigMaps had, and that is now followed to the remaining one.
-func (c *comparison) wasRival(r *eds.Resource) bool {
+func (c *clusterComparer) wasRival(r *eds.Resource) bool {
 	var keys []string
 	for _, m := range c.was.mounts[r.File] {
 		if m.covers(r.Start().Line) {
@@ -158,7 +158,7 @@ func (c *comparison) settles(p filePair, key string) bool {
 
 // compareMounts reports configuration that moves to another ConfigMap, Secret or key, unless the pods follow it, and pods
 // that mount other configuration than before.
-func (c *comparison) compareMounts() error {
+func (c *fileComparer) compareMounts() error {
 	before, after := c.was.allMounts(), c.now.allMounts()
 	if len(before) == 0 {
 		return nil

@@ -40,7 +40,7 @@ type deadTarget struct {
 
 // reviewDeadRoutes asks for one review for each cluster that loses requests of added routes. It leaves out what another reason
 // says, so that the approval of that reason suffices.
-func (c *comparison) reviewDeadRoutes() error {
+func (c *routeComparer) reviewDeadRoutes() error {
 	isReported := c.reportedRoutes()
 	var dead []deadTarget
 	for _, group := range groupByOutcome(c.addedTargets) {
@@ -63,7 +63,7 @@ func (c *comparison) reviewDeadRoutes() error {
 }
 
 // newLoss returns what a target loses, unless that is meant, uncertain, or reported for its cluster.
-func (c *comparison) newLoss(t newTarget) (targetLoss, error) {
+func (c *routeComparer) newLoss(t newTarget) (targetLoss, error) {
 	p := t.proxies.New
 	if blackHole.MatchString(t.Cluster) || mayExistElsewhere(t) {
 		return targetLoss{}, nil
@@ -141,21 +141,21 @@ func isSameAssignment(a, b *eds.Resource) bool {
 	return a != nil && a.File == b.File && a.Name == b.Name
 }
 
-func (c *comparison) warnsOfLoss(r *eds.Resource) bool {
+func (c *routeComparer) warnsOfLoss(r *eds.Resource) bool {
 	return slices.ContainsFunc(c.report.warnings, func(w warning) bool { return isSameAssignment(w.about, r) && slices.Contains(lossRules, w.Rule) })
 }
 
-func (c *comparison) isNewAssignment(r *eds.Resource) bool {
-	uses := slices.DeleteFunc(slices.Clone(c.updates), func(u *update) bool { return !isSameAssignment(u.New, r) })
-	return len(uses) > 0 && !slices.ContainsFunc(uses, func(u *update) bool { return u.Old != nil })
+func (c *routeComparer) isNewAssignment(r *eds.Resource) bool {
+	uses := slices.DeleteFunc(slices.Clone(c.updates), func(u *assignmentPair) bool { return !isSameAssignment(u.New, r) })
+	return len(uses) > 0 && !slices.ContainsFunc(uses, func(u *assignmentPair) bool { return u.Old != nil })
 }
 
 // reportedRoutes returns a function that reports whether a reason already says that the route of a target loses requests.
-func (c *comparison) reportedRoutes() func(newTarget) bool {
+func (c *routeComparer) reportedRoutes() func(newTarget) bool {
 	edits := map[edit]bool{}
 	isAboutCluster := func(r Reason) bool { return r.Kind == reasonUnknown || r.Kind == reasonRejected }
 	for _, r := range c.report.Results {
-		if r.edit.kind == editDestination && (r.losesRequests() || slices.ContainsFunc(r.reasons, isAboutCluster)) {
+		if r.edit.Kind() == editDestination && (r.losesRequests() || slices.ContainsFunc(r.reasons, isAboutCluster)) {
 			edits[r.edit] = true
 		}
 	}

@@ -153,7 +153,7 @@ func (report *Report) subjects(v *Verdict) []Subject {
 	var subjects []Subject
 	edits := map[edit]int{}
 	for i, r := range report.all() {
-		key := cmp.Or(r.edit, edit{name: r.Name + " " + r.NewFile})
+		key := cmp.Or(r.edit, newEdit(editOther, nil, r.Name+" "+r.NewFile))
 		if _, seen := edits[key]; !seen || i >= len(report.Results) {
 			edits[key] = i
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // reportErrors gives each error of a changed file what its label calls for.
-func (c *comparison) reportErrors(r *Result, p filePair, errors []labelledError) {
+func (c *fileComparer) reportErrors(r *Result, p filePair, errors []labelledError) {
 	for _, e := range errors {
 		switch {
 		case e.label == newError:
@@ -38,7 +38,7 @@ type reportedError struct {
 const codeClientMessage = "client-message"
 
 // addRejection gives an error one reason for each client, unless the traffic gives it already.
-func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *diag.Finding, level Level) {
+func (c *fileComparer) addRejection(r *Result, p filePair, client diag.Client, f *diag.Finding, level Level) {
 	key := reportedError{client, f.File, f.Span.Start}
 	if c.rejections[key] {
 		return

@@ -35,7 +35,7 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 // simulateUpdate adds the traffic of an assignment and what follows from it. If the assignment was rejected before and still
 // is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error,
 // which takes a second simulation.
-func (c *comparison) simulateUpdate(r *Result, u *update) error {
+func (c *clusterComparer) simulateUpdate(r *Result, u *update) error {
 	isUnparsed := u.New != nil && (u.New.Unreadable || u.New.Cluster != nil && u.New.Cluster.Unreadable)
 	if isUnparsed && c.comparesAll() && !includesEnvoy(u.clients()) { // gRPC has no shares, and the file's error is reported
 		r.markNotComputed()

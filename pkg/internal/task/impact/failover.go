@@ -22,7 +22,7 @@ type memberFailover struct {
 }
 
 // findFailover returns nil unless it is certain that the new failures of a cluster affect no request.
-func (c *comparison) findFailover(r *Result, u *update) (*memberFailover, error) {
+func (c *clusterComparer) findFailover(r *Result, u *update) (*memberFailover, error) {
 	if !slices.ContainsFunc(r.Traffic, failsMoreInEnvoy) {
 		return nil, nil
 	}

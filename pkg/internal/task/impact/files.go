@@ -18,7 +18,7 @@ import (
 const codeRenamed = "bootstrap-renamed"
 
 // compareFiles finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.
-func (c *comparison) compareFiles() error {
+func (c *fileComparer) compareFiles() error {
 	var shared, renamed []string
 	reported := map[string]bool{}
 	for _, p := range c.files.roots {
@@ -88,7 +88,7 @@ func renamesBootstrap(p filePair) bool {
 
 // compareLocations reports the xDS files that have moved, which the search for a referenced file may still find although
 // Envoy would not.
-func (c *comparison) compareLocations(p filePair) {
+func (c *fileComparer) compareLocations(p filePair) {
 	if !c.whole() {
 		return
 	}
@@ -118,7 +118,7 @@ func (c *comparison) compareLocations(p filePair) {
 
 // dropUnrelatedNotes removes the notes that both sides have, unless they are about a changed or a missing file. A repository
 // can have hundreds that say nothing about the change. For the same reason, only changed files get workspace.ConfigNotes.
-func (c *comparison) dropUnrelatedNotes() {
+func (c *fileComparer) dropUnrelatedNotes() {
 	var names []string
 	for _, p := range c.files.changed {
 		if p.New == nil || isUnreadFile(p.New) {

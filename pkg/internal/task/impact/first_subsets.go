@@ -10,7 +10,7 @@ import (
 
 // routesShowFailures reports whether requests without metadata would fail more often, but do not count because every new
 // route selects a subset. Where such requests do not fail, their shares still give the load factors.
-func (c *comparison) routesShowFailures(r *Result, u *update) bool {
+func (c *clusterComparer) routesShowFailures(r *Result, u *update) bool {
 	usesMetadata := lacksOnlySubset(u.New) || u.New.IsAggregate()
 	if !usesMetadata || !slices.ContainsFunc(r.Traffic, failsMoreInEnvoy) {
 		return false
@@ -28,7 +28,7 @@ func (c *comparison) routesShowFailures(r *Result, u *update) bool {
 
 // keepsServingTargets reports whether it is certain that no new route loses more requests than it would with the old clusters.
 // A route without an old version may still take served requests, as in a new filter chain.
-func (c *comparison) keepsServingTargets(u *update) bool {
+func (c *clusterComparer) keepsServingTargets(u *update) bool {
 	cluster := clusterOf(u.New).GetName()
 	for _, p := range c.now.proxiesUsing(u.now, cluster) {
 		for _, t := range targetsReaching(p, cluster) {

@@ -41,7 +41,7 @@ func (r Reason) exceedsTwin(other Reason) bool {
 }
 
 // group is equal for the reasons that one edit causes, and otherwise for those with one approval.
-func (r Reason) group() edit { return cmp.Or(r.edit, edit{name: r.Accept + " " + r.File}) }
+func (r Reason) group() edit { return cmp.Or(r.edit, newEdit(editOther, nil, r.Accept+" "+r.File)) }
 
 // approve divides the reasons of one edit. The exact approval that is printed for a reason covers those after it. A pattern
 // does not, because whoever wrote it has not seen them.

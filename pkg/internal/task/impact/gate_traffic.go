@@ -13,12 +13,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
-// What to check for the reviews that the traffic shows.
+// What to check for the reviews that the traffic shows. Each completes the words "check that".
 const (
 	checkLoads    = "your proxies accept this configuration; edsctl validate gives the details"
 	checkCapacity = "the hosts that gain traffic can serve it"
-	checkKeys     = checkCapacity + ", and that sessions and caches survive the move of their hash keys"
+	checkFilter   = "a filter chooses another subset"
 )
+
+const checkKeys = checkCapacity + ", and that sessions and caches survive the move of their hash keys"
 
 // harmKind tells apart the harms that get different reasons or levels.
 type harmKind uint8

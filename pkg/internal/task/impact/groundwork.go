@@ -15,7 +15,7 @@ type groundwork struct {
 	newObstacle func() *diag.Finding
 }
 
-func groundworkFor(u *update) groundwork {
+func groundworkFor(u *assignmentPair) groundwork {
 	return groundwork{
 		changes: sync.OnceValues(func() (*diff.Result, bool) {
 			result := diff.Compare(u.sent)
@@ -26,8 +26,8 @@ func groundworkFor(u *update) groundwork {
 }
 
 // workAhead computes what the comparison of the updates is going to ask for. It can run beside that comparison.
-func workAhead(updates []*update) {
-	for _, u := range updates {
+func (c *comparison) workAhead() {
+	for _, u := range c.updates {
 		u.rest()
 		_, differs := u.changes()
 		if differs && u.Old != nil && u.New != nil {

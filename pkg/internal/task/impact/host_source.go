@@ -13,7 +13,7 @@ import (
 
 // checkHostSource fails the gate if a cluster that may get requests is left with no source of hosts. The comparison of
 // assignments does not show that if the old EDS file remains, or if the hosts came from a server.
-func (c *comparison) checkHostSource(r *Result, p diff.Pair) {
+func (c *clusterComparer) checkHostSource(r *Result, p diff.Pair) {
 	usedUnseenEDS := p.Old.Kind() == eds.KindCluster && !lacksEDS(p.Old)
 	hadHosts := usedUnseenEDS || len(hostload.HostsOf(p.Old)) > 0
 	if !hadHosts || !lacksHostSource(p.New) {
@@ -33,7 +33,7 @@ func (c *comparison) checkHostSource(r *Result, p diff.Pair) {
 }
 
 // movesToServer reports whether an old assignment only seems removed: its EDS file remains, and its cluster now asks a server.
-func (c *comparison) movesToServer(old *eds.Resource) bool {
+func (c *clusterComparer) movesToServer(old *eds.Resource) bool {
 	successor := c.proxiesOf(old).New
 	isFromFile := envoyapi.SourceFile(edsConfigOf(old)) != ""
 	if successor == nil || !isFromFile {

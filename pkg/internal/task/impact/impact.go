@@ -127,8 +127,8 @@ type Result struct {
 	filterChooses bool
 	leftOut       []workspace.LeftOut // the proxies that may get the changed hosts, but were not checked
 
-	hosts             *sharedHosts // of a changed assignment
-	uncheckedClusters []string     // those of a route with a loadGap
+	judged            *judgedRoutes // of a changed assignment
+	uncheckedClusters []string      // those of a route with a loadGap
 
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string
@@ -150,44 +150,37 @@ type comparison struct {
 	was, now *side
 	report   Report
 
-	files           fileTable
-	proxies         []proxyPair
-	updates         []*update
-	errors          errorTable
-	unlinked        *unlinkedPaths
+	// These are the pairs.
+	files   fileTable
+	proxies []proxyPair
+	updates []*assignmentPair
+
+	errors   errorTable     // of the changed files
+	unlinked *unlinkedPaths // that the new side no longer follows
+
+	// With these, a step tells the later ones what it has covered.
 	compared        ledger
-	comparedFlows   map[route.FlowID]bool // the routes of the new side whose own comparison shows what their requests lose
-	clustersChanged bool
-	rejections      map[reportedError]bool // see addRejection
-	finders         map[*eds.Resource]*eds.Finder
-	owners          map[string][]string // the old assignments of each address; see otherOwner
-	sharedRoutes    map[firstChains]*sharedRoutes
-	followedDomains map[domainMove]bool
-	labels          labelindex.Cache
-	equalProxies    map[*side]map[*proxy]*proxy // see firstEqual
-	sharedFlows     map[sharedFlow]flowResults
+	comparedFlows   map[route.FlowID]bool  // the routes of the new side whose own comparison shows what their requests lose
+	clustersChanged bool                   // an assignment or a cluster differs
+	rejections      map[reportedError]bool // the errors that have a reason
 
-	// These are kept for reviewDeadRoutes and reviewEmptySubsets.
-	addedTargets, editedTargets []newTarget
-
-	leavesPaths func() bool // see readsOutsidePaths
-
-	// These are set if there is a Checkout.
-	advisors       [2]*rendering.Advisor
-	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
-	unread         []string        // the changed files that were not read as configuration
+	labels  labelindex.Cache              // the hosts of each assignment, by their labels
+	finders map[*eds.Resource]*eds.Finder // see spanOf
 }
 
-func compareSides(before, after Side, o Options) (*Report, error) {
+// newComparison indexes two sides, and pairs their files, proxies and assignments.
+func newComparison(before, after Side, o Options) *comparison {
 	c := &comparison{
-		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
-		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
-		sharedRoutes: map[firstChains]*sharedRoutes{}, comparedFlows: map[route.FlowID]bool{}, followedDomains: map[domainMove]bool{},
-		equalProxies: map[*side]map[*proxy]*proxy{}, sharedFlows: map[sharedFlow]flowResults{},
+		Options:       o,
+		was:           newSide(before, o.Routing),
+		now:           newSide(after, o.Routing),
+		report:        Report{Notes: mergeNotes(before.Notes, after.Notes), lastLines: map[fileLine]int{}},
+		errors:        errorTable{},
+		compared:      ledger{},
+		comparedFlows: map[route.FlowID]bool{},
+		rejections:    map[reportedError]bool{},
+		finders:       map[*eds.Resource]*eds.Finder{},
 	}
-	c.report.Notes = mergeNotes(before.Notes, after.Notes)
-	c.report.lastLines = map[fileLine]int{}
-	c.leavesPaths = sync.OnceValue(c.readsOutsidePaths)
 
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.was.newNames = c.files.newNames
@@ -195,21 +188,93 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.lendStaticClusters()
 	c.updates = c.pairAssignments()
 	c.unlinked = c.findUnlinked()
+
 	for _, p := range c.files.changed {
 		if canValidate(p) {
 			c.errors[p.New] = sync.OnceValue(func() labelledFile { return c.labelFile(c.withOrigin(p)) })
 		}
 	}
+	return c
+}
 
-	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles, c.reviewDeadRoutes, c.reviewEmptySubsets}
-	switch {
-	case o.Name != "":
-		steps = steps[:1]
-	case o.AssignmentsOnly:
-		steps = []func() error{c.compareAssignments, c.compareProxies}
+// clusterComparer has the steps that compare assignments and clusters.
+type clusterComparer struct {
+	*comparison
+
+	updates     []*update           // one for each of the comparison's
+	owners      map[string][]string // the old assignments of each address; see otherOwner
+	leavesPaths func() bool         // see readsOutsidePaths
+}
+
+// newClusterComparer returns the steps for a comparison.
+func newClusterComparer(c *comparison) *clusterComparer {
+	updates := grouping.Map(c.updates, func(u *assignmentPair) *update { return &update{assignmentPair: u} })
+	steps := &clusterComparer{comparison: c, updates: updates}
+	steps.leavesPaths = sync.OnceValue(steps.readsOutsidePaths)
+	return steps
+}
+
+// routeComparer has the steps that compare bootstraps, listeners and routes.
+type routeComparer struct {
+	*comparison
+
+	sharedRoutes    map[firstChains]*sharedRoutes
+	followedDomains map[domainMove]bool
+	equalProxies    map[*side]map[*proxy]*proxy // see firstEqual
+	sharedFlows     map[sharedFlow]flowResults
+
+	// These are kept for reviewDeadRoutes and reviewEmptySubsets.
+	addedTargets, editedTargets []newTarget
+}
+
+// newRouteComparer returns the steps for a comparison.
+func newRouteComparer(c *comparison) *routeComparer {
+	return &routeComparer{
+		comparison:      c,
+		sharedRoutes:    map[firstChains]*sharedRoutes{},
+		followedDomains: map[domainMove]bool{},
+		equalProxies:    map[*side]map[*proxy]*proxy{},
+		sharedFlows:     map[sharedFlow]flowResults{},
 	}
-	for _, step := range append(steps, c.checkSubsets, c.findLeftOut) {
-		if err := step(); err != nil {
+}
+
+// fileComparer has the step that accounts for each changed file.
+type fileComparer struct {
+	*comparison
+
+	// These are set if there is a Checkout.
+	advisors       [2]*rendering.Advisor
+	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
+	unread         []string        // the changed files that were not read as configuration
+}
+
+// newFileComparer returns the step for a comparison.
+func newFileComparer(c *comparison) *fileComparer { return &fileComparer{comparison: c} }
+
+// compareSides runs the steps of one comparison. Their order matters, because a step leaves out what an earlier one has reported.
+func compareSides(before, after Side, o Options) (*Report, error) {
+	c := newComparison(before, after, o)
+	inClusters, inRoutes, inFiles := newClusterComparer(c), newRouteComparer(c), newFileComparer(c)
+
+	steps := []struct {
+		run     func() error
+		applies bool
+	}{
+		{inClusters.compareAssignments, true},
+		{inClusters.compareClusters, o.comparesAll()},
+		{inRoutes.compareProxies, o.Name == ""},
+		{inRoutes.checkNotServed, o.comparesAll()},
+		{inFiles.compareFiles, o.comparesAll()},
+		{inRoutes.reviewDeadRoutes, o.comparesAll()},
+		{inRoutes.reviewEmptySubsets, o.comparesAll()},
+		{inClusters.checkSubsets, true},
+		{inClusters.findLeftOut, true},
+	}
+	for _, step := range steps {
+		if !step.applies {
+			continue
+		}
+		if err := step.run(); err != nil {
 			return nil, err
 		}
 	}

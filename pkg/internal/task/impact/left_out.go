@@ -9,7 +9,7 @@ import (
 )
 
 // findLeftOut records the proxies that ask for a changed assignment, but were not linked with it.
-func (c *comparison) findLeftOut() error {
+func (c *clusterComparer) findLeftOut() error {
 	for _, u := range c.updates {
 		switch {
 		case u.result.Same():

@@ -114,7 +114,7 @@ func (l *listener) address() string {
 }
 
 // compareProxies compares the bootstraps, listeners and routes.
-func (c *comparison) compareProxies() error {
+func (c *routeComparer) compareProxies() error {
 	var skipped []string
 	wasRequested, isRequested := c.was.requestedRoutes(), c.now.requestedRoutes()
 	for _, p := range c.proxies {
@@ -173,7 +173,7 @@ func pairListeners(before, after []*listener) []pairing.Pair[listener] {
 
 // wouldShow reports whether a side, whose proxy p has the given listeners, would have the listener l if it existed.
 // sourceIsUnknown is set if l is from a dump, and the files of the side do not rule it out.
-func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *listener, sourceIsUnknown bool) bool {
+func (c *routeComparer) wouldShow(s *side, p *proxy, listeners []*listener, l *listener, sourceIsUnknown bool) bool {
 	bootstrap := s.bootstrapOf(p)
 	usesLDS := !s.dumped(p) && bootstrap.GetDynamicResources().GetLdsConfig() != nil
 	switch {
@@ -194,7 +194,7 @@ func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *list
 	return isEmptyResponse || slices.ContainsFunc(listeners, hasSameForm)
 }
 
-func (c *comparison) addListener(p proxyPair, l *listener, existing []*listener) {
+func (c *routeComparer) addListener(p proxyPair, l *listener, existing []*listener) {
 	change := diff.Change{Kind: kindListenerAdded, New: cmp.Or(l.address(), l.name), Effect: diff.Computed}
 	if l.message == nil {
 		change.Kind, change.New = diff.RouteAdded, "route configuration"
@@ -214,7 +214,7 @@ func (c *comparison) addListener(p proxyPair, l *listener, existing []*listener)
 	c.add(r)
 }
 
-func (c *comparison) removeListener(l *listener, isReason bool) {
+func (c *routeComparer) removeListener(l *listener, isReason bool) {
 	change, what := diff.Change{Kind: kindListenerRemoved, Old: cmp.Or(l.address(), l.name), Effect: diff.Computed}, "listener"
 	if l.message == nil {
 		what = "route configuration"
@@ -232,7 +232,7 @@ func (c *comparison) removeListener(l *listener, isReason bool) {
 }
 
 // compareListeners returns the names of the filter chains whose routes only one side has.
-func (c *comparison) compareListeners(p proxyPair, was, now *listener) (skipped []string, err error) {
+func (c *routeComparer) compareListeners(p proxyPair, was, now *listener) (skipped []string, err error) {
 	if was.message != nil {
 		r := newResult(now.name, was.at.file, now.at.file)
 		skip := []string{"Listener.filter_chains", "Listener.default_filter_chain", "HttpConnectionManager.route_config"}
@@ -260,7 +260,7 @@ func (c *comparison) compareListeners(p proxyPair, was, now *listener) (skipped 
 }
 
 // differences compares two parts of a pair of proxies.
-func (c *comparison) differences(p proxyPair, was, now proto.Message, o protodiff.Options) []protodiff.Difference {
+func (c *routeComparer) differences(p proxyPair, was, now proto.Message, o protodiff.Options) []protodiff.Difference {
 	if proto.Equal(was, now) {
 		return nil
 	}
@@ -280,7 +280,7 @@ func pairChains(before, after []*chain) []pairing.Pair[chain] {
 		func(ch *chain) string { return ch.Name })
 }
 
-func (c *comparison) addOrRemoveChain(removed, added *chain, was, now *listener) {
+func (c *routeComparer) addOrRemoveChain(removed, added *chain, was, now *listener) {
 	if c.AssignmentsOnly {
 		return
 	}

@@ -77,7 +77,7 @@ func (g hostGroup) isRouted() bool { return g.now != nil }
 
 // hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
 // select.
-func (c *comparison) hostGroups(r *Result, u *update) ([]hostGroup, error) {
+func (c *clusterComparer) hostGroups(r *Result, u *update) ([]hostGroup, error) {
 	var groups []hostGroup
 	for i := range r.Traffic {
 		g := hostGroup{traffic: &r.Traffic[i], options: u.after}
@@ -220,7 +220,7 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 		return load.Load, reasons // the route's reason has the same approval, and there is no shift for that to cover
 	case p.MaxLoad != nil:
 		load.Message += fmt.Sprintf("; the limit is %g", limit)
-		load.edit = edit{kind: editShares, in: r}
+		load.edit = newEdit(editShares, r, "")
 		if shift >= 0 && !load.isRoutedLoad() { // the name of an assignment must not approve the shift of a route
 			reasons[shift].edit = load.edit
 		}

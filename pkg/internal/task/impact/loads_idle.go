@@ -12,7 +12,7 @@ import (
 
 // staysIdle reports whether the hosts of an update get no requests in either version. The new version alone is not enough,
 // because Envoy may get the hosts before the routes.
-func (c *comparison) staysIdle(u *update) bool {
+func (c *clusterComparer) staysIdle(u *update) bool {
 	isNarrowed := !c.comparesAll() || c.generated || len(u.after.MetadataMatch) > 0
 	if isNarrowed || !c.now.isIdle(u.now) || !c.was.isIdle(u.was) {
 		return false
@@ -22,7 +22,7 @@ func (c *comparison) staysIdle(u *update) bool {
 
 // readsOutsidePaths reports whether a comparison with a revision uses a file that the paths do not include. Both sides may
 // then have its new routes, and the search that found it may have missed another proxy.
-func (c *comparison) readsOutsidePaths() bool {
+func (c *clusterComparer) readsOutsidePaths() bool {
 	if c.Checkout == nil {
 		return false
 	}

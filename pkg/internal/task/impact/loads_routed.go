@@ -45,7 +45,7 @@ func (c *chainComparison) addRouteLoads(r *Result, was, now *route.Flow) {
 	if r.loadGap == noLoadGap && slices.ContainsFunc(r.reasons, Reason.isRoutedLoad) {
 		for _, cluster := range append(g.now.clusters(), servingClusters(r.Traffic[0].After)...) {
 			hosts := c.now.sharedHostsOf(g.now.proxy.Assignment(cluster))
-			hosts.judgedRoutes = append(hosts.judgedRoutes, r)
+			hosts.judged.results = append(hosts.judged.results, r)
 		}
 	}
 }
@@ -99,9 +99,9 @@ func (d *dispatch) gap(r *simulate.Result, o *simulate.Options) loadGap {
 
 // sharedHosts is what one side knows about an assignment, under all the clusters and proxies that use it.
 type sharedHosts struct {
-	users        []clusterOfProxy
-	routing      *hostRouting // nil until it is needed
-	judgedRoutes []*Result    // those whose load factors stand for all requests to the hosts
+	users   []clusterOfProxy
+	routing *hostRouting // nil until it is needed
+	judged  judgedRoutes
 }
 
 type clusterOfProxy struct {
@@ -161,7 +161,7 @@ func routingOf(users []clusterOfProxy, o *simulate.Options) *hostRouting {
 
 // hasJudgedRoute reports whether a route has load factors for all requests to a result's assignment, and they rest on no guess.
 func (r *Result) hasJudgedRoute() bool {
-	return r.hosts != nil && slices.ContainsFunc(r.hosts.judgedRoutes, func(judged *Result) bool { return judged.doubt == "" })
+	return r.judged != nil && slices.ContainsFunc(r.judged.results, func(judged *Result) bool { return judged.doubt == "" })
 }
 
 // routeFailsLike reports whether a route to a result's hosts exceeds a limit, and has the approval of the result's own load.
@@ -169,7 +169,7 @@ func (r *Result) routeFailsLike(load Reason, limit float64) bool {
 	failsAlike := func(routed Reason) bool {
 		return routed.isRoutedLoad() && routed.Accept == load.Accept && routed.Load.Exceeds(limit)
 	}
-	return slices.ContainsFunc(r.hosts.judgedRoutes, func(judged *Result) bool {
+	return slices.ContainsFunc(r.judged.results, func(judged *Result) bool {
 		return judged.doubt == "" && slices.ContainsFunc(judged.reasons, failsAlike)
 	})
 }
@@ -178,3 +178,9 @@ func (r Reason) isRoutedLoad() bool { return r.Load != nil && r.Load.isRouted }
 
 // isFailure is for the reasons that no policy has judged yet. A route has one for its load, however low that is.
 func (r Reason) isFailure() bool { return r.Level == Fail && !r.isRoutedLoad() }
+
+// judgedRoutes has the routes whose load factors stand for all requests to the hosts of an assignment. The results of that
+// assignment share it, because the routes are compared after them.
+type judgedRoutes struct {
+	results []*Result
+}

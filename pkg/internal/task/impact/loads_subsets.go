@@ -14,7 +14,7 @@ import (
 
 // subsetGroups returns a group for each subset that the routes of both sides select. Where it makes no difference, their traffic
 // lists only their own hosts.
-func (c *comparison) subsetGroups(u *update) ([]hostGroup, error) {
+func (c *clusterComparer) subsetGroups(u *update) ([]hostGroup, error) {
 	var labels *labelindex.Cache
 	if u.isApplied {
 		labels = c.labelsIfSeparable()

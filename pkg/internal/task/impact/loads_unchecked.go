@@ -73,7 +73,7 @@ func changesShares(t *diff.Traffic) bool {
 }
 
 // skipsSubsets reports whether a cluster has subsets whose load the groups do not describe.
-func (c *comparison) skipsSubsets(u *update, groups []hostGroup) bool {
+func (c *clusterComparer) skipsSubsets(u *update, groups []hostGroup) bool {
 	if u.routes == nil || len(u.before.MetadataMatch) > 0 {
 		return false
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // checkLostContent fails the gate for each path that held configuration, and now is empty or holds other text.
-func (c *comparison) checkLostContent() error {
+func (c *fileComparer) checkLostContent() error {
 	if c.generated || c.was.Live.Scheme != "" || c.now.Live.Scheme != "" {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (c *comparison) samePath(oldName string) string {
 }
 
 // judgeLostContent tells an accident from the deliberate ways to leave a file without resources.
-func (c *comparison) judgeLostContent(was, now *fileContent) error {
+func (c *fileComparer) judgeLostContent(was, now *fileContent) error {
 	before, oldErr := c.was.textOf(was)
 	after, err := c.now.textOf(now)
 	if err := errors.Join(oldErr, err); err != nil {
@@ -77,7 +77,7 @@ func (report *Report) failsAsRejected(file string) bool {
 }
 
 // failLostContent adds the reason for the file. Approving it also approves the reviews of what the file held.
-func (c *comparison) failLostContent(oldName string, f changedFile) {
+func (c *fileComparer) failLostContent(oldName string, f changedFile) {
 	text := "no longer holds configuration that can be loaded"
 	if len(bytes.TrimSpace(f.after)) == 0 {
 		text = "is now empty"
@@ -99,7 +99,7 @@ func (c *comparison) failLostContent(oldName string, f changedFile) {
 
 // reviewEmptyBase reports an old side that is a file or a pipe without configuration, as after a failed download. Everything
 // then looks new, which would pass.
-func (c *comparison) reviewEmptyBase() error {
+func (c *fileComparer) reviewEmptyBase() error {
 	isNewDeployment := c.was.Whole || c.was.Path == os.DevNull
 	isFile := len(c.was.Files) == 1 && c.was.Live.Scheme == "" && !c.meshes.Translated()
 	if isNewDeployment || !isFile {

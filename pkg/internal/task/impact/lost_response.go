@@ -8,7 +8,7 @@ import (
 
 // reviewLostResponses reports each file whose assignments are no longer in a discovery response. Without a revision, the sides
 // may just be two forms of the same content.
-func (c *comparison) reviewLostResponses() {
+func (c *fileComparer) reviewLostResponses() {
 	if c.Checkout == nil {
 		return
 	}

@@ -14,7 +14,7 @@ import (
 
 // losesRoutes reports whether a filter chain still asks for a route configuration that the change removes from the tree. One
 // that has only moved out of the listener's reach is not lost. Either version of the chain may be nil.
-func (c *comparison) losesRoutes(was, now *chain) bool {
+func (c *routeComparer) losesRoutes(was, now *chain) bool {
 	if was == nil || now == nil || !c.whole() || c.AssignmentsOnly {
 		return false
 	}
@@ -41,7 +41,7 @@ func asksAlike(a, b *hcmv3.Rds) bool {
 }
 
 // losesPathTo reports whether the path to a chain's routes no longer leads to a file, which has a reason of its own.
-func (c *comparison) losesPathTo(was *chain) bool {
+func (c *routeComparer) losesPathTo(was *chain) bool {
 	file := was.routes.file
 	if c.unlinked.ledTo(file, c.removalOfRoutes(was).Line) {
 		return true
@@ -65,12 +65,12 @@ func (s *side) countRouteConfigs(name string) (count int) {
 	return count
 }
 
-func (c *comparison) removalOfRoutes(was *chain) diff.Change {
+func (c *routeComparer) removalOfRoutes(was *chain) diff.Change {
 	return c.located(diff.Change{Kind: diff.RouteRemoved, Old: "route configuration", Effect: diff.Computed}, was.routes, place{})
 }
 
 // failLostRoutes reports a route configuration once, however many filter chains ask for it.
-func (c *comparison) failLostRoutes(was *chain) {
+func (c *routeComparer) failLostRoutes(was *chain) {
 	r := newResult(was.config.GetName(), was.routes.file, "", c.removalOfRoutes(was))
 	isSame := func(other *Result) bool {
 		return other.Name == r.Name && other.OldFile == r.OldFile && len(other.Changes) == 1 && other.Changes[0].Kind == diff.RouteRemoved

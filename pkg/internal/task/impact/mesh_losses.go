@@ -23,9 +23,9 @@ func (r *Result) resourceNames() []string {
 
 // foldRemovals gives a removed Service or port one reason, with the routes that lead to it as related reasons.
 func (report *Report) foldRemovals(p *istio.Pair) {
-	removalOf := func(loss *istio.Loss) edit { return edit{kind: editRemoval, name: loss.Cluster} }
+	removalOf := func(loss *istio.Loss) edit { return newEdit(editRemoval, nil, loss.Cluster) }
 	for _, r := range report.Results {
-		if loss := p.Removal(r.edit.name); r.edit.kind == editRemoval && loss != nil {
+		if loss := p.Removal(r.edit.Name()); r.edit.Kind() == editRemoval && loss != nil {
 			r.edit = removalOf(loss)
 			r.doubt = loss.Check
 		}
@@ -80,7 +80,7 @@ func (report *Report) explainLostEndpoints(p *istio.Pair) {
 		r.reasons = nil
 		if loss != nil && !p.IsIdle(r.Name) {
 			r.replaceReasons(reasonFailures, loss)
-			r.reasons[0].edit = edit{kind: editHosts, name: loss.Service}
+			r.reasons[0].edit = newEdit(editHosts, nil, loss.Service)
 		}
 	}
 	for _, loss := range p.Unserved() {

@@ -33,7 +33,7 @@ type meshChange struct {
 }
 
 // compareMeshObjects reports each object whose change was not evaluated.
-func (c *comparison) compareMeshObjects(before, after []*meshObject) {
+func (c *fileComparer) compareMeshObjects(before, after []*meshObject) {
 	for _, change := range meshChanges(before, after) {
 		r := change.result()
 		if c.meshes.Translated() && !change.isNested() {
@@ -63,7 +63,7 @@ func (report *Report) foldCharts(checkout *Checkout) {
 		before, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
 		if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) {
 			chart := path.Clean(before)
-			r.edit = edit{kind: editChart, name: chart}
+			r.edit = newEdit(editChart, nil, chart)
 			r.wholeEdit = true
 			if unrendered[chart] {
 				continue

@@ -96,7 +96,7 @@ func (l *listener) isFromLDSFile() bool {
 
 // reviewBrokenSources reports the LDS and RDS files of the old side that a running proxy on the new side cannot have loaded.
 // The files of a new side are validated instead.
-func (c *comparison) reviewBrokenSources() {
+func (c *fileComparer) reviewBrokenSources() {
 	isRunning := map[*eds.Bootstrap]bool{}
 	for _, p := range c.proxies {
 		if c.was.bootstrapOf(p.Old) != nil && c.now.dumped(p.New) {
@@ -113,7 +113,7 @@ func (c *comparison) reviewBrokenSources() {
 	}
 }
 
-func (c *comparison) reviewBrokenFilesOf(old *eds.Resource) {
+func (c *fileComparer) reviewBrokenFilesOf(old *eds.Resource) {
 	for _, ref := range old.References {
 		if ref.IsBroken() && !isUncompared(c.report.all(), ref.File) {
 			u := uncompared{Field: reasonUnparsed, File: ref.File, Line: ref.Problem.Span.Start.Line, InOld: true}

@@ -9,7 +9,7 @@ import (
 )
 
 // reviewHosts adds the reviews for changes of hosts whose harm the shares would not show.
-func (c *comparison) reviewHosts(r *Result, u *update) {
+func (c *clusterComparer) reviewHosts(r *Result, u *update) {
 	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
 	for _, doubt := range hostload.ReviewHosts(u.sent, r.Changes, u.after) {
 		isAboutEnvoy := doubt.Kind == hostload.LostSessions || doubt.Kind == hostload.NotReady
@@ -43,7 +43,7 @@ func (r *Result) reasonForDoubt(d hostload.Doubt) Reason {
 }
 
 // reviewTakenHosts reports the first new host that belonged to another assignment.
-func (c *comparison) reviewTakenHosts(r *Result, p diff.Pair) {
+func (c *clusterComparer) reviewTakenHosts(r *Result, p diff.Pair) {
 	const check = "it runs the service that the cluster's requests are meant for"
 	for _, change := range r.Changes {
 		if change.Kind != diff.Added || hostload.HostAt(p.New, change.NewPath).LacksAddress() {
@@ -58,7 +58,7 @@ func (c *comparison) reviewTakenHosts(r *Result, p diff.Pair) {
 }
 
 // otherOwner returns the name of another assignment that had an address on the old side, or "".
-func (c *comparison) otherOwner(address string, p diff.Pair) string {
+func (c *clusterComparer) otherOwner(address string, p diff.Pair) string {
 	if len(c.was.Assignments) < 2 {
 		return ""
 	}

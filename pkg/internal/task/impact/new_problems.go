@@ -14,7 +14,7 @@ import (
 
 // checkNewVersion reports what is newly wrong with a file: a client rejects it, a file that it needs is missing, it has an
 // expression that may be too large, or it has a field that Envoy ignores.
-func (c *comparison) checkNewVersion(p filePair) {
+func (c *fileComparer) checkNewVersion(p filePair) {
 	r := newResult(p.New.Name, "", p.New.Name)
 	errors := c.errors[p.New]().errors
 	c.reportErrors(r, p, errors)
@@ -46,7 +46,7 @@ func (c *comparison) checkNewVersion(p filePair) {
 const ruleUnknownField = "unknown-field"
 
 // largeExpressions returns a change for each new regular expression that may exceed Envoy's limit.
-func (c *comparison) largeExpressions(p filePair) (changes []diff.Change) {
+func (c *fileComparer) largeExpressions(p filePair) (changes []diff.Change) {
 	found := withRules(c.now.Workspace.Findings(p.New), reasonRegex)
 	if len(found) > 0 && p.Old != nil {
 		oldText, text := c.texts()

@@ -29,7 +29,7 @@ type newTarget struct {
 // newTargetsOf returns the targets of a route, or of all routes below another node.
 // It leaves out mirrors, destinations with a weight of 0 and the routes that istiod generates, so those get neither
 // dead-route nor empty-subset.
-func (c *comparison) newTargetsOf(n *node, p proxyPair, r *Result) (targets []newTarget) {
+func (c *routeComparer) newTargetsOf(n *node, p proxyPair, r *Result) (targets []newTarget) {
 	if !c.comparesAll() || c.generated {
 		return nil
 	}
@@ -68,13 +68,13 @@ func groupByOutcome(targets []newTarget) [][]newTarget {
 }
 
 // advise adds an advisory review at the route of a target. Its subject is the cluster, which many routes may share.
-func (c *comparison) advise(t newTarget, kind, message, check string) {
+func (c *routeComparer) advise(t newTarget, kind, message, check string) {
 	at := diff.Change{File: t.route.at.file, Line: c.spanOf(t.route.at).Start.Line}
 	t.result.addReason(newReason(kind, t.Cluster, at, message).asAdvice(check).causedBy(t.result.edit))
 }
 
 // reviewEmptySubsets asks for a review of each newly selected subset whose requests fall back to other hosts.
-func (c *comparison) reviewEmptySubsets() error {
+func (c *routeComparer) reviewEmptySubsets() error {
 	for _, group := range groupByOutcome(slices.Concat(c.editedTargets, c.addedTargets)) {
 		t := group[0]
 		if len(t.MetadataMatch) == 0 || t.proxies.Old.routesTo(t.Target) {
@@ -110,7 +110,7 @@ func fallsBack(t newTarget, outcome *simulate.Result) bool {
 
 // mayFindSubset reports whether a target that matches no subset may do so in a real proxy: a filter adds the keys that it lacks,
 // or the label of a host is a variable.
-func (c *comparison) mayFindSubset(t newTarget, outcome *simulate.Result) bool {
+func (c *routeComparer) mayFindSubset(t newTarget, outcome *simulate.Result) bool {
 	hasUnknownFilters := t.route.Flow.Chain().Listener == nil
 	mayGetKeys := hasUnknownFilters || route.HasMetadataFilter(t.route.Flow.Chain())
 

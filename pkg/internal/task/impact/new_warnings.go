@@ -42,7 +42,7 @@ func introduced(before, after Side, was, now []diag.Finding) []diag.Finding {
 
 // reviewWarnings adds a reason for each warning that the change introduces. That can be in a file that did not change, such
 // as an assignment whose cluster becomes locality-weighted.
-func (c *comparison) reviewWarnings() {
+func (c *fileComparer) reviewWarnings() {
 	if c.was.Live.Scheme != c.now.Live.Scheme {
 		return
 	}
@@ -70,7 +70,7 @@ func hasBaseline(p filePair, isWhole bool) bool {
 	return isFromProxy(p.Old) == isFromProxy(p.New)
 }
 
-func (c *comparison) newWarnings(p filePair) (warnings []warning) {
+func (c *fileComparer) newWarnings(p filePair) (warnings []warning) {
 	var was, now []diag.Finding
 	for _, f := range warningsIn(c.now.Workspace.Findings(p.New), clientsOfFiles(p)) {
 		// Neither an old finding nor an ignore comment excuses requests that newly fail.
@@ -126,14 +126,14 @@ func countUnweighted(r *eds.Resource) (count int) {
 
 // needsReason is false for a cluster whose removal is reported already. In what istiod generates, the only warning that the
 // user can act on is a missing cluster in a listener, which an EnvoyFilter can name.
-func (c *comparison) needsReason(f *diag.Finding, about *eds.Resource) bool {
+func (c *fileComparer) needsReason(f *diag.Finding, about *eds.Resource) bool {
 	if f.Rule == "destination-without-hosts" && f.Path.String() == "endpoints" { // checkSubsets judges an emptied subset
 		return false
 	}
 	if f.MissingCluster == "" || about != nil {
 		return !c.generated
 	}
-	isRemoval := func(r Reason) bool { return r.edit.kind == editRemoval && r.edit.name == f.MissingCluster }
+	isRemoval := func(r Reason) bool { return r.edit.Kind() == editRemoval && r.edit.Name() == f.MissingCluster }
 	removed := slices.ContainsFunc(c.report.Results, func(r *Result) bool { return slices.ContainsFunc(r.reasons, isRemoval) })
 	return !removed && !slices.Contains(c.was.outside, f.MissingCluster)
 }

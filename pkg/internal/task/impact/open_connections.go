@@ -11,7 +11,7 @@ import (
 
 // reviewOpenConnections reports a CDS cluster that goes away together with a route to it inside an LDS listener. Envoy removes
 // the cluster at once, but open connections keep the listener's old routes until they have drained. RDS updates them in place.
-func (c *comparison) reviewOpenConnections(r *Result, at diff.Change, removed *eds.Resource, p proxyPair) {
+func (c *clusterComparer) reviewOpenConnections(r *Result, at diff.Change, removed *eds.Resource, p proxyPair) {
 	judgesEnvoy := c.comparesAll() && !c.generated && includesEnvoy(clientsOfProxies(p))
 	if !judgesEnvoy || p.Old == nil || p.New == nil {
 		return

@@ -122,7 +122,7 @@ func (c *comparison) changeOf(kind diff.Kind, d *protodiff.Difference, was, now 
 }
 
 // changesOf describes the differences between two listeners or routes that are in the scope of the comparison.
-func (c *comparison) changesOf(kind diff.Kind, found []protodiff.Difference, was, now place) (changes []diff.Change) {
+func (c *routeComparer) changesOf(kind diff.Kind, found []protodiff.Difference, was, now place) (changes []diff.Change) {
 	for _, d := range found {
 		selecting := slices.IndexFunc(d.Fields, fieldclass.Selects)
 		if c.AssignmentsOnly && selecting < 0 {

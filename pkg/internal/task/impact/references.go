@@ -24,7 +24,7 @@ import (
 
 // compareReferences compares the files that a configuration names and the loader does not follow, such as scripts,
 // certificates and SDS resources. It adds the names of those that differ to reported.
-func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
+func (c *fileComparer) compareReferences(p filePair, reported map[string]bool) {
 	for _, name := range c.unfollowedPaths(p) {
 		oldName, before, oldErr := c.was.readReferenced(p.Old, name)
 		oldKeys, newKeys := c.was.Workspace.KeysBeside(p.Old, name), c.now.Workspace.KeysBeside(p.New, name)
@@ -76,7 +76,7 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 }
 
 // unfollowedPaths returns the paths that both versions of a file have, and whose content no other step compares.
-func (c *comparison) unfollowedPaths(p filePair) []string {
+func (c *fileComparer) unfollowedPaths(p filePair) []string {
 	isLoaded := loadedEDSPaths(p.Old)
 	names := slices.DeleteFunc(c.now.references(p.New), func(name string) bool { return isLoaded[name] })
 	if len(names) == 0 {

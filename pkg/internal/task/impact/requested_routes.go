@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 )
 
 // routesID names a route configuration on both sides.
@@ -26,7 +27,9 @@ func (c *comparison) pairProxies() []proxyPair {
 	before, oldRoutes := c.was.separateRoutes(c.now.requestedRoutes())
 	after, newRoutes := c.now.separateRoutes(c.was.requestedRoutes())
 
-	pairs := matchSides(before, after, c.was.proxyKey, c.now.proxyKey)
+	oldKey := func(p *proxy) pairing.Key { return c.was.proxyKey(p) }
+	newKey := func(p *proxy) pairing.Key { return c.now.proxyKey(p) }
+	pairs := matchSides(before, after, oldKey, newKey)
 	for _, p := range newRoutes {
 		pairs = append(pairs, proxyPair{New: p})
 	}

@@ -120,7 +120,7 @@ func (c *chainComparison) unblock(was, now node) *Result {
 	change := c.located(diff.Change{Kind: diff.Route, Field: "rerouted", Text: text, Effect: diff.Computed}, was.at, now.at)
 	r.Changes = []diff.Change{change}
 	reason := newReason(reasonUnblocked, r.Name, change, theSubject+" "+text).asAdvice(checkUnblocked)
-	r.addReason(reason.causedBy(edit{kind: editRefusalEnded, in: was.Node}))
+	r.addReason(reason.causedBy(newEdit(editRefusalEnded, was.Node, "")))
 	return r
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // firstEqual returns the first proxy of a side that sends requests exactly as p does. It returns nil if no other does.
-func (c *comparison) firstEqual(s *side, p *proxy) *proxy {
+func (c *routeComparer) firstEqual(s *side, p *proxy) *proxy {
 	if c.equalProxies[s] == nil {
 		c.equalProxies[s] = findEqualProxies(s)
 	}

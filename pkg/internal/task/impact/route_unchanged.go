@@ -57,7 +57,7 @@ func (c *chainComparison) simulateSubsets(was, now *route.Flow, client diag.Clie
 		return c.simulateFlows(was, now, client)
 	}
 
-	alone := &chainComparison{comparison: c.comparison, proxies: proxyPair{Old: withOnlySubset(*old, labels), New: withOnlySubset(*current, labels)}}
+	alone := &chainComparison{routeComparer: c.routeComparer, proxies: proxyPair{Old: withOnlySubset(*old, labels), New: withOnlySubset(*current, labels)}}
 	before, after, err = alone.simulateFlows(was, now, client)
 	if err != nil {
 		return nil, nil, err

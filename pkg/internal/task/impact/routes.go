@@ -112,14 +112,14 @@ func (n node) newResult(oldFile, newFile string) *Result {
 	r.label = n.label
 	r.inheritsRetries = n.inheritsRetries
 	if n.Flow != nil {
-		r.edit = edit{kind: editDestination, in: n.Node}
+		r.edit = newEdit(editDestination, n.Node, "")
 	}
 	return r
 }
 
 // chainComparison collects the differences between two versions of a filter chain.
 type chainComparison struct {
-	*comparison
+	*routeComparer
 	proxies proxyPair
 	// affected holds the unchanged routes whose traffic changes with their clusters, by destination.
 	affected map[string]*affectedRoutes
@@ -128,8 +128,8 @@ type chainComparison struct {
 }
 
 // compareChains compares the filters and the routes of a chain. One of its versions may be nil.
-func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName bool) error {
-	cc := &chainComparison{comparison: c, proxies: p, affected: map[string]*affectedRoutes{}}
+func (c *routeComparer) compareChains(p proxyPair, was, now *chain, selectedByName bool) error {
+	cc := &chainComparison{routeComparer: c, proxies: p, affected: map[string]*affectedRoutes{}}
 	if was == nil || now == nil {
 		return cc.compare(was.node(), now.node())
 	}
@@ -208,7 +208,7 @@ func (c *chainComparison) hiddenDestinationChanges(was, now node) (changes []dif
 
 // reroutedEffect is the effect of a change to the requests that a node takes. In the full comparison, reroute and
 // checkDomains find where they go.
-func (c *comparison) reroutedEffect() diff.Effect {
+func (c *routeComparer) reroutedEffect() diff.Effect {
 	if c.AssignmentsOnly {
 		return diff.NotComputed
 	}

@@ -57,7 +57,7 @@ func (l *listener) isComparableWith(others []*listener) bool {
 }
 
 // comparedListeners returns the listeners of a pair of proxies, and the names of those that cannot be compared.
-func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, skipped []string) {
+func (c *routeComparer) comparedListeners(p proxyPair) (before, after []*listener, skipped []string) {
 	var was []*listener
 	wait := parallel.Go(func() { was = c.was.listenersOf(p.Old) })
 	now := c.now.listenersOf(p.New)
@@ -166,7 +166,7 @@ func (s *side) withoutUnasked(assignments []workspace.Assignment) []workspace.As
 }
 
 // checkNotServed fails the gate for each resource that the new side's clients ask for in vain, unless the old side's did too.
-func (c *comparison) checkNotServed() error {
+func (c *routeComparer) checkNotServed() error {
 	isComparable := c.now.isServed() && len(c.was.Proxies()) > 0
 	if !isComparable && c.now.ClientStatus() == nil {
 		return nil

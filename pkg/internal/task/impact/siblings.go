@@ -12,7 +12,7 @@ type judgeFunc = func(*eds.Resource) coverage.Decisions
 
 // setOldSiblingsAside keeps an old error in another resource of the response from hiding what an update does to the traffic.
 // If Envoy rejects both versions for such an error, the verdicts stay, and simulateUpdate asks for a review.
-func (c *comparison) setOldSiblingsAside(u *update) {
+func (c *clusterComparer) setOldSiblingsAside(u *update) {
 	judgeNew := u.after.Judge
 	isStillRejected := sync.OnceValue(func() bool {
 		d := judgeNew(u.New)[diag.Envoy]
@@ -25,7 +25,7 @@ func (c *comparison) setOldSiblingsAside(u *update) {
 }
 
 // hasOldCounterpart reports whether the old version is known to have an error of the new one, or a similar error.
-func (c *comparison) hasOldCounterpart(f *diag.Finding) bool {
+func (c *clusterComparer) hasOldCounterpart(f *diag.Finding) bool {
 	label := c.errors.labelOf(diag.Envoy, f)
 	if label == noLabel { // a file is unchanged then, but a served resource that was not requested was never compared
 		return !c.now.isServed()

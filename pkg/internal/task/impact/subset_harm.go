@@ -32,8 +32,6 @@ func bySeriousness(a, b subsetHarm) int {
 	return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(b.moved, a.moved))
 }
 
-const checkFilter = "a filter chooses another subset"
-
 func (r *Result) subsetReason(h subsetHarm, maxShift *float64) Reason {
 	if h.kind == startsFallingBack || h.kind == stopsFallingBack {
 		return r.fallbackReason(h, maxShift)

@@ -20,7 +20,7 @@ import (
 
 // checkSubsets is the last step of every comparison. The shares of a cluster with subsets are those of requests without
 // metadata, so it judges the other requests, unless a compared route has shown what happens to them.
-func (c *comparison) checkSubsets() error {
+func (c *clusterComparer) checkSubsets() error {
 	for _, u := range c.updates {
 		if u.routes == nil || !u.isApplied {
 			continue
@@ -51,7 +51,7 @@ func (report *Report) UncheckedSubsets() (unchecked []string, notes diag.Notes) 
 }
 
 // worstSubsetHarm returns the first harm of the most serious kind, or nil.
-func (c *comparison) worstSubsetHarm(u *update) (*subsetHarm, error) {
+func (c *clusterComparer) worstSubsetHarm(u *update) (*subsetHarm, error) {
 	routes := u.routes.now
 	hasUnreadUser := routes.HasUnreadProxy()
 	if routes.IsIdle() && !hasUnreadUser {

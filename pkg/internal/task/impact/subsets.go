@@ -38,7 +38,7 @@ func (r *subsetRoutes) showAllRequests() bool {
 }
 
 // subsetRoutesOf returns nil if routes have no say in which hosts Envoy uses.
-func (c *comparison) subsetRoutesOf(u *update) *subsetRoutes {
+func (c *clusterComparer) subsetRoutesOf(u *update) *subsetRoutes {
 	hasSubsets := u.routed.Old.HasSubsets() || u.routed.New.HasSubsets()
 	if !hasSubsets || !includesEnvoy(u.clients()) {
 		return nil
@@ -69,7 +69,7 @@ func (u *update) routeOwners() (was, now *deployment.Deployment) {
 }
 
 // subsetUseOf also counts the matches with a weight of 0, because they show that routes choose the subsets.
-func (c *comparison) subsetUseOf(u *update) subsetUse {
+func (c *clusterComparer) subsetUseOf(u *update) subsetUse {
 	if len(u.before.MetadataMatch) > 0 || !u.Old.HasSubsets() {
 		return noSubsets
 	}

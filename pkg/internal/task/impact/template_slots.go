@@ -193,7 +193,7 @@ func (r *Result) removesCluster(c *diff.Change) bool {
 	if isRenamed || c.Kind == kindClusterRemoved || c.Kind == diff.AssignmentRemoved {
 		return true
 	}
-	return slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.edit.kind == editRemoval })
+	return slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.edit.Kind() == editRemoval })
 }
 
 // replacesSample reports whether a change puts a value in the place of a sample, or the reverse.

@@ -20,7 +20,7 @@ var setsNoVariables = regexp.MustCompile(`(?i)(^|[._-])(example|sample)s?($|[._-
 
 // reviewVariables asks for a review of the files that give a variable of a template another value, and returns the others. The
 // values may be secret, so only their names are shown.
-func (c *comparison) reviewVariables(files []changedFile) (others []changedFile) {
+func (c *fileComparer) reviewVariables(files []changedFile) (others []changedFile) {
 	users := c.now.templatesByVariable()
 	variables := slices.Sorted(maps.Keys(users))
 

@@ -101,7 +101,7 @@ func (s Side) source(name string) []byte {
 
 // reviewPlaceholders completes the comparison of the templates that were loaded with samples. A change that neither touches a
 // placeholder nor depends on one keeps its verdict. Any other needs review, and what rests on a sample cannot fail the gate.
-func (c *comparison) reviewPlaceholders() {
+func (c *fileComparer) reviewPlaceholders() {
 	done := map[[2]string]bool{}
 	for _, p := range c.files.roots {
 		var versions [][2]string
@@ -120,7 +120,7 @@ func (c *comparison) reviewPlaceholders() {
 	}
 }
 
-func (c *comparison) reviewTemplate(was, now *template) {
+func (c *fileComparer) reviewTemplate(was, now *template) {
 	involved := touchedPlaceholders(was, now)
 	listsChanges := true
 	for _, r := range c.report.Results {
@@ -169,7 +169,7 @@ func (r *Result) dropShares() {
 }
 
 // checkTemplateSyntax fails the gate for a template that parsed with samples, and no longer does.
-func (c *comparison) checkTemplateSyntax(p filePair) {
+func (c *fileComparer) checkTemplateSyntax(p filePair) {
 	isText := p.Old.Unevaluated() && p.New.Unevaluated()
 	if !isText || sameText(p.Old, p.New) || !includesEnvoy(clientsOfFiles(p)) {
 		return

@@ -65,7 +65,7 @@ func hasChange(results []*Result, matches func(*Result, *diff.Change) bool) bool
 }
 
 // countFiles counts the changed files that were compared and those that were not read.
-func (c *comparison) countFiles(compared map[string]bool) {
+func (c *fileComparer) countFiles(compared map[string]bool) {
 	for _, p := range c.files.changed {
 		f := cmp.Or(p.New, p.Old)
 		switch {

@@ -58,7 +58,7 @@ func (f changedFile) differs() bool {
 
 // unreadFiles returns the changed files that had no part in the comparison, and could be configuration. A checkout supplies
 // their names. Between two directories, they are the files that the search skipped.
-func (c *comparison) unreadFiles(names []string) (files []changedFile) {
+func (c *fileComparer) unreadFiles(names []string) (files []changedFile) {
 	add := func(oldName, newName string) {
 		if !neverConfiguration.MatchString(filepath.Base(cmp.Or(newName, oldName))) {
 			files = append(files, readChanged(c.was, c.now, oldName, newName))
@@ -104,7 +104,7 @@ func nameOf(f *workspace.File) string {
 
 // accountForUnread asks for a review of the files that have Envoy configuration in a form that edsctl does not read. A note
 // counts the others, and the short report names only those whose change bears on Envoy.
-func (c *comparison) accountForUnread(files []changedFile, compared map[string]bool) {
+func (c *fileComparer) accountForUnread(files []changedFile, compared map[string]bool) {
 	var names []string
 	for _, f := range files {
 		if compared[workspace.AbsPath(f.name)] {
@@ -166,7 +166,7 @@ const ruleSyntax = "syntax"
 
 // reviewUnparsed reports a changed configuration or rendering that could not be read on one of the sides, unless another
 // reason is about that file already.
-func (c *comparison) reviewUnparsed(p filePair) {
+func (c *fileComparer) reviewUnparsed(p filePair) {
 	current := c.now.unreadableParts(p.New)
 	for i, problem := range slices.Concat(current, c.was.unreadableParts(p.Old)) {
 		inOld := i >= len(current)

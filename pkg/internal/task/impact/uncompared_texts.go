@@ -23,7 +23,7 @@ var envoyType = regexp.MustCompile(`type\.googleapis\.com/envoy\.`)
 
 // compareUnevaluated reports the changes in files that were not evaluated, and in the resources that were not read. It
 // returns the absolute paths of the files in which it found something to compare.
-func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bool, error) {
+func (c *fileComparer) compareUnevaluated(reported map[string]bool) (map[string]bool, error) {
 	compared := map[string]bool{}
 	var files, resources [2][]*textPart
 	var objects [2][]*meshObject
@@ -87,7 +87,7 @@ func (r *Result) ChangesMeshObjects() bool {
 }
 
 // compareTexts compares two versions of a file, either of which may be nil.
-func (c *comparison) compareTexts(was, now *textPart) {
+func (c *fileComparer) compareTexts(was, now *textPart) {
 	either := cmp.Or(now, was)
 	what := cmp.Or(map[string]string{templateFile: "a template", meshFile: "Kubernetes objects"}[either.Kind], "Envoy configuration")
 	detail := ", with " + what + " that edsctl did not evaluate"

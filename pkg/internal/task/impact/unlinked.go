@@ -63,7 +63,7 @@ func (t *unlinkedPaths) ledTo(file string, line int) bool {
 }
 
 // reviewUnlinked reports an unlinked path at the place of its finding.
-func (c *comparison) reviewUnlinked(use pathUse, finding diag.Finding) {
+func (c *fileComparer) reviewUnlinked(use pathUse, finding diag.Finding) {
 	text, check := finding.Message, "the proxy gets the right one"
 	if !c.now.Workspace.IsAmbiguous(use.file, use.path) {
 		text = fmt.Sprintf("the path %q is no longer followed, although a manifest still has its key", use.path)

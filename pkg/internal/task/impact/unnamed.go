@@ -19,7 +19,7 @@ func (s *side) namedPart(f *workspace.File) *workspace.File {
 }
 
 // simulateDespiteCluster judges an assignment without an error that its cluster has outside the compared paths.
-func (c *comparison) simulateDespiteCluster(r *Result, u *update, cause *diag.Finding) error {
+func (c *clusterComparer) simulateDespiteCluster(r *Result, u *update, cause *diag.Finding) error {
 	c.report.Notes.Add(diag.Notef("cluster-context", "the cluster in %s has errors, which are set aside; validate that file to see them", cause.File))
 	u.before.AssumeAccepted = true
 	u.after.AssumeAccepted = true

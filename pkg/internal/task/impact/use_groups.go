@@ -89,7 +89,7 @@ func (c *comparison) groupUses(s, other *side, own, others []workspace.Assignmen
 		case a.ContextFile() != "": // the clusters of neighbours are not compared
 		case bothDefine, lacksEDS(a.Resource), c.whole() && !isNamed:
 			return endpointSource{only: a.Resource}
-		case a.Shape == eds.ShapeConfigDump && len(grouping.Set(namesakes[a.Name], other.sourceOf)) == 1:
+		case a.Shape == eds.ShapeConfigDump && other.hasOneSource(namesakes[a.Name]):
 			return fleet.join(s.sourceOf(a.Resource), a.Resource)
 		case hasEDSCluster && other.isLoneFile(namesakes[a.Name]): // nothing else says which source the file replaces
 			lone := pairing.Key{Name: a.Name, File: other.pathOf(namesakes[a.Name][0])}
@@ -115,12 +115,16 @@ func namesWithOwnCluster(assignments []workspace.Assignment) map[string]bool {
 
 // isLoneFile reports whether some resources are one assignment without a cluster.
 func (s *side) isLoneFile(resources []*eds.Resource) bool {
-	return !slices.ContainsFunc(resources, workspace.ShowsCluster) && len(grouping.Set(resources, s.sourceOf)) == 1
+	return !slices.ContainsFunc(resources, workspace.ShowsCluster) && s.hasOneSource(resources)
+}
+
+func (s *side) hasOneSource(resources []*eds.Resource) bool {
+	return len(grouping.Set(resources, func(r *eds.Resource) endpointSource { return s.sourceOf(r) })) == 1
 }
 
 // pairUses returns an update for each cluster and proxy that uses either version of an assignment. One group may be empty.
 // The neighbours of the old version count only if the new one has no cluster.
-func (c *comparison) pairUses(was, now useGroup) (updates []*update) {
+func (c *comparison) pairUses(was, now useGroup) (updates []*assignmentPair) {
 	isAddedOrRemoved := len(was) == 0 || len(now) == 0
 	newLacksCluster := slices.ContainsFunc(now, func(a *workspace.Assignment) bool { return a.Cluster == nil })
 

@@ -9,7 +9,7 @@ import (
 )
 
 // reviewWarmUp reports the first state after the update that does more harm than the final one.
-func (c *comparison) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGroup) error {
+func (c *clusterComparer) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGroup) error {
 	var notes diag.Notes
 	for _, g := range groups {
 		t := g.traffic
