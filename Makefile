@@ -17,7 +17,7 @@ ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering load/revision) \
 	$(addprefix ./pkg/internal/,cmdutil/console cmdutil/connect command/serve) \
-	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
+	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact/... task/monitor task/reload task/scenario)
 # These tests repeat one question over a large corpus. make test runs them; make test-short and the race detector do not.
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
 # The packages below pkg whose Go files have uncommitted changes.
@@ -29,6 +29,7 @@ OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
+	$(addprefix pkg/internal/task/impact/,result side match measure clusters routes files gate) \
 	$(addprefix pkg/internal/,task/rewrite engine/hostload)
 
 .PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml e2e e2e-istio

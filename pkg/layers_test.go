@@ -45,6 +45,19 @@ var buildsOn = map[string]string{
 	"diffview": "simulateview",
 }
 
+// stagesOfImpact has task/impact and the packages below it, with those of them that each may import.
+var stagesOfImpact = map[string][]string{
+	"result":   nil,
+	"side":     {"result"},
+	"match":    {"result", "side"},
+	"measure":  {"result", "side", "match"},
+	"clusters": {"result", "side", "match", "measure"},
+	"routes":   {"result", "side", "match", "measure"},
+	"files":    {"result", "side", "match"},
+	"gate":     {"result"}, // a verdict depends on nothing but the report
+	"impact":   {"result", "side", "match", "measure", "clusters", "routes", "files", "gate"},
+}
+
 // layerOf returns the index of a package's layer, or -1 if it has none.
 func layerOf(pkg string) int {
 	if strings.HasPrefix(pkg, "cmd/") {
@@ -89,7 +102,7 @@ func mayImportWithin(folder, name, imported string) bool {
 		}
 		return slices.Contains(sharedViews, imported) || buildsOn[name] == imported
 	case "task":
-		return buildsOn[name] == imported
+		return buildsOn[name] == imported || slices.Contains(stagesOfImpact[name], imported)
 	}
 	return true
 }
@@ -110,6 +123,12 @@ func TestCheckImport(t *testing.T) {
 		{"pkg/eds/policy", "pkg/lint", false},
 		{"pkg/internal/load/workspace", "pkg/render", false},
 		{"pkg/internal/task/impact", "pkg/internal/task/monitor", false},
+		{"pkg/internal/task/impact", "pkg/internal/task/impact/gate", true},
+		{"pkg/internal/task/impact/gate", "pkg/internal/task/impact/result", true},
+		{"pkg/internal/task/impact/gate", "pkg/internal/task/impact/side", false},
+		{"pkg/internal/task/impact/routes", "pkg/internal/task/impact/clusters", false},
+		{"pkg/internal/task/impact/stray", "pkg/internal/task/impact/result", false},
+		{"pkg/internal/task/monitor", "pkg/internal/task/impact/result", false},
 		{"pkg/cli", "pkg/internal/stray", false},
 		{"cmd/edsctl", "pkg/cli", true},
 		{"pkg/cli", "pkg/render", false},

@@ -18,7 +18,7 @@ func TestReleasedCodes(t *testing.T) {
 	for command, dirs := range map[string][]string{
 		"why":    {"internal/task/diagnose"},
 		"status": {"internal/load/drift", "internal/read/admindump", "internal/read/delivery"},
-		"diff":   {"diff", "internal/task/impact"},
+		"diff":   {"diff", "internal/task/impact/gate", "internal/task/impact/result"},
 	} {
 		for _, dir := range dirs {
 			for _, constant := range typedStringConstants(t, filepath.Join("../../pkg", dir)) {

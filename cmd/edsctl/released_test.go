@@ -180,10 +180,11 @@ func TestReleasedJSONTags(t *testing.T) {
 		"simulate": "internal/view/simulateview/*.go", "rules": "internal/view/rulesview/*.go",
 		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
 		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",
-		"load":     "internal/engine/hostload/*.go internal/task/impact/load*.go",
+		"load":     "internal/engine/hostload/*.go internal/task/impact/result/loads.go",
 		"delivery": "internal/read/delivery/delivery.go",
 		"baseline": "internal/engine/baseline/*.go",
-		"why":      "internal/task/diagnose/report*.go", "gate": "internal/task/impact/gate*.go internal/task/impact/reason.go",
+		"why":      "internal/task/diagnose/report*.go",
+		"gate":     "internal/task/impact/gate/*.go internal/task/impact/result/reason.go",
 	} {
 		var files []string
 		for pattern := range strings.FieldsSeq(patterns) {

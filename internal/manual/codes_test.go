@@ -22,7 +22,7 @@ var codeTables = []struct{ title, intro, dir, block string }{
 			"  a FAIL if it loses session affinity. If the input does not show whether the cluster's routes have a `hash_policy`, there may be\n" +
 			"  no affinity to lose, so the change gets only an advisory REVIEW.\n" +
 			"- For a [new warning](gate.md#new-warnings), the kind is the id of its rule.",
-		dir:   "pkg/internal/task/impact",
+		dir:   "pkg/internal/task/impact/result",
 		block: "The kinds of reasons.",
 	},
 	{

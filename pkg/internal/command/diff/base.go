@@ -18,7 +18,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 )
 
 // revisionSides compares the base revision with the working tree.
@@ -48,7 +49,7 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		},
 		revision:   base,
 		submodules: sides.Submodules,
-		checkout:   &impact.Checkout{Checkout: sides.Checkout, Gated: o.gated(), KeepTemplates: o.gateMode() == impact.LimitOnly},
+		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), KeepTemplates: o.gateMode() == gate.LimitOnly},
 	}, nil
 }
 

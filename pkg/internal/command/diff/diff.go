@@ -22,6 +22,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/internal/view/diffview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -196,7 +199,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	if err := output.OverInput(r.outputs, r.inputFiles(before, after)); err != nil {
 		return err
 	}
-	if err := impact.CheckName(before, after, r.name); err != nil {
+	if err := match.CheckName(before, after, r.name); err != nil {
 		return r.inputs.ExplainUnknownName(err)
 	}
 	if err := whatif.ResolveNodeLocality(r.shared, all); err != nil {
@@ -209,7 +212,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		_, _ = fmt.Fprintf(env.Stderr, "warning: %v\n", err)
 	}
 	progress := console.NewProgress(env, "comparing")
-	report, err := impact.CompareAll(before, after, impact.Options{
+	report, err := impact.CompareAll(before, after, match.Options{
 		Name: r.name, Profile: r.inputs.Profile().Resolve(env.ClientGetenv()), Progress: progress.Set, Routing: r.routeOptions(*r.shared, all),
 		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
 		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
@@ -239,13 +242,13 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {
-		out.AddInputNotes(report.UncheckedNotes().WithAdvice(r.shared.Advice)...)
+		out.AddInputNotes(impact.UncheckedNotes(report).WithAdvice(r.shared.Advice)...)
 	}
 	out = redact.HideConfidential(impact.WithPlaceholders(out, before, after), env.Confidential)
 	brief := out
 	if r.Verbose == 0 {
 		brief = new(*out)
-		notes := r.ShownNotes(report.RelevantNotes(out.Gate, passes)).WithAdvice(r.shared.Advice)
+		notes := r.ShownNotes(impact.RelevantNotes(report, out.Gate, passes)).WithAdvice(r.shared.Advice)
 		brief.InputNotes = nil
 		brief.AddInputNotes(notes...)
 		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.Confidential)
@@ -273,13 +276,13 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 
 // meshNotes describe the translation of both sides, and name the objects that were not translated. For --base, those are named only
 // if something that was not evaluated has changed.
-func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) diag.Notes {
+func (r *diffRun) meshNotes(before, after side.Side, report *result.Report) diag.Notes {
 	notes := slices.DeleteFunc(slices.Clone(before.Mesh.Notes), func(n diag.Note) bool { return n.Code == istio.ReplicasNote })
 	notes = append(notes, after.Mesh.Notes...)
 	if r.base == "" {
 		return append(notes, after.Mesh.Unevaluated.Notes(r.WorkloadCommand("diff", []string{r.sides[0].name, r.sides[1].name}))...)
 	}
-	if slices.ContainsFunc(report.Results, (*impact.Result).ChangesMeshObjects) {
+	if slices.ContainsFunc(report.Results, (*result.Result).ChangesMeshObjects) {
 		command := r.WorkloadCommand("diff --base", append([]string{r.base}, after.Workspace.Renderings().Names()...))
 		return append(notes, after.Mesh.Unevaluated.Notes(command)...)
 	}
@@ -296,7 +299,7 @@ func diffFailure(d *diffview.Diff) (failure string, isQuiet bool) {
 	}
 
 	for _, a := range d.Assignments {
-		if rejections := impact.Rejections(a.Result); len(rejections) > 0 {
+		if rejections := result.Rejections(a.Result); len(rejections) > 0 {
 			return a.Name + ": " + rejections[0].Text, false
 		}
 	}
@@ -304,10 +307,10 @@ func diffFailure(d *diffview.Diff) (failure string, isQuiet bool) {
 }
 
 // inputFiles returns the files that a report must not overwrite.
-func (r *diffRun) inputFiles(sides ...impact.Side) []string {
+func (r *diffRun) inputFiles(sides ...side.Side) []string {
 	names := slices.Concat(r.sides[0].Paths, r.sides[1].Paths, []string{r.ClusterFile, r.LocalCluster})
-	for _, side := range sides {
-		for _, f := range side.Files {
+	for _, s := range sides {
+		for _, f := range s.Files {
 			if !f.Skipped || len(f.Configs) > 0 {
 				names = append(append(names, f.Name), f.Followed...)
 			}
@@ -316,7 +319,7 @@ func (r *diffRun) inputFiles(sides ...impact.Side) []string {
 	return names
 }
 
-func diffOutput(oldName, newName string, compared *impact.Report, advice diag.Advice) *diffview.Diff {
+func diffOutput(oldName, newName string, compared *result.Report, advice diag.Advice) *diffview.Diff {
 	out := &diffview.Diff{Old: oldName, New: newName}
 	out.AddInputNotes(compared.Notes.WithAdvice(advice)...)
 	for _, r := range compared.Other {

@@ -1,3 +1,3 @@
-// Package diff has the flags, help and run function of edsctl diff. Package impact compares the sides and decides the gate's
-// verdict.
+// Package diff has the flags, help and run function of edsctl diff. Package impact compares the sides, and package gate gives
+// the verdict.
 package diff

@@ -10,7 +10,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 // gateOptions are the flags that turn diff into a gate.
@@ -18,32 +19,32 @@ type gateOptions struct {
 	mode     string
 	maxShift flagset.PercentFlag
 	maxLoad  flagset.LoadFlag
-	accepted []impact.Acceptance
+	accepted []gate.Acceptance
 }
 
 func (o *gateOptions) bind(cmd *cobra.Command) {
-	modes := []string{string(impact.Harm), string(impact.Strict)}
+	modes := []string{string(gate.Harm), string(gate.Strict)}
 	flagset.EnumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; harm exits 1 only for FAIL, and strict for REVIEW too")
 	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves")
 	cmd.Flags().Var(&o.maxLoad, "max-load", "give a verdict, which is FAIL if a host gets more than this many times its usual load")
-	flagset.ListVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", impact.ParseAcceptance)
+	flagset.ListVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", gate.ParseAcceptance)
 }
 
 // gated reports whether a verdict is asked for.
 func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.IsSet || o.maxLoad.IsSet }
 
 // gateMode returns the value of --gate, or what the limits imply.
-func (o *gateOptions) gateMode() impact.Mode {
+func (o *gateOptions) gateMode() gate.Mode {
 	if o.mode == "" && o.maxLoad.IsSet && !o.maxShift.IsSet {
-		return impact.Harm
+		return gate.Harm
 	}
-	return impact.Mode(o.mode)
+	return gate.Mode(o.mode)
 }
 
 // acceptances are the approved reasons of a run.
 type acceptances struct {
-	all      []impact.Acceptance
-	explicit []impact.Acceptance // those that are on the command line
+	all      []gate.Acceptance
+	explicit []gate.Acceptance // those that are on the command line
 }
 
 // resolveAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
@@ -62,7 +63,7 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 	all := slices.Clone(o.accepted)
 	setting, _ := project.Flag("accept")
 	for _, text := range setting.Values {
-		a, err := impact.ParseAcceptance(text)
+		a, err := gate.ParseAcceptance(text)
 		if err != nil {
 			return acceptances{}, flagset.FlagValueError(setting.Where, text, err)
 		}
@@ -72,20 +73,20 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 }
 
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *console.Process, report *impact.Report, accepted acceptances, isComplete bool, unchecked []string) *impact.Verdict {
+func (o *gateOptions) judge(env *console.Process, report *result.Report, accepted acceptances, isComplete bool, unchecked []string) *gate.Verdict {
 	if !o.gated() {
 		return nil
 	}
-	policy := impact.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete, Unchecked: unchecked}
+	policy := gate.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete, Unchecked: unchecked}
 	if o.maxShift.IsSet {
 		policy.MaxShift = &o.maxShift.Fraction
 	}
 	if o.maxLoad.IsSet {
 		policy.MaxLoad = &o.maxLoad.Factor
 	}
-	v := report.Gate(policy)
+	v := gate.Judge(report, policy)
 	for _, a := range accepted.explicit {
-		if v.Level != impact.Pass && !v.Uses(a) {
+		if v.Level != result.Pass && !v.Uses(a) {
 			_, _ = fmt.Fprintf(env.Stderr, "note: --accept %s matches no reason\n", escape.Line(a.Text))
 		}
 	}

@@ -21,13 +21,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/files"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
 
 // diffSide says how to load one side.
 type diffSide struct {
 	revision.Side
 	name  string
-	whole bool // see impact.Side
+	whole bool // see side.Side
 }
 
 // comparison says what a run compares.
@@ -38,7 +41,7 @@ type comparison struct {
 	// The rest is empty without --base.
 	revision   *gittree.Tree
 	submodules []string
-	checkout   *impact.Checkout
+	checkout   *match.Checkout
 }
 
 // checkSides checks the number of sides of a diff without --base. Renderings stand for those that no argument names.
@@ -126,8 +129,8 @@ func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
 
 // loadSides loads both sides in parallel. It reads unchanged files too, because the gate checks whether a new host belonged to
 // another cluster.
-func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, after impact.Side, err error) {
-	var sides [2]impact.Side
+func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, after side.Side, err error) {
+	var sides [2]side.Side
 	var errs [2]error
 	parallel.For(len(sides), len(sides), func(i int) { sides[i], errs[i] = r.loadSide(ctx, r.sides[i]) })
 	if errs[0] == nil && errs[1] == nil {
@@ -172,9 +175,9 @@ func (r *diffRun) suggestBase(err error) error {
 }
 
 // checkReceived refuses a gRPC client that holds nothing. As the new side, one that has stopped waiting is compared, and fails.
-func checkReceived(side impact.Side, isBaseline bool) error {
-	f := side.ClientStatus()
-	if f == nil || len(f.Listeners())+len(side.Assignments) > 0 {
+func checkReceived(s side.Side, isBaseline bool) error {
+	f := s.ClientStatus()
+	if f == nil || len(f.Listeners())+len(s.Assignments) > 0 {
 		return nil
 	}
 
@@ -188,30 +191,30 @@ func checkReceived(side impact.Side, isBaseline bool) error {
 
 // loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison
 // of less than everything could not say that it rests on a sample.
-func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (side impact.Side, err error) {
+func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (loaded side.Side, err error) {
 	if len(r.inputs.Live) == 0 && !r.isNarrowed() {
 		s.Config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
 	}
-	side.Path = s.name
-	side.Whole, side.Tree, s.Config.Compared = s.whole, s.Config.Input.Tree, true
+	loaded.Path = s.name
+	loaded.Whole, loaded.Tree, s.Config.Compared = s.whole, s.Config.Input.Tree, true
 	s.Config.OmitConfigNotes = r.revision != nil && !r.isNarrowed() // the comparison adds those of changed files
-	if side.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
-		return side, err
+	if loaded.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
+		return loaded, err
 	}
 	if in := r.inputs.Live[s.name]; in != nil {
-		side.Live = in.Ref
-		side.HasLateClusters = in.HasLateClusters()
-		side.HasNoListeners = in.Fetched != nil && !in.GRPC && in.Fetched.HasNoListeners()
+		loaded.Live = in.Ref
+		loaded.HasLateClusters = in.HasLateClusters()
+		loaded.HasNoListeners = in.Fetched != nil && !in.GRPC && in.Fetched.HasNoListeners()
 	}
-	side.Inventory, err = side.Workspace.Inventory(ctx, s.Paths)
-	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(side.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {
+	loaded.Inventory, err = loaded.Workspace.Inventory(ctx, s.Paths)
+	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(loaded.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {
 		// Text that Envoy would reject is a finding of the comparison. Only what could not be read is an error.
-		_, err = side.Workspace.Find(ctx, s.Paths)
-		for _, f := range side.Files {
+		_, err = loaded.Workspace.Find(ctx, s.Paths)
+		for _, f := range loaded.Files {
 			err = errors.Join(err, f.Err)
 		}
 	}
-	return side, err
+	return loaded, err
 }
 
 // reviews reports whether the run judges a proposed change, and so has to give an answer for broken or deleted files too.
@@ -221,9 +224,9 @@ func (r *diffRun) reviews() bool {
 
 func (o *diffOptions) isNarrowed() bool { return o.scope != scopeAll || o.name != "" }
 
-func (r *diffRun) isEmpty(side impact.Side) bool {
-	if len(side.Assignments) > 0 || slices.ContainsFunc(side.Proxies(), (*workspace.Proxy).HasRoutes) {
+func (r *diffRun) isEmpty(s side.Side) bool {
+	if len(s.Assignments) > 0 || slices.ContainsFunc(s.Proxies(), (*workspace.Proxy).HasRoutes) {
 		return false
 	}
-	return r.scope != scopeAll || !side.HasConfiguration()
+	return r.scope != scopeAll || !files.HasConfiguration(s)
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 const versionSelector = "lb_subset_config: {subset_selectors: [{keys: [version]}]}"
@@ -25,7 +26,7 @@ func canaryAt(percent int, version string) string {
 }
 
 // proxyWithEDS writes a bootstrap whose clusters have EDS files with the given texts.
-func proxyWithEDS(routes string, texts map[string]string) files {
+func proxyWithEDS(routes string, texts map[string]string) fileSet {
 	var clusters []string
 	for name := range texts {
 		clusters = append(clusters, fmt.Sprintf("{name: %s, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: eds/%[1]s.yaml}}}}", name))
@@ -44,10 +45,10 @@ func hostsFile(name string, hosts ...string) string {
 
 func TestShiftsBetweenSubsets(t *testing.T) {
 	t.Parallel()
-	with := func(route string, hosts ...string) files {
+	with := func(route string, hosts ...string) fileSet {
 		return proxyWith(route, cluster("web", versionSelector, group("", hosts...)))
 	}
-	unknown := func(route string) files {
+	unknown := func(route string) fileSet {
 		return proxyWith(route, "{name: web, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}, "+versionSelector+"}")
 	}
 	toV1, toV2 := to("/", "cluster: web, "+matching("v1")), to("/", "cluster: web, "+matching("v2"))
@@ -69,7 +70,7 @@ func TestShiftsBetweenSubsets(t *testing.T) {
 
 func TestNewSubsetThatFallsBack(t *testing.T) {
 	t.Parallel()
-	with := func(routes string) files {
+	with := func(routes string) fileSet {
 		const settings = "lb_subset_config: {subset_selectors: [{keys: [version]}], fallback_policy: DEFAULT_SUBSET, default_subset: {version: v1}}"
 		return proxyWith(routes, cluster("web", settings, group("", hostAt("1", "v1"), hostAt("2", `"2"`))))
 	}
@@ -90,7 +91,7 @@ func TestTrafficToEmptyFile(t *testing.T) {
 	web := hostsFile("web", "1")
 	move := func(name, web, cart, want string) verdictCase {
 		split := to("/", "weighted_clusters: {clusters: [{name: web, weight: 95}, {name: cart, weight: 5}]}")
-		return verdictCase{name, proxyWithEDS(to("/", "cluster: web"), files{"web": web}), proxyWithEDS(split, files{"web": web, "cart": cart}), want}
+		return verdictCase{name, proxyWithEDS(to("/", "cluster: web"), fileSet{"web": web}), proxyWithEDS(split, fileSet{"web": web, "cart": cart}), want}
 	}
 
 	checkVerdicts(t, []verdictCase{
@@ -100,9 +101,9 @@ func TestTrafficToEmptyFile(t *testing.T) {
 		move("one more stub", empty, empty, "review! rejected 5%"),
 	})
 
-	refusing := proxyWithEDS("{match: {prefix: /}, direct_response: {status: 503}}", files{"web": web})
-	opened := proxyWithEDS(to("/", "cluster: cart"), files{"web": web, "cart": empty})
-	if r := reasonOf(t, compareFiles(t, refusing, opened), reasonRejected); r.Level != Review {
+	refusing := proxyWithEDS("{match: {prefix: /}, direct_response: {status: 503}}", fileSet{"web": web})
+	opened := proxyWithEDS(to("/", "cluster: cart"), fileSet{"web": web, "cart": empty})
+	if r := reasonOf(t, compareFiles(t, refusing, opened), result.ReasonRejected); r.Level != result.Review {
 		t.Errorf("no request was served, but got %+v", r)
 	}
 }
@@ -111,7 +112,7 @@ func TestMovedDomains(t *testing.T) {
 	t.Parallel()
 	wildcard := proxyWith(to("/a", "cluster: web")+to("/b", "cluster: web"), cluster("web", "", group("", "1")), cluster("blackhole", ""))
 	listed := wildcard.edited(`["*"]`, `["*", cart.example]`)
-	moved := func(routes string) files {
+	moved := func(routes string) fileSet {
 		return wildcard.edited("virtual_hosts: [", "virtual_hosts: [{name: cart, domains: [cart.example], routes: ["+routes+"]}, ")
 	}
 	const notFound = "{match: {prefix: /}, direct_response: {status: 404}}"
@@ -132,7 +133,7 @@ func TestMovedDomains(t *testing.T) {
 		{"redirect to TLS", listed, moved(onlyA).edited("name: cart,", "name: cart, require_tls: ALL,"), "review! domains"},
 	})
 
-	got := reasonOf(t, compareFiles(t, listed, moved(to("/", "cluster: blackhole"))), reasonFailures).Display.Text
+	got := reasonOf(t, compareFiles(t, listed, moved(to("/", "cluster: blackhole"))), result.ReasonFailures).Display.Text
 	if want := "more requests of in > cart > / for cart.example fail: 0% -> 100%"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -144,10 +145,10 @@ func TestDeadRoutes(t *testing.T) {
 	dropping := func(percent string) string {
 		return strings.Replace(cart, "cart,", "cart, policy: {drop_overloads: [{category: a, drop_percentage: {numerator: "+percent+"}}]},", 1)
 	}
-	with := func(routes, cart string) files {
-		return proxyWithEDS(to("/web", "cluster: web")+routes, files{"web": web, "cart": cart})
+	with := func(routes, cart string) fileSet {
+		return proxyWithEDS(to("/web", "cluster: web")+routes, fileSet{"web": web, "cart": cart})
 	}
-	without := proxyWithEDS(to("/web", "cluster: web"), files{"web": web})
+	without := proxyWithEDS(to("/web", "cluster: web"), fileSet{"web": web})
 	one := to("/a", "cluster: cart")
 	two := one + to("/b", "cluster: cart")
 	idle := to("/a", "weighted_clusters: {clusters: [{name: web, weight: 1}, {name: cart, weight: 0}]}")
@@ -167,10 +168,10 @@ func TestDeadRoutes(t *testing.T) {
 		{"old rejection", with("", misnamed), with(one, misnamed), "review dead-route"},
 		{"new rejection", without, with(one, misnamed), "fail rejected"},
 		{"served requests", with("", empty), with("", empty).edited("routes: [", "routes: ["+to("/web/a", "cluster: cart")), "fail failures 100%"},
-		{"new proxy", files{}, with(to("/a", "cluster: crat"), cart), "review dead-route"},
+		{"new proxy", fileSet{}, with(to("/a", "cluster: crat"), cart), "review dead-route"},
 	})
 
-	got := reasonOf(t, compareFiles(t, with("", empty), with(two, empty)), reasonDeadRoute)
+	got := reasonOf(t, compareFiles(t, with("", empty), with(two, empty)), result.ReasonDeadRoute)
 	const want = "in in > all, the new route /a (and 1 more) sends requests to cluster cart, where 100% of them fail"
 	if got.Display.Text != want || got.Accept != "dead-route:cart" {
 		t.Errorf("got %+v, want %q", got, want)
@@ -181,7 +182,7 @@ func TestDeadRouteBehindFilter(t *testing.T) {
 	t.Parallel()
 	const lua = `{name: lua, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua}}, `
 	web := cluster("web", "lb_subset_config: {subset_selectors: [{keys: [version, tier]}]}", group("", hostAt("1", "v1, tier: gold")))
-	with := func(route string) files {
+	with := func(route string) fileSet {
 		return proxyWith(to("/a", "cluster: web")+route, web).edited("http_filters: [", "http_filters: ["+lua)
 	}
 
@@ -194,7 +195,7 @@ func TestDeadRouteBehindFilter(t *testing.T) {
 func TestDeadTCPProxy(t *testing.T) {
 	t.Parallel()
 	before := proxyWith(to("/", "cluster: web"), cluster("web", "", group("", "1")))
-	with := func(settings string) files {
+	with := func(settings string) fileSet {
 		return before.edited("  listeners:\n", `  listeners:
   - name: raw
     address: {socket_address: {address: 0.0.0.0, port_value: 81}}
@@ -214,7 +215,7 @@ func TestDeadTCPProxy(t *testing.T) {
 
 func TestDeadRouteOfGRPC(t *testing.T) {
 	t.Parallel()
-	with := func(routes, health string) files {
+	with := func(routes, health string) fileSet {
 		all := edsFile(assignmentOf("cart", group("locality: {zone: a}, load_balancing_weight: 1", "1 health_status: "+health)))
 		all["cds.yaml"] = response("cluster.v3.Cluster", "{name: cart, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}")
 		all["rds.yaml"] = response("route.v3.RouteConfiguration", `{name: r, virtual_hosts: [{name: all, domains: ["*"], routes: [`+routes+`]}]}`)

@@ -55,7 +55,7 @@ func TestVerdictsOnSubsets(t *testing.T) {
 
 func TestZoneAwareSharesNameTheirZone(t *testing.T) {
 	t.Parallel()
-	with := func(settings string) files {
+	with := func(settings string) fileSet {
 		f := proxyWith(to("/", "cluster: web"),
 			cluster("web", settings, group(zoneA, "1", "2", "3"), group(zoneB, "4", "5", "6")),
 			cluster("local", "", group(zoneA, "10"), group(zoneB, "11")))
@@ -66,7 +66,7 @@ func TestZoneAwareSharesNameTheirZone(t *testing.T) {
 	unaware := with(ringHash)
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		want          bool
 	}{
 		{"both versions", aware, aware.edited("192.0.2.1,", "192.0.2.7,"), true},
@@ -84,7 +84,7 @@ func TestRejectedUpdateKeepsItsDrops(t *testing.T) {
 	before := edsFile(assignmentOf("web", group(zoneA, "1")))
 	for _, c := range []struct {
 		name  string
-		after files
+		after fileSet
 		want  bool
 	}{
 		{"rejected with drops", before.edited("192.0.2.1", "web.example", " endpoints:", drops), true},
@@ -100,8 +100,8 @@ func TestSharesThatOneClientLacks(t *testing.T) {
 	const custom = `load_balancing_policy: {policies: [{typed_extension_config: {name: p, typed_config: {"@type": type.googleapis.com/acme.Balancer}}}]}`
 	both := func(in *invocation) { in.Profile = profileFor(diag.Envoy, diag.GRPC) }
 	for settings, want := range map[string]diff.Effect{"": diff.Computed, custom: diff.NotComputed} {
-		with := func(hosts ...string) files {
-			return files{"e.yaml": "static_resources: {clusters: [" + cluster("web", settings, group("", hosts...)) + "]}"}
+		with := func(hosts ...string) fileSet {
+			return fileSet{"e.yaml": "static_resources: {clusters: [" + cluster("web", settings, group("", hosts...)) + "]}"}
 		}
 		got := changesOf(compareFiles(t, with("1"), with("1", "2"), both).Results)
 		if len(got) != 1 || got[0].Effect != want {

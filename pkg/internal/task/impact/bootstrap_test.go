@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/files"
 )
 
 // withLayers writes a bootstrap that splits requests evenly between two clusters, unless its runtime says otherwise.
-func withLayers(layers ...string) files {
+func withLayers(layers ...string) fileSet {
 	const split = "weighted_clusters: {runtime_key_prefix: split, clusters: [{name: web, weight: 50}, {name: next, weight: 50}]}"
 	f := proxyWith(to("/", split), cluster("web", "", group("", "1")), cluster("next", "", group("", "2")))
 	f["e.yaml"] += "layered_runtime:\n  layers:\n  - " + strings.Join(layers, "\n  - ") + "\n"
@@ -55,7 +56,7 @@ func TestNoteOnRenamedBootstrap(t *testing.T) {
 		{"first bootstrap", endpoints, bootstrap, false},
 		{"last bootstrap", bootstrap, endpoints, false},
 	} {
-		checkNote(t, c.name, compareFiles(t, files{"a.yaml": c.before}, files{"b.yaml": c.after}), "whatever starts Envoy", c.want)
+		checkNote(t, c.name, compareFiles(t, fileSet{"a.yaml": c.before}, fileSet{"b.yaml": c.after}), "whatever starts Envoy", c.want)
 	}
 }
 
@@ -73,7 +74,7 @@ func TestHasConfiguration(t *testing.T) {
 		{"other YAML", "replicas: 2\n", false},
 		{"empty file", "", false},
 	} {
-		if got := directoryWith(t, profileFor(diag.Envoy), files{"a.yaml": c.text}).HasConfiguration(); got != c.want {
+		if got := files.HasConfiguration(directoryWith(t, profileFor(diag.Envoy), fileSet{"a.yaml": c.text})); got != c.want {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
 		}
 	}

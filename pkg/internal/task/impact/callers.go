@@ -3,6 +3,7 @@ package impact
 import (
 	"cmp"
 	"encoding/json"
+	"path"
 	"slices"
 	"strings"
 
@@ -10,14 +11,18 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
 
-// Compare finds every difference in meaning between two sides, and sorts the changes by their effect. The translation of each
-// caller in a mesh is compared on its own, and a result that several callers have is reported once.
-func Compare(before, after Side, o Options) (*Report, error) {
-	if o.meshes == nil {
-		o.meshes = compareMeshes(before, after)
+// comparePart compares one rendering, or the other inputs. The translation of each caller in a mesh is compared on its own, and a
+// result that several callers have is reported once.
+func comparePart(before, after side.Side, o match.Options) (*result.Report, error) {
+	if o.Meshes == nil {
+		o.Meshes = compareMeshes(before, after)
 	}
 
 	inventories := map[*istio.Sidecar]*workspace.Inventory{}
@@ -27,7 +32,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 
 	var paired []*istio.Sidecar // the others are compared like files, because the other side may be a dump
 	for i, was := range before.Mesh.Environments {
-		if was.Incomplete || o.meshes[i].HasBoth() {
+		if was.Incomplete || o.Meshes[i].HasBoth() {
 			paired = slices.Concat(paired, was.Sidecars(), after.Mesh.Environments[i].Sidecars())
 		}
 	}
@@ -42,9 +47,9 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		return nil, err
 	}
 
-	merged := &callerResults{report: report, byContent: map[string]*Result{}}
+	merged := &callerResults{report: report, byContent: map[string]*result.Result{}}
 	for i, e := range after.Mesh.Environments {
-		mesh := o.meshes[i]
+		mesh := o.Meshes[i]
 		if err := merged.addRefusals(mesh); err != nil {
 			return nil, err
 		}
@@ -52,15 +57,15 @@ func Compare(before, after Side, o Options) (*Report, error) {
 			continue
 		}
 
-		merged.pairs = map[*Result][]*istio.Pair{}
+		merged.pairs = map[*result.Result][]*istio.Pair{}
 		for k, p := range mesh.Pairs {
-			found := &Report{}
+			found := &result.Report{}
 			switch {
 			case p.Old == nil || p.New == nil:
 				found = gatewayResults(p)
 			case p.Differs() || k == 0: // the first also gives the results for what stays the same
-				was := Side{Inventory: inventories[p.Old], Workspace: before.Workspace, Tree: before.Tree, Whole: true}
-				now := Side{Inventory: inventories[p.New], Workspace: after.Workspace, Tree: after.Tree, Whole: true}
+				was := side.Side{Inventory: inventories[p.Old], Workspace: before.Workspace, Tree: before.Tree, Whole: true}
+				now := side.Side{Inventory: inventories[p.New], Workspace: after.Workspace, Tree: after.Tree, Whole: true}
 				if found, err = compareCaller(p, was, now, o); err != nil {
 					return nil, err
 				}
@@ -70,18 +75,18 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		merged.nameCallers(mesh, e.Name)
 
 		for _, changed := range mesh.UnreflectedChanges() {
-			r := uncompared{Field: meshFile, Text: changed.Text}.review(changed.File, "", changed.File)
-			r.moveTo(changed.Place)
+			r := result.Uncompared{Field: result.ReasonMeshObject, Text: changed.Text}.Review(changed.File, "", changed.File)
+			moveTo(r, changed.Place)
 			merged.addOnce(r)
 		}
 	}
 
-	report.foldCharts(o.Checkout)
+	foldCharts(report, o.Checkout)
 	return report, nil
 }
 
 // compareMeshes compares the translations of each environment. The sides have the same environments, in the same order.
-func compareMeshes(before, after Side) istio.Comparisons {
+func compareMeshes(before, after side.Side) istio.Comparisons {
 	files := map[*istio.Sidecar]*eds.File{}
 	for _, s := range slices.Concat(before.Sidecars, after.Sidecars) {
 		files[s.Sidecar] = s.Files[0].File
@@ -101,23 +106,23 @@ func compareMeshes(before, after Side) istio.Comparisons {
 }
 
 // compareCaller compares the two translations of one proxy.
-func compareCaller(p *istio.Pair, was, now Side, o Options) (*Report, error) {
+func compareCaller(p *istio.Pair, was, now side.Side, o match.Options) (*result.Report, error) {
 	o.Submodules = nil
 	o.Checkout = nil
 	o.OnlyRelatedNotes = false
-	o.generated = true
-	was.outside, now.outside = p.Untraced()
+	o.Generated = true
+	was.OutsideClusters, now.OutsideClusters = p.Untraced()
 	found, err := compareSides(was, now, o)
 	if err != nil {
 		return nil, err
 	}
-	found.Results = withoutRoutine(p, found.Results, was.outside)
-	found.reviewMovedListeners(p)
-	found.foldRemovals(p)
-	found.explainLostEndpoints(p)
-	for _, name := range now.outside {
-		if text := p.New.ExplainUntraced(name, false); text != "" && !slices.Contains(was.outside, name) {
-			found.noteUntraced(name, text)
+	found.Results = withoutRoutine(p, found.Results, was.OutsideClusters)
+	reviewMovedListeners(found, p)
+	foldRemovals(found, p)
+	explainLostEndpoints(found, p)
+	for _, name := range now.OutsideClusters {
+		if text := p.New.ExplainUntraced(name, false); text != "" && !slices.Contains(was.OutsideClusters, name) {
+			noteUntraced(found, name, text)
 		}
 	}
 	return found, nil
@@ -131,7 +136,7 @@ func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
 		if p.Object == "" {
 			return istio.InvalidError([]istio.Problem{p})
 		}
-		m.addOnce(refusal(p, p.File, reasonRejected, p.Message))
+		m.addOnce(refusal(p, p.File, result.ReasonRejected, p.Message))
 	}
 	for _, p := range mesh.RelevantConditions() {
 		if !mesh.Detaches(p) {
@@ -139,7 +144,7 @@ func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
 			continue
 		}
 		message := p.Object + " is no longer accepted, so its requests lose their route: " + p.Message
-		m.addOnce(refusal(p, p.Object, reasonFailures, message))
+		m.addOnce(refusal(p, p.Object, result.ReasonFailures, message))
 	}
 	for _, p := range known {
 		m.report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
@@ -147,37 +152,41 @@ func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
 	return nil
 }
 
-func refusal(p istio.Problem, name, kind, message string) *Result {
-	r := newResult(name, "", p.File, diff.Change{Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line})
-	r.fail(kind, r.Changes[0], "%s", message)
+func refusal(p istio.Problem, name, kind, message string) *result.Result {
+	r := result.New(name, "", p.File, diff.Change{
+		Kind: result.KindFile, Field: result.ReasonRejected, Effect: diff.Computed,
+		Text: p.Message, File: p.File, Line: p.Span.Start.Line,
+	})
+	r.Fail(kind, r.Changes[0], "%s", message)
 	return r
 }
 
 // gatewayResults reports a gateway that only one side has. A sidecar that only one side has belongs to a new or removed workload.
-func gatewayResults(p *istio.Pair) *Report {
+func gatewayResults(p *istio.Pair) *result.Report {
 	s := cmp.Or(p.New, p.Old)
 	if !s.IsGateway() {
-		return &Report{}
+		return &result.Report{}
 	}
 	name := s.Callers[0].String()
 	if p.Old == nil {
-		return &Report{Results: []*Result{newResult(name, "", s.Name, diff.Change{Kind: kindListenerAdded, Text: "gateway added", Effect: diff.Computed})}}
+		added := diff.Change{Kind: result.KindListenerAdded, Text: "gateway added", Effect: diff.Computed}
+		return &result.Report{Results: []*result.Result{result.New(name, "", s.Name, added)}}
 	}
-	r := newResult(name, s.Name, "", diff.Change{Kind: kindListenerRemoved, Text: "gateway removed", Effect: diff.Computed})
-	r.fail(reasonRemoved, r.Changes[0], "%s is removed", name)
-	return &Report{Results: []*Result{r}}
+	r := result.New(name, s.Name, "", diff.Change{Kind: result.KindListenerRemoved, Text: "gateway removed", Effect: diff.Computed})
+	r.Fail(result.ReasonRemoved, r.Changes[0], "%s is removed", name)
+	return &result.Report{Results: []*result.Result{r}}
 }
 
 // callerResults adds the results of callers to a report.
 type callerResults struct {
-	report    *Report
-	byContent map[string]*Result
-	pairs     map[*Result][]*istio.Pair // of the current environment that have a result with changes
+	report    *result.Report
+	byContent map[string]*result.Result
+	pairs     map[*result.Result][]*istio.Pair // of the current environment that have a result with changes
 }
 
 // addOnce adds a result about an object, unless another environment has it.
-func (m *callerResults) addOnce(r *Result) {
-	if key := r.content(); m.byContent[key] == nil {
+func (m *callerResults) addOnce(r *result.Result) {
+	if key := contentOf(r); m.byContent[key] == nil {
 		m.byContent[key] = r
 		m.report.Results = append(m.report.Results, r)
 	}
@@ -198,27 +207,27 @@ func (m *callerResults) nameCallers(mesh *istio.Comparison, environment string) 
 	}
 }
 
-func (m *callerResults) add(p *istio.Pair, found *Report) {
+func (m *callerResults) add(p *istio.Pair, found *result.Report) {
 	m.report.Results = append(m.report.Results, m.distinct(p, found.Results)...)
 	m.report.Other = append(m.report.Other, m.distinct(p, found.Other)...)
-	m.report.changed = append(m.report.changed, found.changed...)
-	m.report.setAside = append(m.report.setAside, found.setAside...)
+	m.report.ChangedFiles = append(m.report.ChangedFiles, found.ChangedFiles...)
+	m.report.SetAside = append(m.report.SetAside, found.SetAside...)
 	for _, note := range found.Notes {
 		m.report.Notes.Add(note)
 	}
 }
 
 // distinct moves results to the objects that cause them, and returns those that no earlier caller has.
-func (m *callerResults) distinct(p *istio.Pair, results []*Result) (fresh []*Result) {
+func (m *callerResults) distinct(p *istio.Pair, results []*result.Result) (fresh []*result.Result) {
 	for _, r := range results {
-		names := r.resourceNames()
-		if !r.Same() && !r.isRejected() {
-			r.doubt = cmp.Or(r.doubt, p.Check(names...))
+		names := resourceNames(r)
+		if !r.Same() && !r.IsRejected() {
+			r.Doubt = cmp.Or(r.Doubt, p.Check(names...))
 		}
 		if at, ok := p.Cause(names...); ok {
-			r.moveTo(at)
+			moveTo(r, at)
 		}
-		key := r.content()
+		key := contentOf(r)
 		if m.byContent[key] == nil {
 			m.byContent[key] = r
 			fresh = append(fresh, r)
@@ -230,31 +239,57 @@ func (m *callerResults) distinct(p *istio.Pair, results []*Result) (fresh []*Res
 	return fresh
 }
 
-func (r *Result) moveTo(at istio.Place) {
+func moveTo(r *result.Result, at istio.Place) {
 	for i := range r.Changes {
 		change := &r.Changes[i]
 		change.File = at.File
 		change.Line = at.Line
 		change.InOld = at.InOld
 	}
-	for i := range r.reasons {
-		reason := &r.reasons[i]
+	for i := range r.Reasons {
+		reason := &r.Reasons[i]
 		reason.File = at.File
 		reason.Line = at.Line
 		reason.InOld = at.InOld
 	}
 }
 
-// content is equal for two results that differ only in their callers.
-func (r *Result) content() string {
+// contentOf is equal for two results that differ only in their callers.
+func contentOf(r *result.Result) string {
 	changes := slices.Clone(r.Changes)
 	for i := range changes { // the index of a resource depends on what else the caller sees
 		changes[i].OldPath = ""
 		changes[i].NewPath = ""
 	}
-	text, err := json.Marshal([]any{r.Name, changes, r.Traffic, r.reasons, r.doubt})
+	text, err := json.Marshal([]any{r.Name, changes, r.Traffic, r.Reasons, r.Doubt})
 	if err != nil {
 		return r.Name + r.OldFile + r.NewFile
 	}
 	return strings.NewReplacer(cmp.Or(r.OldFile, r.NewFile), "", cmp.Or(r.NewFile, r.OldFile), "").Replace(string(text))
+}
+
+// foldCharts gives the unevaluated templates of a chart one reason. If the chart has a reason to be rendered, that is enough.
+func foldCharts(report *result.Report, checkout *match.Checkout) {
+	foldsTemplates := checkout != nil && !checkout.KeepTemplates
+	unrendered := map[string]bool{}
+	for _, r := range report.Results {
+		if foldsTemplates && !r.Same() && r.Changes[0].Field == result.ReasonUnrendered {
+			unrendered[r.Name] = true
+		}
+	}
+
+	kept := report.Results[:0]
+	for _, r := range report.Results {
+		before, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
+		if isTemplate && r.ChangesMeshObjects() && !rendering.IsName(r.Name) {
+			chart := path.Clean(before)
+			r.Edit = result.NewEdit(result.EditChart, nil, chart)
+			r.WholeEdit = true
+			if unrendered[chart] {
+				continue
+			}
+		}
+		kept = append(kept, r)
+	}
+	report.Results = kept
 }

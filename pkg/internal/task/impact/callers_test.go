@@ -17,6 +17,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -48,7 +51,7 @@ func recorded(t *testing.T, name string) istio.Companion {
 	}
 }
 
-func meshSide(t *testing.T, recording string, options istio.Options, content files) Side {
+func meshSide(t *testing.T, recording string, options istio.Options, content fileSet) side.Side {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range content {
@@ -59,7 +62,7 @@ func meshSide(t *testing.T, recording string, options istio.Options, content fil
 	must(t, err)
 	inv, err := ws.Inventory(t.Context(), []string{dir})
 	must(t, err)
-	return Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true}
+	return side.Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true}
 }
 
 func envoyProfile() workspace.Profile {
@@ -75,8 +78,8 @@ func TestCallers(t *testing.T) {
 	gatewayShift := edit("subset: v1, host", "subset: v2, host")
 	afterCanary := edit("weight: 95", "weight: 100", "weight: 5", "weight: 0", "subset: v2}}], timeout", "subset: v1}}], timeout")
 	forGateway := strings.Replace(afterCanary, "subset: v1, host", "subset: v2, host", 1)
-	retire := func(text string) files {
-		return files{"m.yaml": strings.Replace(text, "replicas: 1", "replicas: 0", 1)}
+	retire := func(text string) fileSet {
+		return fileSet{"m.yaml": strings.Replace(text, "replicas: 1", "replicas: 0", 1)}
 	}
 	const (
 		services = `{apiVersion: v1, kind: List, items: [
@@ -92,28 +95,28 @@ func TestCallers(t *testing.T) {
 		name     string
 		onlyShop bool
 		before   string // the default is base
-		after    files
+		after    fileSet
 		want     string // the reasons, with their places
 		callers  string // of the last result with changes
 	}{
-		{name: "gateway-shift", after: files{"m.yaml": gatewayShift}, want: "fail shift m.yaml:50", callers: "shop/gateway/edge"},
-		{name: "small-shift", after: files{"m.yaml": smallShift}, callers: "batch shop"},
-		{name: "release", after: files{"m.yaml": edit("1.4.0", "1.4.1", "replicas: 2", "replicas: 3")}},
-		{name: "new-services", after: files{"m.yaml": base, "n.yaml": services}},
-		{name: "inbound-filter", after: files{"m.yaml": smallShift, "n.yaml": inbound}, want: "review mesh-object n.yaml:1"},
-		{name: "unknown-caller", after: files{"m.yaml": strings.Replace(smallShift, "9s", "1s", 1)}, want: "review mesh-object m.yaml:32"},
-		{name: "other-caller", onlyShop: true, after: files{"m.yaml": gatewayShift}, want: "review mesh-object m.yaml:50"},
-		{name: "loser", after: files{"a.yaml": gatewayShift[strings.LastIndex(base, "apiVersion"):], "m.yaml": base}, want: "review mesh-object a.yaml:1"},
+		{name: "gateway-shift", after: fileSet{"m.yaml": gatewayShift}, want: "fail shift m.yaml:50", callers: "shop/gateway/edge"},
+		{name: "small-shift", after: fileSet{"m.yaml": smallShift}, callers: "batch shop"},
+		{name: "release", after: fileSet{"m.yaml": edit("1.4.0", "1.4.1", "replicas: 2", "replicas: 3")}},
+		{name: "new-services", after: fileSet{"m.yaml": base, "n.yaml": services}},
+		{name: "inbound-filter", after: fileSet{"m.yaml": smallShift, "n.yaml": inbound}, want: "review mesh-object n.yaml:1"},
+		{name: "unknown-caller", after: fileSet{"m.yaml": strings.Replace(smallShift, "9s", "1s", 1)}, want: "review mesh-object m.yaml:32"},
+		{name: "other-caller", onlyShop: true, after: fileSet{"m.yaml": gatewayShift}, want: "review mesh-object m.yaml:50"},
+		{name: "loser", after: fileSet{"a.yaml": gatewayShift[strings.LastIndex(base, "apiVersion"):], "m.yaml": base}, want: "review mesh-object a.yaml:1"},
 		{
 			name: "no-sidecar", want: "review mesh-object m.yaml:14",
-			after: files{"m.yaml": edit("{app: report}", `{app: report, sidecar.istio.io/inject: "false"}`)},
+			after: fileSet{"m.yaml": edit("{app: report}", `{app: report, sidecar.istio.io/inject: "false"}`)},
 		},
 		{name: "idle-subset", before: afterCanary, after: retire(afterCanary)},
 		{name: "used-by-gateway", onlyShop: true, before: forGateway, after: retire(forGateway), want: "fail failures m.yaml:9"},
-		{name: "still-invalid", before: base + invalid, after: files{"m.yaml": smallShift + invalid}},
-		{name: "newly-invalid", after: files{"m.yaml": base + invalid}, want: "fail rejected m.yaml:52"},
-		{name: "generators", after: files{"m.yaml": base, "n.yaml": canary, "o.yaml": values}, want: "review mesh-object n.yaml:1, review mesh-object o.yaml:1"},
-		{name: "no-gateway", after: files{"m.yaml": base[:strings.Index(base, "apiVersion: networking.istio.io/v1\nkind: Gateway")]}, want: "fail removed m.yaml:37"},
+		{name: "still-invalid", before: base + invalid, after: fileSet{"m.yaml": smallShift + invalid}},
+		{name: "newly-invalid", after: fileSet{"m.yaml": base + invalid}, want: "fail rejected m.yaml:52"},
+		{name: "generators", after: fileSet{"m.yaml": base, "n.yaml": canary, "o.yaml": values}, want: "review mesh-object n.yaml:1, review mesh-object o.yaml:1"},
+		{name: "no-gateway", after: fileSet{"m.yaml": base[:strings.Index(base, "apiVersion: networking.istio.io/v1\nkind: Gateway")]}, want: "fail removed m.yaml:37"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			options := istio.Options{All: true, Merge: true, Callers: istio.AllZones}
@@ -125,14 +128,14 @@ func TestCallers(t *testing.T) {
 			if tt.before != "" {
 				baseName = tt.name + "-before"
 			}
-			before := meshSide(t, baseName, options, files{"m.yaml": cmp.Or(tt.before, base)})
-			report, err := Compare(before, meshSide(t, tt.name, options, tt.after), Options{
+			before := meshSide(t, baseName, options, fileSet{"m.yaml": cmp.Or(tt.before, base)})
+			report, err := comparePart(before, meshSide(t, tt.name, options, tt.after), match.Options{
 				Profile: envoyProfile(), Routing: &simulate.Options{}, Progress: func(float64) {}, Shared: func(string) bool { return true },
 				Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },
 			})
 			must(t, err)
 			var reasons []string
-			for _, r := range report.Gate(limitedTo(0.1)).Reasons {
+			for _, r := range gate.Judge(report, limitedTo(0.1)).Reasons {
 				reasons = append(reasons, fmt.Sprintf("%s %s %s:%d", r.Level, r.Kind, filepath.Base(r.File), r.Line))
 			}
 			if got := strings.Join(reasons, ", "); got != tt.want {

@@ -4,14 +4,15 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func remoteCluster(name, settings string) string {
 	return "{name: " + name + ", type: EDS, eds_cluster_config: {eds_config: {ads: {}}}, " + settings + "}"
 }
 
-func cdsFile(clusters ...string) files {
-	return files{"cds.yaml": response("cluster.v3.Cluster", clusters...)}
+func cdsFile(clusters ...string) fileSet {
+	return fileSet{"cds.yaml": response("cluster.v3.Cluster", clusters...)}
 }
 
 func TestClusterWithHostsIsOneChange(t *testing.T) {
@@ -19,7 +20,7 @@ func TestClusterWithHostsIsOneChange(t *testing.T) {
 	web := cluster("web", "", group("", "1"))
 	one := proxyWith(to("/", "cluster: web"), web)
 	two := proxyWith(to("/", "cluster: web"), web, cluster("spare", "", group("", "2")))
-	for name, report := range map[string]*Report{"added": compareFiles(t, one, two), "removed": compareFiles(t, two, one)} {
+	for name, report := range map[string]*result.Report{"added": compareFiles(t, one, two), "removed": compareFiles(t, two, one)} {
 		if got := changesOf(report.Results); len(got) != 1 {
 			t.Errorf("%s: got %+v, want one change", name, got)
 		}
@@ -52,7 +53,7 @@ func TestDirectionOfLimits(t *testing.T) {
 
 func TestHashPolicyOfCluster(t *testing.T) {
 	t.Parallel()
-	with := func(key string) files {
+	with := func(key string) fileSet {
 		const name = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 		options := "{" + name + `: {"@type": type.googleapis.com/` + name + ", explicit_http_config: {http_protocol_options: {}}" + key + "}}"
 		return proxyWith(to("/", "cluster: web"), cluster("web", ringHash+", typed_extension_protocol_options: "+options, group("", "1")))

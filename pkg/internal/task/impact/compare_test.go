@@ -11,6 +11,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -20,7 +24,7 @@ func profileFor(clients ...diag.Client) workspace.Profile {
 }
 
 // directoryWith reads a new directory with the given files.
-func directoryWith(t *testing.T, profile workspace.Profile, content files) Side {
+func directoryWith(t *testing.T, profile workspace.Profile, content fileSet) side.Side {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range content {
@@ -30,13 +34,13 @@ func directoryWith(t *testing.T, profile workspace.Profile, content files) Side 
 	ws, err := workspace.Open(t.Context(), workspace.Config{Profile: profile, Root: dir, Compared: true, Sample: func(string) bool { return true }})
 	must(t, err)
 	inv, _ := ws.Inventory(t.Context(), []string{dir}) // a broken file is a finding
-	return Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true}
+	return side.Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true}
 }
 
 // invocation is what the arguments and flags of diff decide besides the files.
 type invocation struct {
-	Options
-	old, new Side // only Live and Whole are used
+	match.Options
+	old, new side.Side // only Live and Whole are used
 }
 
 // asSingleFiles compares the sides as files that were named one by one, so that each may be incomplete.
@@ -46,9 +50,9 @@ func asSingleFiles(in *invocation) {
 }
 
 // compareFiles compares two directories with the given files.
-func compareFiles(t *testing.T, before, after files, flags ...func(*invocation)) *Report {
+func compareFiles(t *testing.T, before, after fileSet, flags ...func(*invocation)) *result.Report {
 	t.Helper()
-	in := invocation{old: Side{Whole: true}, new: Side{Whole: true}, Options: Options{
+	in := invocation{old: side.Side{Whole: true}, new: side.Side{Whole: true}, Options: match.Options{
 		Profile: profileFor(diag.Envoy), Routing: &simulate.Options{},
 		Progress: func(float64) {}, Shared: func(string) bool { return true },
 		Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },
@@ -56,20 +60,20 @@ func compareFiles(t *testing.T, before, after files, flags ...func(*invocation))
 	for _, set := range flags {
 		set(&in)
 	}
-	read := func(content files, like Side) Side {
+	read := func(content fileSet, like side.Side) side.Side {
 		s := directoryWith(t, in.Profile, content)
 		s.Live = like.Live
 		s.Whole = like.Whole
 		return s
 	}
-	report, err := Compare(read(before, in.old), read(after, in.new), in.Options)
+	report, err := comparePart(read(before, in.old), read(after, in.new), in.Options)
 	must(t, err)
 	return report
 }
 
 // edited returns a copy of the files with each old text replaced by the one that follows it.
-func (f files) edited(oldNew ...string) files {
-	out := files{}
+func (f fileSet) edited(oldNew ...string) fileSet {
+	out := fileSet{}
 	for name, text := range f {
 		out[name] = strings.NewReplacer(oldNew...).Replace(text)
 	}
@@ -89,12 +93,12 @@ func assignmentOf(name string, groups ...string) string {
 	return fmt.Sprintf("{cluster_name: %s, endpoints: [\n    %s]}", name, strings.Join(groups, ",\n    "))
 }
 
-func edsFile(assignments ...string) files {
-	return files{"eds.yaml": response("endpoint.v3.ClusterLoadAssignment", assignments...)}
+func edsFile(assignments ...string) fileSet {
+	return fileSet{"eds.yaml": response("endpoint.v3.ClusterLoadAssignment", assignments...)}
 }
 
 // kindsOf lists the kinds of the changes that can affect requests, in alphabetical order.
-func kindsOf(report *Report) string {
+func kindsOf(report *result.Report) string {
 	var kinds []string
 	for _, c := range changesOf(report.Results) {
 		kinds = append(kinds, string(c.Kind))
@@ -104,7 +108,7 @@ func kindsOf(report *Report) string {
 }
 
 // notesOf returns the notes of a report, its results and their traffic.
-func notesOf(report *Report) string {
+func notesOf(report *result.Report) string {
 	notes := report.Notes.Format(nil)
 	for _, r := range report.Results {
 		notes = append(notes, r.Notes...)
@@ -115,14 +119,14 @@ func notesOf(report *Report) string {
 	return strings.Join(notes, "\n")
 }
 
-func checkNote(t *testing.T, name string, report *Report, text string, want bool) {
+func checkNote(t *testing.T, name string, report *result.Report, text string, want bool) {
 	t.Helper()
 	if notes := notesOf(report); strings.Contains(notes, text) != want {
 		t.Errorf("%s: a note with %q is wanted: %v; got %q", name, text, want, notes)
 	}
 }
 
-func checkVerdict(t *testing.T, name string, report *Report, want string) {
+func checkVerdict(t *testing.T, name string, report *result.Report, want string) {
 	t.Helper()
 	if got := judged(report); got != want {
 		t.Errorf("%s: got %q, want %q", name, got, want)
@@ -130,20 +134,20 @@ func checkVerdict(t *testing.T, name string, report *Report, want string) {
 }
 
 // reasonOf returns the first reason of a kind at a limit of 10%.
-func reasonOf(t *testing.T, report *Report, kind string) Reason {
+func reasonOf(t *testing.T, report *result.Report, kind string) result.Reason {
 	t.Helper()
-	reasons := report.Gate(limitedTo(0.1)).Reasons
+	reasons := gate.Judge(report, limitedTo(0.1)).Reasons
 	for _, r := range reasons {
 		if r.Kind == kind {
 			return r
 		}
 	}
 	t.Errorf("no reason has the kind %s: %+v", kind, reasons)
-	return Reason{}
+	return result.Reason{}
 }
 
 // checkLine checks that a reason points to a line of the new version with the given text.
-func checkLine(t *testing.T, name string, r Reason, want string) {
+func checkLine(t *testing.T, name string, r result.Reason, want string) {
 	t.Helper()
 	data, err := os.ReadFile(r.File)
 	lines := strings.Split(string(data), "\n")

@@ -46,7 +46,7 @@ func TestConfigMaps(t *testing.T) {
 		{"copy in front", a, b + otherA, usesA, changed},
 		{"backup key in front", a, configMap("name: a", entry("old.yaml", base), entry("e.yaml", stricter)), usesA, changed},
 	} {
-		if got := outcome(compareFiles(t, files{"k.yaml": c.before, "p.yaml": usesA}, files{"k.yaml": c.after, "p.yaml": c.pods})); got != c.want {
+		if got := outcome(compareFiles(t, fileSet{"k.yaml": c.before, "p.yaml": usesA}, fileSet{"k.yaml": c.after, "p.yaml": c.pods})); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -54,7 +54,7 @@ func TestConfigMaps(t *testing.T) {
 
 func TestSuccessorsOfConfigMapKeys(t *testing.T) {
 	t.Parallel()
-	with := func(name, key string) string { return configMapWith(name, files{key: tcpProxyWith()["e.yaml"]}) }
+	with := func(name, key string) string { return configMapWith(name, fileSet{key: tcpProxyWith()["e.yaml"]}) }
 	oneLine := func(key string) string {
 		return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  " + key + ": '" + strings.TrimSpace(tcpProxyWith()["e.yaml"]) + "'"
 	}
@@ -73,7 +73,7 @@ func TestSuccessorsOfConfigMapKeys(t *testing.T) {
 		{"key on one line", oneLine("e.yaml"), oneLine("f.yaml"), []string{"e.yaml of ConfigMap a is now f.yaml of ConfigMap a"}},
 	} {
 		var got []string
-		for _, change := range changesOf(compareFiles(t, files{"k.yaml": c.before}, files{"k.yaml": c.after}).Results) {
+		for _, change := range changesOf(compareFiles(t, fileSet{"k.yaml": c.before}, fileSet{"k.yaml": c.after}).Results) {
 			move, _, _ := strings.Cut(change.Text, ",")
 			got = append(got, move)
 		}

@@ -1,10 +1,14 @@
 package impact
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+)
 
 func TestConfigSourceIsCutOff(t *testing.T) {
 	t.Parallel()
-	sound := files{"e.yaml": `
+	sound := fileSet{"e.yaml": `
 node: {id: a, cluster: b}
 dynamic_resources:
   ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: ads}}]}
@@ -20,8 +24,8 @@ static_resources:
   - {name: lds, http2_protocol_options: {}, load_assignment: *server}
   - {name: lrs, http2_protocol_options: {}, load_assignment: *server}
 `}
-	http1 := func(name string) files { return sound.edited(name+", http2_protocol_options: {}", name) }
-	misspelt := func(f files, name string) files { return f.edited("cluster_name: "+name, "cluster_name: typo") }
+	http1 := func(name string) fileSet { return sound.edited(name+", http2_protocol_options: {}", name) }
+	misspelt := func(f fileSet, name string) fileSet { return f.edited("cluster_name: "+name, "cluster_name: typo") }
 	serverOf := func(service string) string {
 		return "dynamic_resources." + service + "_config.api_config_source.grpc_services.envoy_grpc.cluster_name"
 	}
@@ -29,7 +33,7 @@ static_resources:
 
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		want          string
 	}{
 		{"ADS over HTTP/1", sound, http1("ads"), "fail cluster-needs-http2 http2_protocol_options"},
@@ -48,7 +52,7 @@ static_resources:
 
 func TestNewCrashFails(t *testing.T) {
 	t.Parallel()
-	sound := files{"e.yaml": `
+	sound := fileSet{"e.yaml": `
 node: {id: a, cluster: b}
 dynamic_resources:
   cds_config: {api_config_source: {api_type: REST, cluster_names: [xds], refresh_delay: 1s}}
@@ -58,7 +62,7 @@ static_resources:
   - {name: xds, load_assignment: {cluster_name: xds, endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /x}}}}]}]}}
 `}
 	for _, delay := range []string{"1s", "2s"} {
-		if reason := reasonOf(t, compareFiles(t, sound, sound.edited(delay, "0s")), "rejected"); reason.Level != Fail {
+		if reason := reasonOf(t, compareFiles(t, sound, sound.edited(delay, "0s")), "rejected"); reason.Level != result.Fail {
 			t.Errorf("0s in place of %s: got %+v, want a failure", delay, reason)
 		}
 	}

@@ -1,10 +1,12 @@
 package impact
 
-import "testing"
+import (
+	"testing"
+)
 
 func TestLostRequests(t *testing.T) {
 	t.Parallel()
-	shop := func(others string) files {
+	shop := func(others string) fileSet {
 		return proxyWith(to("/", "cluster: web"), cluster("web", "", group("", "1"))).
 			edited(`{name: all, domains: ["*"], `, `{name: rest, domains: ["*"], routes: [`+others+`]}, {name: shop, domains: [shop.example], `)
 	}

@@ -5,41 +5,13 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
-
-func TestLabels(t *testing.T) {
-	t.Parallel()
-	at := func(rule, resource, field string) diag.Finding {
-		return diag.Finding{Rule: rule, Resource: resource, Path: diag.Path{}.Field(field)}
-	}
-	regex, typo := at("regex-invalid", "web", "regex"), at(ruleUnknownField, "web", "vendor")
-	type findings = []diag.Finding
-	for _, c := range []struct {
-		name          string
-		before, after findings
-		want          label // of the last error
-	}{
-		{"unchanged", findings{regex}, findings{regex}, oldError},
-		{"another one is fixed", findings{typo, regex}, findings{regex}, oldError},
-		{"replaced under its rule", findings{typo}, findings{at(ruleUnknownField, "web", "mode")}, doubtfulError},
-		{"unknown name used again", findings{typo}, findings{typo, at(ruleUnknownField, "api", "vendor")}, doubtfulError},
-		{"repeated in its resource", findings{regex}, findings{regex, regex}, newError},
-		{"copied to another resource", findings{regex}, findings{regex, at("regex-invalid", "api", "regex")}, newError},
-		{"replaced under another rule", findings{typo}, findings{regex}, newError},
-		{"the first", nil, findings{regex}, newError},
-	} {
-		got := labelErrors(diag.Envoy, c.before, c.after, noText, noText)[len(c.after)-1]
-		if got.label != c.want {
-			t.Errorf("%s: got label %d, want %d", c.name, got.label, c.want)
-		}
-	}
-}
 
 // An error that replaces one at the same path is about another value, and so is not set aside in any scope.
 func TestReplacedObstacleIsNotSetAside(t *testing.T) {
 	t.Parallel()
-	with := func(interval string, hosts ...string) files {
+	with := func(interval string, hosts ...string) fileSet {
 		f := proxyWith(to("/", "cluster: web"), cluster("web", "", group("", hosts...)))
 		f["e.yaml"] += "stats_flush_interval: " + interval + "\n"
 		return f
@@ -48,7 +20,7 @@ func TestReplacedObstacleIsNotSetAside(t *testing.T) {
 		scope := func(in *invocation) { in.AssignmentsOnly = assignmentsOnly }
 		for interval, want := range map[string]bool{"OLD": true, "OTHER": false} {
 			report := compareFiles(t, with("OLD", "1"), with(interval, "1", "2"), scope)
-			if got := slices.ContainsFunc(report.setAside, func(e SharedError) bool { return e.Rule == "value-type" }); got != want {
+			if got := slices.ContainsFunc(report.SetAside, func(e result.SharedError) bool { return e.Rule == "value-type" }); got != want {
 				t.Errorf("%s, only assignments: %v: set aside: %v, want %v", interval, assignmentsOnly, got, want)
 			}
 		}
@@ -56,7 +28,7 @@ func TestReplacedObstacleIsNotSetAside(t *testing.T) {
 }
 
 // withCDS moves the clusters of a proxy to a file of their own.
-func withCDS(routes string, clusters ...string) files {
+func withCDS(routes string, clusters ...string) fileSet {
 	f := proxyWith(routes)
 	f["e.yaml"] += "node: {id: a, cluster: a}\ndynamic_resources: {cds_config: {path_config_source: {path: ./cds.yaml}}}\n"
 	f["cds.yaml"] = response("cluster.v3.Cluster", clusters...)
@@ -71,10 +43,10 @@ func TestWhichErrorsStopTraffic(t *testing.T) {
 	web, unused := cluster("web", "", hosts), cluster("unused", "connect_timeout: 0s", hosts)
 	otherField := cluster("next", "dns_refresh_rate: 0s", hosts)
 	named := cluster("unused", "", group("", "a.example"))
-	for i, proxy := range []func(string, ...string) files{proxyWith, withCDS} {
+	for i, proxy := range []func(string, ...string) fileSet{proxyWith, withCDS} {
 		for _, c := range []struct {
 			name          string
-			before, after files
+			before, after fileSet
 			want          [2]string // with static clusters, and with CDS, where the route and the cluster are in two files
 		}{
 			{
@@ -111,15 +83,4 @@ func TestCopiedGRPCErrorFailsOnce(t *testing.T) {
 	after := withCDS(to("/", "cluster: next"), web, cluster("next", "lb_policy: MAGLEV", hosts))
 	report := compareFiles(t, before, after, func(in *invocation) { in.Profile = profileFor(diag.GRPC) })
 	checkVerdict(t, "gRPC", report, "fail rejected shift shift 100%")
-}
-
-func TestFilesAreLabelledOnDemand(t *testing.T) {
-	t.Parallel()
-	table := errorTable{{File: &eds.File{Name: "other.yaml"}}: func() labelledFile {
-		t.Error("a file was labelled for an error in another one")
-		return labelledFile{}
-	}}
-	if got := table.labelOf(diag.Envoy, &diag.Finding{File: "e.yaml"}); got != noLabel {
-		t.Errorf("got label %d for an unchanged file", got)
-	}
 }

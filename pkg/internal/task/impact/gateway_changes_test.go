@@ -7,6 +7,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -38,17 +41,17 @@ func TestGateOnGatewayChanges(t *testing.T) {
 	misdirected := strings.Replace(route, "namespace: infra", "namespace: infar", 1)
 	for _, tt := range []struct {
 		name, before, after string
-		want                Level
+		want                result.Level
 		reason              string
 	}{
-		{"namesakes", base + namesake, namesake + base, Pass, ""},
-		{"new-namesake", base, namesake + base, Pass, ""},
-		{"lost-namesake", base + namesake, base, Fail, "infra/gateway/edge is removed"},
-		{"detached", base, cart + closed + route, Fail, "lose their route: istiod reports NotAllowedByListeners"},
-		{"deleted-route", base, cart + gateway, Fail, "fail: 0% -> 100%"},
-		{"never-attached", cart + closed, cart + closed + route, Review, "not computed"},
-		{"second-parent", base, cart + gateway + secondParent, Review, "not computed"},
-		{"other-guess", cart + unplaced + route, cart + unplaced + misdirected, Review, "not computed"},
+		{"namesakes", base + namesake, namesake + base, result.Pass, ""},
+		{"new-namesake", base, namesake + base, result.Pass, ""},
+		{"lost-namesake", base + namesake, base, result.Fail, "infra/gateway/edge is removed"},
+		{"detached", base, cart + closed + route, result.Fail, "lose their route: istiod reports NotAllowedByListeners"},
+		{"deleted-route", base, cart + gateway, result.Fail, "fail: 0% -> 100%"},
+		{"never-attached", cart + closed, cart + closed + route, result.Review, "not computed"},
+		{"second-parent", base, cart + gateway + secondParent, result.Review, "not computed"},
+		{"other-guess", cart + unplaced + route, cart + unplaced + misdirected, result.Review, "not computed"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			options := istio.Options{All: true, Merge: true, Callers: istio.AllZones}
@@ -56,17 +59,17 @@ func TestGateOnGatewayChanges(t *testing.T) {
 			if tt.before == base {
 				beforeName = "gateway-base"
 			}
-			before := meshSide(t, beforeName, options, files{"m.yaml": tt.before})
-			after := meshSide(t, "gateway-"+tt.name, options, files{"m.yaml": tt.after})
-			report, err := Compare(before, after, Options{
+			before := meshSide(t, beforeName, options, fileSet{"m.yaml": tt.before})
+			after := meshSide(t, "gateway-"+tt.name, options, fileSet{"m.yaml": tt.after})
+			report, err := comparePart(before, after, match.Options{
 				Profile: envoyProfile(), Routing: &simulate.Options{}, Progress: func(float64) {},
 				Shared:     func(string) bool { return true },
 				Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },
 			})
 			must(t, err)
-			verdict := report.Gate(limitedTo(0.1))
-			isWanted := func(r Reason) bool { return strings.Contains(r.Message, tt.reason) }
-			if verdict.Level != tt.want || tt.want != Pass && !slices.ContainsFunc(verdict.Reasons, isWanted) {
+			verdict := gate.Judge(report, limitedTo(0.1))
+			isWanted := func(r result.Reason) bool { return strings.Contains(r.Message, tt.reason) }
+			if verdict.Level != tt.want || tt.want != result.Pass && !slices.ContainsFunc(verdict.Reasons, isWanted) {
 				t.Errorf("got %s with %+v, want %s with %q", verdict.Level, verdict.Reasons, tt.want, tt.reason)
 			}
 		})

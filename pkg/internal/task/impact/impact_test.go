@@ -12,9 +12,11 @@ import (
 	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
-type files map[string]string
+type fileSet map[string]string
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -29,7 +31,7 @@ func bootstrapText(t *testing.T) string {
 	return string(data)
 }
 
-func changesOf(results []*Result) (all []diff.Change) {
+func changesOf(results []*result.Result) (all []diff.Change) {
 	for _, r := range results {
 		all = append(all, r.Changes...)
 	}
@@ -37,11 +39,11 @@ func changesOf(results []*Result) (all []diff.Change) {
 }
 
 // outcome lists the reasons of the gate at a limit of 10%, with files by their base name, or says why there are none.
-func outcome(report *Report) string {
-	v := report.Gate(limitedTo(0.1))
+func outcome(report *result.Report) string {
+	v := gate.Judge(report, limitedTo(0.1))
 	var words []string
 	for _, r := range v.Reasons {
-		if kind, subject, _ := strings.Cut(r.Accept, ":"); filepath.Ext(subject) != "" && subject == word(r.File) {
+		if kind, subject, _ := strings.Cut(r.Accept, ":"); filepath.Ext(subject) != "" && subject == result.ShellWord(r.File) {
 			r.Accept = kind + ":" + filepath.Base(subject)
 		}
 		words = append(words, r.Accept)
@@ -49,7 +51,7 @@ func outcome(report *Report) string {
 	switch {
 	case v.LargestShift > 0:
 		words = append(words, "moves "+phrase.Percent(v.LargestShift))
-	case v.Level != Pass:
+	case v.Level != result.Pass:
 	case len(changesOf(report.Results)) > 0:
 		return "passes"
 	case len(report.Other) > 0:
@@ -143,7 +145,7 @@ func TestGate(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			before, after := files{"envoy.yaml": base}, files{"envoy.yaml": strings.Replace(base, c.old, c.new, 1)}
+			before, after := fileSet{"envoy.yaml": base}, fileSet{"envoy.yaml": strings.Replace(base, c.old, c.new, 1)}
 			if after["envoy.yaml"] == base {
 				t.Fatalf("the bootstrap has no %q", c.old)
 			}
@@ -171,99 +173,99 @@ func TestFiles(t *testing.T) {
 		template   = "static_resources:\n  clusters:\n  {{- range .Values.envoy.clusters }}\n  - name: {{ . }}\n  {{- end }}\n"
 	)
 	lua := withFilter("envoy.extensions.filters.http.lua.v3.Lua, default_source_code: {filename: /etc/envoy/f.lua}")
-	dump := func(id string) files {
-		return files{"d.json": `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"node": {"id": "` + id + `"}}}]}`}
+	dump := func(id string) fileSet {
+		return fileSet{"d.json": `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"node": {"id": "` + id + `"}}}]}`}
 	}
-	chart := func(values string) files {
-		return files{"Chart.yaml": "name: c", "templates/envoy.yaml": template, "values.yaml": values}
+	chart := func(values string) fileSet {
+		return fileSet{"Chart.yaml": "name: c", "templates/envoy.yaml": template, "values.yaml": values}
 	}
 	const endpoint = "{endpoint: {address: {pipe: {path: /a}}}}"
-	with := func(setting string) files {
-		return files{"a.yaml": strings.Replace(assignment, "{endpoint:", "{"+setting+", endpoint:", 1)}
+	with := func(setting string) fileSet {
+		return fileSet{"a.yaml": strings.Replace(assignment, "{endpoint:", "{"+setting+", endpoint:", 1)}
 	}
-	labelled := func(label string) files { return with("metadata: {filter_metadata: {envoy.lb: {" + label + "}}}") }
-	guarded := func(routes ...string) files { // pairs of a path and a third-party setting
+	labelled := func(label string) fileSet { return with("metadata: {filter_metadata: {envoy.lb: {" + label + "}}}") }
+	guarded := func(routes ...string) fileSet { // pairs of a path and a third-party setting
 		text := ""
 		for pair := range slices.Chunk(routes, 2) {
 			text += fmt.Sprintf("- {match: {prefix: %s}, route: {cluster: canary}, typed_per_filter_config: {f: {\"@type\": type.googleapis.com/acme.Auth, allow: %s}}}\n%14s", pair[0], pair[1], "")
 		}
-		return files{"e.yaml": strings.Replace(bootstrapText(t), "# last", text, 1)}
+		return fileSet{"e.yaml": strings.Replace(bootstrapText(t), "# last", text, 1)}
 	}
-	rejected := func(cluster string) files {
-		return files{"e.yaml": strings.Replace(bootstrapText(t), "tcp, cluster: sticky", "tcp, cluster: "+cluster, 1) + "nodes: 1"}
+	rejected := func(cluster string) fileSet {
+		return fileSet{"e.yaml": strings.Replace(bootstrapText(t), "tcp, cluster: sticky", "tcp, cluster: "+cluster, 1) + "nodes: 1"}
 	}
-	unmodelled := func(endpoints string) files {
-		return files{"e.yaml": `static_resources: {clusters: [{name: a, load_assignment: {cluster_name: a, endpoints: [{lb_endpoints: [` + endpoints + `]}]},
+	unmodelled := func(endpoints string) fileSet {
+		return fileSet{"e.yaml": `static_resources: {clusters: [{name: a, load_assignment: {cluster_name: a, endpoints: [{lb_endpoints: [` + endpoints + `]}]},
   load_balancing_policy: {policies: [{typed_extension_config: {name: p, typed_config: {"@type": type.googleapis.com/acme.Balancer}}}]}}]}`}
 	}
-	withVersion := func(version string) files {
-		return files{"e.yaml": "dynamic_resources: {cds_config: {ads: {}, resource_api_version: " + version + "}}"}
+	withVersion := func(version string) fileSet {
+		return fileSet{"e.yaml": "dynamic_resources: {cds_config: {ads: {}, resource_api_version: " + version + "}}"}
 	}
-	secret := func(key string) files {
-		return files{"e.yaml": bootstrapText(t) + "\n---\n" + `resources: [{"@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret, name: s, generic_secret: {secret: {inline_string: ` + key + "}}}]"}
+	secret := func(key string) fileSet {
+		return fileSet{"e.yaml": bootstrapText(t) + "\n---\n" + `resources: [{"@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret, name: s, generic_secret: {secret: {inline_string: ` + key + "}}}]"}
 	}
-	deployed := func(named, actual string) files {
-		return files{"e.yaml": strings.Replace(edsCluster, "xds/eds.yaml", named, 1), actual: assignment}
+	deployed := func(named, actual string) fileSet {
+		return fileSet{"e.yaml": strings.Replace(edsCluster, "xds/eds.yaml", named, 1), actual: assignment}
 	}
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		want          string
 	}{
-		{"script", files{"e.yaml": lua, "f.lua": "a"}, files{"e.yaml": lua, "f.lua": "b"}, "referenced-file:f.lua"},
-		{"line endings", files{"e.yaml": lua, "f.lua": "a\n"}, files{"e.yaml": lua, "f.lua": "a\r\n"}, "same"},
-		{"deleted script", files{"e.yaml": lua, "f.lua": "a"}, files{"e.yaml": lua}, "missing-file:f.lua"},
-		{"deleted EDS file", files{"p/e.yaml": edsCluster, "xds/eds.yaml": assignment}, files{"p/e.yaml": edsCluster}, "missing-file:e.yaml, removed:a"},
+		{"script", fileSet{"e.yaml": lua, "f.lua": "a"}, fileSet{"e.yaml": lua, "f.lua": "b"}, "referenced-file:f.lua"},
+		{"line endings", fileSet{"e.yaml": lua, "f.lua": "a\n"}, fileSet{"e.yaml": lua, "f.lua": "a\r\n"}, "same"},
+		{"deleted script", fileSet{"e.yaml": lua, "f.lua": "a"}, fileSet{"e.yaml": lua}, "missing-file:f.lua"},
+		{"deleted EDS file", fileSet{"p/e.yaml": edsCluster, "xds/eds.yaml": assignment}, fileSet{"p/e.yaml": edsCluster}, "missing-file:e.yaml, removed:a"},
 		{"EDS file renamed alone", deployed("xds/a.yaml", "a.yaml"), deployed("xds/a.yaml", "b.yaml"), "missing-file:e.yaml"},
 		{"EDS file renamed with its path", deployed("xds/a.yaml", "a.yaml"), deployed("xds/b.yaml", "b.yaml"), "passes"},
 		{"EDS path in another directory", deployed("xds/a.yaml", "a.yaml"), deployed("sdx/a.yaml", "a.yaml"), "eds_cluster_config:a"},
 		{"EDS file moved alone", deployed("a.yaml", "a.yaml"), deployed("a.yaml", "xds/a.yaml"), "mount:a.yaml"},
 		{"EDS file that was never found", deployed("xds/a.yaml", "b.yaml"), deployed("xds/a.yaml", "c.yaml"), "same"},
-		{"last unhealthy host removed", with("health_status: UNHEALTHY"), files{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, "failures:a, moves 100%"},
+		{"last unhealthy host removed", with("health_status: UNHEALTHY"), fileSet{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, "failures:a, moves 100%"},
 		{"label gone without a cluster", labelled("version: v1"), labelled("version: v2"), "removed:a"},
 		{"label added without a cluster", labelled("version: v1"), labelled("version: v1, stage: a"), "passes"},
 		{"hash key", labelled("hash_key: a"), labelled("hash_key: b"), "passes"},
-		{"renamed bootstrap", files{"a.yaml": lua}, files{"b/c.yaml": lua}, "same"},
-		{"two renamed bootstraps", files{"a.yaml": lua, "b.yaml": bootstrapText(t)}, files{"d.yaml": lua, "c.yaml": bootstrapText(t)}, "same"},
-		{"two swapped bootstraps", files{"a.yaml": lua, "b.yaml": bootstrapText(t)}, files{"b.yaml": lua, "a.yaml": bootstrapText(t)}, "http_filters:web, http_filters:web"},
-		{"new bootstrap", files{"a.yaml": edsCluster}, files{"a.yaml": edsCluster, "b.yaml": lua}, "passes"},
-		{"deleted bootstrap", files{"a.yaml": edsCluster, "b.yaml": lua}, files{"a.yaml": edsCluster}, "removed:b.yaml"},
-		{"renamed cluster", files{"a.yaml": lua}, files{"a.yaml": strings.ReplaceAll(lua, "stable", "main")}, "passes"},
-		{"deleted assignment", files{"a.yaml": assignment}, files{}, "removed:a"},
-		{"third-party type", files{"e.yaml": withFilter("acme.Auth, deny: false")}, files{"e.yaml": withFilter("acme.Auth, deny: true")}, "http_filters:web"},
-		{"third-party key order", files{"e.yaml": withFilter("acme.Auth, a: 1, b: 2")}, files{"e.yaml": withFilter("acme.Auth, b: 2, a: 1")}, "same"},
+		{"renamed bootstrap", fileSet{"a.yaml": lua}, fileSet{"b/c.yaml": lua}, "same"},
+		{"two renamed bootstraps", fileSet{"a.yaml": lua, "b.yaml": bootstrapText(t)}, fileSet{"d.yaml": lua, "c.yaml": bootstrapText(t)}, "same"},
+		{"two swapped bootstraps", fileSet{"a.yaml": lua, "b.yaml": bootstrapText(t)}, fileSet{"b.yaml": lua, "a.yaml": bootstrapText(t)}, "http_filters:web, http_filters:web"},
+		{"new bootstrap", fileSet{"a.yaml": edsCluster}, fileSet{"a.yaml": edsCluster, "b.yaml": lua}, "passes"},
+		{"deleted bootstrap", fileSet{"a.yaml": edsCluster, "b.yaml": lua}, fileSet{"a.yaml": edsCluster}, "removed:b.yaml"},
+		{"renamed cluster", fileSet{"a.yaml": lua}, fileSet{"a.yaml": strings.ReplaceAll(lua, "stable", "main")}, "passes"},
+		{"deleted assignment", fileSet{"a.yaml": assignment}, fileSet{}, "removed:a"},
+		{"third-party type", fileSet{"e.yaml": withFilter("acme.Auth, deny: false")}, fileSet{"e.yaml": withFilter("acme.Auth, deny: true")}, "http_filters:web"},
+		{"third-party key order", fileSet{"e.yaml": withFilter("acme.Auth, a: 1, b: 2")}, fileSet{"e.yaml": withFilter("acme.Auth, b: 2, a: 1")}, "same"},
 		{"third-party settings reordered", guarded("/x", "all", "/y", "none"), guarded("/y", "none", "/x", "all"), "passes"},
 		{"third-party settings swapped", guarded("/x", "all", "/y", "none"), guarded("/y", "all", "/x", "none"), "typed_per_filter_config:web/shop/prefix:/y, typed_per_filter_config:web/shop/prefix:/x"},
 		{"third-party setting bypassed", guarded("/y", "none"), guarded("/y/z", "all", "/y", "none"), "per-filter-config-unused:web/shop/prefix:/y/z"},
 		{"resource that is not read", secret("a"), secret("b"), "envoy.extensions.transport_sockets.tls.v3.Secret:s"},
 		{"both versions rejected", rejected("sticky"), rejected("canary"), "shift:tls, moves 100%"},
 		{"cluster without shares", unmodelled(endpoint), unmodelled(""), "removed:a"},
-		{"first endpoint", files{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, files{"a.yaml": assignment}, "passes"},
+		{"first endpoint", fileSet{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, fileSet{"a.yaml": assignment}, "passes"},
 		{"default API version", withVersion("V3"), withVersion("AUTO"), "no effect"},
-		{"template", files{"e.yaml": template}, files{"e.yaml": template + "admin: {}\n"}, "template:e.yaml"},
-		{"unchanged template", files{"e.yaml": template}, files{"e.yaml": template}, "same"},
+		{"template", fileSet{"e.yaml": template}, fileSet{"e.yaml": template + "admin: {}\n"}, "template:e.yaml"},
+		{"unchanged template", fileSet{"e.yaml": template}, fileSet{"e.yaml": template}, "same"},
 		{"values of a template", chart("envoy: {clusters: [a]}"), chart("envoy: {clusters: [b]}"), "template:values.yaml"},
 		{
-			"values outside the chart", files{"c/Chart.yaml": "name: c", "c/templates/e.yaml": template, "prod-values.yaml": "envoy: {clusters: [a]}"},
-			files{"c/Chart.yaml": "name: c", "c/templates/e.yaml": template, "prod-values.yaml": "envoy: {clusters: []}"}, "template:prod-values.yaml",
+			"values outside the chart", fileSet{"c/Chart.yaml": "name: c", "c/templates/e.yaml": template, "prod-values.yaml": "envoy: {clusters: [a]}"},
+			fileSet{"c/Chart.yaml": "name: c", "c/templates/e.yaml": template, "prod-values.yaml": "envoy: {clusters: []}"}, "template:prod-values.yaml",
 		},
 		{"other values", chart("envoy: {clusters: [a]}\ntag: 1"), chart("envoy: {clusters: [a]}\ntag: 2"), "same"},
 		{
-			"Istio object", files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [a]}"},
-			files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [b]}"}, "mesh-object:v.yaml",
+			"Istio object", fileSet{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [a]}"},
+			fileSet{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [b]}"}, "mesh-object:v.yaml",
 		},
-		{"node", files{"e.yaml": lua}, files{"e.yaml": strings.Replace(lua, "id: proxy", "id: other", 1)}, "node.id:bootstrap"},
+		{"node", fileSet{"e.yaml": lua}, fileSet{"e.yaml": strings.Replace(lua, "id: proxy", "id: other", 1)}, "node.id:bootstrap"},
 		{"dumps of two nodes", dump("a"), dump("b"), "no effect"},
-		{"unrelated file", files{"v.yaml": "a: 1"}, files{"v.yaml": "a: 2"}, "same"},
+		{"unrelated file", fileSet{"v.yaml": "a: 1"}, fileSet{"v.yaml": "a: 2"}, "same"},
 	} {
 		if got := outcome(compareFiles(t, c.before, c.after)); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
-	if notes := compareFiles(t, files{"a.yaml": bootstrapText(t)}, files{"b.yaml": bootstrapText(t)}).Notes.Format(nil); !strings.Contains(fmt.Sprint(notes), "b.yaml for a.yaml") {
+	if notes := compareFiles(t, fileSet{"a.yaml": bootstrapText(t)}, fileSet{"b.yaml": bootstrapText(t)}).Notes.Format(nil); !strings.Contains(fmt.Sprint(notes), "b.yaml for a.yaml") {
 		t.Errorf("notes for a renamed bootstrap: %q", notes)
 	}
-	misspelt := compareFiles(t, files{"a.yaml": assignment}, files{"a.yaml": strings.Replace(assignment, "{endpoint:", "{health_staus: 1, endpoint:", 1)})
+	misspelt := compareFiles(t, fileSet{"a.yaml": assignment}, fileSet{"a.yaml": strings.Replace(assignment, "{endpoint:", "{health_staus: 1, endpoint:", 1)})
 	if len(misspelt.Notes) != 1 || !strings.Contains(misspelt.Notes[0].Format(nil), "a.yaml:1: Envoy ignores this field") {
 		t.Errorf("notes for a misspelt field: %q", misspelt.Notes.Format(nil))
 	}
@@ -284,10 +286,10 @@ func TestFractionWithErrorResponse(t *testing.T) {
 		{answer, forward, 0, 5, "moves 5%"},
 		{forward, answer, 100, 95, "moves 5%"},
 	} {
-		with := func(percent int) files {
+		with := func(percent int) fileSet {
 			routes := fmt.Sprintf("- {name: part, match: {prefix: /x, runtime_fraction: {default_value: {numerator: %d}}}, %s}\n%14s- {match: {prefix: /}, %s}",
 				percent, c.action, "", c.fallback)
-			return files{"e.yaml": strings.Replace(bootstrapText(t), "# last", routes, 1)}
+			return fileSet{"e.yaml": strings.Replace(bootstrapText(t), "# last", routes, 1)}
 		}
 		if got := outcome(compareFiles(t, with(c.from), with(c.to))); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
@@ -300,7 +302,7 @@ func TestNewRouteToUnknownCluster(t *testing.T) {
 	base := bootstrapText(t)
 	for cluster, want := range map[string]bool{"canary": false, "remote": false, "cannery": true} {
 		added := strings.Replace(base, "# last", "- {match: {prefix: /new}, route: {cluster: "+cluster+"}}", 1)
-		notes := compareFiles(t, files{"e.yaml": base}, files{"e.yaml": added}).Notes.Format(nil)
+		notes := compareFiles(t, fileSet{"e.yaml": base}, fileSet{"e.yaml": added}).Notes.Format(nil)
 		if got := strings.Contains(strings.Join(notes, "\n"), `unknown cluster "`+cluster+`"`); got != want {
 			t.Errorf("notes for a route to %s: %q", cluster, notes)
 		}
@@ -309,8 +311,8 @@ func TestNewRouteToUnknownCluster(t *testing.T) {
 
 func TestEditedRouteWithoutNameIsPaired(t *testing.T) {
 	t.Parallel()
-	withRoute := func(prefix string) files {
-		return files{"e.yaml": strings.Replace(bootstrapText(t), "# last", "- {match: {prefix: "+prefix+"}, route: {cluster: canary}}", 1)}
+	withRoute := func(prefix string) fileSet {
+		return fileSet{"e.yaml": strings.Replace(bootstrapText(t), "# last", "- {match: {prefix: "+prefix+"}, route: {cluster: canary}}", 1)}
 	}
 	got := changesOf(compareFiles(t, withRoute("/docs/a"), withRoute("/docs")).Results)
 	if len(got) != 1 || got[0].Field != "match" || got[0].New != "prefix /docs" || got[0].Effect != diff.Computed {
@@ -322,7 +324,7 @@ func TestChangesHaveLinesAndNoSecrets(t *testing.T) {
 	t.Parallel()
 	base := bootstrapText(t)
 	changed := strings.NewReplacer("CANARY", "CANARY2", "timeout: 1s", "timeout: 2s", "192.0.2.3", "192.0.2.33", "connect_timeout: 2s", "connect_timeout: 3s").Replace(base)
-	report := compareFiles(t, files{"envoy.yaml": base}, files{"envoy.yaml": changed})
+	report := compareFiles(t, fileSet{"envoy.yaml": base}, fileSet{"envoy.yaml": changed})
 	var got []string
 	for _, c := range changesOf(report.Results) {
 		got = append(got, fmt.Sprintln(c.Kind, c.Field, c.Line, c.InOld, c.Effect))
@@ -334,7 +336,7 @@ func TestChangesHaveLinesAndNoSecrets(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	data, err := json.Marshal([]any{report, report.Gate(limitedTo(0))})
+	data, err := json.Marshal([]any{report, gate.Judge(report, limitedTo(0))})
 	if must(t, err); strings.Contains(string(data), "CANARY") {
 		t.Errorf("a secret is shown: %s", data)
 	}
@@ -344,16 +346,16 @@ func TestAcceptance(t *testing.T) {
 	t.Parallel()
 	base := bootstrapText(t)
 	changed := strings.NewReplacer("timeout: 1s", "timeout: 0.5s", "load_balancing_weight: 3", "load_balancing_weight: 1").Replace(base)
-	report := compareFiles(t, files{"envoy.yaml": base}, files{"envoy.yaml": changed})
+	report := compareFiles(t, fileSet{"envoy.yaml": base}, fileSet{"envoy.yaml": changed})
 	for text, want := range map[string]string{
 		"shift": "route.timeout", "shift:stable": "route.timeout", "shift:st*": "route.timeout", "shift:st": "shift route.timeout",
 		"timeout": "shift", "route.timeout:web > shop > admin": "shift", "not-computed": "shift", "time": "shift route.timeout",
 		"timeout:web/shop/api": "shift route.timeout", "failures": "shift route.timeout",
 	} {
-		a, err := ParseAcceptance(text)
+		a, err := gate.ParseAcceptance(text)
 		must(t, err)
 		var kinds []string
-		for _, r := range report.Gate(limitedTo(0.1, a)).Reasons {
+		for _, r := range gate.Judge(report, limitedTo(0.1, a)).Reasons {
 			kinds = append(kinds, r.Kind)
 		}
 		if got := strings.Join(kinds, " "); got != want {
@@ -361,7 +363,7 @@ func TestAcceptance(t *testing.T) {
 		}
 	}
 	for _, text := range []string{"", ":a", "shift:", "a b"} {
-		if _, err := ParseAcceptance(text); err == nil {
+		if _, err := gate.ParseAcceptance(text); err == nil {
 			t.Errorf("%q is accepted", text)
 		}
 	}
@@ -372,16 +374,16 @@ func FuzzAcceptance(f *testing.F) {
 	f.Add("route.timeout", "web > shop > routes[0]")
 	f.Add("runtime key a:b", "outbound|80||a.b")
 	f.Fuzz(func(t *testing.T, field, name string) {
-		if field == "" || word(name) == "" || word(field) == "" {
+		if field == "" || result.ShellWord(name) == "" || result.ShellWord(field) == "" {
 			t.Skip()
 		}
-		reason := newResult(name, "", "").notComputedReason(&diff.Change{Field: field})
-		if a, err := ParseAcceptance(reason.Accept); err != nil || !a.Approves(reason) {
+		reason := result.New(name, "", "").NotComputedReason(&diff.Change{Field: field})
+		if a, err := gate.ParseAcceptance(reason.Accept); err != nil || !a.Approves(reason) {
 			t.Errorf("%q does not approve %+v: %v", reason.Accept, reason, err)
 		}
 	})
 }
 
-func limitedTo(maxShift float64, accepted ...Acceptance) Policy {
-	return Policy{MaxShift: &maxShift, Accepted: accepted}
+func limitedTo(maxShift float64, accepted ...gate.Acceptance) gate.Policy {
+	return gate.Policy{MaxShift: &maxShift, Accepted: accepted}
 }

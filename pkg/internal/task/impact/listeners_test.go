@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func tcpChain(settings string) string {
@@ -16,21 +18,21 @@ func tcpListener(name string, port int, chains ...string) string {
 		name, port, strings.Join(chains, ", "))
 }
 
-func tcpProxyWith(listeners ...string) files {
+func tcpProxyWith(listeners ...string) fileSet {
 	db := cluster("db", "", group("", "1"))
-	return files{"e.yaml": "static_resources: {listeners: [" + strings.Join(listeners, ", ") + "], clusters: [" + db + "]}\n"}
+	return fileSet{"e.yaml": "static_resources: {listeners: [" + strings.Join(listeners, ", ") + "], clusters: [" + db + "]}\n"}
 }
 
-func ldsFile(listeners ...string) files {
-	return files{"lds.yaml": response("listener.v3.Listener", listeners...)}
+func ldsFile(listeners ...string) fileSet {
+	return fileSet{"lds.yaml": response("listener.v3.Listener", listeners...)}
 }
 
-func rdsFile(names ...string) files {
+func rdsFile(names ...string) fileSet {
 	var configs []string
 	for _, name := range names {
 		configs = append(configs, `{name: `+name+`, virtual_hosts: [{name: all, domains: ["*"], routes: [`+to("/", "cluster: web")+"]}]}")
 	}
-	return files{"rds.yaml": response("route.v3.RouteConfiguration", configs...)}
+	return fileSet{"rds.yaml": response("route.v3.RouteConfiguration", configs...)}
 }
 
 func TestListenersOfSingleFiles(t *testing.T) {
@@ -39,7 +41,7 @@ func TestListenersOfSingleFiles(t *testing.T) {
 	b := tcpListener("b", 5433, tcpChain(""))
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		kinds, want   string
 	}{
 		{"only listener of a bootstrap removed", tcpProxyWith(a), tcpProxyWith(), "listener_removed", "fail removed"},
@@ -61,7 +63,7 @@ func TestListenersOfSingleFiles(t *testing.T) {
 func TestOnlyRouteConfigurationIsPaired(t *testing.T) {
 	t.Parallel()
 	report := compareFiles(t, rdsFile("east"), rdsFile("west").edited("cluster: web", "cluster: next"))
-	if got := reasonOf(t, report, reasonShift); got.Level != Fail {
+	if got := reasonOf(t, report, result.ReasonShift); got.Level != result.Fail {
 		t.Errorf("got %+v, want a failure, because all requests go to another cluster", got)
 	}
 }
@@ -72,7 +74,7 @@ func TestListenersOutsideTheScope(t *testing.T) {
 	b := tcpListener("b", 5433, tcpChain(""))
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		hasNote       bool
 	}{
 		{"one of two removed", tcpProxyWith(a, b), tcpProxyWith(a), true},
@@ -87,14 +89,14 @@ func TestListenersOutsideTheScope(t *testing.T) {
 
 func TestVerdictsOnFilterChains(t *testing.T) {
 	t.Parallel()
-	with := func(matches ...string) files {
+	with := func(matches ...string) fileSet {
 		var chains []string
 		for _, match := range matches {
 			chains = append(chains, tcpChain("filter_chain_match: {"+match+"}"))
 		}
 		return tcpProxyWith(tcpListener("in", 15001, chains...))
 	}
-	named := func(name string) files { return tcpProxyWith(tcpListener("in", 15001, tcpChain("name: "+name))) }
+	named := func(name string) fileSet { return tcpProxyWith(tcpListener("in", 15001, tcpChain("name: "+name))) }
 	const port = "destination_port: 5432"
 	checkVerdicts(t, []verdictCase{
 		{"another port", with(port), with(port, "destination_port: 6379"), "pass"},

@@ -9,26 +9,26 @@ import (
 )
 
 // clustersPage writes what /clusters?format=json shows for clusters with the hosts 192.0.2.1 and 192.0.2.2.
-func clustersPage(healthOfSecond string, names ...string) files {
+func clustersPage(healthOfSecond string, names ...string) fileSet {
 	const host = `{"address": {"socket_address": {"address": "192.0.2.%d", "port_value": 80}}, "weight": 1, "health_status": {%s}}`
 	hosts := fmt.Sprintf(host, 1, "") + ", " + fmt.Sprintf(host, 2, healthOfSecond)
 	var clusters []string
 	for _, name := range names {
 		clusters = append(clusters, fmt.Sprintf(`{"name": %q, "host_statuses": [%s]}`, name, hosts))
 	}
-	return files{"clusters.json": `{"cluster_statuses": [` + strings.Join(clusters, ", ") + "]}"}
+	return fileSet{"clusters.json": `{"cluster_statuses": [` + strings.Join(clusters, ", ") + "]}"}
 }
 
 // configDump writes a config dump with a bootstrap, given in YAML, and further sections.
-func configDump(bootstrap string, sections ...string) files {
+func configDump(bootstrap string, sections ...string) fileSet {
 	first := `{"@type": type.googleapis.com/envoy.admin.v3.BootstrapConfigDump, bootstrap: {` + bootstrap + "}}"
-	return files{"dump.yaml": "configs: [" + strings.Join(append([]string{first}, sections...), ", ") + "]\n"}
+	return fileSet{"dump.yaml": "configs: [" + strings.Join(append([]string{first}, sections...), ", ") + "]\n"}
 }
 
 func TestFailedHealthCheckIsNoChange(t *testing.T) {
 	t.Parallel()
 	running := clustersPage(`"failed_active_health_check": true`, "web")
-	config := files{"e.yaml": "static_resources: {clusters: [" + cluster("web", "", group("", "1", "2")) + "]}"}
+	config := fileSet{"e.yaml": "static_resources: {clusters: [" + cluster("web", "", group("", "1", "2")) + "]}"}
 	report := compareFiles(t, running, config, asSingleFiles)
 	checkVerdict(t, "static cluster", report, "pass")
 	checkNote(t, "static cluster", report, "own checks mark 192.0.2.2:80 as not healthy", true)
@@ -40,7 +40,7 @@ func TestNoteOnClustersOfUnknownType(t *testing.T) {
 	web := assignmentOf("web", hosts)
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		want          bool
 	}{
 		{"proxy has one more", clustersPage("", "web", "xds"), edsFile(web), true},
@@ -53,7 +53,7 @@ func TestNoteOnClustersOfUnknownType(t *testing.T) {
 
 func TestClusterFromAServerIsOnlyContext(t *testing.T) {
 	t.Parallel()
-	with := func(timeout string, names ...string) files {
+	with := func(timeout string, names ...string) fileSet {
 		var clusters []string
 		for _, name := range names {
 			clusters = append(clusters, cluster(name, "connect_timeout: "+timeout, group("", "1")))
@@ -83,7 +83,7 @@ func TestSecretsThatADumpHides(t *testing.T) {
 	bootstrap := func(secret string) string {
 		return "static_resources: {secrets: [{name: s, generic_secret: {secret: {inline_string: '" + secret + "'}}}]}"
 	}
-	report := compareFiles(t, configDump(bootstrap("[redacted]")), files{"e.yaml": bootstrap("key")}, asSingleFiles)
+	report := compareFiles(t, configDump(bootstrap("[redacted]")), fileSet{"e.yaml": bootstrap("key")}, asSingleFiles)
 	checkVerdict(t, "dump and file", report, "pass")
 	checkNote(t, "dump and file", report, "a config dump hides them", true)
 }
@@ -98,7 +98,7 @@ func TestListenerThatOnlyADumpHas(t *testing.T) {
 		node: "fail removed",
 		node + ", dynamic_resources: {lds_config: " + server + "}": "pass",
 	} {
-		report := compareFiles(t, configDump(bootstrap, listeners), files{"e.yaml": "{" + bootstrap + "}"}, asSingleFiles)
+		report := compareFiles(t, configDump(bootstrap, listeners), fileSet{"e.yaml": "{" + bootstrap + "}"}, asSingleFiles)
 		checkVerdict(t, bootstrap, report, want)
 	}
 }

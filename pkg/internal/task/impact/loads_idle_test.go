@@ -5,10 +5,12 @@ import (
 	"maps"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 // blueGreen writes a proxy whose cluster blue has the given hosts.
-func blueGreen(routes string, hosts ...string) files {
+func blueGreen(routes string, hosts ...string) fileSet {
 	return proxyWith(routes, cluster("blue", "", group("", hosts...)), cluster("green", "", group("", "9")))
 }
 
@@ -37,7 +39,7 @@ func TestIdleClusterHasNoLoadFactors(t *testing.T) {
 	checkNote(t, "idle", compareFiles(t, blueGreen(zero, "1", "2", "3"), blueGreen(zero, "1")), note, true)
 
 	busy := withBlueWeight(", weight: 100", "")
-	for name, report := range map[string]*Report{
+	for name, report := range map[string]*result.Report{
 		"switched away": compareFiles(t, blueGreen(busy, "1", "2", "3"), blueGreen(zero, "1")),
 		"switched back": compareFiles(t, blueGreen(zero, "1", "2", "3"), blueGreen(busy, "1")),
 	} {
@@ -50,7 +52,7 @@ func TestIdleClusterHasNoLoadFactors(t *testing.T) {
 
 func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
 	t.Parallel()
-	withProd := func(hosts ...string) files {
+	withProd := func(hosts ...string) fileSet {
 		f := webOf("", "9")
 		f["eds-prod.yaml"] = webOf("", hosts...)["eds.yaml"]
 		return f
@@ -61,7 +63,7 @@ func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
 func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
 	t.Parallel()
 	idle := to("/", "cluster: xds")
-	beside := func(other string, hosts ...string) files {
+	beside := func(other string, hosts ...string) fileSet {
 		f := maps.Clone(withEDS(idle, "", group(zoneA, hosts...)))
 		f["other.yaml"] = other
 		return f

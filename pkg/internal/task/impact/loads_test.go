@@ -6,6 +6,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 const (
@@ -17,29 +20,29 @@ const (
 )
 
 // withEDS writes a proxy whose routes lead to the EDS cluster web.
-func withEDS(routes, settings string, groups ...string) files {
+func withEDS(routes, settings string, groups ...string) fileSet {
 	f := proxyWith(routes, "{name: web, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}, "+settings+"}", cluster("xds", "", group("", "99")))
 	f["e.yaml"] += "node: {id: a, cluster: a}\ndynamic_resources: {ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}}\n"
 	f["eds.yaml"] = edsFile(assignmentOf("web", groups...))["eds.yaml"]
 	return f
 }
 
-func webOf(settings string, hosts ...string) files {
+func webOf(settings string, hosts ...string) fileSet {
 	return withEDS(to("/", "cluster: web"), settings, group(zoneA, hosts...))
 }
 
 func version(v string) string { return " metadata: {filter_metadata: {envoy.lb: {v: " + v + "}}}" }
 
 // bySubsets sends 90% of the requests to the subset v=a and 10% to v=b.
-func bySubsets(settings string, hosts ...string) files {
+func bySubsets(settings string, hosts ...string) fileSet {
 	const target = "{name: web, weight: %d, metadata_match: {filter_metadata: {envoy.lb: {v: %s}}}}"
 	action := fmt.Sprintf("weighted_clusters: {clusters: ["+target+", "+target+"]}", 90, "a", 10, "b")
 	return withEDS(to("/", action), bySubset+settings, group(zoneA, hosts...))
 }
 
 // byLoad summarizes the verdict of --max-load 2, with the highest factor in place of the largest shift.
-func byLoad(report *Report) string {
-	v := report.Gate(Policy{Mode: Harm, MaxLoad: new(2.0)})
+func byLoad(report *result.Report) string {
+	v := gate.Judge(report, gate.Policy{Mode: gate.Harm, MaxLoad: new(2.0)})
 	v.LargestShift = 0
 	if v.HighestLoad == nil {
 		return summarized(v)
@@ -59,14 +62,14 @@ func checkLoadVerdicts(t *testing.T, cases []verdictCase) {
 func TestMaxLoad(t *testing.T) {
 	t.Parallel()
 	all := to("/", "cluster: web")
-	web := func(hosts ...string) files { return webOf("", hosts...) }
-	regions := func(far ...string) files {
+	web := func(hosts ...string) fileSet { return webOf("", hosts...) }
+	regions := func(far ...string) fileSet {
 		return withEDS(all, "", group(zoneA, "1", "2"), group("locality: {region: far}", far...))
 	}
-	hashed := func(hosts ...string) files {
+	hashed := func(hosts ...string) fileSet {
 		return withEDS(to("/", "cluster: web"+hashKey), "lb_policy: MAGLEV", group(zoneA, hosts...))
 	}
-	dns := func(hosts ...string) files {
+	dns := func(hosts ...string) fileSet {
 		return proxyWith(all, cluster("web", "type: STRICT_DNS", group("", hosts...)))
 	}
 	a, b := version("a"), version("b")
@@ -108,27 +111,27 @@ func TestLoadUnderOtherPolicies(t *testing.T) {
 	typo := compareFiles(t, webOf("", hosts...), webOf("", append(hosts[1:], "1 load_balancing_weight: 5")...))
 	shrunk := compareFiles(t, webOf("", "1", "2", "3"), webOf("", "1"))
 	drain := compareFiles(t, webOf("", "1", "2"), webOf("", "1", "2"+drained))
-	acceptShift, err := ParseAcceptance("shift")
+	acceptShift, err := gate.ParseAcceptance("shift")
 	must(t, err)
 	for _, c := range []struct {
 		name   string
-		report *Report
-		policy Policy
+		report *result.Report
+		policy gate.Policy
 		want   string
 	}{
 		{"small shift", typo, limitedTo(0.1), "review load 6.146%"},
-		{"higher limit", typo, Policy{Mode: Harm, MaxLoad: new(5.0)}, "pass 6.146%"},
-		{"one reason", shrunk, Policy{Mode: Harm}, "review shift 66.67%"},
-		{"released approval", shrunk, Policy{Mode: Strict, Accepted: []Acceptance{acceptShift}}, "pass 66.67%"},
-		{"a shift is not the load", shrunk, Policy{Mode: Harm, MaxLoad: new(2.0), Accepted: []Acceptance{acceptShift}}, "fail load 66.67%"},
-		{"both limits", drain, Policy{MaxLoad: new(2.0), MaxShift: new(0.1)}, "fail shift 50%"},
+		{"higher limit", typo, gate.Policy{Mode: gate.Harm, MaxLoad: new(5.0)}, "pass 6.146%"},
+		{"one reason", shrunk, gate.Policy{Mode: gate.Harm}, "review shift 66.67%"},
+		{"released approval", shrunk, gate.Policy{Mode: gate.Strict, Accepted: []gate.Acceptance{acceptShift}}, "pass 66.67%"},
+		{"a shift is not the load", shrunk, gate.Policy{Mode: gate.Harm, MaxLoad: new(2.0), Accepted: []gate.Acceptance{acceptShift}}, "fail load 66.67%"},
+		{"both limits", drain, gate.Policy{MaxLoad: new(2.0), MaxShift: new(0.1)}, "fail shift 50%"},
 	} {
-		if got := summarized(c.report.Gate(c.policy)); got != c.want {
+		if got := summarized(gate.Judge(c.report, c.policy)); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 	const sentence = "192.0.2.1 gets 3.0 times its load (33.33% -> 100%)"
-	if got := shrunk.Gate(Policy{Mode: Harm}).Reasons[0].Message; !strings.HasSuffix(got, sentence) {
+	if got := gate.Judge(shrunk, gate.Policy{Mode: gate.Harm}).Reasons[0].Message; !strings.HasSuffix(got, sentence) {
 		t.Errorf("got %q, want %q at its end", got, sentence)
 	}
 }
@@ -141,7 +144,7 @@ func TestUpdateOfARunningEnvoy(t *testing.T) {
 		rejected  = healthCheck + "connect_timeout: 0s, "
 		slowStart = "round_robin_lb_config: {slow_start_config: {slow_start_window: 20s}}, "
 	)
-	three := func(settings string) files { return webOf(settings, "1", "2", "3") }
+	three := func(settings string) fileSet { return webOf(settings, "1", "2", "3") }
 	dropping := three("").edited("cluster_name: web", "policy: {drop_overloads: [{category: a, drop_percentage: {numerator: 5}}]}, cluster_name: web")
 	checkLoadVerdicts(t, []verdictCase{
 		{"replaced", three(healthCheck), webOf(healthCheck, "1", "4", "5"), "review removed-host-kept x1"},
@@ -174,7 +177,7 @@ func TestKeptHostKeepsItsShare(t *testing.T) {
 	t.Parallel()
 	a, b := version("a"), version("b")
 	for name, c := range map[string]struct {
-		before, after files
+		before, after fileSet
 		want          float64
 	}{
 		"cluster": {webOf(healthCheck, "1", "2", "3"), webOf(healthCheck, "1", "2", "4"), 0.25},
@@ -190,14 +193,14 @@ func TestKeptHostKeepsItsShare(t *testing.T) {
 				}
 			}
 		}
-		if math.Abs(got-c.want) > negligible {
+		if math.Abs(got-c.want) > result.Negligible {
 			t.Errorf("%s: the removed host gets %v, want %v", name, got, c.want)
 		}
 	}
 }
 
 // apiAndWeb writes a proxy with two routes, each to a cluster with the given hosts.
-func apiAndWeb(api, web []string) files {
+func apiAndWeb(api, web []string) fileSet {
 	routes := to("/api", "cluster: api") + to("/", "cluster: web")
 	return proxyWith(routes, cluster("api", "", group("", api...)), cluster("web", "", group("", web...)))
 }

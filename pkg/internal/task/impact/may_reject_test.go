@@ -18,7 +18,7 @@ func TestUncheckedNotes(t *testing.T) {
 		{"# last", "- {match: {prefix: /new}, route: {cluster: canary, timeout: 3s}}", ""},
 		{"# last", "- {match: {prefix: /new}, route: {cluster: canary, retry_policy: {retry_on: 5xx}}}", "retry_policy"},
 	} {
-		note := strings.Join(compareFiles(t, files{"e.yaml": base}, files{"e.yaml": strings.Replace(base, c.old, c.new, 1)}).UncheckedNotes().Format(nil), "")
+		note := strings.Join(UncheckedNotes(compareFiles(t, fileSet{"e.yaml": base}, fileSet{"e.yaml": strings.Replace(base, c.old, c.new, 1)})).Format(nil), "")
 		if got, _, _ := strings.Cut(strings.TrimPrefix(note, "Envoy may still reject the new settings of "), ", because"); got != c.want {
 			t.Errorf("%s: got %q, want a note about %q", c.new, note, c.want)
 		}

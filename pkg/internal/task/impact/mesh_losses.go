@@ -7,13 +7,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // This file reports what a caller loses as Services and Pods, instead of as the listeners and clusters that istiod makes of them.
 
 // resourceNames returns the names of what a result is about, outermost first.
-func (r *Result) resourceNames() []string {
+func resourceNames(r *result.Result) []string {
 	names := strings.Split(r.Name, " > ")
 	if !r.Same() && r.Changes[0].Field == "domains" {
 		names = append(names, r.Changes[0].Old)
@@ -22,15 +23,15 @@ func (r *Result) resourceNames() []string {
 }
 
 // foldRemovals gives a removed Service or port one reason, with the routes that lead to it as related reasons.
-func (report *Report) foldRemovals(p *istio.Pair) {
-	removalOf := func(loss *istio.Loss) edit { return newEdit(editRemoval, nil, loss.Cluster) }
+func foldRemovals(report *result.Report, p *istio.Pair) {
+	removalOf := func(loss *istio.Loss) result.Edit { return result.NewEdit(result.EditRemoval, nil, loss.Cluster) }
 	for _, r := range report.Results {
-		if loss := p.Removal(r.edit.Name()); r.edit.Kind() == editRemoval && loss != nil {
-			r.edit = removalOf(loss)
-			r.doubt = loss.Check
+		if loss := p.Removal(r.Edit.Name()); r.Edit.Kind() == result.EditRemoval && loss != nil {
+			r.Edit = removalOf(loss)
+			r.Doubt = loss.Check
 		}
 	}
-	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool { return !r.Same() && r.followsFromRemoval(p) })
+	report.Results = slices.DeleteFunc(report.Results, func(r *result.Result) bool { return !r.Same() && followsFromRemoval(r, p) })
 
 	reported := map[string]bool{}
 	for _, cluster := range p.RemovedClusters() {
@@ -40,66 +41,66 @@ func (report *Report) foldRemovals(p *istio.Pair) {
 		}
 		reported[loss.Cluster] = true
 
-		r := newResult(loss.Cluster, p.Old.Name, "", diff.Change{Kind: kindClusterRemoved, Old: loss.Cluster, Effect: diff.Computed})
-		r.replaceReasons(reasonRemoved, loss)
-		r.reasons[0] = r.reasons[0].causedBy(removalOf(loss)).withAlias(loss.Service)
+		r := result.New(loss.Cluster, p.Old.Name, "", diff.Change{Kind: result.KindClusterRemoved, Old: loss.Cluster, Effect: diff.Computed})
+		replaceReasons(r, result.ReasonRemoved, loss)
+		r.Reasons[0] = r.Reasons[0].CausedBy(removalOf(loss)).WithAlias(loss.Service)
 		report.Results = append(report.Results, r)
 	}
 }
 
 // followsFromRemoval reports whether a result is about the cluster, listener, virtual host or domains of a removed Service.
-func (r *Result) followsFromRemoval(p *istio.Pair) bool {
-	names := r.resourceNames()
+func followsFromRemoval(r *result.Result, p *istio.Pair) bool {
+	names := resourceNames(r)
 	switch {
 	case r.Changes[0].Field == "domains" && p.Removal(r.Changes[0].Old) != nil:
 		return true
 	case len(names) > 1:
 		return p.Removal(names[1]) != nil // the name of a route says nothing about its host
 	}
-	return r.Changes[0].Kind != kindListener && p.Removal(r.Name) != nil // a listener that stays has other Services too
+	return r.Changes[0].Kind != result.KindListener && p.Removal(r.Name) != nil // a listener that stays has other Services too
 }
 
 // replaceReasons makes a loss the only reason of a result.
-func (r *Result) replaceReasons(kind string, loss *istio.Loss) {
-	reason := newReason(kind, r.Name, r.Changes[0], loss.Message)
+func replaceReasons(r *result.Result, kind string, loss *istio.Loss) {
+	reason := result.NewReason(kind, r.Name, r.Changes[0], loss.Message)
 	if loss.Check != "" {
-		reason = reason.forReview(loss.Check).withCheckShown()
+		reason = reason.ForReview(loss.Check).WithCheckShown()
 	}
-	r.reasons = []Reason{reason}
-	r.explained = true
+	r.Reasons = []result.Reason{reason}
+	r.Explained = true
 }
 
 // explainLostEndpoints corrects the results of clusters whose endpoints only the old side knows, which look like removed clusters.
-func (report *Report) explainLostEndpoints(p *istio.Pair) {
+func explainLostEndpoints(report *result.Report, p *istio.Pair) {
 	for _, r := range report.Results {
 		loss, ok := p.LosesTrack(r.Name)
 		if !ok || r.Same() || r.Changes[0].Kind != diff.AssignmentRemoved {
 			continue
 		}
 		r.Changes[0] = diff.Change{Kind: diff.Cluster, Field: "endpoints", Text: "no endpoints are left in the input", Effect: diff.Computed}
-		r.reasons = nil
+		r.Reasons = nil
 		if loss != nil && !p.IsIdle(r.Name) {
-			r.replaceReasons(reasonFailures, loss)
-			r.reasons[0].edit = newEdit(editHosts, nil, loss.Service)
+			replaceReasons(r, result.ReasonFailures, loss)
+			r.Reasons[0].Edit = result.NewEdit(result.EditHosts, nil, loss.Service)
 		}
 	}
 	for _, loss := range p.Unserved() {
-		change := diff.Change{Kind: kindClusterRemoved, Text: "not defined by its Service", Effect: diff.Computed}
-		r := newResult(loss.Cluster, p.Old.Name, p.New.Name, change)
-		r.replaceReasons(reasonFailures, &loss)
+		change := diff.Change{Kind: result.KindClusterRemoved, Text: "not defined by its Service", Effect: diff.Computed}
+		r := result.New(loss.Cluster, p.Old.Name, p.New.Name, change)
+		replaceReasons(r, result.ReasonFailures, &loss)
 		report.Results = append(report.Results, r)
 	}
 }
 
 // noteUntraced says why requests to a cluster are not traced, both in a note and in the reason for a route that now leads there.
-func (report *Report) noteUntraced(cluster, text string) {
+func noteUntraced(report *result.Report, cluster, text string) {
 	report.Notes.Add(diag.Note{Code: "cluster-missing", Text: text})
 	leadsThere := func(t diff.Traffic) bool {
 		return slices.ContainsFunc(t.After.Clusters, func(c simulate.ClusterShare) bool { return c.Name == cluster })
 	}
 	for _, r := range report.Results {
-		if r.destinations != "" && slices.ContainsFunc(r.Traffic, leadsThere) {
-			r.destinations = text
+		if r.Destinations != "" && slices.ContainsFunc(r.Traffic, leadsThere) {
+			r.Destinations = text
 		}
 	}
 }

@@ -6,14 +6,16 @@ import (
 	"testing"
 )
 
-func meshObjectFile(apiVersion, kind, metadata, spec string) files {
-	return files{"o.yaml": fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata: {name: web, %s}\nspec: {%s}\n", apiVersion, kind, metadata, spec)}
+func meshObjectFile(apiVersion, kind, metadata, spec string) fileSet {
+	return fileSet{"o.yaml": fmt.Sprintf("apiVersion: %s\nkind: %s\nmetadata: {name: web, %s}\nspec: {%s}\n", apiVersion, kind, metadata, spec)}
 }
 
 func TestBookkeepingOfMeshObjects(t *testing.T) {
 	t.Parallel()
-	istio := func(kind, metadata string) files { return meshObjectFile("networking.istio.io/v1", kind, metadata, "") }
-	route := func(metadata string) files { return istio("VirtualService", metadata) }
+	istio := func(kind, metadata string) fileSet {
+		return meshObjectFile("networking.istio.io/v1", kind, metadata, "")
+	}
+	route := func(metadata string) fileSet { return istio("VirtualService", metadata) }
 	knative := meshObjectFile("serving.knative.dev/v1", "Service", "",
 		"template: {spec: {containers: [{image: web-1}]}}, traffic: [{revisionName: a, percent: 90}]")
 	plugin := meshObjectFile("networking.istio.io/v1alpha3", "EnvoyFilter", "", "configPatches: [{patch: {value: {image: web-1}}}]")
@@ -34,7 +36,7 @@ func TestBookkeepingOfMeshObjects(t *testing.T) {
 
 func TestLongValuesOfMeshObjectsAreShortened(t *testing.T) {
 	t.Parallel()
-	with := func(host string) files {
+	with := func(host string) fileSet {
 		return meshObjectFile("networking.istio.io/v1", "DestinationRule", "", "host: "+host)
 	}
 	longest := strings.Repeat("web.", 25)
@@ -42,28 +44,6 @@ func TestLongValuesOfMeshObjectsAreShortened(t *testing.T) {
 		got := changesOf(compareFiles(t, with("web"), with(host)).Results)
 		if len(got) != 1 || !strings.HasSuffix(got[0].Text, "web -> "+want) {
 			t.Errorf("got %+v, want one change to %s", got, want)
-		}
-	}
-}
-
-func TestHarmlessFields(t *testing.T) {
-	const rule = "{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: a}, spec: {host: a}}"
-	for _, tt := range []struct {
-		kind, old, replacement string
-		want                   bool
-	}{
-		{"DestinationRule", "name: a", "name: a, labels: {team: a}", true},
-		{"DestinationRule", "/v1", "/v1beta1", true},
-		{"DestinationRule", "name: a", "name: a, labels: {istio.io/rev: a}", false},
-		{"DestinationRule", "name: a", "name: a, annotations: {team: a}", false},
-		{"DestinationRule", "host: a", "host: b", false},
-		{"ServiceEntry", "name: a", "name: a, labels: {team: a}", false},
-	} {
-		text := strings.Replace(rule, "DestinationRule", tt.kind, 1)
-		before, _ := readMesh("a.yaml", []byte(text))
-		after, _ := readMesh("a.yaml", []byte(strings.Replace(text, tt.old, tt.replacement, 1)))
-		if got := meshChanges(before.objects, after.objects)[0].isHarmless(); got != tt.want {
-			t.Errorf("%+v: got %t", tt, got)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
 )
 
 func TestSideEffects(t *testing.T) {
@@ -39,7 +40,7 @@ func TestSideEffects(t *testing.T) {
 		{"new account", trusting(), trusting("cart"), true},
 	} {
 		found := protodiff.Options{Skip: []string{"VirtualHost.name"}}.Compare(c.was, c.now)
-		kept := slices.ContainsFunc(found, func(d protodiff.Difference) bool { return !isSideEffect(&d, c.was, c.now) })
+		kept := slices.ContainsFunc(found, func(d protodiff.Difference) bool { return !measure.IsMeshSideEffect(&d, c.was, c.now) })
 		if len(found) == 0 || kept != c.kept {
 			t.Errorf("%s: of %d differences, some are kept: %t, want %t", c.name, len(found), kept, c.kept)
 		}

@@ -1,6 +1,11 @@
 package impact
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+)
 
 func regexRoute(expression string) string {
 	return "\n            {match: {safe_regex: {regex: '" + expression + "'}}, route: {cluster: web}}, "
@@ -8,7 +13,7 @@ func regexRoute(expression string) string {
 
 func TestProblemsThatTheOldVersionHad(t *testing.T) {
 	t.Parallel()
-	with := func(routes, more string) files {
+	with := func(routes, more string) fileSet {
 		f := proxyWith(routes+to("/", "cluster: web, timeout: 1s"), cluster("web", "", group("", "1")))
 		f["e.yaml"] += more
 		return f
@@ -17,21 +22,21 @@ func TestProblemsThatTheOldVersionHad(t *testing.T) {
 	misspelt := with("", "nodes: {}\n")
 	for _, c := range []struct {
 		name          string
-		before, after files
-		want          Level
+		before, after fileSet
+		want          result.Level
 	}{
-		{"large expression stays", large, large.edited("1s", "2s"), Pass},
-		{"second large expression", large, with(regexRoute("/x{100}")+regexRoute("/y{100}"), ""), Review},
-		{"rejected file gets a comment", misspelt, with("", "nodes: {} # unused\n"), Pass},
-		{"rejected file is edited", misspelt, misspelt.edited("1s", "2s"), Pass},
-		{"its hosts get another port", misspelt, misspelt.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: 81"), Fail},
-		{"the unknown field is edited", misspelt, with("", "nodes: {id: a}\n"), Review},
-		{"second unknown field", misspelt, misspelt.edited("timeout", "timeuot"), Fail},
-		{"second invalid expression", with(regexRoute("/x(?!y)"), ""), with(regexRoute("/x(?!y)")+regexRoute("/a(?!b)"), ""), Fail},
-		{"error behind the first", misspelt, with(regexRoute("/x(?!y)"), "nodes: {}\n"), Fail},
-		{"one rejection replaces another", with(regexRoute("/x(?!y)"), ""), misspelt, Fail},
+		{"large expression stays", large, large.edited("1s", "2s"), result.Pass},
+		{"second large expression", large, with(regexRoute("/x{100}")+regexRoute("/y{100}"), ""), result.Review},
+		{"rejected file gets a comment", misspelt, with("", "nodes: {} # unused\n"), result.Pass},
+		{"rejected file is edited", misspelt, misspelt.edited("1s", "2s"), result.Pass},
+		{"its hosts get another port", misspelt, misspelt.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: 81"), result.Fail},
+		{"the unknown field is edited", misspelt, with("", "nodes: {id: a}\n"), result.Review},
+		{"second unknown field", misspelt, misspelt.edited("timeout", "timeuot"), result.Fail},
+		{"second invalid expression", with(regexRoute("/x(?!y)"), ""), with(regexRoute("/x(?!y)")+regexRoute("/a(?!b)"), ""), result.Fail},
+		{"error behind the first", misspelt, with(regexRoute("/x(?!y)"), "nodes: {}\n"), result.Fail},
+		{"one rejection replaces another", with(regexRoute("/x(?!y)"), ""), misspelt, result.Fail},
 	} {
-		v := compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm})
+		v := gate.Judge(compareFiles(t, c.before, c.after), gate.Policy{Mode: gate.Harm})
 		if v.Level != c.want {
 			t.Errorf("%s: got %s, want %s: %+v", c.name, v.Level, c.want, v.Reasons)
 		}
@@ -41,7 +46,7 @@ func TestProblemsThatTheOldVersionHad(t *testing.T) {
 func TestOnlyNewUnknownFieldsAreNoted(t *testing.T) {
 	t.Parallel()
 	const typo = " health_staus: DRAINING"
-	web := func(hosts ...string) files { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
+	web := func(hosts ...string) fileSet { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
 	const note = "Envoy ignores this field"
 	checkNote(t, "same field", compareFiles(t, web("1"+typo), web("1"+typo, "2")), note, false)
 	checkNote(t, "copied field", compareFiles(t, web("1"+typo), web("1"+typo, "2"+typo)), note, true)
@@ -52,5 +57,5 @@ func TestRejectionIsAtItsCause(t *testing.T) {
 	before := rdsFile("east", "west")
 	after := before.edited(`west, virtual_hosts: [{name: all, domains: ["*"], routes: [`,
 		`west, virtual_hosts: [{name: all, domains: ["*"], routes: [`+regexRoute("/x(?!y)"))
-	checkLine(t, "invalid expression", reasonOf(t, compareFiles(t, before, after), reasonRejected), "(?!y)")
+	checkLine(t, "invalid expression", reasonOf(t, compareFiles(t, before, after), result.ReasonRejected), "(?!y)")
 }

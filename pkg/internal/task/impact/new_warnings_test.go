@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func TestNewWarnings(t *testing.T) {
 	t.Parallel()
-	routes := func(prefixes ...string) files {
+	routes := func(prefixes ...string) fileSet {
 		text := ""
 		for _, prefix := range prefixes {
 			text += "\n            " + to(prefix, "cluster: web")
@@ -19,10 +19,10 @@ func TestNewWarnings(t *testing.T) {
 	}
 	const weight = ", load_balancing_weight: 1"
 	const weighted = "common_lb_config: {locality_weighted_lb_config: {}}"
-	zones := func(settings, second string) files {
+	zones := func(settings, second string) fileSet {
 		return withEDS(to("/", "cluster: web"), settings, group(zoneA+weight, "1"), group(zoneB+second, "2"))
 	}
-	withThirdZone := func(third string) files {
+	withThirdZone := func(third string) fileSet {
 		return withEDS(to("/", "cluster: web"), weighted, group(zoneA+weight, "1"), group(zoneB, "2"), group("locality: {zone: c}"+third, "3"))
 	}
 	ignored := routes("/", "/a").edited("{match: {prefix: /a}", "# edsctl:ignore route-shadowed\n            {match: {prefix: /a}")
@@ -31,8 +31,8 @@ func TestNewWarnings(t *testing.T) {
 		{"old warning moves down", routes("/", "/a"), routes("/b", "/", "/a"), "pass"},
 		{"one warning in place of another", routes("/", "/a"), routes("/a", "/", "/b"), "review route-shadowed"},
 		{"repair", routes("/", "/a"), routes("/a", "/"), "pass"},
-		{"renamed file", routes("/", "/a"), files{"f.yaml": routes("/b", "/", "/a")["e.yaml"]}, "pass"},
-		{"new file", files{}, routes("/", "/a"), "review route-shadowed"},
+		{"renamed file", routes("/", "/a"), fileSet{"f.yaml": routes("/b", "/", "/a")["e.yaml"]}, "pass"},
+		{"new file", fileSet{}, routes("/", "/a"), "review route-shadowed"},
 		{"ignore comment", routes("/"), ignored, "pass"},
 		{"spelling", routes("/"), routes("/").edited(`domains: ["*"]`, `domains: "*"`), "pass"},
 		{"weight lost", zones(weighted, weight), zones(weighted, ""), "review locality-weight-missing x2"},
@@ -65,27 +65,18 @@ func TestWarningHasTheWordsAndPlaceOfValidate(t *testing.T) {
 
 func TestFilterWithAnUnknownCluster(t *testing.T) {
 	t.Parallel()
-	calling := func(name string, clusters ...string) files {
+	calling := func(name string, clusters ...string) fileSet {
 		filter := `{name: authz, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz, ` +
 			`http_service: {server_uri: {uri: "http://auth", timeout: 1s, cluster: ` + name + "}}}}, "
 		clusters = append(clusters, cluster("web", "", group("", "1")))
 		return proxyWith(to("/", "cluster: web"), clusters...).edited("http_filters: [", "http_filters: ["+filter)
 	}
 	auth := cluster("auth", "", group("", "2"))
-	reason := reasonOf(t, compareFiles(t, calling("auth", auth), calling("typo", auth)), reasonUnknown)
+	reason := reasonOf(t, compareFiles(t, calling("auth", auth), calling("typo", auth)), result.ReasonUnknownCluster)
 	if reason.Accept != "unknown-cluster:typo" || len(reason.Related) != 1 {
 		t.Errorf("got %+v, want unknown-cluster:typo with the changed setting below it", reason)
 	}
 	checkVerdict(t, "cluster removed", compareFiles(t, calling("auth", auth), calling("auth")), "fail removed")
-}
-
-func TestUnreviewedRulesExist(t *testing.T) {
-	t.Parallel()
-	for _, id := range unreviewedRules {
-		if lint.Lookup(id) == nil {
-			t.Errorf("there is no rule %s", id)
-		}
-	}
 }
 
 func TestBreakerOfZero(t *testing.T) {
@@ -96,7 +87,7 @@ func TestBreakerOfZero(t *testing.T) {
 		review = "review circuit-breaker-zero+circuit_breakers x1"
 		idle   = "review circuit-breaker-zero+circuit_breakers"
 	)
-	with := func(action, settings string) files {
+	with := func(action, settings string) fileSet {
 		aggregate := func(name, members string) string {
 			return "{name: " + name + `, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: envoy.clusters.aggregate, typed_config: {` +
 				`"@type": type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig, clusters: [` + members + "]}}}"

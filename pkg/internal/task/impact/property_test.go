@@ -25,7 +25,7 @@ func bootstrapMessage(t *testing.T) *bootstrapv3.Bootstrap {
 
 func TestEveryChangedFieldIsReported(t *testing.T) {
 	t.Parallel()
-	base, before := bootstrapMessage(t), files{"envoy.yaml": bootstrapText(t)}
+	base, before := bootstrapMessage(t), fileSet{"envoy.yaml": bootstrapText(t)}
 	// These can change without a change of meaning: Envoy ignores total_weight and the names of static layers, and an empty
 	// message equals a missing one for the others.
 	meaningless := regexp.MustCompile(`\.total_weight$|layers\[\d\]\.name$|^cluster_manager$|load_assignment\.policy$`)
@@ -45,7 +45,7 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 			continue
 		}
 		compared++
-		report := compareFiles(t, before, files{"envoy.json": string(data)})
+		report := compareFiles(t, before, fileSet{"envoy.json": string(data)})
 		changes := changesOf(slices.Concat(report.Results, report.Other))
 		if len(changes) == 0 {
 			t.Errorf("seed %d: a change of %s is not reported", seed, path)
@@ -63,7 +63,7 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 
 func TestRewritingIsNoChange(t *testing.T) {
 	t.Parallel()
-	before := files{"envoy.yaml": bootstrapText(t)}
+	before := fileSet{"envoy.yaml": bootstrapText(t)}
 	unordered := []protoreflect.Name{"clusters", "listeners", "endpoints", "lb_endpoints", "virtual_hosts", "domains"}
 	for seed := range uint64(20) {
 		rng, rewritten := rand.New(rand.NewPCG(seed, 0)), proto.Message(bootstrapMessage(t))
@@ -86,7 +86,7 @@ func TestRewritingIsNoChange(t *testing.T) {
 			UseProtoNames: rng.IntN(2) == 0, UseEnumNumbers: rng.IntN(2) == 0, EmitDefaultValues: rng.IntN(2) == 0, Multiline: rng.IntN(2) == 0,
 		}.Marshal(rewritten)
 		must(t, err)
-		report := compareFiles(t, before, files{"proxy/envoy.json": string(data)})
+		report := compareFiles(t, before, fileSet{"proxy/envoy.json": string(data)})
 		if changes := changesOf(slices.Concat(report.Results, report.Other)); len(changes) > 0 {
 			t.Errorf("seed %d: %+v", seed, changes)
 		}

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 // toyProxy is a deployment so small that a few lines decide which requests fail, without the simulator or the route matcher.
@@ -150,7 +153,7 @@ func (c toyCluster) yaml(index int) string {
 	return fmt.Sprintf("\n    {name: c%d, load_assignment: {cluster_name: c%[1]d, endpoints: [%s], %s}, %s}", index, group("", hosts...), policy, subsets)
 }
 
-func (p toyProxy) files() files {
+func (p toyProxy) files() fileSet {
 	const aggregate = `
     {name: c2, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: envoy.clusters.aggregate, typed_config: {
       "@type": type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig, clusters: [c0, c1]}}}`
@@ -183,14 +186,14 @@ func TestRandomHarmFailsTheGate(t *testing.T) {
 		before := start.edited(rng, 200)
 		after := before.edited(rng, 2+rng.IntN(5))
 		report := compareFiles(t, before.files(), after.files())
-		v := report.Gate(Policy{Mode: Harm, MaxShift: new(1.0)}) // so that no shift decides the verdict
+		v := gate.Judge(report, gate.Policy{Mode: gate.Harm, MaxShift: new(1.0)}) // so that no shift decides the verdict
 
 		if request := harmedRequest(before, after); request != "" {
 			harmful++
-			if v.Level != Fail {
+			if v.Level != result.Fail {
 				t.Errorf("seed %d: %s, although %s fails more often\n%s\n%s", seed, v.Level, request, before.files(), after.files())
 			}
-		} else if v.Level == Pass && len(changesOf(report.Results)) > 0 {
+		} else if v.Level == result.Pass && len(changesOf(report.Results)) > 0 {
 			passed++
 		}
 	}

@@ -4,29 +4,32 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func TestPlacesOfReasons(t *testing.T) {
 	t.Parallel()
-	web := func(groups ...string) files { return edsFile(assignmentOf("web", groups...)) }
+	web := func(groups ...string) fileSet { return edsFile(assignmentOf("web", groups...)) }
 	first := group(zoneA, "1")
 	standby := web(first, group("priority: 1", "2 health_status: HEALTHY"))
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		kind, line    string
 	}{
-		{"higher port", web(first), web(group(zoneA, "1:81")), reasonPort, "port_value: 81"},
-		{"lower port", web(first), web(group(zoneA, "1:79")), reasonPort, "port_value: 79"},
-		{"name in place of an address", web(first), web(group(zoneA, "web.example")), reasonRejected, "web.example"},
+		{"higher port", web(first), web(group(zoneA, "1:81")), result.ReasonPort, "port_value: 81"},
+		{"lower port", web(first), web(group(zoneA, "1:79")), result.ReasonPort, "port_value: 79"},
+		{"name in place of an address", web(first), web(group(zoneA, "web.example")), result.ReasonRejected, "web.example"},
 		{
 			"standby drained beside a new host", standby,
-			web(group(zoneA, "1", "3"), group("priority: 1", "2 health_status: DRAINING")), reasonStandby, "DRAINING",
+			web(group(zoneA, "1", "3"), group("priority: 1", "2 health_status: DRAINING")), result.ReasonStandby, "DRAINING",
 		},
 		{
 			"weight beside a new health-check port", web(first, group(zoneB, "2")),
 			web(group(zoneA, "1 health_check_config: {port_value: 90}"), group(zoneB, "2 load_balancing_weight: 9")),
-			reasonShift, "load_balancing_weight: 9",
+			result.ReasonShift, "load_balancing_weight: 9",
 		},
 	} {
 		checkLine(t, c.name, reasonOf(t, compareFiles(t, c.before, c.after), c.kind), c.line)
@@ -35,13 +38,13 @@ func TestPlacesOfReasons(t *testing.T) {
 
 func TestNewHostIsComparedWithTheOldOnes(t *testing.T) {
 	t.Parallel()
-	web := func(hosts ...string) files { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
+	web := func(hosts ...string) fileSet { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
 	for _, c := range []verdictCase{
 		{"added", web("1"), web("1", "2:81"), "another port than the old ones: 80 -> 81"},
 		{"replaced", web("1", "2:81"), web("1", "3"), "another port than the old ones: 81 -> 80"},
 		{"health check", web("1"), web("1", "2 health_check_config: {port_value: 90}"), "than the old ones: (unset) -> 90"},
 	} {
-		if got := reasonOf(t, compareFiles(t, c.before, c.after), reasonEndpoint).Message; !strings.HasSuffix(got, c.want) {
+		if got := reasonOf(t, compareFiles(t, c.before, c.after), result.ReasonNewHost).Message; !strings.HasSuffix(got, c.want) {
 			t.Errorf("%s: %q does not end in %q", c.name, got, c.want)
 		}
 	}
@@ -49,8 +52,8 @@ func TestNewHostIsComparedWithTheOldOnes(t *testing.T) {
 
 func TestVerdictsOnUnequalHosts(t *testing.T) {
 	t.Parallel()
-	web := func(hosts ...string) files { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
-	dropping := func(f files) files {
+	web := func(hosts ...string) fileSet { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
+	dropping := func(f fileSet) fileSet {
 		return f.edited(" endpoints:", "policy: {drop_overloads: [{category: load, drop_percentage: {numerator: 50}}]}, endpoints:")
 	}
 	const heavy = " load_balancing_weight: 9"
@@ -65,7 +68,7 @@ func TestVerdictsOnUnequalHosts(t *testing.T) {
 // Without its cluster, an assignment is judged with and without locality weights.
 func TestShiftOfTheWorseLocalityMode(t *testing.T) {
 	t.Parallel()
-	web := func(zoneWeight, hostWeight int) files {
+	web := func(zoneWeight, hostWeight int) fileSet {
 		a := group(fmt.Sprint(zoneA, ", load_balancing_weight: ", zoneWeight), fmt.Sprint("1 load_balancing_weight: ", hostWeight))
 		return edsFile(assignmentOf("web", a, group(zoneB+", load_balancing_weight: 1", "2")))
 	}
@@ -78,7 +81,7 @@ func TestShiftOfTheWorseLocalityMode(t *testing.T) {
 		{3, 9, "40% of"},
 		{3, 3, "25% of"},
 	} {
-		got := reasonOf(t, compareFiles(t, web(1, 1), web(c.zoneWeight, c.hostWeight)), reasonShift).Message
+		got := reasonOf(t, compareFiles(t, web(1, 1), web(c.zoneWeight, c.hostWeight)), result.ReasonShift).Message
 		if !strings.HasPrefix(got, c.want) {
 			t.Errorf("%+v: got %q", c, got)
 		}
@@ -90,7 +93,7 @@ func TestApprovalByEitherNameOfARoute(t *testing.T) {
 	before := proxyWith(to("/a", "cluster: web, timeout: 2s"), cluster("web", "", group("", "1")))
 	reason := reasonOf(t, compareFiles(t, before, before.edited("2s", "1s")), "route.timeout")
 	for subject, want := range map[string]bool{"in/all/routes.0": true, "in/all/prefix:/a": true, "in/all/prefix:/b": false} {
-		a, err := ParseAcceptance("timeout:" + subject)
+		a, err := gate.ParseAcceptance("timeout:" + subject)
 		must(t, err)
 		if got := a.Approves(reason); got != want {
 			t.Errorf("%s: got %v, want %v", a.Text, got, want)

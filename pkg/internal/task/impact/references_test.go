@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 const fileCluster = "{name: web, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: /etc/envoy/eds.yaml}}}}"
@@ -18,7 +20,7 @@ func withScript(name, webCluster string) string {
 }
 
 // configMapWith writes a ConfigMap with a key for each file.
-func configMapWith(name string, content files) string {
+func configMapWith(name string, content fileSet) string {
 	text := "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + "}\ndata:\n"
 	for _, key := range slices.Sorted(maps.Keys(content)) {
 		text += "  " + key + ": |\n    " + strings.ReplaceAll(strings.TrimSpace(content[key]), "\n", "\n    ") + "\n"
@@ -28,9 +30,9 @@ func configMapWith(name string, content files) string {
 
 func TestScriptChangeIsAtItsLine(t *testing.T) {
 	t.Parallel()
-	before := files{"e.yaml": withScript("f.lua", cluster("web", "", group("", "1"))), "f.lua": "-- limits\nlocal a = 1\nlocal b = 2\n"}
+	before := fileSet{"e.yaml": withScript("f.lua", cluster("web", "", group("", "1"))), "f.lua": "-- limits\nlocal a = 1\nlocal b = 2\n"}
 	report := compareFiles(t, before, before.edited("a = 1", "a = 5"))
-	checkLine(t, "second line", reasonOf(t, report, reasonReferenced), "a = 5")
+	checkLine(t, "second line", reasonOf(t, report, result.ReasonReferencedFile), "a = 5")
 }
 
 func TestVerdictsOnReferencedFiles(t *testing.T) {
@@ -43,8 +45,8 @@ func TestVerdictsOnReferencedFiles(t *testing.T) {
 		{"certificate of a cluster", secure, secure.edited("first", "second"), "review! referenced-file"},
 		{
 			"script that was not in use",
-			files{"e.yaml": withScript("f.lua", web), "f.lua": "a", "g.lua": "draft"},
-			files{"e.yaml": withScript("g.lua", web), "f.lua": "a", "g.lua": "final"},
+			fileSet{"e.yaml": withScript("f.lua", web), "f.lua": "a", "g.lua": "draft"},
+			fileSet{"e.yaml": withScript("g.lua", web), "f.lua": "a", "g.lua": "final"},
 			"review! http_filters.default_source_code.filename",
 		},
 	})
@@ -52,18 +54,18 @@ func TestVerdictsOnReferencedFiles(t *testing.T) {
 
 func TestReferencesBetweenKeysOfAConfigMap(t *testing.T) {
 	t.Parallel()
-	with := func(script string, hosts ...string) files {
+	with := func(script string, hosts ...string) fileSet {
 		keys := edsFile(assignmentOf("web", group("", hosts...)))
 		keys["envoy.yaml"] = withScript("f.lua", fileCluster)
 		if script != "" {
 			keys["f.lua"] = script
 		}
-		return files{"k.yaml": configMapWith("proxy", keys)}
+		return fileSet{"k.yaml": configMapWith("proxy", keys)}
 	}
 	before := with("local a = 1", "1")
 	for _, c := range []struct {
 		name       string
-		after      files
+		after      fileSet
 		want, text string
 	}{
 		{"scale up", with("local a = 1", "1", "2"), "pass", ""},
@@ -85,7 +87,7 @@ func TestClustersInAKeyOfAConfigMap(t *testing.T) {
 		"  cds_config: {path_config_source: {path: /etc/envoy/cds.yaml}}\n" +
 		"  ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}\n" +
 		"static_resources: {clusters: [" + cluster("xds", "", group("", "9")) + "]}\n"
-	before := files{"k.yaml": configMapWith("proxy", keys)}
+	before := fileSet{"k.yaml": configMapWith("proxy", keys)}
 	checkVerdicts(t, []verdictCase{{"longer timeout", before, before.edited("1s", "2s"), "pass"}})
 }
 

@@ -4,14 +4,17 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func TestReplacementsWithoutTraffic(t *testing.T) {
 	t.Parallel()
 	const heavy = " load_balancing_weight: 100"
-	beside := func(hosts ...string) files { return webOf("", append(hosts, "1"+heavy, "2"+heavy)...) }
-	subsets := func(host string) files { return bySubsets("", "1"+version("a"), "2"+version("b"), host) }
-	standby := func(first, second string) files {
+	beside := func(hosts ...string) fileSet { return webOf("", append(hosts, "1"+heavy, "2"+heavy)...) }
+	subsets := func(host string) fileSet { return bySubsets("", "1"+version("a"), "2"+version("b"), host) }
+	standby := func(first, second string) fileSet {
 		return withEDS(to("/", "cluster: web"), "", group("", "1", first), group("priority: 1", second))
 	}
 	var many []string
@@ -20,7 +23,7 @@ func TestReplacementsWithoutTraffic(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		review        bool
 	}{
 		{"weight forgotten", beside("3" + heavy), beside("4"), true},
@@ -37,8 +40,8 @@ func TestReplacementsWithoutTraffic(t *testing.T) {
 		{"standby replaced too", standby("2", "3"), standby("4", "5"), false},
 		{"many for one", webOf("", "1"), webOf("", many...), false},
 	} {
-		reasons := withRelated(compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm, MaxLoad: new(2.0)}).Reasons)
-		if slices.ContainsFunc(reasons, func(r Reason) bool { return r.Kind == reasonReplacement }) != c.review {
+		reasons := result.WithRelated(gate.Judge(compareFiles(t, c.before, c.after), gate.Policy{Mode: gate.Harm, MaxLoad: new(2.0)}).Reasons)
+		if slices.ContainsFunc(reasons, func(r result.Reason) bool { return r.Kind == result.ReasonReplacement }) != c.review {
 			t.Errorf("%s: a review of the replacement is wanted: %t; got %+v", c.name, c.review, reasons)
 		}
 	}

@@ -8,16 +8,17 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 // routedTenants has a route to each of the subsets v=a and v=b.
-func routedTenants(hosts ...string) files {
+func routedTenants(hosts ...string) fileSet {
 	const action = "cluster: web, metadata_match: {filter_metadata: {envoy.lb: {v: %s}}}"
 	return withEDS(to("/a", fmt.Sprintf(action, "a"))+to("/b", fmt.Sprintf(action, "b")), bySubset, group(zoneA, hosts...))
 }
 
 // routeTraffic returns the traffic of the routes that change only with their clusters.
-func routeTraffic(report *Report) (results []*Result, traffic []diff.Traffic) {
+func routeTraffic(report *result.Report) (results []*result.Result, traffic []diff.Traffic) {
 	for _, r := range report.Results {
 		if len(r.Changes) > 0 && r.Changes[0].Field == "clusters" {
 			results, traffic = append(results, r), append(traffic, r.Traffic[0])
@@ -32,7 +33,7 @@ func TestUnchangedRouteListsOtherHostsOnlyIfTheyMatter(t *testing.T) {
 	before := routedTenants("1"+a, "2"+a, "3"+b)
 	for _, c := range []struct {
 		name  string
-		after files
+		after fileSet
 		want  []string // for each route: the hosts that it lists before and after
 	}{
 		{"a host is added", routedTenants("1"+a, "2"+a, "3"+b, "4"+b), []string{"1 2"}},
@@ -51,8 +52,8 @@ func TestUnchangedRouteListsOtherHostsOnlyIfTheyMatter(t *testing.T) {
 }
 
 // asProxies replaces the bootstrap with the copies a.yaml and b.yaml, in which ID stands for tenant-a and tenant-b.
-func asProxies(f files) files {
-	out := files{"eds.yaml": f["eds.yaml"]}
+func asProxies(f fileSet) fileSet {
+	out := fileSet{"eds.yaml": f["eds.yaml"]}
 	for _, name := range []string{"a", "b"} {
 		out[name+".yaml"] = strings.ReplaceAll(f["e.yaml"], "ID", "tenant-"+name)
 	}
@@ -62,15 +63,15 @@ func asProxies(f files) files {
 func TestEqualProxiesKeepTheirOwnResults(t *testing.T) {
 	t.Parallel()
 	const node = "node: {id: a, cluster: a}\n"
-	plain := func(f files) files { return asProxies(f.edited(node, "node: {id: ID, cluster: a}\n")) }
-	selectingByID := func(f files) files {
+	plain := func(f fileSet) fileSet { return asProxies(f.edited(node, "node: {id: ID, cluster: a}\n")) }
+	selectingByID := func(f fileSet) fileSet {
 		f["e.yaml"] = "node: {id: &id ID, cluster: a}\n" + f.edited(node, "", "{v: a}", "{v: *id}")["e.yaml"]
 		return asProxies(f)
 	}
 
 	for _, c := range []struct {
 		name    string
-		proxies func(files) files
+		proxies func(fileSet) fileSet
 		label   string
 		want    []string
 	}{

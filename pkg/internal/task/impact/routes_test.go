@@ -3,13 +3,15 @@ package impact
 import (
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func TestChangesOfRoutesAreDescribed(t *testing.T) {
 	t.Parallel()
 	web := cluster("web", "", group("", "1"))
 	next := cluster("next", "", group("", "2"))
-	with := func(routes ...string) files { return proxyWith(strings.Join(routes, ""), web, next) }
+	with := func(routes ...string) fileSet { return proxyWith(strings.Join(routes, ""), web, next) }
 	a := to("/a", "cluster: web")
 	b := to("/b", "cluster: next")
 	c := to("/c", "cluster: web")
@@ -38,12 +40,12 @@ func TestVerdictsOnDestinations(t *testing.T) {
 	refusing := forwarding.edited("route: {cluster: web}", refusal)
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		kind          string
-		want          Level
+		want          result.Level
 	}{
-		{"bad request", forwarding, refusing, reasonFailures, Fail},
-		{"domain that was served is gone", forwarding, forwarding.edited(`["*"]`, "[a.example]"), reasonFailures, Fail},
+		{"bad request", forwarding, refusing, result.ReasonFailures, result.Fail},
+		{"domain that was served is gone", forwarding, forwarding.edited(`["*"]`, "[a.example]"), result.ReasonFailures, result.Fail},
 	} {
 		if got := reasonOf(t, compareFiles(t, c.before, c.after), c.kind); got.Level != c.want {
 			t.Errorf("%s: got %+v, want %s", c.name, got, c.want)

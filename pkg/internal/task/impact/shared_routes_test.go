@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 const sharingListener = `
@@ -32,13 +35,13 @@ const sharedRDS = `resources:
 `
 
 // listenersAborting returns the listeners a, b and so on, which share their routes and abort these percentages.
-func listenersAborting(percentages ...int) files {
+func listenersAborting(percentages ...int) fileSet {
 	clusters := cluster("web", "", group("", "1")) + ", " + cluster("next", "", group("", "2"))
 	bootstrap := "node: {id: edge, cluster: edge}\nstatic_resources:\n  clusters: [" + clusters + "]\n  listeners:"
 	for i, percent := range percentages {
 		bootstrap += fmt.Sprintf(sharingListener, string(rune('a'+i)), percent)
 	}
-	return files{"envoy.yaml": bootstrap + "\n", "rds.yaml": sharedRDS}
+	return fileSet{"envoy.yaml": bootstrap + "\n", "rds.yaml": sharedRDS}
 }
 
 func TestGateOnListenersThatShareRoutes(t *testing.T) {
@@ -46,7 +49,7 @@ func TestGateOnListenersThatShareRoutes(t *testing.T) {
 	plain := listenersAborting(0, 0, 0)
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		failures      string
 	}{
 		{"only the last gains an abort", plain, listenersAborting(0, 0, 50), "failures:c/shop/r"},
@@ -55,14 +58,14 @@ func TestGateOnListenersThatShareRoutes(t *testing.T) {
 		{"a route changes", plain, plain.edited("web, timeout", "next, timeout"), "shift:a/blog/r shift:b/blog/r shift:c/blog/r"},
 		{"a virtual host is removed", plain, plain.edited("- {name: shop", "# {name: shop"), "failures:a failures:b failures:c"},
 	} {
-		verdict := compareFiles(t, c.before, c.after).Gate(limitedTo(0.1))
+		verdict := gate.Judge(compareFiles(t, c.before, c.after), limitedTo(0.1))
 		var failures []string
 		for _, r := range verdict.Reasons {
-			if r.Level == Fail {
+			if r.Level == result.Fail {
 				failures = append(failures, r.Accept)
 			}
 		}
-		if got := strings.Join(failures, " "); verdict.Level != Fail || got != c.failures {
+		if got := strings.Join(failures, " "); verdict.Level != result.Fail || got != c.failures {
 			t.Errorf("%s: got %s with %q, want a failure with %q", c.name, verdict.Level, got, c.failures)
 		}
 	}
@@ -90,7 +93,7 @@ func TestSharedRoutesAreSimulatedForEachListener(t *testing.T) {
 	t.Parallel()
 	bootstrap, listeners, _ := strings.Cut(listenersAborting(0, 0)["envoy.yaml"], "  listeners:")
 	const listenerType = `"@type": type.googleapis.com/envoy.config.listener.v3.Listener`
-	before := files{
+	before := fileSet{
 		"envoy.yaml": bootstrap + "dynamic_resources: {lds_config: {path_config_source: {path: ./lds.yaml}}}\n",
 		"lds.yaml":   "resources:" + strings.ReplaceAll(listeners, "address:", listenerType+"\n    address:"),
 		"rds.yaml":   strings.Replace(sharedRDS, "timeout: 9s", "metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}", 1),

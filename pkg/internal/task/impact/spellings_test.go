@@ -17,19 +17,19 @@ func TestEquivalentSpellings(t *testing.T) {
 			"upstreams.http.v3.HttpProtocolOptions, explicit_http_config: {" + oldHTTP2 + "}}}, "
 		idle = "common_http_protocol_options: {max_headers_count: 9}, "
 	)
-	with := func(action, settings string) files {
+	with := func(action, settings string) fileSet {
 		return proxyWith(to("/", "cluster: web, "+action), cluster("web", settings, group("", "1"))).
 			edited("http_filters: [", "http_filters: [{name: cors, typed_config: {"+types+"filters.http.cors.v3.Cors}}, ")
 	}
 	base := with("", "")
-	onHost := func(f files, settings string) files { return f.edited("{name: all, ", "{name: all, "+settings) }
-	header := func(settings string) files {
+	onHost := func(f fileSet, settings string) fileSet { return f.edited("{name: all, ", "{name: all, "+settings) }
+	header := func(settings string) fileSet {
 		return onHost(base, "request_headers_to_add: [{header: {key: a, value: b}, "+settings+"}], ")
 	}
-	lua := func(settings string) files {
+	lua := func(settings string) fileSet {
 		return base.edited("http_filters: [", "http_filters: [{name: lua, typed_config: {"+types+"filters.http.lua.v3.Lua, "+settings+"}}, ")
 	}
-	manager := func(line string) files { return base.edited("stat_prefix: in", "stat_prefix: in\n          "+line) }
+	manager := func(line string) fileSet { return base.edited("stat_prefix: in", "stat_prefix: in\n          "+line) }
 	checkVerdicts(t, []verdictCase{
 		{"default", base, manager("generate_request_id: true"), "pass"},
 		{"default removed", with("retry_policy: {num_retries: 1}", ""), with("retry_policy: {}", ""), "pass"},

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 const shopTemplate = `node: {id: "${NODE_ID}", cluster: "${NODE_CLUSTER}"}
@@ -62,27 +65,27 @@ func TestTemplateIsComparedUnlessAPlaceholderMatters(t *testing.T) {
 	const listener = "  - {name: back, address: {socket_address: {address: 0.0.0.0, port_value: 8080}}, filter_chains: [{filters: []}]}\n"
 	for _, tt := range []struct {
 		name, old, new string
-		want           Level
+		want           result.Level
 		placeholder    string // that the review names
 	}{
-		{"comment", "static_resources:", "# The edge.\nstatic_resources:", Pass, ""},
-		{"host added", host, host + strings.Replace(host, ".2,", ".3,", 1), Pass, ""},
-		{"catch-all removed", "              - {match: {prefix: /}, route: {cluster: web}}\n", "", Fail, ""},
-		{"destination beside a prefix", "/old}, route: {cluster: api}", "/old}, route: {cluster: web}", Fail, ""},
-		{"another variable", "${NODE_ID}", "${POD}", Review, "${POD}"},
-		{"another flag", "${REQUEST_IDS}", "${TRACE}", Review, "${TRACE}"},
-		{"flag becomes its sample", "${REQUEST_IDS}", "true", Review, "${REQUEST_IDS}"},
-		{"port becomes a placeholder", "port_value: 80}", "port_value: ${UP}}", Review, "${UP}"},
-		{"weight beside a weight", "weight: 90", "weight: 9000000", Review, "${CANARY}"},
-		{"host beside a weight", "192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2", Review, "${WEIGHT}"},
-		{"match beside a prefix", "prefix: /old", "prefix: /older", Review, "${PREFIX}"},
-		{"listener beside a port", "  clusters:\n  - name: web\n", listener + "  clusters:\n  - name: web\n", Review, "${PORT}"},
-		{"all hosts removed", namedHost + host, "", Fail, "${WEB_HOST}"},
-		{"domain beside a domain", "[docs.example]", "[docs.example, shop.example]", Review, "${DOMAIN}"},
+		{"comment", "static_resources:", "# The edge.\nstatic_resources:", result.Pass, ""},
+		{"host added", host, host + strings.Replace(host, ".2,", ".3,", 1), result.Pass, ""},
+		{"catch-all removed", "              - {match: {prefix: /}, route: {cluster: web}}\n", "", result.Fail, ""},
+		{"destination beside a prefix", "/old}, route: {cluster: api}", "/old}, route: {cluster: web}", result.Fail, ""},
+		{"another variable", "${NODE_ID}", "${POD}", result.Review, "${POD}"},
+		{"another flag", "${REQUEST_IDS}", "${TRACE}", result.Review, "${TRACE}"},
+		{"flag becomes its sample", "${REQUEST_IDS}", "true", result.Review, "${REQUEST_IDS}"},
+		{"port becomes a placeholder", "port_value: 80}", "port_value: ${UP}}", result.Review, "${UP}"},
+		{"weight beside a weight", "weight: 90", "weight: 9000000", result.Review, "${CANARY}"},
+		{"host beside a weight", "192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2", result.Review, "${WEIGHT}"},
+		{"match beside a prefix", "prefix: /old", "prefix: /older", result.Review, "${PREFIX}"},
+		{"listener beside a port", "  clusters:\n  - name: web\n", listener + "  clusters:\n  - name: web\n", result.Review, "${PORT}"},
+		{"all hosts removed", namedHost + host, "", result.Fail, "${WEB_HOST}"},
+		{"domain beside a domain", "[docs.example]", "[docs.example, shop.example]", result.Review, "${DOMAIN}"},
 	} {
-		before := files{"envoy.yaml.tmpl": shopTemplate}
-		v := compareFiles(t, before, before.edited(tt.old, tt.new)).Gate(limitedTo(0.1))
-		i := slices.IndexFunc(v.Reasons, func(r Reason) bool { return r.Kind == templateFile })
+		before := fileSet{"envoy.yaml.tmpl": shopTemplate}
+		v := gate.Judge(compareFiles(t, before, before.edited(tt.old, tt.new)), limitedTo(0.1))
+		i := slices.IndexFunc(v.Reasons, func(r result.Reason) bool { return r.Kind == result.ReasonTemplate })
 		if v.Level != tt.want || (i >= 0) != (tt.placeholder != "") || i >= 0 && !strings.Contains(v.Reasons[i].Change.Text, tt.placeholder) {
 			t.Errorf("%s: got %s, want %s for %q: %+v", tt.name, v.Level, tt.want, tt.placeholder, v.Reasons)
 		}
@@ -91,7 +94,7 @@ func TestTemplateIsComparedUnlessAPlaceholderMatters(t *testing.T) {
 
 func TestSampleWeightGivesNoShares(t *testing.T) {
 	t.Parallel()
-	before := files{"envoy.yaml.tmpl": shopTemplate}
+	before := fileSet{"envoy.yaml.tmpl": shopTemplate}
 	checkVerdicts(t, []verdictCase{
 		{"route", before, before.edited("weight: 90", "weight: 0"), "review! template"},
 		{"host", before, before.edited("192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2"), "review! template"},
@@ -116,8 +119,8 @@ func TestChangedVariableOfATemplateNeedsReview(t *testing.T) {
 		{"Ansible list", jinja, "defaults/main.yml", "backends:\n- web\n- old\n", review},
 		{"plain word inside another file", jinja, "ci.yml", "jobs:\n  test:\n    name: old\n", "pass"},
 	} {
-		before := files{"envoy.yaml.tmpl": tt.template, tt.file: tt.text}
-		after := files{"envoy.yaml.tmpl": tt.template, tt.file: strings.Replace(tt.text, "old", "new", 1)}
+		before := fileSet{"envoy.yaml.tmpl": tt.template, tt.file: tt.text}
+		after := fileSet{"envoy.yaml.tmpl": tt.template, tt.file: strings.Replace(tt.text, "old", "new", 1)}
 		checkVerdict(t, tt.name, compareFiles(t, before, after), tt.want)
 	}
 }

@@ -1,9 +1,8 @@
 package impact
 
 import (
-	"testing"
-
 	"github.com/edsctl/edsctl/internal/testcache"
+	"testing"
 )
 
 func TestMain(m *testing.M) { testcache.RunOutsideCheckout(m) }

@@ -8,9 +8,9 @@ import (
 func TestUnparsedFiles(t *testing.T) {
 	t.Parallel()
 	web := webOf("", "1")
-	broken := files{"eds.yaml": web["eds.yaml"] + " x: [", "e.yaml": web["e.yaml"]}
+	broken := fileSet{"eds.yaml": web["eds.yaml"] + " x: [", "e.yaml": web["e.yaml"]}
 	undecodable := web.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: [80]")
-	misspelt := files{"envoy.yaml": "static_resources: {cluster: [{name: web}]}"}
+	misspelt := fileSet{"envoy.yaml": "static_resources: {cluster: [{name: web}]}"}
 	checkVerdicts(t, []verdictCase{
 		{"broken and untouched", broken, broken, "pass"},
 		{"broken and changed", broken, broken.edited("192.0.2.1,", "192.0.2.2,"), "review unparsed"},
@@ -24,7 +24,7 @@ func TestReadKeysAreNoReferencedFiles(t *testing.T) {
 	t.Parallel()
 	source := func(name string) string { return "{path_config_source: {path: /etc/envoy/" + name + "}}" }
 	const manager = `"@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager`
-	keys := files{
+	keys := fileSet{
 		"envoy.yaml": "node: {id: a, cluster: a}\ndynamic_resources: {lds_config: " + source("lds.yaml") + "}\n",
 		"lds.yaml": response("listener.v3.Listener", "{name: in, address: {socket_address: {address: 0.0.0.0, port_value: 80}}, filter_chains: "+
 			"[{filters: [{name: http, typed_config: {"+manager+", stat_prefix: old, rds: {route_config_name: main, config_source: "+source("rds.yaml")+"}}}]}]}"),
@@ -35,7 +35,7 @@ func TestReadKeysAreNoReferencedFiles(t *testing.T) {
 	for key, value := range keys {
 		text += "  " + key + ": |\n    " + strings.ReplaceAll(value, "\n", "\n    ") + "\n"
 	}
-	before := files{"map.yaml": text}
+	before := fileSet{"map.yaml": text}
 	report := compareFiles(t, before, before.edited(": old", ": new"))
 	checkVerdict(t, "new names", report, "pass")
 	if len(report.Other) != 2 {

@@ -3,26 +3,29 @@ package impact
 import (
 	"slices"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 func TestPlacesOfUnevaluatedChanges(t *testing.T) {
 	t.Parallel()
-	template := files{"e.yaml": "static_resources:\n  clusters:\n  {{- range .Values.clusters }}\n  - name: {{ . }}\n  {{- end }}\n"}
+	template := fileSet{"e.yaml": "static_resources:\n  clusters:\n  {{- range .Values.clusters }}\n  - name: {{ . }}\n  {{- end }}\n"}
 	const secret = `resources: [{"@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret, name: s}]`
-	withSecret := files{"e.yaml": tcpProxyWith()["e.yaml"] + "---\n" + secret}
+	withSecret := fileSet{"e.yaml": tcpProxyWith()["e.yaml"] + "---\n" + secret}
 	for _, c := range []struct {
 		name          string
-		before, after files
+		before, after fileSet
 		inOld         bool
 	}{
-		{"template added", files{}, template, false},
-		{"template removed", template, files{}, true},
+		{"template added", fileSet{}, template, false},
+		{"template removed", template, fileSet{}, true},
 		{"secret added", tcpProxyWith(), withSecret, false},
 		{"secret removed", withSecret, tcpProxyWith(), true},
 	} {
-		got := compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm}).Reasons
-		got = slices.DeleteFunc(got, func(r Reason) bool { return r.Kind == "multi-document" })
-		if len(got) != 1 || got[0].Level != Review || got[0].InOld != c.inOld {
+		got := gate.Judge(compareFiles(t, c.before, c.after), gate.Policy{Mode: gate.Harm}).Reasons
+		got = slices.DeleteFunc(got, func(r result.Reason) bool { return r.Kind == "multi-document" })
+		if len(got) != 1 || got[0].Level != result.Review || got[0].InOld != c.inOld {
 			t.Errorf("%s: got %+v, want one review with InOld %v", c.name, got, c.inOld)
 		}
 	}

@@ -6,15 +6,17 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
 // judged summarizes the verdict at a limit of 10%. Related reasons follow a plus sign, and an exclamation mark means that a
 // review stops the change with --max-shift alone.
-func judged(report *Report) string { return summarized(report.Gate(limitedTo(0.1))) }
+func judged(report *result.Report) string { return summarized(gate.Judge(report, limitedTo(0.1))) }
 
-func summarized(v *Verdict) string {
+func summarized(v *gate.Verdict) string {
 	words := []string{string(v.Level)}
-	if v.Level == Review && !v.Passed {
+	if v.Level == result.Review && !v.Passed {
 		words[0] += "!"
 	}
 	for _, r := range v.Reasons {
@@ -57,8 +59,8 @@ func cluster(name, settings string, groups ...string) string {
 }
 
 // proxyWith writes a bootstrap with one virtual host.
-func proxyWith(routes string, clusters ...string) files {
-	return files{"e.yaml": `static_resources:
+func proxyWith(routes string, clusters ...string) fileSet {
+	return fileSet{"e.yaml": `static_resources:
   listeners:
   - name: in
     address: {socket_address: {address: 0.0.0.0, port_value: 80}}
@@ -87,7 +89,7 @@ const (
 
 type verdictCase struct {
 	name          string
-	before, after files
+	before, after fileSet
 	want          string
 }
 
@@ -102,16 +104,16 @@ func checkVerdicts(t *testing.T, cases []verdictCase) {
 
 func TestVerdictsOnHosts(t *testing.T) {
 	t.Parallel()
-	with := func(settings string, groups ...string) files {
+	with := func(settings string, groups ...string) fileSet {
 		return proxyWith(to("/", "cluster: web"), cluster("web", settings, groups...), cluster("other", "", group("", "99")))
 	}
-	web := func(hosts ...string) files { return with("", group(zoneA, hosts...)) }
-	zones := func(a, b int, hosts ...string) files {
+	web := func(hosts ...string) fileSet { return with("", group(zoneA, hosts...)) }
+	zones := func(a, b int, hosts ...string) fileSet {
 		const weight = ", load_balancing_weight: "
 		return with("common_lb_config: {locality_weighted_lb_config: {}}",
 			group(fmt.Sprint(zoneA, weight, a), "1", "2"), group(fmt.Sprint(zoneB, weight, b), hosts...))
 	}
-	dns := func(hosts ...string) files { return with("type: STRICT_DNS", group("", hosts...)) }
+	dns := func(hosts ...string) fileSet { return with("type: STRICT_DNS", group("", hosts...)) }
 	const (
 		label    = " metadata: {filter_metadata: {envoy.transport_socket_match: {tls: true}}}"
 		draining = " health_status: DRAINING"
@@ -153,21 +155,21 @@ func TestVerdictsOnHosts(t *testing.T) {
 
 func TestVerdictsOnAffinity(t *testing.T) {
 	t.Parallel()
-	with := func(key, policy string, hosts ...string) files {
+	with := func(key, policy string, hosts ...string) fileSet {
 		return proxyWith(to("/", "cluster: web"+key), cluster("web", policy, group("", hosts...)))
 	}
-	remote := func(policy string) files {
+	remote := func(policy string) fileSet {
 		web := "{name: web, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}, " + policy + "}"
 		f := proxyWith(to("/", "cluster: web"+hashKey), web, cluster("xds", "", group("", "9")))
 		f["e.yaml"] += "node: {id: a, cluster: b}\n" +
 			"dynamic_resources: {ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}}\n"
 		return f
 	}
-	alone := func(policy string) files {
-		return files{"e.yaml": "static_resources: {clusters: [" + cluster("web", policy, group("", "1")) + "]}"}
+	alone := func(policy string) fileSet {
+		return fileSet{"e.yaml": "static_resources: {clusters: [" + cluster("web", policy, group("", "1")) + "]}"}
 	}
 	const maglev = "lb_policy: MAGLEV"
-	subset := func(hosts ...string) files {
+	subset := func(hosts ...string) fileSet {
 		const label = "{filter_metadata: {envoy.lb: {v: a}}}"
 		for i := range hosts {
 			hosts[i] += " metadata: " + label
@@ -192,7 +194,7 @@ func TestVerdictsOnRoutes(t *testing.T) {
 	t.Parallel()
 	web, next := cluster("web", "", group("", "1")), cluster("next", "", group("", "2"))
 	secure := cluster("secure", withTLS, group("", "3"))
-	with := func(routes string) files { return proxyWith(routes, web, next, secure) }
+	with := func(routes string) fileSet { return proxyWith(routes, web, next, secure) }
 	answer := func(prefix string, status int) string {
 		return fmt.Sprintf("{match: {prefix: %s}, direct_response: {status: %d}}, ", prefix, status)
 	}
@@ -200,7 +202,7 @@ func TestVerdictsOnRoutes(t *testing.T) {
 		return to("/", fmt.Sprintf("weighted_clusters: {clusters: [{name: web, weight: %d}, {name: %s, weight: %d}]}", 100-weight, canary, weight))
 	}
 	rest := to("/", "cluster: web")
-	renamed := func(settings string) files {
+	renamed := func(settings string) fileSet {
 		return proxyWith(to("/", "cluster: main"), cluster("main", settings, group("", "1")), next, secure)
 	}
 	matching := func(expr string) string {
@@ -241,7 +243,7 @@ func TestVerdictsOnRoutes(t *testing.T) {
 func TestVerdictsOnSettings(t *testing.T) {
 	t.Parallel()
 	web := cluster("web", "", group("", "1"))
-	with := func(settings, collector string) files {
+	with := func(settings, collector string) fileSet {
 		f := proxyWith(to("/", "cluster: web"), web, strings.Replace(cluster("stats", "", group("", "2")), "stats", collector, 1))
 		f["e.yaml"] += settings
 		return f
@@ -250,10 +252,10 @@ func TestVerdictsOnSettings(t *testing.T) {
 		return `stats_sinks: [{name: s, typed_config: {"@type": type.googleapis.com/envoy.config.metrics.v3.StatsdSink, ` +
 			"tcp_cluster_name: " + name + "}}]\n"
 	}
-	admin := func(address string, port int) files {
+	admin := func(address string, port int) fileSet {
 		return with(fmt.Sprintf("admin: {address: {socket_address: {address: %q, port_value: %d}}}\n", address, port), "stats")
 	}
-	retries := func(predicates string) files {
+	retries := func(predicates string) fileSet {
 		return proxyWith(to("/", "cluster: web, retry_policy: {retry_host_predicate: ["+predicates+"]}"), web)
 	}
 	checkVerdicts(t, []verdictCase{
@@ -273,19 +275,19 @@ func TestVerdictsOnSettings(t *testing.T) {
 
 func TestVerdictsOnRejections(t *testing.T) {
 	t.Parallel()
-	with := func(a, b string) files {
+	with := func(a, b string) fileSet {
 		return proxyWith(to("/", "cluster: a"), cluster("a", "", group("", a)), cluster("b", "", group("", b)))
 	}
 	for _, c := range []struct {
 		name          string
-		before, after files
-		want          Level
+		before, after fileSet
+		want          result.Level
 	}{
-		{"new", with("1", "2"), with("1", "b.example"), Fail},
-		{"as before", with("1", "b.example"), with("1", "c.example"), Review},
-		{"another cause", with("1", "b.example"), with("1 load_balancing_weight: 0", "b.example"), Fail},
+		{"new", with("1", "2"), with("1", "b.example"), result.Fail},
+		{"as before", with("1", "b.example"), with("1", "c.example"), result.Review},
+		{"another cause", with("1", "b.example"), with("1 load_balancing_weight: 0", "b.example"), result.Fail},
 	} {
-		if got := compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm}); got.Level != c.want {
+		if got := gate.Judge(compareFiles(t, c.before, c.after), gate.Policy{Mode: gate.Harm}); got.Level != c.want {
 			t.Errorf("%s: got %s, want %s: %+v", c.name, got.Level, c.want, got.Reasons)
 		}
 	}
@@ -297,7 +299,7 @@ func TestShiftNamesTheRouteThatLosesRequests(t *testing.T) {
 	rest := to("/", "cluster: web")
 	report := compareFiles(t, proxyWith(to("/a", "cluster: next")+rest, clusters...), proxyWith(rest, clusters...))
 	const want = "takes requests from route (prefix /a), and 100% of that traffic moves: cluster next -> cluster web"
-	if got := report.Gate(Policy{Mode: Harm}).Reasons; len(got) != 1 || !strings.HasSuffix(got[0].Message, want) {
+	if got := gate.Judge(report, gate.Policy{Mode: gate.Harm}).Reasons; len(got) != 1 || !strings.HasSuffix(got[0].Message, want) {
 		t.Errorf("got %+v, want one reason that ends in %q", got, want)
 	}
 }
@@ -314,10 +316,10 @@ func TestApprovalOfFoldedReasons(t *testing.T) {
 		"timeout:in/all/prefix:/a":  "shift:in/all/prefix:/a",
 		"shift:in/all/prefix:/else": "shift:in/all/prefix:/a",
 	} {
-		a, err := ParseAcceptance(text)
+		a, err := gate.ParseAcceptance(text)
 		must(t, err)
 		got := ""
-		for _, r := range report.Gate(Policy{Mode: Strict, Accepted: []Acceptance{a}}).Reasons {
+		for _, r := range gate.Judge(report, gate.Policy{Mode: gate.Strict, Accepted: []gate.Acceptance{a}}).Reasons {
 			got += r.Accept
 		}
 		if got != want {

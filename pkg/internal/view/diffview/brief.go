@@ -10,7 +10,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
@@ -26,7 +27,7 @@ const (
 	maxEntryLength  = 1000 // characters
 )
 
-var levelColours = map[impact.Level]layout.Style{impact.Pass: layout.Green, impact.Review: layout.Yellow, impact.Fail: layout.Red}
+var levelColours = map[result.Level]layout.Style{result.Pass: layout.Green, result.Review: layout.Yellow, result.Fail: layout.Red}
 
 // briefText is the gate's report: the verdict, the consequences, what edsctl cannot judge, and the rest.
 func briefText(d *Diff, o layout.Options) layout.Blocks {
@@ -66,7 +67,7 @@ type brief struct {
 	isIncomplete bool // the run did not get all of its input
 }
 
-func newBrief(v *impact.Verdict, m layout.Medium, o layout.Options) brief {
+func newBrief(v *gate.Verdict, m layout.Medium, o layout.Options) brief {
 	return brief{Parts{Medium: m, showAll: o.ShowAll, Verbose: o.Verbose}, newOutline(v), o.IsIncomplete()}
 }
 
@@ -86,14 +87,14 @@ func NotChecked(unread []string) string {
 
 // verdictText states the verdict and counts the edits.
 func (b brief) verdictText() string {
-	if b.Level == impact.Pass {
+	if b.Level == result.Pass {
 		return "PASS: " + b.whyItPasses() + idleCaveat(b.Subjects)
 	}
 
 	var harmful, blocking int
 	open := slices.Concat(b.consequences.list, b.unjudged.list)
 	for _, e := range open {
-		if e.reasons[0].Level == impact.Fail {
+		if e.reasons[0].Level == result.Fail {
 			harmful++
 		}
 		if e.blocks() {
@@ -151,7 +152,7 @@ func (b brief) whyItPasses() string {
 	switch {
 	case b.MaxShift != nil && b.LargestShift > report.RoundingError:
 		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.Share(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
-	case !slices.ContainsFunc(b.Subjects, func(s impact.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
+	case !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
 		return text + ", and no existing traffic moves"
 	case len(b.Unchecked) > 0: // some endpoints may have no load factor
 	case load != nil && !load.Exceeds(1):
@@ -162,14 +163,14 @@ func (b brief) whyItPasses() string {
 	return text
 }
 
-func nothingCompared(v *impact.Verdict) string {
+func nothingCompared(v *gate.Verdict) string {
 	return "nothing was compared (" + escape.Count(v.UnreadFiles, "changed file") + " not read)"
 }
 
 // highestLoad names the host whose load rises most, unless a listed reason does. It is empty if no load rises.
 func (b brief) highestLoad() string {
 	load := b.HighestLoad
-	statesIt := func(r impact.Reason) bool { return r.Load != nil && *r.Load == *load }
+	statesIt := func(r result.Reason) bool { return r.Load != nil && *r.Load == *load }
 	if load == nil || !load.Exceeds(1) || slices.ContainsFunc(b.Reasons, statesIt) {
 		return ""
 	}
@@ -177,7 +178,7 @@ func (b brief) highestLoad() string {
 }
 
 func (e *entry) blocks() bool {
-	return slices.ContainsFunc(e.reasons, func(r impact.Reason) bool { return r.Blocking })
+	return slices.ContainsFunc(e.reasons, func(r result.Reason) bool { return r.Blocking })
 }
 
 // section is a list of entries. The report leaves out the title of the first, because the headline says what it is.

@@ -7,31 +7,32 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 // diffWithEverySection has a harmful edit, one to review in two clusters, an approved one and a harmless one.
 func diffWithEverySection() *Diff {
-	v := &impact.Verdict{Level: impact.Fail}
+	v := &gate.Verdict{Level: result.Fail}
 	for i, name := range []string{"web", "api", "cart", "auth", "logs"} {
-		v.Subjects = append(v.Subjects, impact.Subject{Label: name, Edit: i, Result: &diff.Result{Name: name}})
+		v.Subjects = append(v.Subjects, gate.Subject{Label: name, Edit: i, Result: &diff.Result{Name: name}})
 	}
 	v.Subjects[0].Changes = []diff.Change{{Kind: diff.Removed, Address: "192.0.2.1:80", File: "e.yaml", Line: 2}}
 	v.Subjects[4].Changes = []diff.Change{{Kind: diff.Added, Address: "192.0.2.2:80", File: "e.yaml", Line: 9}}
-	review := func(subject int) impact.Reason {
-		return impact.Reason{
-			Level: impact.Review, Kind: "type", Accept: "type:" + v.Subjects[subject].Label, Check: "the names resolve",
+	review := func(subject int) result.Reason {
+		return result.Reason{
+			Level: result.Review, Kind: "type", Accept: "type:" + v.Subjects[subject].Label, Check: "the names resolve",
 			Change:  &diff.Change{Kind: diff.Cluster, Field: "type", Old: "STATIC", New: "STRICT_DNS", File: "e.yaml", Line: 3 + subject},
-			Display: impact.Display{Subject: subject, Unjudged: true},
+			Display: result.Display{Subject: subject, Unjudged: true},
 		}
 	}
-	harm := impact.Reason{
-		Level: impact.Fail, Blocking: true, Kind: "failures", Accept: "failures:web", File: "e.yaml", Line: 1,
-		Display: impact.Display{Text: "more requests of web fail", About: "web"},
+	harm := result.Reason{
+		Level: result.Fail, Blocking: true, Kind: "failures", Accept: "failures:web", File: "e.yaml", Line: 1,
+		Display: result.Display{Text: "more requests of web fail", About: "web"},
 	}
-	v.Reasons = []impact.Reason{harm, review(1), review(2)}
-	v.Accepted = []impact.Reason{review(3)}
+	v.Reasons = []result.Reason{harm, review(1), review(2)}
+	v.Accepted = []result.Reason{review(3)}
 	return &Diff{Gate: v}
 }
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
@@ -26,7 +26,7 @@ func dependsOnLoad(t *diff.Traffic) bool {
 }
 
 // idleCaveat qualifies the headline of a gate that passes, if the figures differ under load.
-func idleCaveat(subjects []impact.Subject) string {
+func idleCaveat(subjects []gate.Subject) string {
 	for _, s := range subjects {
 		if s.Result != nil && slices.ContainsFunc(s.Result.Traffic, func(t diff.Traffic) bool { return dependsOnLoad(&t) }) {
 			return " while the endpoints are idle; the shares differ under load"

@@ -11,7 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -123,7 +124,7 @@ func worstEntries(list []*entry, limit int) (shown, rest []*entry) {
 		}
 		return harmTo(e.subject)
 	})
-	harmful, others := layout.Partition(list, func(e *entry) bool { return len(e.reasons) > 0 && e.reasons[0].Level == impact.Fail })
+	harmful, others := layout.Partition(list, func(e *entry) bool { return len(e.reasons) > 0 && e.reasons[0].Level == result.Fail })
 	blocking, others := layout.Partition(others, (*entry).blocks)
 	return layout.Shortlist(slices.Concat(harmful, blocking, others), limit, func(e *entry) string {
 		if len(e.reasons) == 0 {
@@ -149,11 +150,11 @@ func countHidden(hidden []*entry) string {
 // hostsLine follows a list in which hosts are counted. It gives the totals if several subjects have changes.
 func (b brief) hostsLine() string {
 	const advice = "--show-all lists the hosts"
-	changed, _ := layout.Partition(b.Subjects, func(s impact.Subject) bool { return len(s.Changes) > 0 })
+	changed, _ := layout.Partition(b.Subjects, func(s gate.Subject) bool { return len(s.Changes) > 0 })
 	if len(changed) <= 1 {
 		return advice
 	}
-	changes := grouping.Map(changed, func(s impact.Subject) []*diff.Change { return layout.PointersTo(s.Changes) })
+	changes := grouping.Map(changed, func(s gate.Subject) []*diff.Change { return layout.PointersTo(s.Changes) })
 	return layout.JoinNonEmpty("; ", layout.Labelled("in all:", hostTotals(slices.Concat(changes...))), advice)
 }
 

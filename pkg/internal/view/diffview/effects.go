@@ -10,7 +10,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
@@ -18,16 +19,16 @@ import (
 // maxTables bounds how many subjects have a table in the gate's report.
 const maxTables = 3
 
-func largestMoveOf(s *impact.Subject) float64 {
+func largestMoveOf(s *gate.Subject) float64 {
 	return (&Assignment{Result: s.Result}).largestMove()
 }
 
 // harmTo ranks subjects by their new problems, and then by the traffic that moves.
-func harmTo(s *impact.Subject) float64 { return changeProblem(s.Result).score() + largestMoveOf(s) }
+func harmTo(s *gate.Subject) float64 { return changeProblem(s.Result).score() + largestMoveOf(s) }
 
 // hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
 // -v shows them anyway.
-func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
+func (b brief) hasTable(s *gate.Subject, t *diff.Traffic) bool {
 	if asked := b.Verbose && ShowsEffect(*t); asked || movesOnlyUnderLoad(t) {
 		return true
 	}
@@ -52,7 +53,7 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 
 	var parts []report.NotedPart
 	var findings []report.UpdateFinding
-	var moving []*impact.Subject
+	var moving []*gate.Subject
 	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
 		if b.Subjects[i].Untouched && !b.Verbose {
 			continue
@@ -95,7 +96,7 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 func (b brief) reasonKinds() map[string]bool {
 	kinds := map[string]bool{}
 	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
-		for _, each := range slices.Concat(r.Related, []impact.Reason{r}) {
+		for _, each := range slices.Concat(r.Related, []result.Reason{r}) {
 			kinds[each.Kind] = true
 		}
 	}
@@ -103,7 +104,7 @@ func (b brief) reasonKinds() map[string]bool {
 }
 
 // tables shows the largest moves. Subjects with equal figures, such as a cluster in two environments, share a table.
-func (b brief) tables(moving []*impact.Subject) (page layout.Blocks) {
+func (b brief) tables(moving []*gate.Subject) (page layout.Blocks) {
 	moving = layout.WorstFirst(moving, largestMoveOf)
 	limit := maxTables
 	if len(moving) > layout.ManyItems {

@@ -11,7 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
@@ -25,10 +26,10 @@ type entry struct {
 	sites    []site
 	hosts    []string
 	under    []*entry // what else the edit causes, and the changes of which it consists
-	reasons  []impact.Reason
+	reasons  []result.Reason
 	changes  []*diff.Change
-	subject  *impact.Subject // of the first site
-	merged   int             // the number of entries whose hosts it counts
+	subject  *gate.Subject // of the first site
+	merged   int           // the number of entries whose hosts it counts
 }
 
 // meshObject is the field of a change to an Istio or gateway object that was not translated.
@@ -87,14 +88,14 @@ func (e *entry) key() string {
 
 // outline sorts the reasons and changes of a verdict by what the reader needs first.
 type outline struct {
-	*impact.Verdict
+	*gate.Verdict
 	consequences, unjudged, approved, others entries
 
-	unlisted map[int][]*impact.Subject // by edit, those whose changes have no entry yet
+	unlisted map[int][]*gate.Subject // by edit, those whose changes have no entry yet
 }
 
-func newOutline(v *impact.Verdict) *outline {
-	o := &outline{Verdict: v, unlisted: map[int][]*impact.Subject{}}
+func newOutline(v *gate.Verdict) *outline {
+	o := &outline{Verdict: v, unlisted: map[int][]*gate.Subject{}}
 	for i := range v.Subjects {
 		s := &v.Subjects[i]
 		o.unlisted[s.Edit] = append(o.unlisted[s.Edit], s)
@@ -133,11 +134,11 @@ func (o *outline) dropRemovalsFrom(file string) {
 }
 
 // entriesOf returns one entry for a consequence with all that belongs to it, or one for each change that needs review.
-func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
+func (o *outline) entriesOf(r result.Reason) (list []*entry) {
 	if r.Change != nil {
 		related := r.Related
 		r.Related = nil
-		for _, each := range slices.Concat([]impact.Reason{r}, related) {
+		for _, each := range slices.Concat([]result.Reason{r}, related) {
 			list = append(list, o.reasonEntry(each))
 		}
 		return list
@@ -149,7 +150,7 @@ func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
 		}
 	}
 	if !r.Display.HasCause {
-		for _, each := range slices.Concat([]impact.Reason{r}, r.Related) {
+		for _, each := range slices.Concat([]result.Reason{r}, r.Related) {
 			o.addChanges(&under, o.Subjects[each.Display.Subject].Edit)
 		}
 	}
@@ -158,7 +159,7 @@ func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
 	return []*entry{e}
 }
 
-func (o *outline) reasonEntry(r impact.Reason) *entry {
+func (o *outline) reasonEntry(r result.Reason) *entry {
 	s := &o.Subjects[r.Display.Subject]
 	e := &entry{
 		words: r.Display.Text + forCallers(s), sentence: true, pattern: r.Display.Template,
@@ -168,7 +169,7 @@ func (o *outline) reasonEntry(r impact.Reason) *entry {
 		e = changeEntry(s, r.Change)
 		e.loss = r.Display.Text
 	}
-	e.reasons = []impact.Reason{r}
+	e.reasons = []result.Reason{r}
 	e.subject = s
 	return e
 }
@@ -183,14 +184,14 @@ func (o *outline) addChanges(to *entries, edit int) {
 	delete(o.unlisted, edit)
 }
 
-func forCallers(s *impact.Subject) string {
+func forCallers(s *gate.Subject) string {
 	if len(s.Result.Callers) == 0 {
 		return ""
 	}
 	return " (for " + phrase.List(s.Result.Callers, phrase.Few) + ")"
 }
 
-func changeEntry(s *impact.Subject, c *diff.Change) *entry {
+func changeEntry(s *gate.Subject, c *diff.Change) *entry {
 	e := &entry{words: cmp.Or(c.Summary, changeWords(c)), sites: []site{siteOf(s.Label+forCallers(s), c)}}
 	e.changes = []*diff.Change{c}
 	e.subject = s

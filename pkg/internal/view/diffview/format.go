@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
@@ -29,7 +29,7 @@ type Diff struct {
 	// Other has the changes that cannot affect requests. They do not count for Same.
 	Other []Assignment
 	// Gate is the verdict of --gate, --max-load or --max-shift, or nil.
-	Gate *impact.Verdict
+	Gate *gate.Verdict
 	// RepositoryPath is as in validateview.Validation.
 	RepositoryPath func(file string) string
 

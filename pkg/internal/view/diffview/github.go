@@ -8,20 +8,20 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 // annotationLevels has GitHub's name for the level of an entry.
-var annotationLevels = map[impact.Level]string{impact.Pass: "notice", impact.Review: "warning", impact.Fail: "error"}
+var annotationLevels = map[result.Level]string{result.Pass: "notice", result.Review: "warning", result.Fail: "error"}
 
-var findingLevels = map[diag.Severity]impact.Level{diag.Info: impact.Pass, diag.Warning: impact.Review, diag.Error: impact.Fail}
+var findingLevels = map[diag.Severity]result.Level{diag.Info: result.Pass, diag.Warning: result.Review, diag.Error: result.Fail}
 
 // diffGitHub writes workflow commands, which GitHub shows as annotations: errors for harmful edits, warnings for what needs
 // review, and notices for the rest.
 func diffGitHub(w io.Writer, d *Diff, o layout.Options) error {
-	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{impact.Fail: len(o.Gaps())}}
+	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[result.Level]int{result.Fail: len(o.Gaps())}}
 	remarks := d.ShownNotes(o)
 	if d.Gate != nil {
 		b := newBrief(d.Gate, layout.InText, o)
@@ -40,7 +40,7 @@ type annotator struct {
 	out     *bufio.Writer // keeps the first error until Flush
 	diff    *Diff
 	showAll bool
-	counts  map[impact.Level]int
+	counts  map[result.Level]int
 }
 
 func (a annotator) entries(b brief) {
@@ -50,7 +50,7 @@ func (a annotator) entries(b brief) {
 	}
 	for _, s := range b.sections() {
 		for _, e := range s.list {
-			level, title := impact.Pass, s.title
+			level, title := result.Pass, s.title
 			if s.open {
 				level, title = e.reasons[0].Level, e.reasons[0].Kind
 			}
@@ -69,7 +69,7 @@ func (a annotator) entries(b brief) {
 func (a annotator) changes(groups diffGroups) {
 	for _, subject := range groups.notComputed {
 		for _, c := range subject.Changes {
-			a.annotate(impact.Review, siteOf("", &c), subject.title(), changeWords(&c)+"\nThis can affect requests, and the effect is not computed.")
+			a.annotate(result.Review, siteOf("", &c), subject.title(), changeWords(&c)+"\nThis can affect requests, and the effect is not computed.")
 		}
 	}
 	for _, subject := range groups.computed {
@@ -83,11 +83,11 @@ func (a annotator) computed(subject Assignment) {
 	var at site
 	if len(subject.Changes) > 0 {
 		at = siteOf("", &subject.Changes[0])
-		a.annotate(impact.Pass, at, subject.title(), subject.summary())
+		a.annotate(result.Pass, at, subject.title(), subject.summary())
 	}
 
-	for _, r := range impact.Rejections(subject.Result) {
-		a.annotate(impact.Fail, siteOf("", &r.At), subject.title(), r.Text)
+	for _, r := range result.Rejections(subject.Result) {
+		a.annotate(result.Fail, siteOf("", &r.At), subject.title(), r.Text)
 	}
 	for _, f := range subject.Findings {
 		a.annotate(findingLevels[f.Severity], at, subject.title(), f.Message+" ["+f.Rule+"]")
@@ -96,7 +96,7 @@ func (a annotator) computed(subject Assignment) {
 
 func (a annotator) log(text string) { _, _ = fmt.Fprintln(a.out, escape.Line(text)) }
 
-func (a annotator) annotate(level impact.Level, at site, title, message string) {
+func (a annotator) annotate(level result.Level, at site, title, message string) {
 	a.counts[level]++
 	if a.counts[level] > report.MaxAnnotations && !a.showAll {
 		a.log(layout.JoinNonEmpty(": ", annotationLevels[level], report.Location(at.file, at.line, at.inOld), message))

@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -63,7 +63,7 @@ func MovedTraffic(t *diff.Traffic) float64 {
 
 // distinctChanges returns the changes of a group. One that several clusters of an assignment have comes once.
 func distinctChanges(group []Assignment) (changes []*diff.Change) {
-	owners := impact.ChangeOwners{}
+	owners := gate.ChangeOwners{}
 	for _, a := range group {
 		for _, c := range layout.PointersTo(a.Changes) {
 			if owners.Claim(a.Result, c) {

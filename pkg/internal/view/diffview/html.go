@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -95,7 +95,7 @@ func changeSection(a *Assignment) htmlreport.Section {
 }
 
 // trafficSection emphasises what the change makes worse, and what the gate objects to. The gate may be nil.
-func trafficSection(a *Assignment, t *diff.Traffic, gate *impact.Verdict) htmlreport.Section {
+func trafficSection(a *Assignment, t *diff.Traffic, gate *gate.Verdict) htmlreport.Section {
 	s := changeSection(a)
 	s.Subtitle = layout.JoinNonEmpty(" · ", report.ClientTitle(t.Client), policies(t))
 	layout.AddToHTML(&s, htmlParts.traffic(t))

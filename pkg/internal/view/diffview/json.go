@@ -5,18 +5,18 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 )
 
 type jsonDiff struct {
-	FormatVersion string          `json:"format_version"`
-	Incomplete    []outcome.Gap   `json:"incomplete,omitempty"` // what was not read or answered
-	Old           string          `json:"old"`
-	New           string          `json:"new"`
-	Same          bool            `json:"same"` // false after an incomplete run
-	Gate          *impact.Verdict `json:"gate,omitempty"`
+	FormatVersion string        `json:"format_version"`
+	Incomplete    []outcome.Gap `json:"incomplete,omitempty"` // what was not read or answered
+	Old           string        `json:"old"`
+	New           string        `json:"new"`
+	Same          bool          `json:"same"` // false after an incomplete run
+	Gate          *gate.Verdict `json:"gate,omitempty"`
 	// Assignments has each assignment, cluster, listener, route or file with a change that can affect requests.
 	Assignments  []jsonDiffAssignment `json:"assignments"`
 	OtherChanges []jsonOtherChange    `json:"other_changes"` // those that cannot affect requests

@@ -1,0 +1,116 @@
+package clusters
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
+func (c *Comparer) judgeHosts(r *result.Result, u *update) error {
+	r.JudgedRoutes = &c.New.SharedHostsOf(u.New).Judged
+	groups, err := c.hostGroups(r, u)
+	if err != nil {
+		return err
+	}
+	if u.subsets == subsetsUnknown || u.subsets == routesNearby { // the cluster's shares may be those of no real request
+		groups = slices.DeleteFunc(groups, func(g measure.HostGroup) bool { return g.Subset == "" })
+	}
+
+	if c.staysIdle(u) {
+		noteIdle(r, groups)
+		r.HasFactors = true // no move among the hosts needs one
+	} else {
+		if len(r.Changes) > 0 && c.skipsSubsets(u, groups) {
+			r.LoadGap = result.GapSubsets
+		}
+		r.HasFactors = measure.AddLoads(c.Comparison, r, groups)
+	}
+
+	groups = slices.DeleteFunc(groups, func(g measure.HostGroup) bool { return g.IsLent })
+	reviewReplacements(r, groups)
+	name := side.ClusterOf(u.Routed.New).GetName()
+	proxies := proxiesUsing(c.New, u.NewUse, name)
+	for _, p := range proxies {
+		p.LacksFactors[name] = !r.HasFactors
+	}
+	if !u.inPlace {
+		return nil
+	}
+
+	model := hostload.NewUpdate(u.Sent.Old, u.Routed.New, c.Profile.Validation.EnvoyVersion)
+	if len(model.Kept) > 0 {
+		for _, p := range proxies {
+			p.Running[name] = model.Running
+		}
+	}
+	reviewUpdate(r, model)
+	if err := c.reviewWarmUp(r, model, groups); err != nil {
+		return err
+	}
+	r.Settled, err = model.ShowKept(r.Result, u.Routed.Old, u.before, u.after)
+	return err
+}
+
+// hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
+// select.
+func (c *Comparer) hostGroups(r *result.Result, u *update) ([]measure.HostGroup, error) {
+	var groups []measure.HostGroup
+	for i := range r.Traffic {
+		g := measure.HostGroup{Traffic: &r.Traffic[i], Options: u.after}
+		if len(g.Traffic.After.Clusters) > 0 {
+			aggregate := []simulate.Target{{Cluster: u.New.ClusterName(), Share: 1}}
+			g.Old = &measure.Dispatch{Side: c.Old, Proxy: u.OldUse.Deployment, Targets: aggregate}
+			g.New = &measure.Dispatch{Side: c.New, Proxy: u.NewUse.Deployment, Targets: aggregate}
+		}
+		groups = append(groups, g)
+	}
+
+	subsets, err := c.subsetGroups(u)
+	return append(groups, subsets...), err
+}
+
+// skipsSubsets reports whether a cluster has subsets whose load the groups do not describe.
+func (c *Comparer) skipsSubsets(u *update, groups []measure.HostGroup) bool {
+	if u.routes == nil || len(u.before.MetadataMatch) > 0 {
+		return false
+	}
+	return len(groups) == 0 || !c.ComparesAll() || !u.routes.now.HasAllRoutes()
+}
+
+// staysIdle reports whether the hosts of an update get no requests in either version. The new version alone is not enough,
+// because Envoy may get the hosts before the routes.
+func (c *Comparer) staysIdle(u *update) bool {
+	isNarrowed := !c.ComparesAll() || c.Generated || len(u.after.MetadataMatch) > 0
+	if isNarrowed || !c.New.IsIdle(u.NewUse) || !c.Old.IsIdle(u.OldUse) {
+		return false
+	}
+	return !c.leavesPaths() && !c.New.HasUnlinkedProxy(u.New)
+}
+
+// readsOutsidePaths reports whether a comparison with a revision uses a file that the paths do not include. Both sides may
+// then have its new routes, and the search that found it may have missed another proxy.
+func (c *Comparer) readsOutsidePaths() bool {
+	if c.Checkout == nil {
+		return false
+	}
+	for name := range c.New.Contents {
+		if !c.Checkout.InScope(name) {
+			return true
+		}
+	}
+	return false
+}
+
+// noteIdle says why hosts whose shares change have no load factors.
+func noteIdle(r *result.Result, groups []measure.HostGroup) {
+	if slices.ContainsFunc(groups, func(g measure.HostGroup) bool { return slices.ContainsFunc(g.Traffic.Modes(), measure.ChangesShares) }) {
+		r.AddNotes(diag.Notef("cluster-idle",
+			"no route gives it requests before or after the change, so its hosts have no load factors").About(r.Name))
+	}
+}

@@ -1,0 +1,147 @@
+package clusters
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
+)
+
+// subsetUse says how the requests that reach a cluster select its subsets.
+type subsetUse int
+
+const (
+	noSubsets      subsetUse = iota // or the user gave the metadata
+	someRoutes                      // some routes have a metadata_match
+	allRoutes                       // every route has one
+	routesNearby                    // some have one, but they are not compared: they are in other files, or a name leaves them out
+	subsetsUnknown                  // none has, so a filter or a route outside the input selects them
+)
+
+// subsetRoutes are the routes to a cluster that has subsets in either version.
+type subsetRoutes struct {
+	was, now route.Selections
+	areLent  bool // the new side has none, so the old ones apply
+}
+
+// showAllRequests reports whether no missing route and no filter can select another subset than the routes do.
+func (r *subsetRoutes) showAllRequests() bool {
+	return r.now.HasAllRoutes() && !slices.ContainsFunc(r.now.Routes, route.Selection.FilterMayChooseSubset)
+}
+
+// subsetRoutesOf returns nil if routes have no say in which hosts Envoy uses.
+func (c *Comparer) subsetRoutesOf(u *update) *subsetRoutes {
+	hasSubsets := u.Routed.Old.HasSubsets() || u.Routed.New.HasSubsets()
+	if !hasSubsets || !match.IncludesEnvoy(u.Clients()) {
+		return nil
+	}
+
+	oldProxy, newProxy := u.routeOwners()
+	was := route.SelectedSubsets(oldProxy, side.ClusterOf(u.Routed.Old).GetName(), u.before)
+	now := route.SelectedSubsets(newProxy, side.ClusterOf(u.Routed.New).GetName(), u.after)
+	reportsRemovedRoutes := c.BothWhole() && c.ComparesAll()
+	if was.AreKnown() && !now.AreKnown() && !reportsRemovedRoutes {
+		return &subsetRoutes{was: was, now: was, areLent: true}
+	}
+	return &subsetRoutes{was: was, now: now}
+}
+
+// routeOwners returns the deployments whose routes lead to each version. If --cluster has several environments, the version that
+// one of them loads shows which is meant for its copy too.
+func (u *update) routeOwners() (was, now *deployment.Deployment) {
+	was, now = u.OldUse.Deployment, u.NewUse.Deployment
+	loadsOld, loadsNew := was.IsLoadedByLender(u.Old), now.IsLoadedByLender(u.New)
+	switch {
+	case loadsOld && !loadsNew && !u.NewUse.HasOwnCluster():
+		return was, was
+	case loadsNew && !loadsOld && !u.OldUse.HasOwnCluster():
+		return now, now
+	}
+	return was, now
+}
+
+// subsetUseOf also counts the matches with a weight of 0, because they show that routes choose the subsets.
+func (c *Comparer) subsetUseOf(u *update) subsetUse {
+	if len(u.before.MetadataMatch) > 0 || !u.Old.HasSubsets() {
+		return noSubsets
+	}
+
+	selections := u.routes.was
+	cluster := side.ClusterOf(u.Old).GetName()
+	compared := 0
+	for _, p := range proxiesUsing(c.Old, u.OldUse, cluster) {
+		compared += len(p.Senders(cluster))
+	}
+
+	switch {
+	case !slices.ContainsFunc(selections.Matches, func(labels map[string]any) bool { return len(labels) > 0 }):
+		return subsetsUnknown
+	case compared < len(selections.Matches):
+		return routesNearby
+	case slices.ContainsFunc(selections.Matches, func(labels map[string]any) bool { return len(labels) == 0 }):
+		return someRoutes
+	}
+	return allRoutes
+}
+
+// lastingSubsets returns the metadata with which the routes of both sides send requests.
+func (u *update) lastingSubsets() hostload.Subsets {
+	if u.subsets == noSubsets || u.subsets == subsetsUnknown || !u.Routed.New.HasSubsets() {
+		return nil
+	}
+	if u.routes.areLent && !u.showsPolicy() {
+		return nil
+	}
+
+	before := subsetsIn(u.routes.was)
+	subsets := subsetsIn(u.routes.now)
+	maps.DeleteFunc(subsets, func(name string, _ map[string]any) bool { return name == "" || before[name] == nil })
+	return subsets
+}
+
+func subsetsIn(selections route.Selections) hostload.Subsets {
+	subsets := hostload.Subsets{}
+	for _, selection := range selections.Routes {
+		for _, subset := range selection.Subsets {
+			subsets.Add(subset.Match)
+		}
+	}
+	return subsets
+}
+
+// proxiesUsing returns the proxy of an assignment, and those whose routes lead to its cluster from other files.
+func proxiesUsing(s *side.Index, a *workspace.Assignment, cluster string) []*side.Proxy {
+	if a.Deployment == nil {
+		return nil
+	}
+
+	users := grouping.Distinct(append(a.Deployment.UsersOf(cluster), a.Deployment))
+	proxies := grouping.Map(users, func(d *deployment.Deployment) *side.Proxy { return s.ProxyOf[d] })
+	return slices.DeleteFunc(proxies, func(p *side.Proxy) bool { return p == nil })
+}
+
+// applySubsets accounts for the fact that the shares of a cluster are those of requests without metadata.
+func applySubsets(r *result.Result, use subsetUse) {
+	switch use {
+	case allRoutes: // the routes show the effect
+		r.Traffic = slices.DeleteFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && result.IsAccepted(&t) })
+	case subsetsUnknown:
+		markNotComputed(r)
+		r.AddNotes(diag.Notef("subsets-unknown",
+			"no route in the input says which subsets requests select; use --metadata-match KEY=VALUE").About(r.Name))
+	case routesNearby:
+		markNotComputed(r)
+		const text = "the routes that select its subsets are not compared; compare the directories or the whole proxy, or use --metadata-match KEY=VALUE"
+		r.AddNotes(diag.Notef("subsets-unknown", text).About(r.Name))
+	case noSubsets, someRoutes:
+	}
+}

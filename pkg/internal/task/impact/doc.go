@@ -1,0 +1,14 @@
+// Package impact works out what replacing one version of a configuration with another does: what changes, and where the traffic
+// moves. [CompareAll] takes the two sides and returns a report, which [gate.Judge] turns into a verdict.
+//
+// This package divides the input into parts, such as each rendering and each caller in a mesh, and merges their reports. It also
+// chooses the notes that go with the verdict. Start with compareSides, which lists the steps for one part.
+//
+// The packages below it are the stages:
+//
+//   - side indexes one version.
+//   - match pairs the two versions, and labels their errors as old, doubtful or new.
+//   - clusters, routes and files have the steps, which compare the pairs. The first two compute figures with measure.
+//   - result holds what they find.
+//   - gate applies a team's limits and approvals to that.
+package impact

@@ -1,0 +1,97 @@
+package gate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+)
+
+// judgeLoad applies a policy to the reason for the highest load of a result, if it has one.
+func judgeLoad(r *result.Result, reasons []result.Reason, p Policy) (highest *result.HostLoad, judged []result.Reason) {
+	i := slices.IndexFunc(reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonLoad })
+	if i < 0 {
+		return nil, reasons
+	}
+	load := reasons[i]
+	reasons = slices.Delete(reasons, i, i+1)
+	if p.MaxLoad == nil && load.IsRoutedLoad() { // only a limit applies to routes and aggregate clusters
+		return nil, reasons
+	}
+
+	limit := *cmp.Or(p.MaxLoad, new(hostload.DefaultLimit))
+	if !load.Load.Exceeds(limit) {
+		return load.Load, withBusyLoad(r, reasons, p.MaxLoad)
+	}
+	load.Message = load.Load.ReasonText(limit) + whenSettled(r)
+	shift := slices.IndexFunc(reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonShift })
+	switch {
+	case p.MaxLoad != nil && load.Load.Subset != "" && shift < 0 && routeFailsLike(r, load, limit):
+		return load.Load, reasons // the route's reason has the same approval, and there is no shift for that to cover
+	case p.MaxLoad != nil:
+		load.Message += fmt.Sprintf("; the limit is %g", limit)
+		load.Edit = result.NewEdit(result.EditShares, r, "")
+		if shift >= 0 && !load.IsRoutedLoad() { // the name of an assignment must not approve the shift of a route
+			reasons[shift].Edit = load.Edit
+		}
+	case shift >= 0: // a released approval of the shift must remain enough
+		reasons[shift].Message += "; " + load.Load.Describe(limit)
+		reasons[shift].Load = load.Load
+		return load.Load, reasons
+	default:
+		load = load.AsAdvice("that endpoint can serve it")
+	}
+	return load.Load, append(reasons, load)
+}
+
+// routeFailsLike reports whether a route to a result's hosts exceeds a limit, and has the approval of the result's own load.
+func routeFailsLike(r *result.Result, load result.Reason, limit float64) bool {
+	failsAlike := func(routed result.Reason) bool {
+		return routed.IsRoutedLoad() && routed.Accept == load.Accept && routed.Load.Exceeds(limit)
+	}
+	return slices.ContainsFunc(r.JudgedRoutes.Results, func(judged *result.Result) bool {
+		return judged.Doubt == "" && slices.ContainsFunc(judged.Reasons, failsAlike)
+	})
+}
+
+// The load is not known, so a limit that only the shares under load exceed gives an advisory review.
+const checkBusy = "the endpoints can serve their shares under load; " + busyshare.Remedy
+
+// busyShift returns a harm if some traffic exceeds the limit only under load. idle is its shift otherwise.
+func busyShift(r *result.Result, t *diff.Traffic, idle float64, limit *float64) []trafficHarm {
+	if limit == nil || idle > *limit+result.Negligible {
+		return nil
+	}
+	busy := result.UnderLoad(t)
+	if busy == nil {
+		return nil
+	}
+	moved := r.MovedShare(busy) - max(0, -t.Unavailable.Delta)
+	if moved <= *limit+result.Negligible {
+		return nil
+	}
+	return []trafficHarm{{kind: busyShiftOverLimit, traffic: t, share: moved, idle: idle}}
+}
+
+func busyShiftReason(r *result.Result, h trafficHarm, limit float64) result.Reason {
+	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle); the limit is %s",
+		phrase.Percent(h.share), result.TheSubject, phrase.Percent(h.idle), phrase.ExactPercent(limit))
+	return result.NewReason(result.ReasonShift, r.Name, r.FirstComputedChange(), message).AsAdvice(checkBusy).CausedBy(r.Edit)
+}
+
+// withBusyLoad adds a reason if a host's load factor exceeds the limit under load.
+func withBusyLoad(r *result.Result, reasons []result.Reason, limit *float64) []result.Reason {
+	if limit == nil || r.BusyLoad == nil || !r.BusyLoad.Exceeds(*limit) {
+		return reasons
+	}
+	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.BusyLoad.ReasonText(*limit), whenSettled(r), *limit)
+	reason := result.NewReason(result.ReasonLoad, r.BusyLoad.Assignment, r.ChangeOfHost(r.BusyLoad.Address), message).AsAdvice(checkBusy)
+	reason.Load = r.BusyLoad
+	reason.Alias = result.ShellWord(r.Name) // the name of an aggregate cluster is a released approval
+	return append(reasons, reason)
+}

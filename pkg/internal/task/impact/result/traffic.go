@@ -1,0 +1,68 @@
+package result
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+)
+
+// Negligible is the largest share that is taken for a rounding error.
+const Negligible = 1e-9
+
+// ClientOf returns the client whose requests some traffic describes.
+func ClientOf(t *diff.Traffic) diag.Client {
+	if t.Client == diag.GRPC.String() {
+		return diag.GRPC
+	}
+	return diag.Envoy
+}
+
+// IsAccepted reports whether the client uses the new version, or has no use for either.
+func IsAccepted(t *diff.Traffic) bool {
+	return t.NewVerdict == string(diag.Accept) || t.NewVerdict == string(diag.NotApplicable)
+}
+
+// EnvoyAcceptsBoth reports whether some traffic is Envoy's, and Envoy accepts both versions.
+func EnvoyAcceptsBoth(t diff.Traffic) bool {
+	return t.Client == diag.Envoy.String() && t.OldVerdict == string(diag.Accept) && t.NewVerdict == string(diag.Accept)
+}
+
+// IsNewlyRejected reports whether it is certain that a client rejects the new version, in a way that it did not before.
+func IsNewlyRejected(t diff.Traffic) bool {
+	return !IsAccepted(&t) && t.NewVerdict != t.OldVerdict && t.NewVerdict != string(diag.Unknown)
+}
+
+// IsRejected reports whether any client does not accept the new version.
+func (r *Result) IsRejected() bool {
+	return slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !IsAccepted(&t) })
+}
+
+// FailsMore reports whether the client accepts the new version, and more of its requests fail.
+func FailsMore(t diff.Traffic) bool {
+	return IsAccepted(&t) && hostload.CompareFailures(t.Before, t.After).Rise()
+}
+
+// SettledTraffic is the traffic once the removed hosts are gone, which is what the gate judges.
+func (r *Result) SettledTraffic() []diff.Traffic {
+	if r.AsAccepted != nil {
+		return r.AsAccepted
+	}
+	if r.Settled != nil {
+		return r.Settled
+	}
+	return r.Traffic
+}
+
+// UnderLoad returns the traffic between busy hosts, or nil if the load makes no difference.
+func UnderLoad(t *diff.Traffic) *diff.Traffic {
+	loadMatters := busyshare.Visible(t.Before) || busyshare.Visible(t.After)
+	if !loadMatters || !IsAccepted(t) {
+		return nil
+	}
+	busy := new(*t)
+	busy.Before, busy.After = busyshare.Apply(t.Before), busyshare.Apply(t.After)
+	return busy
+}

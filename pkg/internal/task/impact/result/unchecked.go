@@ -1,0 +1,87 @@
+package result
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+)
+
+// LoadGap says why the hosts of a changed cluster or route have no load factors.
+type LoadGap uint8
+
+// The gaps, which String explains.
+const (
+	NoLoadGap LoadGap = iota // they have them, or need none
+	GapDNSNames
+	GapAssumedPods
+	GapSubsets
+	GapOtherCluster
+	GapUnknownHosts
+	GapOtherRoutes
+	GapFilter
+)
+
+// String completes the words "not checked, because".
+func (g LoadGap) String() string {
+	return [...]string{
+		GapDNSNames:     "a DNS name stands for an unknown number of hosts",
+		GapAssumedPods:  "the number of Pods is assumed",
+		GapSubsets:      "the routes that select the subsets are not compared",
+		GapOtherCluster: "a route's requests do not stay in one cluster",
+		GapUnknownHosts: "some requests reach no known host before or after the change",
+		GapOtherRoutes:  "the routes to the hosts differ, or are not all known",
+		GapFilter:       "a filter may choose the subsets",
+	}[g]
+}
+
+// UncheckedLoads names the changed clusters that a limit on the load does not cover, for gate.Policy.Unchecked. The notes say why.
+func (report *Report) UncheckedLoads() (unchecked []string, notes diag.Notes) {
+	isChecked := func(r *Result) bool { return r.LoadGap == NoLoadGap || r.hasJudgedRoute() }
+	skipped := slices.DeleteFunc(slices.Clone(report.Results), isChecked)
+	if len(skipped) == 0 {
+		return nil, nil
+	}
+
+	for _, same := range grouping.By(skipped, func(r *Result) LoadGap { return r.LoadGap }) {
+		notes.Add(diag.Notef("load-unchecked", "--max-load is not checked for %s, because %s", listUnchecked(same), same[0].LoadGap))
+	}
+	return []string{"--max-load for " + listUnchecked(skipped)}, notes
+}
+
+// listUnchecked names some results. A route goes by its clusters, if those are known.
+func listUnchecked(results []*Result) string {
+	var names []string
+	for _, r := range results {
+		if len(r.UncheckedClusters) == 0 {
+			names = append(names, r.Name)
+		}
+		names = append(names, r.UncheckedClusters...)
+	}
+	return phrase.List(grouping.Distinct(names), phrase.Few)
+}
+
+// UncheckedSubsets names the changed clusters whose subsets a filter may choose, for gate.Policy.Unchecked.
+// The note says how to check one.
+func (report *Report) UncheckedSubsets() (unchecked []string, notes diag.Notes) {
+	skipped := slices.DeleteFunc(slices.Clone(report.Results), func(r *Result) bool { return !r.FilterChooses })
+	if len(skipped) == 0 {
+		return nil, nil
+	}
+	names := listUnchecked(skipped)
+	return []string{"the subsets of " + names + " that a filter chooses"}, diag.Notes{route.NoteFilterChooses(names)}
+}
+
+// UncheckedProxies names the files of the proxies that may get changed hosts but were left out, for gate.Policy.Unchecked. The
+// notes say how to check them.
+func (report *Report) UncheckedProxies() (unchecked []string, notes diag.Notes) {
+	var all []workspace.LeftOut
+	for _, r := range report.Results {
+		all = append(all, r.LeftOut...)
+	}
+	files := grouping.Map(all, func(l workspace.LeftOut) string { return l.File })
+	return grouping.Distinct(files), workspace.LeftOutNotes(all)
+}

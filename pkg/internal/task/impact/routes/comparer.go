@@ -1,0 +1,30 @@
+package routes
+
+import (
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
+)
+
+// Comparer has the steps that compare bootstraps, listeners and routes.
+type Comparer struct {
+	*match.Comparison
+
+	sharedRoutes    map[firstChains]*sharedRoutes
+	followedDomains map[domainMove]bool
+	equalProxies    map[*side.Index]map[*side.Proxy]*side.Proxy // see firstEqual
+	sharedFlows     map[sharedFlow]flowResults
+
+	// These are kept for ReviewDeadRoutes and ReviewEmptySubsets.
+	addedTargets, editedTargets []newTarget
+}
+
+// New returns the steps for a comparison.
+func New(c *match.Comparison) *Comparer {
+	return &Comparer{
+		Comparison:      c,
+		sharedRoutes:    map[firstChains]*sharedRoutes{},
+		followedDomains: map[domainMove]bool{},
+		equalProxies:    map[*side.Index]map[*side.Proxy]*side.Proxy{},
+		sharedFlows:     map[sharedFlow]flowResults{},
+	}
+}

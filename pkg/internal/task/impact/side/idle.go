@@ -1,0 +1,116 @@
+package side
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+)
+
+// idleFacts is what IsIdle needs to know about all files of a side.
+type idleFacts struct {
+	hasTemplate bool                // one that was not evaluated, and may be a proxy
+	isAwaited   map[string]bool     // the assignments that a cluster without hosts asks for
+	aggregates  map[string][]string // by member
+}
+
+func (s *Index) findIdleFacts() idleFacts {
+	facts := idleFacts{isAwaited: map[string]bool{}, aggregates: map[string][]string{}}
+	for _, f := range s.Roots() {
+		facts.hasTemplate = facts.hasTemplate || f.Unevaluated()
+		for _, r := range f.Used() {
+			if r.Cluster == nil {
+				continue
+			}
+			for _, member := range eds.AggregateMembers(r.Cluster.Message) {
+				facts.aggregates[member] = append(facts.aggregates[member], r.ClusterName())
+			}
+			if !LacksEDS(r) && !hasHosts(r) && !hasHosts(f.Deployments.Of(r).Assignment(r.ClusterName())) {
+				facts.isAwaited[r.Name] = true
+			}
+		}
+	}
+	return facts
+}
+
+func hasHosts(r *eds.Resource) bool { return r != nil && r.Kind() == eds.KindAssignment }
+
+// IsIdle reports whether the input proves that nothing sends requests to the hosts of an assignment.
+func (s *Index) IsIdle(a *workspace.Assignment) bool {
+	if s.idleFacts().hasTemplate {
+		return false
+	}
+	if a.Cluster != nil && a.Cluster.FromFlag { // the proxy that lent the cluster is not among those of the side
+		return false
+	}
+	if !LacksEDS(a.Resource) && s.idleFacts().isAwaited[a.Name] {
+		return false
+	}
+
+	hosts := s.SharedHostsOf(a.Resource)
+	users := append([]ClusterOfProxy{{a.Deployment, a.ClusterName()}}, hosts.Users...)
+	for _, user := range users {
+		routed := user.Proxy.Assignment(user.Name)
+		if !hasHosts(routed) || s.SharedHostsOf(routed) != hosts { // the routes are linked with another version of the hosts
+			return false
+		}
+		if !s.knowsRoutes(user.Proxy, user.Name) {
+			return false
+		}
+	}
+
+	for _, cluster := range grouping.Distinct(grouping.Map(users, func(user ClusterOfProxy) string { return user.Name })) {
+		names := append([]string{cluster}, s.idleFacts().aggregates[cluster]...)
+		for _, p := range s.AllProxies { // UsersOf lacks those whose cluster is not linked with these hosts
+			if s.mayHaveHosts(p, cluster, hosts) && slices.ContainsFunc(names, p.maySendTo) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// knowsRoutes reports whether the input has a route to a cluster, or else a bootstrap with all routes.
+func (s *Index) knowsRoutes(d *deployment.Deployment, cluster string) bool {
+	return slices.ContainsFunc(d.UsersOf(cluster), func(user *deployment.Deployment) bool {
+		hasRoutes := len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
+		return hasRoutes && s.ProxyOf[user] != nil
+	})
+}
+
+// mayHaveHosts reports whether a cluster of a proxy has some hosts, or the input does not say which it has.
+func (s *Index) mayHaveHosts(p *Proxy, cluster string, hosts *SharedHosts) bool {
+	if r := p.Assignment(cluster); hasHosts(r) {
+		return s.SharedHostsOf(r) == hosts
+	}
+	return !p.Lacks(cluster)
+}
+
+// maySendTo reports whether a route or a filter of a proxy may give a cluster any requests.
+func (p *Proxy) maySendTo(cluster string) bool {
+	switch {
+	case slices.ContainsFunc(p.Senders(cluster), mayHaveWeight):
+		return true
+	case p.HasUnknownRoutes():
+		return true
+	case p.LacksListeners() && !p.HasAllSenders() && !p.hasRouteTo(cluster): // the server may have more listeners than the input
+		return true
+	}
+	return p.MayCall(cluster)
+}
+
+// hasRouteTo reports whether a route of a proxy, or one that its server may send, names a cluster with any weight.
+func (p *Proxy) hasRouteTo(cluster string) bool {
+	return slices.ContainsFunc(p.UsersOf(cluster), func(user *deployment.Deployment) bool {
+		isOwn := user == p.Deployment || user.Bootstrap == nil
+		return isOwn && len(user.Senders(cluster)) > 0
+	})
+}
+
+// mayHaveWeight is false only for a written weight of 0 that no runtime key can replace.
+func mayHaveWeight(s deployment.Sender) bool {
+	weight := s.Weighted.GetWeight()
+	return weight == nil || weight.GetValue() > 0 || s.Route.GetRoute().GetWeightedClusters().GetRuntimeKeyPrefix() != ""
+}
