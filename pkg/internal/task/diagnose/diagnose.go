@@ -4,6 +4,14 @@
 //
 // It leaves out what carries no user traffic: the load_assignment of an EDS cluster, which Envoy ignores, the routes that remain
 // only while a listener drains, and the listeners for readiness, statistics and admin pages.
+//
+// The prefix of a file names its stage:
+//
+//   - walk follows requests through the configuration, from the routes to the hosts;
+//   - ledger accounts for the failures that a proxy has counted, by their reasons;
+//   - traffic turns those failures into causes, and weighs the causes from the configuration against them;
+//   - logs adds what Envoy's own log and its access logs show;
+//   - updates compares what a proxy holds with its source.
 package diagnose
 
 import (
