@@ -168,4 +168,9 @@ func TestArchitectureNamesEveryPackage(t *testing.T) {
 			}
 		}
 	}
+	for name := range stagesOfImpact {
+		if !strings.Contains(string(page), "| `"+name+"` |") {
+			t.Errorf("docs/development/architecture.md has no row for %s", name)
+		}
+	}
 }

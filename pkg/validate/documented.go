@@ -39,7 +39,7 @@ func reliesOnOldAPI(r *eds.Resource) bool {
 	return r.OldTypeRequested || oldapi.IsResolved(r) && oldapi.IsUsedBy(r)
 }
 
-// ForToday returns the entry with the verdicts of today's clients.
+// ForToday returns the entry with the verdicts of today's clients. They differ from Verdicts only for the original API.
 func (r Resource) ForToday() Resource {
 	if r.Today != nil {
 		r.Verdicts, r.Subjects, r.Today = r.Today.Verdicts, r.Today.Subjects, nil

@@ -183,6 +183,10 @@ func (c clusterOwners) fallbackClusters(resources []*eds.Resource) []*eds.Resour
 }
 
 // AttachCluster gives r the cluster and the bootstrap of another resource.
+//
+// An assignment normally gets its cluster while it is loaded or linked. The cluster is attached separately in only three cases:
+// for --cluster, for the unsaved result of edit (neighbours_clusters.go), and in diff, where one side can borrow the cluster of
+// the other (copies.go, and lendCluster in impact/match).
 func AttachCluster(r, owner *eds.Resource, p Profile) {
 	cluster := *owner.Cluster
 	cluster.FromFlag = true
