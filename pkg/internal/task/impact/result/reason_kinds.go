@@ -29,9 +29,6 @@ const (
 	// FAIL: a filter chain loses all its network or HTTP filters, or a cluster that may be in use is left with neither the type
 	// `EDS` nor a `load_assignment`.
 	//
-	// REVIEW: a fault filter aborts more requests, but that depends on headers, on `max_active_faults`, or on a runtime value that
-	// the input does not show.
-	//
 	// REVIEW: the requests for a route's subset would fail, but a filter may choose another subset. This review is advisory if
 	// the routes are not compared, as with `--name`.
 	//
