@@ -50,6 +50,16 @@ func TestIdleClusterHasNoLoadFactors(t *testing.T) {
 	}
 }
 
+func TestMemberOfCompositeClusterIsNotIdle(t *testing.T) {
+	t.Parallel()
+	const composite = `{name: front, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: envoy.clusters.composite, typed_config: {` +
+		`"@type": type.googleapis.com/envoy.extensions.clusters.composite.v3.ClusterConfig, clusters: [{name: blue}]}}}`
+	site := func(hosts ...string) fileSet {
+		return proxyWith(to("/", "cluster: front"), composite, cluster("blue", "", group("", hosts...)))
+	}
+	checkLoadVerdicts(t, []verdictCase{{"composite", site("1", "2", "3"), site("1"), "fail load x3"}})
+}
+
 func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
 	t.Parallel()
 	withProd := func(hosts ...string) fileSet {

@@ -11,19 +11,21 @@ import (
 
 // idleFacts is what IsIdle needs to know about all files of a side.
 type idleFacts struct {
-	hasTemplate bool                // one that was not evaluated, and may be a proxy
-	isAwaited   map[string]bool     // the assignments that a cluster without hosts asks for
-	aggregates  map[string][]string // by member
+	// hasUnknownUser is set for a template that was not evaluated, or a cluster of a type that may pass requests to others.
+	hasUnknownUser bool
+	isAwaited      map[string]bool     // the assignments that a cluster without hosts asks for
+	aggregates     map[string][]string // by member
 }
 
 func (s *Index) findIdleFacts() idleFacts {
 	facts := idleFacts{isAwaited: map[string]bool{}, aggregates: map[string][]string{}}
 	for _, f := range s.Roots() {
-		facts.hasTemplate = facts.hasTemplate || f.Unevaluated()
+		facts.hasUnknownUser = facts.hasUnknownUser || f.Unevaluated()
 		for _, r := range f.Used() {
 			if r.Cluster == nil {
 				continue
 			}
+			facts.hasUnknownUser = facts.hasUnknownUser || hasCustomType(r)
 			for _, member := range eds.AggregateMembers(r.Cluster.Message) {
 				facts.aggregates[member] = append(facts.aggregates[member], r.ClusterName())
 			}
@@ -35,11 +37,20 @@ func (s *Index) findIdleFacts() idleFacts {
 	return facts
 }
 
+// hasCustomType reports whether edsctl does not model the type of a cluster, such as a composite cluster.
+func hasCustomType(r *eds.Resource) bool {
+	switch eds.ClusterType(r.Cluster.Message) {
+	case eds.TypeEDS, eds.TypeStatic, eds.TypeStrictDNS, eds.TypeLogicalDNS, eds.TypeOriginalDst, eds.TypeAggregate:
+		return false
+	}
+	return true
+}
+
 func hasHosts(r *eds.Resource) bool { return r != nil && r.Kind() == eds.KindAssignment }
 
 // IsIdle reports whether the input proves that nothing sends requests to the hosts of an assignment.
 func (s *Index) IsIdle(a *workspace.Assignment) bool {
-	if s.idleFacts().hasTemplate {
+	if s.idleFacts().hasUnknownUser {
 		return false
 	}
 	if a.Cluster != nil && a.Cluster.FromFlag { // the proxy that lent the cluster is not among those of the side
