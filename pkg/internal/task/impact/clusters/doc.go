@@ -1,4 +1,4 @@
-// Package clusters compares assignments and clusters. [New] takes a comparison, and each step adds results to its report:
+// Package clusters compares assignments and clusters. [New] takes a comparison, and each step adds what it finds to its report:
 //
 //   - [Comparer.CompareAssignments] lists the changes of each pair of assignments, and simulates both versions. It then adds the
 //     load of the hosts, and what happens in a running Envoy before it reaches the final state.

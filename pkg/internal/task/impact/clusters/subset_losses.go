@@ -22,8 +22,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// CheckSubsets follows the routes in every comparison. The shares of a cluster with subsets are those of requests without
-// metadata, so it judges the other requests, unless a compared route has shown what happens to them.
+// CheckSubsets judges the requests that select a subset, unless a compared route has shown what happens to them. A cluster's own
+// shares are only those of requests without metadata. It must run after the routes were compared.
 func (c *Comparer) CheckSubsets() error {
 	for _, u := range c.updates {
 		if u.routes == nil || !u.isApplied {

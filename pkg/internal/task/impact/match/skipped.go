@@ -19,7 +19,7 @@ func skippedClusters(reason string, names []string) diag.Note {
 	return SkippedNote(reason, list, "some clusters ("+list+")")
 }
 
-// Skip notes that some things are not compared, whose names are clear without the reason.
+// Skip notes that some things are not compared. Their names must be clear without the reason.
 func (c *Comparison) Skip(reason, things string) {
 	c.Report.Notes = append(c.Report.Notes, SkippedNote(reason, things, things))
 }

@@ -66,7 +66,7 @@ func (r Reason) ForReview(check string) Reason {
 	return r
 }
 
-// AsAdvice lowers a reason to a review that does not stop such a pipeline.
+// AsAdvice lowers a reason to a review that stops only a strict gate.
 func (r Reason) AsAdvice(check string) Reason {
 	r.Advisory = true
 	return r.ForReview(check)

@@ -17,7 +17,7 @@ type Rejection struct {
 	At   diff.Change // gives the place; zero if none is known
 }
 
-// Rejections returns those of a result, for a comparison without a gate.
+// Rejections returns the rejections that a result shows, for a comparison without a gate.
 func Rejections(r *diff.Result) (found []Rejection) {
 	for _, c := range r.Changes {
 		if c.Kind == KindFile && c.Field == ReasonRejected {

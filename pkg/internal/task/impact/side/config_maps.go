@@ -15,7 +15,8 @@ import (
 // Mount is a key of a ConfigMap or Secret that holds Envoy configuration.
 type Mount struct {
 	k8s.ID
-	Key, File string // the name under which a pod sees it // the manifest
+	Key       string // the name under which a pod sees it
+	File      string // the manifest
 	FirstLine int    // of the key in that file
 	lastLine  int
 }
