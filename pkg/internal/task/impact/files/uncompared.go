@@ -1,7 +1,6 @@
 package files
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 
@@ -9,7 +8,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
@@ -54,53 +52,4 @@ func isUncompared(results []*result.Result, name string) bool {
 
 func hasChangesIn(report *result.Report, file string) bool {
 	return result.HasChange(report.All(), func(_ *result.Result, c *diff.Change) bool { return c.File == file })
-}
-
-// countFiles counts the changed files that were compared and those that were not read.
-func (c *Comparer) countFiles(compared map[string]bool) {
-	for _, p := range c.Files.Changed {
-		f := cmp.Or(p.New, p.Old)
-		switch {
-		case side.IsConfiguration(f):
-			c.Report.ReadFiles++
-		case compared[workspace.AbsPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.Old, c.New, p):
-			c.Report.ReadFiles++
-		case c.Checkout == nil && f.Rendering == nil && !sameFile(c.Old, c.New, p):
-			c.Report.UnreadFiles++
-		}
-	}
-
-	for _, out := range c.New.Workspace.Renderings() {
-		if len(bytes.TrimSpace(out.Data)) > 0 { // it may depend on files that no argument names
-			c.Report.ReadFiles++
-		}
-	}
-
-	for _, name := range c.unread {
-		if !compared[workspace.AbsPath(name)] || c.needsRendering[name] {
-			c.Report.UnreadFiles++
-		}
-	}
-}
-
-// isUnreadFile reports whether the loader took nothing from a file.
-func isUnreadFile(f *workspace.File) bool {
-	return f.Skipped && len(f.Configs) == 0
-}
-
-// sameFile reports whether both sides have a file with the same text.
-func sameFile(was, now *side.Index, p result.FilePair) bool {
-	if p.Old == nil || p.New == nil {
-		return false
-	}
-
-	bothSkipped := p.Old.Skipped && p.New.Skipped
-	knownUnchanged := p.Old.Name == p.New.Name && (p.Old.Unchanged || p.New.Unchanged)
-	if bothSkipped && knownUnchanged { // most files of a repository
-		return true
-	}
-
-	before, oldErr := was.ReadText(p.Old)
-	after, err := now.ReadText(p.New)
-	return oldErr == nil && err == nil && bytes.Equal(before, after)
 }

@@ -138,3 +138,52 @@ func changedLines(before, after []byte) []byte {
 	changed := grouping.Growth(strings.Split(string(before), "\n"), strings.Split(string(after), "\n"), strings.TrimSpace)
 	return []byte(strings.Join(slices.Collect(maps.Keys(changed)), "\n"))
 }
+
+// countFiles counts the changed files that were compared and those that were not read.
+func (c *Comparer) countFiles(compared map[string]bool) {
+	for _, p := range c.Files.Changed {
+		f := cmp.Or(p.New, p.Old)
+		switch {
+		case side.IsConfiguration(f):
+			c.Report.ReadFiles++
+		case compared[workspace.AbsPath(f.Name)] && !c.needsRendering[f.Name] && !sameFile(c.Old, c.New, p):
+			c.Report.ReadFiles++
+		case c.Checkout == nil && f.Rendering == nil && !sameFile(c.Old, c.New, p):
+			c.Report.UnreadFiles++
+		}
+	}
+
+	for _, out := range c.New.Workspace.Renderings() {
+		if len(bytes.TrimSpace(out.Data)) > 0 { // it may depend on files that no argument names
+			c.Report.ReadFiles++
+		}
+	}
+
+	for _, name := range c.unread {
+		if !compared[workspace.AbsPath(name)] || c.needsRendering[name] {
+			c.Report.UnreadFiles++
+		}
+	}
+}
+
+// isUnreadFile reports whether the loader took nothing from a file.
+func isUnreadFile(f *workspace.File) bool {
+	return f.Skipped && len(f.Configs) == 0
+}
+
+// sameFile reports whether both sides have a file with the same text.
+func sameFile(was, now *side.Index, p result.FilePair) bool {
+	if p.Old == nil || p.New == nil {
+		return false
+	}
+
+	bothSkipped := p.Old.Skipped && p.New.Skipped
+	knownUnchanged := p.Old.Name == p.New.Name && (p.Old.Unchanged || p.New.Unchanged)
+	if bothSkipped && knownUnchanged { // most files of a repository
+		return true
+	}
+
+	before, oldErr := was.ReadText(p.Old)
+	after, err := now.ReadText(p.New)
+	return oldErr == nil && err == nil && bytes.Equal(before, after)
+}

@@ -119,6 +119,13 @@ func (r *Result) ChangeOfHost(address string) diff.Change {
 	return r.FirstComputedChange()
 }
 
+// HasChange reports whether any change of some results matches.
+func HasChange(results []*Result, matches func(*Result, *diff.Change) bool) bool {
+	return slices.ContainsFunc(results, func(r *Result) bool {
+		return slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return matches(r, &c) })
+	})
+}
+
 // Title returns the name of the result, with its cluster if the assignment is compared under another one too.
 func (r *Result) Title() string {
 	if slices.ContainsFunc(r.Twins, func(twin *Result) bool { return twin.Cluster != r.Cluster }) {

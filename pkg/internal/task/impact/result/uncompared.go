@@ -37,13 +37,6 @@ func (u Uncompared) ReviewBecause(name, cause string) *Result {
 	return u.Advisory(name, name+" "+u.Text, "the change is harmless, because it was not compared", "")
 }
 
-// HasChange reports whether any change of some results matches.
-func HasChange(results []*Result, matches func(*Result, *diff.Change) bool) bool {
-	return slices.ContainsFunc(results, func(r *Result) bool {
-		return slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return matches(r, &c) })
-	})
-}
-
 // ChangesMeshObjects reports whether the result is about objects of Istio or of a gateway that were not evaluated.
 func (r *Result) ChangesMeshObjects() bool {
 	return slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Kind == KindFile && c.Field == ReasonMeshObject })
