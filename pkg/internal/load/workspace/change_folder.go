@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -206,7 +207,7 @@ func (c *Change) includesClusters(s *search, dir string) bool {
 			return false
 		}
 		text := textIn(c.New, name)
-		return hasEDSClusters(text) || hasCDS(text)
+		return skim.HasEDSClusters(text) || hasCDS(text)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 )
 
 // sightings are what a search knows about the files that it did not return.
@@ -80,14 +81,14 @@ func (x *leftOutFinder) addWaiting(index map[string][]waitingProxy, f *File) {
 	switch {
 	case f.template != nil && f.template.hasOutput:
 	case f.Unevaluated(), f.isNeighbour && f.hasSyntaxError():
-		if !hasEDSClusters(f.Data) {
+		if !skim.HasEDSClusters(f.Data) {
 			return
 		}
 		proxy := waitingProxy{name: f.Name, folder: x.folderOf(f.Name)}
 		if f.Unevaluated() {
 			proxy.template = f
 		}
-		for _, name := range withoutStaticClusters(x.wanted.namesIn(f.Data), f.Data) {
+		for _, name := range skim.WithoutStaticClusters(x.wanted.namesIn(f.Data), f.Data) {
 			index[name] = append(index[name], proxy)
 		}
 	case f.isWrittenConfig():

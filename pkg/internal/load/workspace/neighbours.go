@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 )
 
 // Neighbourhood is the result of a search for the files that use some others.
@@ -38,7 +39,7 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 	})
 	dir := deployment.DirectoryOf(name)
 	s.isPartner = func(text eds.FollowedFile) bool {
-		if deployment.DirectoryOf(text.Name) != dir || !hasEDSClusters(text.Source) || mentionsAny(text.Source, fileWords(name)) {
+		if deployment.DirectoryOf(text.Name) != dir || !skim.HasEDSClusters(text.Source) || mentionsAny(text.Source, fileWords(name)) {
 			return false
 		}
 		parse()
@@ -215,7 +216,7 @@ func (s *search) examine(name string, words []string, subjects func() map[string
 	c.Name, c.isEDSFile = name, holdsOnlyAssignments(data)
 	if err == nil && !c.isEDSFile {
 		c.mayReference = mayReference(name, data)
-		c.hasEDSClusters = hasEDSClusters(data)
+		c.hasEDSClusters = skim.HasEDSClusters(data)
 		c.mayLendRoutes = mayLendRoutes(data)
 		c.isPartner = s.isPartner(eds.FollowedFile{Name: name, Source: data})
 	}
@@ -310,10 +311,6 @@ func mayReference(name string, data []byte) bool {
 		return true
 	}
 	return containsAny(data, "path") && containsAny(data, "ds_config", "dsConfig", "_source", "onfigSource")
-}
-
-func hasEDSClusters(data []byte) bool {
-	return containsAny(data, "eds_cluster_config", "edsClusterConfig")
 }
 
 func containsAny(data []byte, words ...string) bool {

@@ -8,13 +8,13 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 )
 
 var errOtherAssignment = errors.New("it holds the assignment of another cluster")
@@ -82,31 +82,10 @@ func (f *focus) addSubject(file *File) {
 	}
 
 	for _, text := range append([]eds.FollowedFile{{Source: file.Data}}, file.FollowedDocs...) {
-		for word := range bytes.FieldsFuncSeq(text.Source, isSeparator) {
+		for word := range bytes.FieldsFuncSeq(text.Source, skim.IsSeparator) {
 			f.clusters[string(word)] = true
 		}
 	}
-}
-
-func isSeparator(c rune) bool { return c <= ' ' || strings.ContainsRune(`"',{}[]\`, c) }
-
-// containsWord reports whether a text has a word between separators.
-func containsWord(text []byte, word string) bool {
-	for start := 0; word != ""; start++ {
-		i := bytes.Index(text[start:], []byte(word))
-		if i < 0 {
-			return false
-		}
-
-		start += i
-		end := start + len(word)
-		startsWord := start == 0 || isSeparator(rune(text[start-1]))
-		endsWord := end == len(text) || isSeparator(rune(text[end]))
-		if startsWord && endsWord {
-			return true
-		}
-	}
-	return false
 }
 
 // entry returns a path that is equal for all names of one entry in a directory. Two links to one file stay apart, because each

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 )
 
 // folder is a directory with its role directories, in which some assignments look for their clusters by name. They look no further
@@ -76,7 +77,7 @@ func (d *folder) add(f *File, titles []string) {
 
 func (d *folder) addName(name string) {
 	d.names[name] = true
-	if strings.ContainsFunc(name, isSeparator) {
+	if strings.ContainsFunc(name, skim.IsSeparator) {
 		d.phrases = append(d.phrases, name)
 	}
 }
@@ -93,25 +94,25 @@ func unpairedNames(f *File) (names []string) {
 // mayAskByName reports whether a text may have one of the clusters that are sought in its folder.
 func (s *search) mayAskByName(text eds.FollowedFile) bool {
 	home := s.folders[s.folderOf(text.Name)]
-	return home != nil && hasEDSClusters(text.Source) && home.hasNameIn(text.Source)
+	return home != nil && skim.HasEDSClusters(text.Source) && home.hasNameIn(text.Source)
 }
 
 func (d *folder) hasNameIn(text []byte) bool {
-	for word := range bytes.FieldsFuncSeq(text, isSeparator) {
+	for word := range bytes.FieldsFuncSeq(text, skim.IsSeparator) {
 		if d.names[string(word)] {
 			return true
 		}
 	}
-	return slices.ContainsFunc(d.phrases, func(name string) bool { return containsWord(text, name) })
+	return slices.ContainsFunc(d.phrases, func(name string) bool { return skim.ContainsWord(text, name) })
 }
 
 func (d *folder) namesIn(text []byte) (names []string) {
-	for word := range bytes.FieldsFuncSeq(text, isSeparator) {
+	for word := range bytes.FieldsFuncSeq(text, skim.IsSeparator) {
 		if d.names[string(word)] {
 			names = append(names, string(word))
 		}
 	}
-	phrases := slices.DeleteFunc(slices.Clone(d.phrases), func(name string) bool { return !containsWord(text, name) })
+	phrases := slices.DeleteFunc(slices.Clone(d.phrases), func(name string) bool { return !skim.ContainsWord(text, name) })
 	return grouping.Distinct(append(names, phrases...))
 }
 

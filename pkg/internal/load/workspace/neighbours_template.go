@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -121,7 +122,7 @@ func (s *search) withoutContested(files []*File) []*File {
 		if home.hasNamedFile {
 			continue
 		}
-		for word := range bytes.FieldsFuncSeq(textIn(s.config.Input.Tree, f.Name), isSeparator) {
+		for word := range bytes.FieldsFuncSeq(textIn(s.config.Input.Tree, f.Name), skim.IsSeparator) {
 			isContested[request{home.path, string(word)}] = home.names[string(word)]
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 )
 
 // isClaimed reports whether a place for a path such as ./eds.yaml belongs to another deployment, so that an example whose own file
@@ -19,7 +20,7 @@ func (w *Workspace) isClaimed(from, name, place string, data []byte) bool {
 	}
 
 	referrer, err := w.readRegular(from)
-	isMentioned := func(r *eds.Resource) bool { return containsWord(referrer, r.Name) }
+	isMentioned := func(r *eds.Resource) bool { return skim.ContainsWord(referrer, r.Name) }
 	if err != nil || slices.ContainsFunc(w.loader(Profile{}).Load(place, data, false).Resources, isMentioned) {
 		return false
 	}
@@ -27,6 +28,6 @@ func (w *Workspace) isClaimed(from, name, place string, data []byte) bool {
 	entries, _ := w.config.Input.Tree.ReadDir(path.Dir(place)) // a directory that cannot be listed claims nothing
 	return slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
 		text, _ := readRegular(w.config.Input.Tree, path.Join(path.Dir(place), entry.Name()), maxNeighbourBytes)
-		return hasConfigExtension(entry.Name()) && hasEDSClusters(text) && containsAny(text, path.Base(place))
+		return hasConfigExtension(entry.Name()) && skim.HasEDSClusters(text) && containsAny(text, path.Base(place))
 	})
 }

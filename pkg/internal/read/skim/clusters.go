@@ -1,4 +1,4 @@
-package workspace
+package skim
 
 import (
 	"bytes"
@@ -8,19 +8,24 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
+// HasEDSClusters reports whether a text has the settings of an EDS cluster.
+func HasEDSClusters(text []byte) bool {
+	return bytes.Contains(text, []byte("eds_cluster_config")) || bytes.Contains(text, []byte("edsClusterConfig"))
+}
+
 // inlineAssignment finds the name of a load_assignment in YAML or JSON.
 var inlineAssignment = regexp.MustCompile(`load_?[aA]ssignment"?:[\s{]*"?cluster_?[nN]ame"?:\s*["']?([^\s"',}]+)`)
 
-// withoutStaticClusters removes the names for which a text that cannot be parsed has hosts of its own. A name stays if an EDS
+// WithoutStaticClusters removes the names for which a text that cannot be parsed has hosts of its own. A name stays if an EDS
 // cluster has it too, because a template may choose between the two.
-func withoutStaticClusters(names []string, text []byte) []string {
+func WithoutStaticClusters(names []string, text []byte) []string {
 	isInline := grouping.Set(inlineAssignment.FindAllSubmatch(text, -1), func(match [][]byte) string { return string(match[1]) })
 	if len(isInline) == 0 {
 		return names
 	}
 
 	served := edsClusterText(text)
-	return slices.DeleteFunc(names, func(name string) bool { return isInline[name] && !containsWord(served, name) })
+	return slices.DeleteFunc(names, func(name string) bool { return isInline[name] && !ContainsWord(served, name) })
 }
 
 // edsClusterText returns the lines of the EDS clusters in a text. A cluster ends where the indentation decreases.
@@ -33,7 +38,7 @@ func edsClusterText(text []byte) []byte {
 
 	var found []byte
 	for i := 0; i < len(lines); i++ {
-		if !hasEDSClusters(lines[i]) {
+		if !HasEDSClusters(lines[i]) {
 			continue
 		}
 

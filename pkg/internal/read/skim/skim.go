@@ -1,0 +1,30 @@
+// Package skim answers questions about a text without parsing it. The search for bootstraps uses it to choose the files that are
+// worth parsing, and for templates, which cannot be parsed.
+package skim
+
+import (
+	"bytes"
+	"strings"
+)
+
+// IsSeparator reports whether a character ends a word in YAML or JSON.
+func IsSeparator(c rune) bool { return c <= ' ' || strings.ContainsRune(`"',{}[]\`, c) }
+
+// ContainsWord reports whether a text has a word between separators.
+func ContainsWord(text []byte, word string) bool {
+	for start := 0; word != ""; start++ {
+		i := bytes.Index(text[start:], []byte(word))
+		if i < 0 {
+			return false
+		}
+
+		start += i
+		end := start + len(word)
+		startsWord := start == 0 || IsSeparator(rune(text[start-1]))
+		endsWord := end == len(text) || IsSeparator(rune(text[end]))
+		if startsWord && endsWord {
+			return true
+		}
+	}
+	return false
+}
