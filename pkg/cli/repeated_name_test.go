@@ -8,10 +8,9 @@ import (
 	"google.golang.org/grpc"
 )
 
-// asUnfilteredServer returns the source of a server that answers each request with all resources of its type, as they are listed.
-func (s resourceSet) asUnfilteredServer(t *testing.T) string {
+// serveByType returns the source of a server that answers the first request for each type, whichever names it has.
+func serveByType(t *testing.T, respond func(typeURL string) *discoveryv3.DiscoveryResponse) string {
 	t.Helper()
-	resources := s.decoded(t)
 	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
 		for {
 			request := &discoveryv3.DiscoveryRequest{}
@@ -21,20 +20,28 @@ func (s resourceSet) asUnfilteredServer(t *testing.T) string {
 			if request.GetResponseNonce() != "" {
 				continue
 			}
-
-			response := &discoveryv3.DiscoveryResponse{TypeUrl: request.GetTypeUrl(), VersionInfo: "1", Nonce: "1"}
-			for _, r := range resources {
-				if r.Any.GetTypeUrl() == request.GetTypeUrl() {
-					response.Resources = append(response.Resources, r.Any)
-				}
-			}
-			if err := stream.SendMsg(response); err != nil {
+			if err := stream.SendMsg(respond(request.GetTypeUrl())); err != nil {
 				return err
 			}
 		}
 	})
 	t.Cleanup(stop)
 	return "xds://" + address
+}
+
+// asUnfilteredServer returns the source of a server that answers each request with all resources of its type, as they are listed.
+func (s resourceSet) asUnfilteredServer(t *testing.T) string {
+	t.Helper()
+	resources := s.decoded(t)
+	return serveByType(t, func(typeURL string) *discoveryv3.DiscoveryResponse {
+		response := sotw(typeURL, "1", "1")
+		for _, r := range resources {
+			if r.Any.GetTypeUrl() == typeURL {
+				response.Resources = append(response.Resources, r.Any)
+			}
+		}
+		return response
+	})
 }
 
 func TestServerRepeatsAName(t *testing.T) {

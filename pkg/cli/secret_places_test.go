@@ -15,7 +15,6 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/anypb"
 	"sigs.k8s.io/yaml"
@@ -174,29 +173,15 @@ func (p secretPlace) serve(t *testing.T) string {
 		t.Fatal(err)
 	}
 	cluster := &clusterv3.Cluster{Name: "api", Metadata: &corev3.Metadata{TypedFilterMetadata: map[string]*anypb.Any{"copy": packed}}}
-	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
-		for {
-			request := &discoveryv3.DiscoveryRequest{}
-			if err := stream.RecvMsg(request); err != nil {
-				return err
-			}
-			if request.GetResponseNonce() != "" {
-				continue
-			}
-			response := sotw(request.GetTypeUrl(), "1", "1")
-			if strings.HasSuffix(request.GetTypeUrl(), ".Listener") {
-				response = sotw(request.GetTypeUrl(), "1", "1", listener)
-			}
-			if strings.HasSuffix(request.GetTypeUrl(), ".Cluster") {
-				response = sotw(request.GetTypeUrl(), "1", "1", cluster)
-			}
-			if err := stream.SendMsg(response); err != nil {
-				return err
-			}
+	return serveByType(t, func(typeURL string) *discoveryv3.DiscoveryResponse {
+		switch {
+		case strings.HasSuffix(typeURL, ".Listener"):
+			return sotw(typeURL, "1", "1", listener)
+		case strings.HasSuffix(typeURL, ".Cluster"):
+			return sotw(typeURL, "1", "1", cluster)
 		}
+		return sotw(typeURL, "1", "1")
 	})
-	t.Cleanup(stop)
-	return "xds://" + address
 }
 
 // TestSecretPlaces crosses every kind of place that can hold a secret with every format of the commands that describe it.
