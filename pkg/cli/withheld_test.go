@@ -140,6 +140,34 @@ func TestGateReviewsSiblingThatItHasNotCompared(t *testing.T) {
 	expectRun(t, exit.OK, "192.0.2.9", "diff", invalid.atAddress(t, cacheInADSMode), server, "--name=cart", "--gate=strict", shortWait)
 }
 
+func TestGateSaysThatItHasNotReadSiblings(t *testing.T) {
+	t.Parallel()
+	saved := saveIn(t, t.TempDir(), "cart.yaml", expectRun(t, exit.OK, "", "fetch", cartAndSearch().atAddress(t, ordinaryADS), "cart", "--with-clusters"))
+	changed := cartAndSearch().with("192.0.2.1", "192.0.2.9")
+
+	invalid := changed.with("192.0.2.2", "db.internal").atAddress(t, ordinaryADS)
+	expectRun(t, exit.OK, `PASS.*not checked: the server's other assignments.*"search".*--name`, "diff", saved, "xds://"+invalid+"/cart", "--gate=strict")
+	expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, "xds://"+invalid, "--name=cart", "--gate=strict")
+
+	for name, tt := range map[string]struct {
+		resources resourceSet
+		kind      serverKind
+	}{
+		"unchanged":     {cartAndSearch(), ordinaryADS},
+		"only one":      {resourceSet(edsCluster("cart", "192.0.2.9")), ordinaryADS},
+		"own stream":    {changed.with("cds name: search, "+edsOverADS, "cds name: search, "+edsFrom("xds")), ordinaryADS},
+		"sent together": {changed, cacheInADSMode},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			screen, code := screenOf(t, "diff", saved, "xds://"+tt.resources.atAddress(t, tt.kind)+"/cart", "--gate=strict", "--timeout=50s")
+			if code != exit.OK || strings.Contains(screen, "not checked") {
+				t.Errorf("exit code %d:\n%s", code, screen)
+			}
+		})
+	}
+}
+
 // A server that lists at once but is slow for names would start again if names were added.
 func TestNoNamesAreAddedForSlowServer(t *testing.T) {
 	t.Parallel()

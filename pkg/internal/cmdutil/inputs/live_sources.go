@@ -350,6 +350,15 @@ func (set *Set) UnreadTypes() (nouns []string) {
 	return slices.Compact(nouns)
 }
 
+// UnreadSiblings returns those of source.Fetched for an input, which need not be a control plane.
+func (set *Set) UnreadSiblings(name string) []string {
+	in := set.Live[name]
+	if in == nil || in.Fetched == nil {
+		return nil
+	}
+	return in.Fetched.UnreadSiblings
+}
+
 // readClient reads an Envoy or a gRPC process.
 func (set *Set) readClient(ctx context.Context, say *connect.Remarks, in *Live) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, set.options.Live.Timeout)

@@ -230,6 +230,10 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		subsets, notes := report.UncheckedSubsets()
 		unchecked = slices.Concat(unchecked, proxies, subsets)
 		report.Notes = append(report.Notes, notes...)
+
+		siblings, notes := report.UncheckedSiblings(r.inputs.UnreadSiblings(r.sides[1].name))
+		unchecked = slices.Concat(unchecked, siblings)
+		report.Notes = append(report.Notes, notes...)
 	}
 	if r.maxLoad.IsSet {
 		loads, notes := report.UncheckedLoads()

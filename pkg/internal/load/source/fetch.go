@@ -43,6 +43,8 @@ type Fetched struct {
 	HasTargets bool
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
 	NotTargets []served.Missing
+	// UnreadSiblings are the assignments that were not requested, although an error in them can keep Envoy from applying the named ones.
+	UnreadSiblings []string
 
 	// Unconnected is set if the time ran out before any request could be sent.
 	Unconnected *xds.StreamError
@@ -188,6 +190,7 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 		f.Served = f.set
 	} else if !isGRPC {
 		f.allClusters = f.knownClusters()
+		f.UnreadSiblings = f.unreadSiblings()
 	}
 	if f.HasTargets {
 		names := f.set.AssignmentNames()

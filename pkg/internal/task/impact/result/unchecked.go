@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -84,4 +85,16 @@ func (report *Report) UncheckedProxies() (unchecked []string, notes diag.Notes) 
 	}
 	files := grouping.Map(all, func(l workspace.LeftOut) string { return l.File })
 	return grouping.Distinct(files), workspace.LeftOutNotes(all)
+}
+
+// UncheckedSiblings says that a change may not be applied because of assignments that were not requested from the server, for
+// gate.Policy.Unchecked. The note says how to check them.
+func (report *Report) UncheckedSiblings(unread []string) (unchecked []string, notes diag.Notes) {
+	mayAffectRequests := func(_ *Result, c *diff.Change) bool { return c.Effect != diff.NoEffect }
+	if len(unread) == 0 || !HasChange(report.Results, mayAffectRequests) {
+		return nil, nil
+	}
+
+	const format = "an error in another assignment, such as %q, can keep Envoy from applying this change; to check that, give only the server's address, and pass --name"
+	return []string{"the server's other assignments"}, diag.Notes{diag.Notef("siblings-unchecked", format, unread[0])}
 }

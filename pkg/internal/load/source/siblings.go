@@ -1,0 +1,32 @@
+package source
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+)
+
+// unreadSiblings returns the assignments that Envoy would get in one response with the named ones, but that have not come.
+func (f *fetch) unreadSiblings() []string {
+	overADS := map[string]bool{}
+	for _, c := range f.edsClusters() {
+		if c.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil {
+			overADS[envoyapi.EDSName(c)] = true
+		}
+	}
+	if !slices.ContainsFunc(f.Assignments, func(h Held) bool { return overADS[h.Name] }) {
+		return nil
+	}
+
+	for _, h := range f.Assignments {
+		delete(overADS, h.Name)
+		if h.Assignment == nil {
+			continue
+		}
+		for _, sibling := range h.Assignment.Response.Sent { // a server may send more than was named
+			delete(overADS, sibling.Name)
+		}
+	}
+	return slices.Sorted(maps.Keys(overADS))
+}
