@@ -60,6 +60,24 @@ func TestMemberOfCompositeClusterIsNotIdle(t *testing.T) {
 	checkLoadVerdicts(t, []verdictCase{{"composite", site("1", "2", "3"), site("1"), "fail load x3"}})
 }
 
+// Envoy sends every request to web if its server defines front as an aggregate of that cluster.
+func TestClusterBesideUnreadClusterIsNotIdle(t *testing.T) {
+	t.Parallel()
+	site := func(routes string, hosts ...string) fileSet {
+		f := withEDS(routes, "", group(zoneA, hosts...))
+		f["e.yaml"] = strings.Replace(f["e.yaml"], "dynamic_resources: {", "dynamic_resources: {cds_config: {ads: {}}, ", 1)
+		return f
+	}
+	shrinks := func(name, routes, want string) verdictCase {
+		return verdictCase{name, site(routes, "1", "2", "3"), site(routes, "1"), want}
+	}
+	checkLoadVerdicts(t, []verdictCase{
+		shrinks("route", to("/", "cluster: front"), "fail load x3"),
+		shrinks("mirror", to("/", "cluster: xds, request_mirror_policies: [{cluster: front}]"), "fail load x3"),
+		shrinks("all clusters known", to("/", "cluster: xds"), "pass"),
+	})
+}
+
 func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
 	t.Parallel()
 	withProd := func(hosts ...string) fileSet {

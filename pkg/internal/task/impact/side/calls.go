@@ -20,6 +20,8 @@ import (
 type calls struct {
 	toAnyCluster bool
 	clusters     []string
+	// toUnreadCluster is set if a route or a call names a cluster that may be defined outside the input.
+	toUnreadCluster bool
 }
 
 func findCalls(s *Index, p *Proxy) (found calls) {
@@ -39,9 +41,12 @@ func findCalls(s *Index, p *Proxy) (found calls) {
 
 	isDefined := func(name string) bool { return p.Assignment(name) != nil }
 	names := slices.AppendSeq(slices.Clone(found.clusters), maps.Keys(p.routed()))
-	undefined := strings.Join(slices.DeleteFunc(names, isDefined), " ")
+	undefined := slices.DeleteFunc(names, isDefined)
+	found.toUnreadCluster = slices.ContainsFunc(undefined, func(name string) bool { return !p.Lacks(name) })
+
+	undefinedText := strings.Join(undefined, " ")
 	for file := range files {
-		found.toAnyCluster = found.toAnyCluster || s.HasVariable(file, undefined)
+		found.toAnyCluster = found.toAnyCluster || s.HasVariable(file, undefinedText)
 	}
 	return found
 }

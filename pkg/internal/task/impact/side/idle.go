@@ -108,6 +108,8 @@ func (p *Proxy) maySendTo(cluster string) bool {
 		return true
 	case p.LacksListeners() && !p.HasAllSenders() && !p.hasRouteTo(cluster): // the server may have more listeners than the input
 		return true
+	case p.calls().toUnreadCluster: // it may be an aggregate cluster
+		return true
 	}
 	return p.MayCall(cluster)
 }
