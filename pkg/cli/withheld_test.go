@@ -145,9 +145,11 @@ func TestGateSaysThatItHasNotReadSiblings(t *testing.T) {
 	saved := saveIn(t, t.TempDir(), "cart.yaml", expectRun(t, exit.OK, "", "fetch", cartAndSearch().atAddress(t, ordinaryADS), "cart", "--with-clusters"))
 	changed := cartAndSearch().with("192.0.2.1", "192.0.2.9")
 
-	invalid := changed.with("192.0.2.2", "db.internal").atAddress(t, ordinaryADS)
-	expectRun(t, exit.OK, `PASS.*not checked: the server's other assignments.*"search".*--name`, "diff", saved, "xds://"+invalid+"/cart", "--gate=strict")
-	expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, "xds://"+invalid, "--name=cart", "--gate=strict")
+	invalid := changed.with("192.0.2.2", "db.internal")
+	for _, server := range []string{"xds://" + invalid.atAddress(t, ordinaryADS), invalid.asUnfilteredServer(t)} {
+		expectRun(t, exit.OK, `PASS.*not checked: the server's other assignments.*"search".*--name`, "diff", saved, server+"/cart", "--gate=strict")
+		expectRun(t, exit.Findings, "REVIEW.*search", "diff", saved, server, "--name=cart", "--gate=strict")
+	}
 
 	for name, tt := range map[string]struct {
 		resources resourceSet

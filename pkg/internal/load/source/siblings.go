@@ -7,7 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
-// unreadSiblings returns the assignments that Envoy would get in one response with the named ones, but that have not come.
+// unreadSiblings returns the assignments that Envoy would get in one response with the named ones, but that edsctl has not asked for.
 func (f *fetch) unreadSiblings() []string {
 	overADS := map[string]bool{}
 	for _, c := range f.edsClusters() {
@@ -21,11 +21,13 @@ func (f *fetch) unreadSiblings() []string {
 
 	for _, h := range f.Assignments {
 		delete(overADS, h.Name)
-		if h.Assignment == nil {
+		if h.Assignment == nil || h.Assignment.Response == nil {
 			continue
 		}
-		for _, sibling := range h.Assignment.Response.Sent { // a server may send more than was named
-			delete(overADS, sibling.Name)
+		for _, sibling := range h.Assignment.Response.Sent { // edsctl adds names for a cache in ADS mode
+			if !sibling.Response.Unrequested { // the others are only decoded
+				delete(overADS, sibling.Name)
+			}
 		}
 	}
 	return slices.Sorted(maps.Keys(overADS))
