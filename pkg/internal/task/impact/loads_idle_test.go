@@ -78,6 +78,30 @@ func TestClusterBesideUnreadClusterIsNotIdle(t *testing.T) {
 	})
 }
 
+// A dump does not show that name_regex has removed the listener and the routes that lead to a cluster.
+func TestClusterWithoutRouteInDumpIsNotIdle(t *testing.T) {
+	t.Parallel()
+	const (
+		api       = `"@type": type.googleapis.com/envoy.`
+		bootstrap = "node: {id: a, cluster: a}, dynamic_resources: {lds_config: {path_config_source: {path: /lds.yaml}}}"
+	)
+	dump := func(routes string, hosts ...string) fileSet {
+		blue := "{cluster: {" + api + "config.cluster.v3.Cluster, " + cluster("blue", "", group("", hosts...))[1:] + "}"
+		green := "{cluster: {" + api + "config.cluster.v3.Cluster, " + cluster("green", "", group("", "9"))[1:] + "}"
+		config := "{" + api + `config.route.v3.RouteConfiguration, name: r, virtual_hosts: [{name: all, domains: ["*"], routes: [` + routes + "]}]}"
+		return configDump(bootstrap,
+			"{"+api+"admin.v3.ClustersConfigDump, dynamic_active_clusters: ["+blue+", "+green+"]}",
+			"{"+api+"admin.v3.RoutesConfigDump, dynamic_route_configs: [{route_config: "+config+"}]}")
+	}
+	shrinks := func(name, routes, want string) verdictCase {
+		return verdictCase{name, dump(routes, "1", "2", "3"), dump(routes, "1"), want}
+	}
+	checkLoadVerdicts(t, []verdictCase{
+		shrinks("no route", to("/", "cluster: green"), "fail load x3"),
+		shrinks("weight of 0", withBlueWeight(", weight: 0", ""), "pass"),
+	})
+}
+
 func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
 	t.Parallel()
 	withProd := func(hosts ...string) fileSet {
