@@ -140,6 +140,9 @@ func (s *grpcControl) StreamAggregatedResources(stream discoveryv3.AggregatedDis
 			}
 			continue
 		}
+		if len(request.ResourceNames) == 0 { // a channel that is being closed unsubscribes
+			continue
+		}
 		response, err := around(c, request)
 		if err != nil {
 			return err
