@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -241,6 +242,7 @@ func FuzzSplit(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(seed, "https://[::1]:80/a/../b?c=d#e", "x: 1")
+	f.Add(slices.Concat(seed, seed), "/a", "x: 1")
 	f.Fuzz(func(t *testing.T, data []byte, target, header string) {
 		r, requestErr := ParseRequest(target)
 		h, headerErr := ParseHeader(header)
@@ -251,6 +253,9 @@ func FuzzSplit(f *testing.F) {
 		r.Headers = []Header{h}
 		table := NewTable(deployment.Chains(nil, []eds.RouteConfig{{Message: config}}, nil))
 		found, err := table.Find(r, "")
+		if r.Host == "" && errors.Is(err, ErrNoHost) { // a bare path needs a single virtual host
+			return
+		}
 		if err != nil {
 			t.Fatal(err)
 		}
