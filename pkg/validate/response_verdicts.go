@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
@@ -97,7 +98,7 @@ func (r recipient) reach(f *Fault) reach {
 }
 
 func usesADS(c *eds.Cluster) bool {
-	return c != nil && c.Message.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
+	return c != nil && envoyapi.UsesADS(c.Message)
 }
 
 // applyFirst gives an accepted resource the verdict that follows from the first fault to affect it.

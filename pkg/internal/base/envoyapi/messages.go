@@ -28,3 +28,8 @@ func SourceFile(source *corev3.ConfigSource) string {
 func EDSName(c *clusterv3.Cluster) string {
 	return cmp.Or(c.GetEdsClusterConfig().GetServiceName(), c.GetName())
 }
+
+// UsesADS reports whether a cluster, which may be nil, asks for its assignment over ADS.
+func UsesADS(c *clusterv3.Cluster) bool {
+	return c.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
+}

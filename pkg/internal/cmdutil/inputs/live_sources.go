@@ -350,7 +350,7 @@ func (set *Set) UnreadTypes() (nouns []string) {
 	return slices.Compact(nouns)
 }
 
-// UnreadSiblings returns those of source.Fetched for an input, which need not be a control plane.
+// UnreadSiblings returns source.Fetched.UnreadSiblings for a control plane, and nil for any other input.
 func (set *Set) UnreadSiblings(name string) []string {
 	in := set.Live[name]
 	if in == nil || in.Fetched == nil {

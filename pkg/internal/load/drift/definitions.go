@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
@@ -181,7 +182,7 @@ func (c *clusterConfig) mayComeFrom(written *servedCluster) bool {
 	switch {
 	case c.definition == nil:
 		return false
-	case c.viaCDS && usesADS(c.definition.Message): // a server that reads the file replaces its source of endpoints
+	case c.viaCDS && envoyapi.UsesADS(c.definition.Message): // a server that reads the file replaces its source of endpoints
 		return true
 	}
 	return newConfig(&eds.Cluster{Message: written.message}).kind == c.kind

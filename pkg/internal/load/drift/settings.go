@@ -111,7 +111,7 @@ func (c settingsComparison) compare() settingsResult {
 	if c.served.isReduced {
 		held = source.AsInConfigDump(held)
 	}
-	if c.served.isRelayed && usesADS(held) {
+	if c.served.isRelayed && envoyapi.UsesADS(held) {
 		adoptSource(held, c.served.message)
 	}
 	for _, change := range diff.Compare(diff.Pair{Old: alone(c.served.message), New: alone(held)}).Changes {
@@ -134,10 +134,6 @@ func adoptSource(held, written *clusterv3.Cluster) {
 		return
 	}
 	held.EdsClusterConfig.EdsConfig = written.GetEdsClusterConfig().GetEdsConfig()
-}
-
-func usesADS(m *clusterv3.Cluster) bool {
-	return m.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
 }
 
 // opaqueFields returns the fields that hold a type that edsctl cannot decode, or a TypedStruct, which Envoy rewrites when it

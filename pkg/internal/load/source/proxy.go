@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -94,7 +95,7 @@ func (p *Proxy) undefinedClusters() (names []string) {
 
 // hasStaticADSCluster reports whether a cluster of the bootstrap requests an assignment over ADS.
 func (p *Proxy) hasStaticADSCluster(assignment string) bool {
-	return p.static[assignment].GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
+	return envoyapi.UsesADS(p.static[assignment])
 }
 
 // Attach gives the assignments of a response the proxy's context.

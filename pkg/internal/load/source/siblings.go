@@ -11,7 +11,7 @@ import (
 func (f *fetch) unreadSiblings() []string {
 	overADS := map[string]bool{}
 	for _, c := range f.edsClusters() {
-		if c.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil {
+		if envoyapi.UsesADS(c) {
 			overADS[envoyapi.EDSName(c)] = true
 		}
 	}

@@ -46,7 +46,7 @@ func (c cluster) after(a answer) cluster {
 }
 
 func (c cluster) usesADS() bool {
-	return c.message.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
+	return envoyapi.UsesADS(c.message)
 }
 
 // clusterSet holds the clusters that the client has from CDS.

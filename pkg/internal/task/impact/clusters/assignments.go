@@ -64,14 +64,13 @@ func (c *Comparer) compareAssignment(u *update) (*result.Result, error) {
 	if u.AbandonedBy != "" {
 		reviewAbandoned(r, u.AbandonedBy, u.Pair)
 	}
-	mayAffectRequests := slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect })
 	switch {
 	case err != nil:
 		return r, err
 	case u.New == nil && c.movesToServer(u.Old): // the change of its cluster gets a review
 	case u.New == nil:
 		c.checkUnused(r, u.Old)
-	case u.Old != nil && mayAffectRequests:
+	case u.Old != nil && r.MayAffectRequests():
 		u.proxies = match.ProxyPair{Old: c.Old.ProxyOf[u.OldUse.Deployment], New: c.New.ProxyOf[u.NewUse.Deployment]}
 		c.setOldSiblingsAside(u)
 		c.checkChanges(r, u)

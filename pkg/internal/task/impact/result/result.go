@@ -126,6 +126,11 @@ func HasChange(results []*Result, matches func(*Result, *diff.Change) bool) bool
 	})
 }
 
+// MayAffectRequests reports whether a result has a change that can affect requests.
+func (r *Result) MayAffectRequests() bool {
+	return slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Effect != diff.NoEffect })
+}
+
 // Title returns the name of the result, with its cluster if the assignment is compared under another one too.
 func (r *Result) Title() string {
 	if slices.ContainsFunc(r.Twins, func(twin *Result) bool { return twin.Cluster != r.Cluster }) {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -90,8 +89,7 @@ func (report *Report) UncheckedProxies() (unchecked []string, notes diag.Notes) 
 // UncheckedSiblings says that a change may not be applied because of assignments that were not requested from the server, for
 // gate.Policy.Unchecked. The note says how to check them.
 func (report *Report) UncheckedSiblings(unread []string) (unchecked []string, notes diag.Notes) {
-	mayAffectRequests := func(_ *Result, c *diff.Change) bool { return c.Effect != diff.NoEffect }
-	if len(unread) == 0 || !HasChange(report.Results, mayAffectRequests) {
+	if len(unread) == 0 || !slices.ContainsFunc(report.Results, (*Result).MayAffectRequests) {
 		return nil, nil
 	}
 

@@ -106,7 +106,7 @@ func (p *Proxy) maySendTo(cluster string) bool {
 		return true
 	case p.HasUnknownRoutes():
 		return true
-	case p.LacksListeners() && !p.hasRouteTo(cluster): // the server may have more listeners than the input, even than a filtered dump
+	case p.LacksListeners() && !p.hasRouteTo(cluster): // the server may have more listeners than the input, and a dump may be filtered
 		return true
 	case p.calls().toUnreadCluster: // it may be an aggregate cluster
 		return true
