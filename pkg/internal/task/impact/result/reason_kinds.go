@@ -14,7 +14,7 @@ const (
 	// compare a proxy with an EDS file. This review is advisory unless the shift is above `--max-shift`.
 	//
 	// Advisory REVIEW: the shift is within `--max-shift` for idle hosts, but above it with the shares that `least_request` gives
-	// [under load](model.md#shares-under-load).
+	// [under load](shares.md#shares-under-load).
 	ReasonShift = "shift"
 	// FAIL: a host's load grows by a larger factor than `--max-load` allows.
 	//
@@ -22,7 +22,7 @@ const (
 	// for that cluster, it mentions the load there instead.
 	//
 	// Advisory REVIEW: the factor is within `--max-load` for idle hosts, but above it with the shares that `least_request` gives
-	// [under load](model.md#shares-under-load).
+	// [under load](shares.md#shares-under-load).
 	ReasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
 	//
