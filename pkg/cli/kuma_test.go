@@ -61,10 +61,7 @@ func kumaBootstrapFor(t *testing.T, server string) string {
 func TestNoCommandRegistersADataplane(t *testing.T) {
 	t.Parallel()
 	resources := shopResources(socketListener)
-	cluster := strings.TrimPrefix(inlineCluster("local", "STATIC", "192.0.2.50"), "cds ")
-	listener := strings.Replace(socketListener, rdsSource, "route_config: {}", 1)
-	const usesADS = "dynamic_resources: {cds_config: {ads: {}}, ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: local}}]}}"
-	dump := dumpOf(t, "{node: "+kumaNode+", "+usesADS+"}", cluster, listener, "EndpointsConfigDump")
+	dump := dumpWithNode(t, kumaNode)
 	token := saveIn(t, t.TempDir(), "token", "t0ken")
 
 	for line, code := range map[string]int{

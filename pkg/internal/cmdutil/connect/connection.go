@@ -80,9 +80,9 @@ func (c Connector) Subscription(
 	if err != nil {
 		return nil, err
 	}
-	options, kumaNotes := source.AdaptToKuma(c.as, conn.Options)
+	options, nodeNotes := source.AsReader(c.as, conn.Options)
 	say.notes(conn.notes)
-	say.notes(kumaNotes)
+	say.notes(nodeNotes)
 
 	s := &source.Server{Options: options, Names: names, Preset: c.as, Proxy: source.NewProxy(options.Node, conn.envoyBootstrap), SkipRouting: !withRouting}
 	s.Focus, _ = c.FlagSet.GetString("name") // in fetch and watch it is a list, and among the names

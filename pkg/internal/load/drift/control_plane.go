@@ -59,7 +59,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
 	}
-	o, notes := source.AdaptToKuma(cp.Preset, o)
+	o, notes := source.AsReader(cp.Preset, o)
 	for _, text := range notes {
 		s.note(text)
 	}

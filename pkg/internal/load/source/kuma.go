@@ -5,15 +5,10 @@ import (
 	"regexp"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
-
-// dataplaneKey is the node metadata in which kuma-dp sends its Dataplane. Kuma adds that to the mesh, even if its host is
-// stopped. Soon after the stream ends it deletes the Dataplane, even one that was registered by other means.
-const dataplaneKey = "dataplane.resource"
 
 // kumaKey matches the keys of the node metadata that kuma-dp sets. Other control planes use names such as dataplane.region.
 var kumaKey = regexp.MustCompile(`^dataplane\.(admin|appProbeProxy|dns|proxyType|readinessReporter|resource|token)(\.|$)`)
@@ -27,23 +22,6 @@ func IsKuma(preset string, node *corev3.Node) bool {
 		}
 	}
 	return preset == "kuma"
-}
-
-// AdaptToKuma returns options whose token Kuma can read and whose node registers no Dataplane, with notes for the user.
-// Every node must pass through it before it is sent to a server.
-func AdaptToKuma(preset string, o xds.Options) (_ xds.Options, notes []string) {
-	if !IsKuma(preset, o.Node) {
-		return o, nil
-	}
-
-	o.Dial.RawToken = true
-	if _, hasDataplane := o.Node.GetMetadata().GetFields()[dataplaneKey]; !hasDataplane {
-		return o, nil
-	}
-
-	o.Node = proto.CloneOf(o.Node)
-	delete(o.Node.Metadata.Fields, dataplaneKey)
-	return o, []string{"the node's " + dataplaneKey + " is not sent, because Kuma would register that Dataplane and later delete it; Kuma must already have it"}
 }
 
 // checkNodeIsFree returns the error that ends a watch whose node id another client has. If the watch retried, it would take
