@@ -89,6 +89,29 @@ func TestNoCommandRegistersADataplane(t *testing.T) {
 	}
 }
 
+func TestCopyOfKumaProxyIsGuarded(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ node, flag string }{
+		"its Dataplane":  {kumaNode, "--with-clusters"},
+		"only its token": {"{id: edsctl, cluster: edge, metadata: {dataplane.token: t0ken}}", "--with-listeners"},
+		"only a flag":    {"{id: edsctl, cluster: edge}", "--with-clusters --as=kuma"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := shopResources(socketListener).asServer(t, ordinaryADS)
+			bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "{id: edsctl, cluster: edge}", tt.node)
+			text := expectRun(t, exit.OK, "dataplane.proxyType", append(strings.Fields("fetch "+tt.flag), bootstrap)...)
+			if strings.Count(text, "dataplane.") != 1 {
+				t.Errorf("the copy has other metadata:\n%s", text)
+			}
+
+			saved := saveIn(t, t.TempDir(), "saved.yaml", text)
+			expectRun(t, exit.Usage, "--allow-lockout", "status", saved, "--against", server, "--plaintext")
+			expectRun(t, exit.Usage, "--allow-lockout", "why", saved, server, "--plaintext")
+		})
+	}
+}
+
 func TestUnreadableTokenLeadsToItsFlag(t *testing.T) {
 	t.Parallel()
 	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return errUnreadableToken }))

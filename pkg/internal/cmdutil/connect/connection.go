@@ -106,6 +106,7 @@ func (c Connector) Subscription(
 			say.Note(text)
 		}
 	}
+	s.Proxy.IsKuma = source.IsKuma(c.as, conn.Node)
 	s.Proxy.Subscriptions.Overrides = c.overrides()
 	s.Proxy.Subscriptions.SelectServer(conn.Dial.Target)
 	say.notes(s.Prepare())

@@ -72,7 +72,11 @@ func (d *dump) build(s *Snapshot, needed []string) *adminv3.ConfigDump {
 	out := &adminv3.ConfigDump{}
 	if bootstrap != nil {
 		d.addNeeded(bootstrap, append(needed, bootstrap.LocalClusterName))
-		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: d.savedBootstrap(bootstrap)}))
+		saved := d.savedBootstrap(bootstrap)
+		if node := bootstrap.Message.GetNode(); IsKuma("", node) || s.proxy != nil && s.proxy.IsKuma {
+			saved.Node.Metadata = kumaMark(node)
+		}
+		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: saved}))
 	}
 	out.Configs = append(out.Configs, d.pack(&d.clusters), d.pack(&d.endpoints))
 	return out

@@ -1,10 +1,12 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"regexp"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -22,6 +24,13 @@ func IsKuma(preset string, node *corev3.Node) bool {
 		}
 	}
 	return preset == "kuma"
+}
+
+// kumaMark returns the metadata by which IsKuma knows a saved copy of a Kuma proxy, whose other metadata may be secret.
+func kumaMark(node *corev3.Node) *structpb.Struct {
+	const key = "dataplane.proxyType"
+	proxyType := cmp.Or(node.GetMetadata().GetFields()[key].GetStringValue(), "dataplane")
+	return &structpb.Struct{Fields: map[string]*structpb.Value{key: structpb.NewStringValue(proxyType)}}
 }
 
 // checkNodeIsFree returns the error that ends a watch whose node id another client has. If the watch retried, it would take

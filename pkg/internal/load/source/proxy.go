@@ -21,6 +21,8 @@ import (
 // cluster and static EDS clusters.
 type Proxy struct {
 	Subscriptions *subscription.List
+	// IsKuma is set if a server is asked as a Kuma proxy, which flags alone may show.
+	IsKuma bool
 
 	bootstrap *eds.Bootstrap                // nil if nothing is known
 	config    *eds.Config                   // the entry of bootstrap; nil if only the node is known
