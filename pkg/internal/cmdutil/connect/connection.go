@@ -180,6 +180,10 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if o.Dial, err = c.dial(target, sec, b, env); err != nil {
 		return nil, err
 	}
+	if source.IsIstioAgent(o) && readsTargets(o.Client, names) {
+		return nil, source.ErrTargetsOnAgent
+	}
+	c.warnOfAgent(env, o)
 	if b.TokenFile != "" && o.Dial.TokenFile == "" {
 		say.Note("the bootstrap's jwt_token_file is not sent, because gRPC sends it only over TLS")
 	}

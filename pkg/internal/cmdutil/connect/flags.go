@@ -36,7 +36,7 @@ type Flags struct {
 	FlagSet *pflag.FlagSet
 	Kube    *KubeFlags
 
-	bootstrapCheck *sync.Once // a run may connect several times
+	bootstrapCheck, agentWarning *sync.Once // a run may connect several times
 }
 
 // nodeField is one --node-metadata.
@@ -48,7 +48,7 @@ type nodeField struct {
 func (f *Flags) Bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.FlagSet, f.Kube = fs, BindKubeFlags(fs)
-	f.bootstrapCheck = new(sync.Once)
+	f.bootstrapCheck, f.agentWarning = new(sync.Once), new(sync.Once)
 	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL, unix:PATH or k8s://NAMESPACE/service/NAME:PORT")
 	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node, credentials, keepalive and size limit (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string

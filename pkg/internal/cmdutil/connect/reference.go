@@ -50,6 +50,7 @@ func (f *Flags) ControlPlane(
 	cp.HasDefaultWait = f.hasDefaultWait()
 	cp.IsFromBootstrap = server.Address == ""
 	cp.CheckNode = func(node *corev3.Node) error {
+		f.warnOfAgent(env, xds.Options{Dial: options.Dial, Node: node}) // only the proxy's node may show where the socket is
 		if conn.hasFallenBack && hasSecretMetadata(node) {
 			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)
 		}

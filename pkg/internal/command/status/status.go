@@ -156,8 +156,8 @@ func statusGaps(report *drift.Report) error {
 	var errs []error
 	for _, p := range report.Proxies {
 		switch {
-		case errors.Is(p.Err, drift.ErrLockout):
-			return exit.UsageError(drift.ErrLockout)
+		case drift.Refusal(p.Err) != nil:
+			return exit.UsageError(drift.Refusal(p.Err))
 		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
 			errs = append(errs, exit.UnansweredError(nil))
 		case p.Err != nil || p.State == drift.Unknown:

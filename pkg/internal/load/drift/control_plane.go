@@ -51,6 +51,16 @@ type ControlPlane struct {
 // ErrLockout is returned instead of connecting to Kuma as a live proxy.
 var ErrLockout = errors.New("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")
 
+// Refusal returns the reason if a proxy's error is that asking as that proxy would disturb it, and otherwise nil.
+func Refusal(err error) error {
+	for _, refusal := range []error{ErrLockout, source.ErrTargetsOnAgent} {
+		if errors.Is(err, refusal) {
+			return refusal
+		}
+	}
+	return nil
+}
+
 func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if s.liveNode != nil {
 		s.node = cmp.Or(s.liveNode(ctx), s.node)
@@ -58,6 +68,9 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	o := cp.optionsFor(s)
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
+	}
+	if len(s.targets) > 0 && source.IsIstioAgent(o) {
+		return source.ErrTargetsOnAgent
 	}
 	o, notes := source.AsReader(cp.Preset, o)
 	for _, text := range notes {

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -23,7 +24,7 @@ func (s *Server) Watch(ctx context.Context, onEvent handler) error {
 	s.contact.IsWithheld = s.withholdingCheck(s.requestListing)
 	watch := func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
 		return nil, xds.Watch(ctx, s.withWaits(ctx, o, s.Names), s.Names, func(ev *xds.Event) error {
-			if err := s.checkNodeIsFree(ev); err != nil {
+			if err := cmp.Or(s.checkNodeIsFree(ev), s.checkAgentStream(ev)); err != nil {
 				return err
 			}
 			polls.expectAssignments(ev)

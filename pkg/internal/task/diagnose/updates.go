@@ -294,8 +294,8 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 		return other != r && other.Explanation != nil && other.Explanation.Code == why.Code
 	}
 	switch {
-	case errors.Is(verdict.Err, drift.ErrLockout):
-		return QuestionError{drift.ErrLockout}
+	case drift.Refusal(verdict.Err) != nil:
+		return QuestionError{drift.Refusal(verdict.Err)}
 	case why != nil && slices.ContainsFunc(verdict.Reasons, isAnswer):
 		return nil
 	case why != nil && why.Code != delivery.CodeUnknownNode:
