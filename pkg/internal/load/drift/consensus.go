@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // expectConsensus expects of each proxy what most proxies hold.
@@ -29,12 +30,7 @@ func expectConsensus(snapshots []*snapshot) {
 		if len(peers) == 0 {
 			continue
 		}
-		winner := vote(name, peers)
-		if len(peers) > 1 {
-			for _, s := range peers {
-				s.expected[name] = winner.endpointSet
-			}
-		}
+		winner := expectEndpoints(name, peers)
 		for _, group := range groups {
 			expectPresence(winner, group)
 		}
@@ -43,6 +39,21 @@ func expectConsensus(snapshots []*snapshot) {
 	for _, group := range groups {
 		expectReplicas(group)
 	}
+}
+
+// expectEndpoints expects of the holders of a cluster its most common version, and returns that.
+func expectEndpoints(name string, peers []*snapshot) *cluster {
+	if groups := placementGroups(name, peers); len(groups) > 1 {
+		return expectByLocality(name, peers, groups)
+	}
+
+	winner, _ := vote(name, peers, whole)
+	if len(peers) > 1 {
+		for _, s := range peers {
+			s.expected[name] = winner.endpointSet
+		}
+	}
+	return winner
 }
 
 // edsHolders returns the proxies in which the cluster uses EDS. Where the type is unknown, other proxies may show it.
@@ -82,33 +93,39 @@ func (s *snapshot) missesUpdates(of subject) bool {
 		CodeExpired, CodeClusterMissing)
 }
 
-// vote returns the most common version of a cluster. All voters decide on what they all show; then those of the winners
-// that show the most decide on the rest.
-func vote(name string, peers []*snapshot) *cluster {
+// mask returns the part of a version that a vote is about.
+type mask func(*endpointSet) *endpointSet
+
+func whole(s *endpointSet) *endpointSet { return s }
+
+// vote returns the most common version of a cluster, and those that agree with it. All voters decide on what they all show;
+// then those of the winners that show the most decide on the rest.
+func vote(name string, peers []*snapshot, part mask) (winner *cluster, agreeing map[*cluster]bool) {
 	var ballots []*cluster
 	common := eds.ShowsAll
 	for _, s := range voters(name, peers) {
 		ballots, common = append(ballots, s.clusters[name]), common&s.clusters[name].detail
 	}
-	ballots, tied := plurality(ballots, common)
+	ballots, tied := plurality(ballots, part, common)
+	agreeing = grouping.Set(ballots, func(c *cluster) *cluster { return c })
 	most := slices.MaxFunc(ballots, func(a, b *cluster) int { return bits.OnesCount8(uint8(a.detail)) - bits.OnesCount8(uint8(b.detail)) }).detail
-	ballots, tiedAgain := plurality(slices.DeleteFunc(ballots, func(c *cluster) bool { return c.detail != most }), most)
+	ballots, tiedAgain := plurality(slices.DeleteFunc(ballots, func(c *cluster) bool { return c.detail != most }), part, most)
 	if tied || tiedAgain {
 		for _, s := range peers {
 			s.note(noMajority, name)
 		}
 	}
-	return ballots[0]
+	return ballots[0], agreeing
 }
 
 // plurality returns the largest group of equal ballots, and of several the one that starts first.
-func plurality(ballots []*cluster, d eds.Detail) (winners []*cluster, tied bool) {
+func plurality(ballots []*cluster, part mask, d eds.Detail) (winners []*cluster, tied bool) {
 	content, groups := map[*cluster]string{}, map[string][]*cluster{}
 	var order []string
 	for _, c := range ballots {
 		key, ok := content[c]
 		if !ok {
-			data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(c.canonical(d)) // decoded messages always encode
+			data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(part(c.endpointSet).canonical(d)) // decoded messages always encode
 			key = string(data)
 			content[c] = key
 		}
