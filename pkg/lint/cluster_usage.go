@@ -5,6 +5,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -125,8 +126,7 @@ func isName(end *endpointv3.LbEndpoint) bool {
 // healthCheck looks at health_check_config, and at what health checks do with an internal address.
 func (u *usage) healthCheck(end *endpointv3.LbEndpoint) {
 	checked := len(u.c.Cluster.Message.GetHealthChecks()) > 0
-	config := end.GetEndpoint().GetHealthCheckConfig()
-	if !checked && isSet(config) && u.first("health-check-config-unused") {
+	if !checked && changesHealthChecks(end.GetEndpoint()) && u.first("health-check-config-unused") {
 		u.say("health-check-config-unused", u.at("endpoint.health_check_config"), "health_check_config has no effect: the cluster has no health_checks")
 	}
 	if checked && end.GetEndpoint().GetAddress().GetEnvoyInternalAddress() != nil && u.first("cluster-config-crash") {
@@ -140,6 +140,16 @@ func (u *usage) healthCheck(end *endpointv3.LbEndpoint) {
 				`health checks with version 1 of the PROXY protocol crash "envoy --mode validate" ("Caught Segmentation fault"), though not a running Envoy`)
 		}
 	}
+}
+
+// changesHealthChecks tells whether a health_check_config says more than the endpoint's own address. Gloo and kgateway repeat
+// that for each static host.
+func changesHealthChecks(e *endpointv3.Endpoint) bool {
+	config, own := e.GetHealthCheckConfig(), e.GetAddress().GetSocketAddress()
+	hasOtherName := config.GetHostname() != "" && config.GetHostname() != own.GetAddress()
+	hasOtherPort := config.GetPortValue() != 0 && config.GetPortValue() != own.GetPortValue()
+	hasOtherAddress := config.GetAddress() != nil && !proto.Equal(config.GetAddress(), e.GetAddress())
+	return hasOtherName || hasOtherPort || hasOtherAddress || config.GetDisableActiveHealthCheck()
 }
 
 // isSet tells whether a health_check_config says anything: the empty one of a config_dump does not count.

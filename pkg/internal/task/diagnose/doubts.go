@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -73,9 +75,13 @@ func suggestsExcerpt(f *diag.Finding, file *workspace.File) bool {
 	return false
 }
 
-// isV2Dump reports whether a config dump has resources of the v2 API, which the loader leaves out.
+var v2Type = regexp.MustCompile(`/(envoy\.api\.v2\.[\w.]*)`)
+
+// isV2Dump reports whether a config dump has resources of the v2 API, which the loader leaves out. Some vendors keep their own
+// types in packages with that name.
 func isV2Dump(dump []byte) bool {
-	return slices.ContainsFunc([]string{"/envoy.admin.v2alpha.", "/envoy.api.v2.", `"hidden_envoy_deprecated_config"`}, func(mark string) bool {
-		return bytes.Contains(dump, []byte(mark))
-	})
+	if bytes.Contains(dump, []byte("/envoy.admin.v2alpha.")) || bytes.Contains(dump, []byte(`"hidden_envoy_deprecated_config"`)) {
+		return true
+	}
+	return slices.ContainsFunc(v2Type.FindAllSubmatch(dump, -1), func(match [][]byte) bool { return envoyapi.Vendor(string(match[1])) == "" })
 }

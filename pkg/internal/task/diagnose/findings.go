@@ -202,7 +202,7 @@ func (d *diagnosis) addFinding(f *diag.Finding, effect Effect) {
 	case d.Name != "" && isAboutSettings && !d.examined[r.Cluster.Name]: // it may share the assignment of the named cluster
 		c.kind = admindump.OfCluster
 		c.Subject = r.Cluster.Name
-	case r.Kind == "" && r.Name != "":
+	case r.Kind == "" && r.Name != "", plays(f.Rule, notServed) && r.Kind == "Cluster":
 		c.kind = admindump.OfCluster
 	case effect == Warning && d.narrowed() && routingWorks: // it is about listeners and routes
 		return

@@ -127,7 +127,7 @@ func (w *walk) lacksLEDSEndpoints(p *part) bool {
 // explainUnknownHosts accounts for a cluster whose hosts the input does not show.
 func (w *walk) explainUnknownHosts(p *part) {
 	r := p.resource
-	findsOwnHosts := r != nil && simulate.WithoutEndpoints(r) && r.Kind() == eds.KindCluster
+	findsOwnHosts := r != nil && simulate.WithoutEndpoints(r)
 	if findsOwnHosts {
 		if w.narrowed() {
 			w.gap(fmt.Sprintf("the hosts of cluster %q, which it finds at run time", p.Name), saveAccessLog)
