@@ -98,6 +98,9 @@ func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
 
 // destination checks that the requests of a route, or the connections of a TCP proxy, find a host in a cluster.
 func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Metadata) {
+	if r.isSpare {
+		return
+	}
 	r.hasHosts(name, at)
 	target := r.c.Deployment.Assignment(name)
 	if r.emptySubsets == nil || target == nil || coverage.LacksValueIn(r.c.Resource, "metadata_match") {

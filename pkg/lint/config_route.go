@@ -25,6 +25,7 @@ type routeCheck struct {
 	configCheck
 	isTCP     bool
 	validated bool // Envoy requires the clusters to exist when it loads the routes
+	isSpare   bool // the virtual host gets no requests, so only what Envoy rejects matters
 	// emptySubsets caches results by cluster and criteria. It is nil if a filter may choose the subset.
 	emptySubsets map[string]bool
 	route        *routev3.Route // the one that is being checked, or nil
@@ -55,8 +56,9 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
+		r := r
+		r.isSpare = k.c.Deployment.SpareHosts().Has(rc.GetName(), host.GetName())
 		for j, entry := range host.GetRoutes() {
-			r := r
 			r.route = entry
 			r.placeholderResponse(at.Field("routes").Index(j))
 			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
@@ -65,7 +67,9 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		if inheritsMirrors(host) {
 			r.mirrors(host.GetRequestMirrorPolicies(), at)
 		}
-		k.shadowedRoutes(host, at, readers...)
+		if !r.isSpare {
+			k.shadowedRoutes(host, at, readers...)
+		}
 
 		for j, domain := range host.GetDomains() {
 			domain = strings.ToLower(domain)
@@ -194,6 +198,9 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	boot := r.c.Bootstrap
 	isStatic := boot != nil && len(boot.Named(name)) > 0
 	if name == "" || isStatic || eds.HasPlaceholder(name) {
+		return
+	}
+	if r.isSpare && !r.validated {
 		return
 	}
 

@@ -197,6 +197,7 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 	}
 	loaded.Path = s.name
 	loaded.Whole, loaded.Tree, s.Config.Compared = s.whole, s.Config.Input.Tree, true
+	s.Config.Subject = r.name
 	s.Config.OmitConfigNotes = r.revision != nil && !r.isNarrowed() // the comparison adds those of changed files
 	if loaded.Workspace, err = workspace.Open(ctx, s.Config); err != nil {
 		return loaded, err

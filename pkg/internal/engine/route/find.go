@@ -68,13 +68,31 @@ func (f *Flow) MatchesDomain(client diag.Client) bool {
 	return findHost(f.chain.Config, f.chain.receive(*f.request, client), client) != nil
 }
 
+// VirtualHost returns the virtual host that has the flow's route or takes its request, or nil.
+func (f *Flow) VirtualHost(client diag.Client) *routev3.VirtualHost {
+	if f.request != nil && f.chain.Config != nil {
+		return findHost(f.chain.Config, f.chain.receive(*f.request, client), client)
+	}
+	return f.host
+}
+
+// OnlyCluster returns the cluster to which Envoy sends all of the flow's traffic, or "" if there are several or none.
+func (f *Flow) OnlyCluster() string {
+	switch {
+	case f.request != nil:
+		if targets := f.Split(diag.Envoy, nil, &simulate.Options{}).Targets; len(targets) == 1 {
+			return targets[0].Cluster
+		}
+		return ""
+	case f.host != nil && f.index >= 0:
+		return f.host.GetRoutes()[f.index].GetRoute().GetCluster()
+	}
+	return f.chain.TCP.GetCluster()
+}
+
 // Matched returns the route behind a match in one of the flow's splits, or nil if Envoy answers before it chooses a route.
 func (f *Flow) Matched(m simulate.RouteMatch, client diag.Client) *routev3.Route {
-	host := f.host
-	if f.request != nil && f.chain.Config != nil {
-		host = findHost(f.chain.Config, f.chain.receive(*f.request, client), client)
-	}
-	for i, r := range host.GetRoutes() {
+	for i, r := range f.VirtualHost(client).GetRoutes() {
 		if i >= f.index && routeName(r, i) == m.Name {
 			return r
 		}
@@ -89,6 +107,7 @@ func DirectStatus(m simulate.RouteMatch) (status int) {
 }
 
 // Flows returns a flow for every route and TCP proxy of a listener, or of all listeners if the name is empty.
+// It leaves out spare virtual hosts, which only Find reaches.
 func (t *Table) Flows(listener string) []*Flow {
 	var flows []*Flow
 	for _, c := range t.chains {
@@ -108,7 +127,7 @@ func (c *chain) flows() (flows []*Flow) {
 	if c.Config == nil {
 		return []*Flow{{Name: c.Name, chain: c}}
 	}
-	for _, host := range c.Config.GetVirtualHosts() {
+	for _, host := range c.UsedHosts() {
 		flows = append(flows, c.hostFlows(host)...)
 	}
 	return flows

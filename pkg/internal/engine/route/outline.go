@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -102,6 +103,9 @@ func (t *Table) Outlines(runtime map[string]*structpb.Value) []*Outline {
 	}
 	return outlines
 }
+
+// Spare returns the virtual hosts that a comparison leaves out.
+func (o *Outline) Spare() controlplane.SpareHosts { return o.chain.Spare }
 
 // Host describes one of the chain's virtual hosts, with its routes.
 func (o *Outline) Host(host *routev3.VirtualHost) *Node {

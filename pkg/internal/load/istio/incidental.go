@@ -6,14 +6,13 @@ import (
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // RemoveIncidental removes from the proxy's loaded Config what changes with routine edits but affects no request to a service:
-// the spare virtual hosts, the caller's own identity, and what istiod records about the origin of rules and endpoints.
+// the caller's own identity, and what istiod records about the origin of rules and endpoints.
 func (s *Sidecar) RemoveIncidental(f *eds.File) {
 	for _, b := range f.Bootstraps() {
 		if node := b.Message.GetNode(); node != nil {
@@ -23,9 +22,7 @@ func (s *Sidecar) RemoveIncidental(f *eds.File) {
 		}
 	}
 	for _, config := range f.RouteConfigs() {
-		hosts := slices.DeleteFunc(config.Message.GetVirtualHosts(), func(h *routev3.VirtualHost) bool { return s.IsSpare(h.GetName()) })
-		config.Message.VirtualHosts = hosts
-		for _, host := range hosts {
+		for _, host := range config.Message.GetVirtualHosts() {
 			if short, _, _ := strings.Cut(host.GetName(), "."); strings.Contains(host.GetName(), serviceSuffix+":") && !s.IsGateway() {
 				// Only callers in the service's own namespace have these.
 				host.Domains = slices.DeleteFunc(host.Domains, func(domain string) bool { return strings.TrimPrefix(domain, "*.") == short })

@@ -12,6 +12,7 @@ import (
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -159,14 +160,5 @@ func lookUpService(services []meshService, host, domain string) meshService {
 	return meshService{}
 }
 
-// IsSpare reports whether a virtual host, named HOST:PORT, is for a port that its service does not have. istiod adds one on port 80
-// for each VirtualService, in case its host is not a service.
-func (s *Sidecar) IsSpare(virtualHost string) bool {
-	host, found := strings.CutSuffix(virtualHost, ":80")
-	return found && !s.IsGateway() && slices.ContainsFunc(s.Services, func(svc meshService) bool { return svc.Host == host && !slices.Contains(svc.Ports, "80") })
-}
-
-// IsBuiltIn reports whether a cluster is one that every sidecar has for the traffic that belongs to no service.
-func IsBuiltIn(cluster string) bool {
-	return cluster == "PassthroughCluster" || cluster == "BlackHoleCluster"
-}
+// IsBuiltIn reports whether a cluster has the name of one that a mesh has for the traffic that belongs to no service.
+func IsBuiltIn(cluster string) bool { return controlplane.IsBuiltIn(cluster, nil, nil) }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
@@ -21,13 +22,14 @@ type Running struct {
 	intercepts bool   // the input has outboundListener
 	domain     string // of the pod; empty if the input lacks the node
 	services   []meshService
+	spare      controlplane.SpareHosts
 	// anonymous has the listeners, by port, that are on the address of a service but do not say of which.
 	anonymous map[string][]string
 }
 
 // RunningSidecar returns nil if a proxy is not one of Istio's sidecars.
 func RunningSidecar(d *deployment.Deployment) *Running {
-	r := &Running{listeners: d.Listeners(), anonymous: map[string][]string{}}
+	r := &Running{listeners: d.Listeners(), spare: d.SpareHosts(), anonymous: map[string][]string{}}
 	r.intercepts = slices.ContainsFunc(r.listeners, func(l eds.Listener) bool { return l.Message.GetName() == outboundListener })
 	if d.Bootstrap != nil {
 		// The form is sidecar~IP~POD.NAMESPACE~DOMAIN.
@@ -59,7 +61,7 @@ func (r *Running) findServices(d *deployment.Deployment) {
 	}
 
 	for _, c := range d.Chains() {
-		for _, host := range c.Config.GetVirtualHosts() {
+		for _, host := range c.UsedHosts() {
 			add(host.GetName(), slices.DeleteFunc(slices.Clone(host.GetDomains()), isName)...)
 		}
 		socket := c.Listener.GetAddress().GetSocketAddress()
@@ -130,6 +132,9 @@ func (r *Running) Listener(authority string, tls bool) (string, error) {
 // ExplainCatchAll says why a request for HOST[:PORT] belongs to no service.
 func (r *Running) ExplainCatchAll(authority string, tls bool) string {
 	host, port := splitAuthority(authority, tls)
+	if r.spare[net.JoinHostPort(host, port)] {
+		return fmt.Sprintf("%s has no port %s, although istiod repeats its routes there", host, port)
+	}
 	if svc := lookUpService(r.services, host, r.domain); svc.Host != "" && !slices.Contains(svc.Ports, port) {
 		ports := slices.Compact(slices.Sorted(slices.Values(svc.Ports)))
 		return fmt.Sprintf("the sidecar has no route for port %s of %s, only for %s", port, svc.Host, strings.Join(ports, ", "))

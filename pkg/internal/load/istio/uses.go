@@ -14,6 +14,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -54,11 +56,9 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 	}
 
 	var uses []use
+	spare := spareHostsIn(f)
 	for _, config := range f.RouteConfigs() {
-		for _, host := range config.Message.GetVirtualHosts() {
-			if s.IsSpare(host.GetName()) {
-				continue
-			}
+		for _, host := range spare.RemoveFrom(config.Message).GetVirtualHosts() {
 			for _, route := range host.GetRoutes() {
 				u := routeUse(host, route)
 				u.sources = byRouteName[route.GetName()]
@@ -81,6 +81,14 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 		}
 	}
 	return uses
+}
+
+func spareHostsIn(f *eds.File) controlplane.SpareHosts {
+	var hosts []controlplane.VirtualHost
+	for _, config := range f.RouteConfigs() {
+		hosts = append(hosts, controlplane.VirtualHosts(config.Message)...)
+	}
+	return controlplane.FindSpareHosts(hosts, func() []string { return grouping.Map(f.Resources, (*eds.Resource).ClusterName) })
 }
 
 func routeUse(host *routev3.VirtualHost, route *routev3.Route) use {

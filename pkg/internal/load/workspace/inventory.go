@@ -17,7 +17,7 @@ import (
 
 // Inventory is what a set of files offers for simulation.
 type Inventory struct {
-	Assignments []Assignment
+	Assignments []Assignment // without the built-in clusters of a mesh, unless one is Config.Subject
 	Deployments []*deployment.Deployment
 	// Notes name what is left out: referenced files that were not found, clusters without endpoints and templates.
 	Notes diag.Notes
@@ -107,6 +107,7 @@ func (inv *Inventory) add(f *File) error {
 		}
 
 		switch {
+		case deployment.IsBuiltIn(r) && !r.HasName(inv.subject):
 		case canBeSimulated(r):
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")

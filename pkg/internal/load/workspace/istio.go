@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -122,7 +122,7 @@ func (w *Workspace) PartlyTranslated(f *File) bool {
 
 // addSidecar adds a generated file. What it lacks is stated by the translation's notes.
 func (inv *Inventory) addSidecar(f *File) error {
-	own := &Inventory{Files: []*File{f}}
+	own := &Inventory{Files: []*File{f}, subject: inv.subject}
 	if len(f.Configs) == 0 {
 		return fmt.Errorf("%s: the output of edsctl-istio cannot be read; it may exceed --max-bytes", f.Name)
 	}
@@ -130,7 +130,6 @@ func (inv *Inventory) addSidecar(f *File) error {
 	own.Notes = nil
 	// A flow needs only the verdicts on its listener and routes, and judging every cluster takes long in a large mesh.
 	own.configs[f.Name].report = sync.OnceValue(func() validate.Report { return validate.RunFile(&eds.File{Configs: f.Configs}, f.Profile.Validation) })
-	own.Assignments = slices.DeleteFunc(own.Assignments, func(a Assignment) bool { return istio.IsBuiltIn(a.Name) })
 	for _, d := range f.Deployments.Deployments {
 		if slices.Contains(f.Bootstraps(), d.Bootstrap) {
 			own.Deployments = append(own.Deployments, d)
@@ -191,8 +190,7 @@ func (s Sidecar) Serves(r route.Request, listener string) bool {
 		}
 
 		split := flow.Split(diag.Envoy, nil, &simulate.Options{})
-		host := split.Route.VirtualHost
-		hasVirtualHost := host != "" && !strings.HasPrefix(host, "blackhole:")
+		hasVirtualHost := split.Route.VirtualHost != "" && !controlplane.IsEmptyGatewayHost(flow.VirtualHost(diag.Envoy))
 		return len(split.Targets) > 0 || hasVirtualHost
 	})
 }
@@ -268,7 +266,7 @@ func (p *Proxy) sidecarListener(r route.Request) (string, error) {
 	return "", nil
 }
 
-// Flows returns a flow for every route and TCP proxy of a listener, or of all. Monitoring routes and a sidecar's catch-all
+// Flows returns a flow for every route and TCP proxy of a listener, or of all. Monitoring routes and a mesh's catch-all
 // routes need a named listener.
 func (p *Proxy) Flows(listener string) []*route.Flow {
 	if p.sidecar() == nil && coverage.OnlyGRPC(p.Validation.Clients) {
@@ -280,11 +278,7 @@ func (p *Proxy) Flows(listener string) []*route.Flow {
 		return flows
 	}
 
-	flows = slices.DeleteFunc(flows, (*route.Flow).IsMonitoring)
-	if p.sidecar() != nil {
-		flows = slices.DeleteFunc(flows, p.isCatchAll)
-	}
-	return flows
+	return slices.DeleteFunc(flows, func(flow *route.Flow) bool { return flow.IsMonitoring() || p.isCatchAll(flow) })
 }
 
 // ExplainCatchAll returns a note if the proxy is a sidecar to which a request belongs to no service.
@@ -301,13 +295,11 @@ func (p *Proxy) ExplainCatchAll(r route.Request, flow *route.Flow) diag.Notes {
 	return diag.Notes{{Code: "catch-all", Text: explain(r.Host, r.Scheme == "https")}}
 }
 
-// isCatchAll reports whether a sidecar treats a flow as traffic that belongs to no service.
+// isCatchAll reports whether a mesh treats a flow as traffic that belongs to no service.
 func (p *Proxy) isCatchAll(flow *route.Flow) bool {
-	split := flow.Split(diag.Envoy, nil, &simulate.Options{})
-	host := split.Route.VirtualHost
-	isSpare := p.sidecar() != nil && p.sidecar().IsSpare(host)
-	goesToBuiltIn := len(split.Targets) == 1 && istio.IsBuiltIn(split.Targets[0].Cluster)
-	return host == "block_all" || isSpare || goesToBuiltIn
+	host := flow.VirtualHost(diag.Envoy)
+	isSpare := p.SpareHosts().Has(flow.Chain().Config.GetName(), host.GetName())
+	return isSpare || controlplane.BlocksUnknownHosts(host) || p.HasBuiltIn(flow.OnlyCluster())
 }
 
 // IsTranslation reports whether istiod generated the proxy's configuration.

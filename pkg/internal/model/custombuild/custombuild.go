@@ -11,6 +11,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -43,16 +44,13 @@ func (b Build) madeBy(vendor string) bool {
 		slices.ContainsFunc(nodeIDs[vendor], func(prefix string) bool { return strings.HasPrefix(b.Node.GetId(), prefix) })
 }
 
-// istioClusters are parts of the names that istiod gives to clusters.
-var istioClusters = []string{"outbound|", "outbound_.", "inbound|", "inbound-vip|", "PassthroughCluster", "BlackHoleCluster"}
-
 // FromIstiod reports whether istiod generated a dynamic resource: it is for an Istio node, or names one of istiod's clusters.
 func (b Build) FromIstiod(m proto.Message) bool {
 	if b.madeBy("istio") {
 		return true
 	}
 	encoded, _ := proto.Marshal(m) // searching the bytes also covers nested Anys
-	return slices.ContainsFunc(istioClusters, func(name string) bool { return bytes.Contains(encoded, []byte(name)) })
+	return slices.ContainsFunc(controlplane.IstioClusterMarks, func(name string) bool { return bytes.Contains(encoded, []byte(name)) })
 }
 
 // Policy returns the type of a cluster's preferred load balancing policy if that is a third party's, and "" otherwise.

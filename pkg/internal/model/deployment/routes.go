@@ -37,6 +37,7 @@ type Chain struct {
 	HTTP   *hcmv3.HttpConnectionManager
 	Config *routev3.RouteConfiguration // nil for TCP, and if the routes are not in the input
 	TCP    *tcpv3.TcpProxy
+	Spare  controlplane.SpareHosts // of its deployment
 
 	FilterMayChooseSubset bool // kept here because fieldclass.MayChooseSubset reads every route
 }
@@ -56,6 +57,7 @@ func (c *Chain) Address() string {
 type routing struct {
 	once   sync.Once
 	chains []*Chain
+	spare  controlplane.SpareHosts
 	usages map[string]Usage
 
 	indexSenders sync.Once
@@ -81,6 +83,10 @@ type routing struct {
 func (d *Deployment) Chains() []*Chain {
 	d.routing.once.Do(func() {
 		d.routing.chains = Chains(d.listeners, d.routes, d.RouteConfig)
+		d.routing.spare = d.findSpareHosts(d.routing.chains)
+		for _, c := range d.routing.chains {
+			c.Spare = d.routing.spare
+		}
 		d.routing.usages = Usages(d.routing.chains, d.aggregates)
 	})
 	return d.routing.chains

@@ -96,7 +96,7 @@ func (c *Chain) senders() []Sender {
 		all = append(all, Sender{Chain: c, WeightedTCP: weighted, Cluster: weighted.GetName()})
 	}
 
-	for _, host := range c.Config.GetVirtualHosts() {
+	for _, host := range c.UsedHosts() {
 		for i, r := range host.GetRoutes() {
 			all = append(all, Sender{Chain: c, Host: host, Route: r, Index: i, Cluster: r.GetRoute().GetCluster()})
 			for _, weighted := range r.GetRoute().GetWeightedClusters().GetClusters() {

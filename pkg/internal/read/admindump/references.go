@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
 // References are the other resources that a listener needs.
@@ -27,7 +29,9 @@ type RouteSubscription struct {
 type RouteConfig struct {
 	Name  string `json:"name"`
 	Hosts []struct {
-		Routes []struct{ Route destination }
+		Name    string
+		Domains []string
+		Routes  []struct{ Route destination }
 	} `json:"virtual_hosts"`
 	Whole json.RawMessage `json:"-"`
 }
@@ -39,10 +43,13 @@ func (c *RouteConfig) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*fields)(c))
 }
 
-// Clusters returns the clusters that the routes send requests to.
-func (c RouteConfig) Clusters() []string {
+// Clusters returns the clusters that the routes send requests to, apart from those of spare virtual hosts.
+func (c RouteConfig) Clusters(spare controlplane.SpareHosts) []string {
 	var out []string
 	for _, host := range c.Hosts {
+		if spare.Has(c.Name, host.Name) {
+			continue
+		}
 		for _, r := range host.Routes {
 			out = append(out, r.Route.clusters()...)
 		}
@@ -132,7 +139,7 @@ func (r *References) add(filters []filter) {
 		if strings.HasSuffix(f.Config.Type, ".TcpProxy") {
 			r.Clusters = append(r.Clusters, f.Config.clusters()...)
 		}
-		r.Clusters = append(r.Clusters, f.Config.Routes.Clusters()...)
+		r.Clusters = append(r.Clusters, f.Config.Routes.Clusters(nil)...)
 		r.OnDemand = r.OnDemand || f.Config.OnDemand != nil || strings.HasSuffix(f.Config.Type, ".OnDemand")
 		r.add(f.Config.Filters)
 	}

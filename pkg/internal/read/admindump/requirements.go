@@ -1,7 +1,10 @@
 package admindump
 
 import (
+	"maps"
 	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
 // activeListeners returns what each listener in service refers to. A draining listener may refer to what has been removed.
@@ -50,11 +53,22 @@ func (in *inspection) missingClusters() {
 			subscribed[route.Name] = true
 		}
 	}
+	spare := in.spareHosts()
 	for _, route := range in.dump.Routes {
 		if subscribed[route.Config.Name] {
-			in.require(route.Config.Clusters(), entry("dynamic_route_configs", route.Config.Name))
+			in.require(route.Config.Clusters(spare), entry("dynamic_route_configs", route.Config.Name))
 		}
 	}
+}
+
+func (in *inspection) spareHosts() controlplane.SpareHosts {
+	var hosts []controlplane.VirtualHost
+	for _, route := range in.dump.Routes {
+		for _, host := range route.Config.Hosts {
+			hosts = append(hosts, controlplane.VirtualHost{RouteConfig: route.Config.Name, Name: host.Name, Domains: host.Domains})
+		}
+	}
+	return controlplane.FindSpareHosts(hosts, func() []string { return slices.Collect(maps.Keys(in.clusters)) })
 }
 
 // require reports those of the clusters that do not exist. An aggregate cluster needs at least one of its members.

@@ -10,8 +10,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -47,6 +48,13 @@ type HostState struct {
 type heldCluster struct {
 	proxy *proxy
 	name  string
+}
+
+func (h heldCluster) isBuiltIn() bool {
+	if r := h.proxy.resource(h.name); r != nil {
+		return deployment.IsBuiltIn(r)
+	}
+	return controlplane.IsBuiltIn(h.name, nil, nil)
 }
 
 func (h heldCluster) isNamed(name string) bool {
@@ -89,7 +97,7 @@ func (d *diagnosis) clusterToDescribe() (heldCluster, bool) {
 	}
 
 	if !d.narrowed() {
-		held = slices.DeleteFunc(held, func(h heldCluster) bool { return h.proxy.IsControlPlane(h.name) || istio.IsBuiltIn(h.name) })
+		held = slices.DeleteFunc(held, func(h heldCluster) bool { return h.proxy.IsControlPlane(h.name) || h.isBuiltIn() })
 	}
 	if len(held) == 0 {
 		return heldCluster{}, false

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -14,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -59,7 +61,7 @@ func (w *walk) addUnreachedClusters() {
 		}
 		for _, r := range f.Used() {
 			lacksEndpoints := r.Kind() == eds.KindCluster && r.NamedBy == nil && !simulate.WithoutEndpoints(r)
-			if lacksEndpoints && !w.examined[r.ClusterName()] {
+			if lacksEndpoints && !deployment.IsBuiltIn(r) && !w.examined[r.ClusterName()] {
 				w.clusters.add("", r.ClusterName(), 1)
 				w.endpointsMissing[r.ClusterName()] = true
 			}
@@ -67,23 +69,25 @@ func (w *walk) addUnreachedClusters() {
 	}
 }
 
-// pointToIdleHosts names the question to ask about healthy hosts that get no requests, while others of their cluster do.
+// pointToIdleHosts names the question to ask about healthy hosts that get no requests, while others of their priority do.
 func (w *walk) pointToIdleHosts() {
 	if w.Endpoints != nil {
 		return
 	}
 	var idle []string
 	for _, r := range w.inQuestion {
-		idle = append(idle, idleHosts(r)...)
+		for _, hosts := range grouping.By(r.Hosts, (*adminv3.HostStatus).GetPriority) {
+			idle = append(idle, idleHosts(hosts)...)
+		}
 	}
 	if len(idle) > 0 {
 		w.note("idle-hosts", "these hosts have had no requests: %s; ask why with --endpoint %s", phrase.List(idle, phrase.Few), cmdline.Quote("address="+idle[0]))
 	}
 }
 
-func idleHosts(r *eds.Resource) (idle []string) {
+func idleHosts(hosts []*adminv3.HostStatus) (idle []string) {
 	var requests uint64
-	for _, h := range r.Hosts {
+	for _, h := range hosts {
 		counted := map[string]uint64{}
 		for _, stat := range h.GetStats() {
 			counted[stat.GetName()] = stat.GetValue()
@@ -100,7 +104,7 @@ func idleHosts(r *eds.Resource) (idle []string) {
 		}
 	}
 	const perHost = 5 // with fewer, chance leaves hosts idle
-	if requests < perHost*uint64(len(r.Hosts)) {
+	if requests < perHost*uint64(len(hosts)) {
 		return nil
 	}
 	return idle

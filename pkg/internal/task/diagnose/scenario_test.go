@@ -73,7 +73,9 @@ func (s *scenario) ask(t *testing.T) (*diagnose.Report, error) {
 		must(t, err)
 		q.Endpoints = &endpoints
 	}
-	return diagnose.RunForClients(t.Context(), s.config(), slices.Sorted(maps.Keys(s.files)), q)
+	config := s.config()
+	config.Subject = q.Name
+	return diagnose.RunForClients(t.Context(), config, slices.Sorted(maps.Keys(s.files)), q)
 }
 
 func (s *scenario) config() workspace.Config {

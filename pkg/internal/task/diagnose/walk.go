@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
-	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
@@ -139,8 +138,7 @@ func (w *walk) examineUnrouted(all []workspace.Assignment) error {
 		for i := range all {
 			a := &all[i]
 			name := a.ClusterName()
-			isUnaskedBuiltIn := istio.IsBuiltIn(name) && !w.named[name]
-			if w.reached[a.Resource] || a.Resource.IsAggregate() != aggregates || isUnaskedBuiltIn {
+			if w.reached[a.Resource] || a.Resource.IsAggregate() != aggregates {
 				continue
 			}
 

@@ -113,7 +113,7 @@ func (w *walk) explainWholeRoute(split *simulate.Split, from origin) {
 	}
 	for _, m := range split.Route.Matches {
 		status := route.DirectStatus(m)
-		if status < 500 || m.Name == "block_all" { // Istio's answer to hosts outside the mesh
+		if status < 500 {
 			continue
 		}
 		c := Cause{

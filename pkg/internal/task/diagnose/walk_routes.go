@@ -61,7 +61,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 		for _, t := range split.Targets {
 			key := fmt.Sprint(t.Cluster, t.MetadataMatch, t.TCP)
 			isUnused := t.Share == 0 && !allAborted
-			if isUnused || seen[key] || istio.IsBuiltIn(t.Cluster) {
+			if isUnused || seen[key] {
 				continue
 			}
 			seen[key], t.Share, t.Hash = true, 1, nil
@@ -113,7 +113,11 @@ func (w *walk) addShadowedRoutes(p *workspace.Proxy, taken *simulate.Route) {
 		}
 		seen[name] = true
 
-		for _, host := range chain.Config.GetVirtualHosts() {
+		hosts := chain.UsedHosts()
+		if taken != nil { // a request may name a spare host
+			hosts = chain.Config.GetVirtualHosts()
+		}
+		for _, host := range hosts {
 			for _, s := range route.Shadowed(host.GetRoutes()) {
 				if !s.HoldsFor(w.Client) {
 					continue
@@ -143,7 +147,7 @@ func (w *walk) explainShadowedCluster(p *part) bool {
 	}
 	var hidden []route.Shadow
 	for _, chain := range p.chains {
-		for _, host := range chain.Config.GetVirtualHosts() {
+		for _, host := range chain.UsedHosts() {
 			if !slices.ContainsFunc(host.GetRoutes(), leadsHere) {
 				continue
 			}

@@ -8,6 +8,7 @@ import (
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 )
 
@@ -21,10 +22,9 @@ func IsMeshSideEffect(d *protodiff.Difference, was, now proto.Message) bool {
 	return onOneSide && d.Through("match_subject_alt_names") && slices.ContainsFunc(d.Elements, isPodIdentity)
 }
 
-// isBlackHole recognises the virtual host that istiod gives a gateway without routes.
 func isBlackHole(m proto.Message) bool {
 	host, _ := m.(*routev3.VirtualHost)
-	return strings.HasPrefix(host.GetName(), "blackhole:")
+	return controlplane.IsEmptyGatewayHost(host)
 }
 
 // isPodIdentity recognises the name that istiod expects in the certificates of a Service's Pods. A translation gives them no

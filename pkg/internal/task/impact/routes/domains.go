@@ -20,6 +20,7 @@ func (c *chainComparison) checkDomains(r *result.Result, was, now node, hosts []
 	if before == nil || after == nil {
 		return nil
 	}
+	before, after = was.outline.Spare().RemoveFrom(before), now.outline.Spare().RemoveFrom(after)
 
 	pairOf := map[*routev3.VirtualHost]nodePair{}
 	var domains []string

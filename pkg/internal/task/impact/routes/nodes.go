@@ -58,11 +58,14 @@ func (n node) virtualHost() *routev3.VirtualHost {
 	return host
 }
 
-// children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host.
+// children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host. It skips spare hosts.
 func (n node) children() (children []*node) {
 	switch m := n.Message.(type) {
 	case *routev3.RouteConfiguration:
 		for i, host := range m.GetVirtualHosts() {
+			if n.outline.Spare().Has(m.GetName(), host.GetName()) {
+				continue
+			}
 			child := &node{Node: n.outline.Host(host), Message: host, at: n.at.Element("virtual_hosts", i)}
 			if !mixesCORS(m, host, n.corsFilter) {
 				child.corsFilter = n.corsFilter

@@ -74,7 +74,7 @@ func (p *Proxy) MayUse(cluster string) bool {
 func (p *Proxy) mentionedTexts() map[string]bool {
 	messages := p.settings()
 	for _, rc := range p.RouteConfigs() { // also those that an inline one of the same name hides
-		messages[rc.Message] = true
+		messages[p.SpareHosts().RemoveFrom(rc.Message)] = true
 	}
 	for _, r := range p.Clusters {
 		messages[r.Cluster.Message] = true
@@ -113,10 +113,17 @@ func (p *Proxy) settings() map[proto.Message]bool {
 	}
 	for _, ch := range p.Chains() {
 		for _, part := range ch.Parts {
-			messages[part.Message] = true
+			messages[withoutSpareHosts(part.Message, ch)] = true
 		}
 	}
 	return messages
+}
+
+func withoutSpareHosts(part proto.Message, ch *deployment.Chain) proto.Message {
+	if part == ch.Config {
+		return ch.Spare.RemoveFrom(ch.Config)
+	}
+	return part
 }
 
 // IsClosedFor reports whether a cluster has a breaker of zero for the protocol and the routing priority of a target.
