@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -53,7 +54,7 @@ type File struct {
 	signs *clientSigns
 	// responses is set by groupResponses, to the same value for all linked files.
 	responses *validate.Responses
-	// standIns name the referenced files that may not be the expected ones, such as templates that were read for missing files.
+	// standIns name the referenced files that were not read as expected, such as templates that were read for missing files.
 	standIns diag.Notes
 	// selection is set if the inputs were linked with neighbours. alone is then what the file had without them.
 	selection *selection
@@ -126,7 +127,7 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
 	w.resolveFollowed(f)
-	f.standIns = append(w.standInNotes(f.Followed), w.bypassedFileNotes(name, f.Followed)...)
+	f.standIns = slices.Concat(w.standInNotes(f.Followed), w.bypassedFileNotes(name, f.Followed), w.unusedOverrideNotes(f))
 	return f
 }
 
@@ -141,6 +142,35 @@ func (w *Workspace) resolveFollowed(f *File) {
 			*r = *oldapi.Resolve(new(*r)) // in place, because its bootstrap points to it
 		}
 	}
+}
+
+// unusedOverrideNotes names the overrides that the files which f references do not get. One proxy has one client and one version.
+func (w *Workspace) unusedOverrideNotes(f *File) (notes diag.Notes) {
+	for _, name := range f.Followed {
+		own := w.config.ProfileFor(name)
+		overridden := differingFlags(own, w.config.Profile)
+		unused := slices.DeleteFunc(differingFlags(own, f.Profile), func(flag string) bool { return !slices.Contains(overridden, flag) })
+		if len(unused) > 0 {
+			note := diag.Notef("override-unused", "its override of %s is not used, because %s loads it; to apply that, check it alone", phrase.And(unused), f.Name)
+			note.File = name
+			notes.Add(note)
+		}
+	}
+	return notes
+}
+
+// differingFlags names the flags about the client in which two profiles differ.
+func differingFlags(a, b Profile) (flags []string) {
+	if !slices.Equal(a.Validation.Clients, b.Validation.Clients) {
+		flags = append(flags, "client")
+	}
+	if a.Validation.EnvoyVersion != b.Validation.EnvoyVersion {
+		flags = append(flags, "envoy-version")
+	}
+	if a.Validation.UnknownFields != b.Validation.UnknownFields {
+		flags = append(flags, "unknown-fields")
+	}
+	return flags
 }
 
 // Read reads and parses one file.
