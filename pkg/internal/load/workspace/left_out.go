@@ -147,19 +147,26 @@ func (x *leftOutFinder) isCheckedWithSamples(p waitingProxy, r *eds.Resource) bo
 
 // doubtAbout says why a proxy was not linked with an assignment, if that is known.
 func (x *leftOutFinder) doubtAbout(p waitingProxy, r *eds.Resource) doubt {
+	// --cluster would replace the cluster that shows an outage, and its routes are not compared. A comparison therefore
+	// needs it only for hosts that have no cluster in their folder.
+	const compareAlone = "compare each proxy on its own, with --exclude for the others"
 	home := x.folderOf(r.File)
+	canCompareAlone := x.config.Compared && (r.Cluster != nil || p.folder == home)
 	if p.template == nil {
 		reason := x.seen.doubts[p.folder]
-		lostToAnother := reason == doubt{} && r.Cluster != nil && p.folder == home
-		if lostToAnother && x.config.Compared { // the routes of --cluster are not compared
-			reason.advice = "compare each proxy on its own, with --exclude for the others"
+		if canCompareAlone && reason.advice == "" {
+			reason.advice = compareAlone
 		}
 		return reason
 	}
 
 	t := p.template.template
 	advice := t.clusterRecipe()
-	if p.folder != home && t.needsOnlyVariables() {
+	switch {
+	case p.folder == home || !t.needsOnlyVariables():
+	case canCompareAlone:
+		advice += ", and " + compareAlone
+	default:
 		advice += ", and pass the file to --cluster"
 	}
 	return doubt{"of unfilled placeholders", advice}
