@@ -106,12 +106,15 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 
 	was = now
 	was.Input.Tree = o.Base
-	if was.ClusterFile != "" && o.isNew(was.ClusterFile) {
-		was.ClusterFile = ""
-	}
 	was.Variables, err = o.oldVariables(ctx, changes)
 	if err != nil {
 		return was, now, err
+	}
+	if was.ClusterFile != "" && o.isNew(was.ClusterFile) { // a new file, or a glob
+		was.MayLackClusters = true
+		if !hasClusters(ctx, was) {
+			was.ClusterFile = ""
+		}
 	}
 
 	if maps.Equal(was.Variables, now.Variables) {
@@ -125,4 +128,10 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 func (o *Options) isNew(name string) bool {
 	_, err := o.Base.Stat(name)
 	return errors.Is(err, fs.ErrNotExist)
+}
+
+// hasClusters reports whether the ClusterFile of a side supplies any cluster.
+func hasClusters(ctx context.Context, c workspace.Config) bool {
+	_, err := workspace.Open(ctx, c)
+	return err == nil
 }

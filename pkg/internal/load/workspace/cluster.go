@@ -115,7 +115,12 @@ func (c clusterOwners) add(r *eds.Resource) {
 // attachClusters gives each resource the cluster from Config.ClusterFile that asks for it. An assignment that several of them
 // ask for is repeated for each.
 func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.Resource {
-	attached := w.clusters.attachTo(resources, p, w.config.ClusterFile == "")
+	var fallback []*eds.Resource
+	if !w.config.MayLackClusters {
+		fallback = w.clusters.fallbackClusters(resources)
+	}
+
+	attached := w.clusters.attachTo(resources, fallback, p, w.config.ClusterFile == "")
 	for _, r := range attached {
 		if w.config.ClusterFile == "" && w.clusters[r.Name] != nil { // from WithClustersFor, so as if the files were read together
 			r.Source = deployment.SourceOf(r)
@@ -126,9 +131,8 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 
 // attachTo pairs resources and clusters by name. If all the clusters are known to use the file, each gets its only assignment,
 // so that one which asks for another name is reported.
-func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile, allUseFile bool) []*eds.Resource {
+func (c clusterOwners) attachTo(resources, fallback []*eds.Resource, p Profile, allUseFile bool) []*eds.Resource {
 	out := make([]*eds.Resource, 0, len(resources))
-	fallback := c.fallbackClusters(resources)
 	present := grouping.Set(resources, clusterUseOf)
 	for _, r := range resources {
 		isForTwin := func(owner *eds.Resource) bool {

@@ -26,6 +26,8 @@ type Config struct {
 	Input       input.Options // its Tree supplies every file, including those that are referenced
 	PathMap     []PathMapping
 	ClusterFile string // the file or directory given with --cluster
+	// MayLackClusters is set if ClusterFile may have the clusters of only some assignments. The others then get none.
+	MayLackClusters bool
 	// Confidential collects what reports must not show from the Kubernetes Secrets that are read. It may be nil.
 	Confidential *redact.Confidential
 	Compared     bool // the caller compares messages; see eds.Options.DigestUnknownTypes
