@@ -24,6 +24,8 @@ type loggedRequests struct {
 	*envoylog.Requests
 	file    string
 	cluster string // from the log, or else from the configuration; may be empty
+	// presumed is the only cluster behind their virtual host. It is set only if cluster is empty and the question is narrowed.
+	presumed string
 
 	flag   string // the main response flag
 	fate   fate
@@ -47,7 +49,15 @@ func (r loggedRequests) unclear() bool { return r.fate == mayHaveFailed }
 // succeeded includes the connections that got no answer, because some protocols have none.
 func (r loggedRequests) succeeded() bool { return r.fate == wasAnswered || r.reason == sentNothing }
 
-func (r loggedRequests) destination() string { return cmp.Or(r.cluster, r.Authority) }
+func (r loggedRequests) tookNoRoute() bool {
+	reachedNothing := r.cluster == "" && r.Host == ""
+	return reachedNothing && (r.flag == "NR" || r.flag == "DPE")
+}
+
+// countedCluster returns the cluster among whose requests they count, or "".
+func (r loggedRequests) countedCluster() string { return cmp.Or(r.cluster, r.presumed) }
+
+func (r loggedRequests) destination() string { return cmp.Or(r.countedCluster(), r.Authority) }
 
 func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 	if len(all) == 0 {
@@ -85,9 +95,10 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 		asked[r.ClusterName()] = true
 	}
 	isAsked := func(cluster string) bool { return asked[cluster] }
+	routes := d.newLoggedRoutes(clusters, asked)
 
 	byDestination := map[string][]loggedRequests{}
-	unattributed := 0
+	var unattributed []loggedRequests
 	for _, r := range all {
 		if r.cluster == "" && clusters[r.Extra] != nil {
 			r.cluster = r.Extra
@@ -95,22 +106,40 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 		if r.cluster == "" && len(owners[r.Host]) == 1 {
 			r.cluster = owners[r.Host][0]
 		}
+
+		needsCluster := r.cluster == "" && len(clusters) > 0 && d.narrowed()
+		var inQuestion bool
 		switch {
-		case r.cluster == "" && len(owners[r.Host]) > 0 && every(owners[r.Host], isAsked):
+		case !needsCluster:
+			inQuestion = d.asksAboutLogged(r)
+		case len(owners[r.Host]) > 0:
+			inQuestion = every(owners[r.Host], isAsked)
+		default:
+			r.presumed, inQuestion = routes.follow(r)
+		}
+
+		if inQuestion {
 			byDestination[r.destination()] = append(byDestination[r.destination()], r)
-		case r.cluster == "" && len(clusters) > 0 && d.narrowed():
-			unattributed += r.Count
-		case d.asksAboutLogged(r):
-			byDestination[r.destination()] = append(byDestination[r.destination()], r)
+		} else if needsCluster {
+			unattributed = append(unattributed, r)
 		}
 	}
 
-	if unattributed > 0 {
-		d.gap(escape.Count(unattributed, "logged request")+" whose cluster is not known; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
+	if len(unattributed) > 0 {
+		d.gapForUnattributed(unattributed)
 	} else if len(byDestination) == 0 {
 		d.note("no-logged-request", "the access log has no request that the question is about")
 	}
 	return byDestination
+}
+
+func (d *diagnosis) gapForUnattributed(requests []loggedRequests) {
+	count := func(r loggedRequests) int64 { return int64(r.Count) }
+	what := escape.Count(int(sumOf(requests, count)), "logged request") + " whose cluster is not known"
+	if failed := sumOf(only(requests, loggedRequests.failed), count); failed > 0 {
+		what += fmt.Sprintf(", of which %d failed", failed)
+	}
+	d.gap(what+"; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
 }
 
 // addLoggedShares compares the share of each host in the logged requests with the expected one.
@@ -118,7 +147,7 @@ func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, c
 	var observations []*observation.Cluster
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
-		a := clusters[requests[0].cluster]
+		a := clusters[requests[0].countedCluster()]
 		o := d.observe(name, requests, a)
 		if a == nil && len(clusters) > 0 {
 			o.Untested = "they belong to no single cluster of the configuration"
@@ -133,7 +162,7 @@ func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, c
 
 	observation.FlagDeviations(observations)
 	for _, o := range observations {
-		d.explainObservation(o, clusters[byDestination[o.Cluster][0].cluster] != nil)
+		d.explainObservation(o, clusters[byDestination[o.Cluster][0].countedCluster()] != nil)
 	}
 }
 

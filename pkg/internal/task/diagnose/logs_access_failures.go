@@ -76,18 +76,13 @@ func isRefusal(r loggedRequests) bool { return r.reason != nil && r.reason.delib
 
 // judgeLog returns the causes for some requests. further is the number of samples of other proxies.
 func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspace.Assignment, further int) []Cause {
-	isUnrouted := func(r loggedRequests) bool {
-		reachedNothing := r.cluster == "" && r.Host == ""
-		return reachedNothing && (r.flag == "NR" || r.flag == "DPE")
-	}
-
 	byDestination := groupBy(all, loggedRequests.destination)
 	unrouted := destination{end: endOf(all, endRequests)}
 	var destinations []destination
 	var samples []sample
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
-		if len(byDestination) > 1 && every(requests, isUnrouted) {
+		if len(byDestination) > 1 && every(requests, loggedRequests.tookNoRoute) {
 			unrouted.requests = append(unrouted.requests, requests...)
 			continue
 		}
