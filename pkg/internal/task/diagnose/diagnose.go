@@ -135,8 +135,14 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	return d.Report, errors.Join(inputErr, ctx.Err())
 }
 
-// add records a cause, and returns it or an equal one that was recorded before.
+// add records a cause, and returns it or an equal one that was recorded before. A share can have the code of a fault, such
+// as a panic, but predicts no failure. So find does not return it, and sortAndMerge joins equal ones.
 func (d *diagnosis) add(c Cause) *Cause {
+	if c.Effect == Share {
+		d.Causes = append(d.Causes, &c)
+		return &c
+	}
+
 	key := causeKey{c.proxy, c.Code, c.kind, c.Subject}
 	if known := d.causes[key]; known != nil && known.Message == c.Message {
 		known.absorb(&c)

@@ -178,6 +178,11 @@ func (a *auditor) matters(l *ledger) bool {
 	case a.kind != history:
 		return true
 	}
+	return a.isIdleNow(l)
+}
+
+// isIdleNow reports whether the window has no request for a ledger of the time before it.
+func (a *auditor) isIdleNow(l *ledger) bool {
 	now := a.present.ledgerLike(l)
 	return now == nil || now.total == 0
 }

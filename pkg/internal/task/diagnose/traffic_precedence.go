@@ -24,9 +24,11 @@ func (d *diagnosis) joinFilePredictions(p *proxy) {
 }
 
 // doubtPredictions returns the causes by which a share of a cluster's requests should fail, if its counters can test them. After
-// enough requests in a window, they are warnings until the counted failures raise them again.
+// enough requests in a window, they are warnings until the counted failures raise them again. The requests before a window
+// test them only if it has none.
 func (a *auditor) doubtPredictions(l *ledger) []*Cause {
-	if a.kind == history || l.total == 0 || len(l.clusters) != 1 {
+	isJudged := a.kind == history && !a.isIdleNow(l)
+	if isJudged || l.total == 0 || len(l.clusters) != 1 {
 		return nil
 	}
 	predictions := a.predictionsFor(l)
@@ -47,13 +49,16 @@ func (a *auditor) predictionsFor(l *ledger) (found []*Cause) {
 			}
 		}
 	}
+	drops := slices.ContainsFunc(l.entries, func(e *entry) bool { return e.reason == droppedEarly })
+
 	switch {
 	case l.partial: // it lacks the requests that reach no host
 		if a.kind == window && a.proxy.knowsSettings(cluster) {
 			add(a.proxy.Name, panicMode)
 		}
-	case a.kind == lifetime:
-		if l.total >= enoughRequests {
+		return found
+	case a.kind != window:
+		if !drops {
 			add(a.proxy.Name, dropped)
 		}
 		if l.failed() == 0 && l.stats.of(chosenInPanic) > 0 {
@@ -61,23 +66,23 @@ func (a *auditor) predictionsFor(l *ledger) (found []*Cause) {
 		}
 	default:
 		add(a.proxy.Name, panicMode, dropped, maintenance, noUsableHost)
-		drops := slices.ContainsFunc(l.entries, func(e *entry) bool { return e.reason == droppedEarly })
-		if !drops && len(a.proxies) == 1 {
-			add("", dropped) // it is in a file, or in what the control plane serves
-		}
+	}
+
+	if !drops && len(a.proxies) == 1 {
+		add("", dropped) // it is in a file, or in what the control plane serves
 	}
 	return found
 }
 
-// weighUnconfirmed completes the predictions for which no failure was counted. A few requests do not refute one, but it is then
-// only possible. A drop may be newer than most of a lifetime's requests, so its effect stays.
+// weighUnconfirmed completes the predictions for which no failure was counted. A few requests, or past ones, do not refute
+// one, but it is then only possible.
 func (a *auditor) weighUnconfirmed(l *ledger, predictions []*Cause) {
 	for _, c := range predictions {
 		if c.Measured != nil {
 			continue
 		}
 		c.Message += fmt.Sprintf("; but none of its %s failed for that reason %s", escape.Count(int(l.total), l.unit), a.period)
-		if c.Effect == Failing && (a.kind == window || c.Code == panicMode) {
+		if c.Effect == Failing {
 			c.Effect = Possible
 			c.gap = Gap{"whether more requests would fail", observeLonger}
 		}

@@ -252,7 +252,7 @@ func TestPredictionsMeetTraffic(t *testing.T) {
 		ejected.observed("a route that cannot work, when idle", hostless.times(3), none, "requests_fail no-usable-host web | !earlier"),
 		drops.observed("drops", none, among(30, dropped), "requests_fail dropped web | 30 of 100 | drops 30%"),
 		drops.observed("drops that do not happen", none, good.times(100), "warning dropped web | but none of its 100"),
-		drops.lifetime("drops that may be new", good.times(100), "requests_fail dropped web | but none of its 100"),
+		drops.lifetime("drops that may be new", good.times(100), "possible dropped web | but none of its 100").withGaps("more requests"),
 		rig{clusters: append(drops.clusters, aggregate("all", "web")), routes: []string{routeTo("/", "all")}}.
 			lifetime("drops of a member", none, "warning dropped web | does not apply"),
 		oneDown("http_health_check: {path: /, host: shop}", "health_check_config: {port_value: 8998}, ").

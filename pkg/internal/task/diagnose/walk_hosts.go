@@ -54,7 +54,7 @@ type explanation struct {
 
 // health explains why a host is not healthy. The flag is empty unless the proxy set one itself.
 func (p *part) health(h host) (x explanation, flag string) {
-	const fixCheck = "make the host pass the cluster's health_checks; an event_logger there records why they fail"
+	const fixCheck = "make the host pass the cluster's health_checks, healthy_threshold times in a row; an event_logger there records why they fail"
 	const fixDegraded = "make the host stop sending x-envoy-degraded"
 	awaitsCheck := explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}
 
