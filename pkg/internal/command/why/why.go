@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -173,7 +174,7 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 
 func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 	report, err := diagnose.RunForClients(ctx, r.config, r.inputs.Names, r.question)
-	err = suggestEndpoint(err)
+	err = suggestNarrowing(err)
 	switch {
 	case errors.As(err, new(diagnose.QuestionError)):
 		return exit.UsageError(err)
@@ -198,18 +199,26 @@ func runWhy(ctx context.Context, env *console.Process, r *whyRun) error {
 	return r.outcome.WriteReports(ctx, env, r.outputs, write, r.render)
 }
 
-// suggestEndpoint adds a hint to the error of each missing file whose name is an IP address.
-func suggestEndpoint(err error) error {
+// clusterName matches a word without an extension or a directory, and the name of one of Istio's clusters.
+var clusterName = regexp.MustCompile(`^(\w[\w-]*|\w+\|[\w.|*-]+)$`)
+
+// suggestNarrowing adds a hint to the error of each missing file whose name looks like an IP address or a cluster.
+func suggestNarrowing(err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 
 	return errors.Join(grouping.Map(exit.Leaves(err), func(leaf error) error {
 		name, _, _ := strings.Cut(leaf.Error(), ": ")
-		if _, notIP := netip.ParseAddr(name); notIP != nil || !errors.Is(leaf, fs.ErrNotExist) {
-			return leaf
+		_, notIP := netip.ParseAddr(name)
+		switch {
+		case !errors.Is(leaf, fs.ErrNotExist):
+		case notIP == nil:
+			return hint.With(leaf, "to ask about an endpoint, use --endpoint "+cmdline.Quote(name), "to read a running Envoy, add the port of its admin interface")
+		case clusterName.MatchString(name):
+			return hint.With(leaf, "to ask about a cluster, use --name "+cmdline.Quote(name))
 		}
-		return hint.With(leaf, "to ask about an endpoint, use --endpoint "+cmdline.Quote(name), "to read a running Envoy, add the port of its admin interface")
+		return leaf
 	})...)
 }
 

@@ -43,7 +43,8 @@ func inputError(f *diag.Finding, named *workspace.File) error {
 var (
 	configName = regexp.MustCompile(`(?i)\.(ya?ml|jsonl?|pb|pb_text|textproto|conf)\b`)
 	// configStart is the beginning of an object, a list of objects or a YAML document, or a first line with only a key.
-	configStart = regexp.MustCompile(`^\s*(\{|\[\s*\{|---\s|[a-z]\w*:[ \t\r]*\n)`)
+	// Comments may precede it.
+	configStart = regexp.MustCompile(`^(\s*#.*\n)*\s*(\{|\[\s*\{|---\s|[a-z]\w*:[ \t\r]*\n)`)
 	configKey   = regexp.MustCompile(`(?im)^[ \t-]*["']?(@type|apiVersion|(static_?|dynamic_?)?resources|clusters|listeners|cluster_?name|` +
 		`(lb_?)?endpoints|load_?assignment|filter_?chains|virtual_?hosts)["']?[ \t]*[:{]`)
 )
