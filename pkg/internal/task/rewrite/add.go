@@ -6,6 +6,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -71,10 +72,14 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 		if h.to < 0 {
 			place = p.withRegion(place)
 			h.to = len(p.groups)
-			p.groups = append(p.groups, completed(place, nil))
-			if p.forGRPC && weight == nil {
-				weight = p.weightOfNewGroup(p.groups[h.to], hosts)
+			group := completed(place, nil)
+			if weight == nil {
+				weight = p.weightOfNewGroup(group, hosts)
 			}
+			if weight != nil {
+				group.LoadBalancingWeight = wrapperspb.UInt32(*weight)
+			}
+			p.groups = append(p.groups, group)
 		}
 
 		endpoint := p.complete(h, peers.modelFor(h))
@@ -84,15 +89,15 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	return &addPlan{given: hosts, specs: specs, forGRPC: p.forGRPC}, nil
 }
 
-// weightOfNewGroup returns the weight that one of some hosts gives a group, or else the one that the other groups share, or nil.
+// weightOfNewGroup returns the weight that one of some hosts gives a group, or else that of weightOfNewLocality.
 func (p *syncPlan) weightOfNewGroup(group *endpointv3.LocalityLbEndpoints, hosts []*hostlist.Host) *uint32 {
 	for _, h := range hosts {
 		if h.LocalityWeight != nil && h.Place.Matches(group) {
 			return h.LocalityWeight
 		}
 	}
-	if weights := p.localityWeights(group.GetPriority()); len(weights) == 1 {
-		return &weights[0]
+	if weight, _ := p.weightOfNewLocality(group.GetPriority()); weight != nil { // the review warns of one that is missing
+		return &weight.Value
 	}
 	return nil
 }

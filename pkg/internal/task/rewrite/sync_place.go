@@ -148,45 +148,17 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 	}
 	group := hostfield.NewGroup(place.GetLocality(), place.GetPriority(), models...)
 
-	weights := p.localityWeights(group.GetPriority())
-	switch {
-	case h.LocalityWeight != nil || len(weights) == 0:
-	case !p.forGRPC && p.isUnweighted(group.GetPriority()): // a weight would starve its other localities
-	case len(weights) == 1:
-		group.LoadBalancingWeight = wrapperspb.UInt32(weights[0])
-	default:
-		err := h.Errorf("%s needs a new locality (%s), whose weight is ambiguous because the others have different weights",
-			addressOf(h.Endpoint), canonical.Group(group))
-		return 0, hint.With(err, "give the list a locality_weight column")
+	if h.LocalityWeight == nil {
+		weight, isAmbiguous := p.weightOfNewLocality(group.GetPriority())
+		if isAmbiguous {
+			err := h.Errorf("%s needs a new locality (%s), whose weight is ambiguous because the others have different weights",
+				addressOf(h.Endpoint), canonical.Group(group))
+			return 0, hint.With(err, "give the list a locality_weight column")
+		}
+		group.LoadBalancingWeight = weight
 	}
 	p.groups = append(p.groups, group)
 	return len(p.groups) - 1, nil
-}
-
-// isUnweighted reports whether a priority has hosts, but none in a locality with a weight.
-func (p *syncPlan) isUnweighted(priority uint32) bool {
-	hasHosts := func(g *endpointv3.LocalityLbEndpoints) bool {
-		return g.GetPriority() == priority && canonical.HasHosts(g)
-	}
-	return slices.ContainsFunc(p.old.GetEndpoints(), hasHosts) && !canonical.WeightedIn(p.old).Priorities[priority]
-}
-
-// localityWeights returns the distinct weights of the localities of a priority or, if it has none, of all localities.
-func (p *syncPlan) localityWeights(priority uint32) []uint32 {
-	var same, all []uint32
-	for _, g := range p.old.GetEndpoints() {
-		if w := canonical.LocalityWeight(g); w > 0 {
-			all = append(all, w)
-			if g.GetPriority() == priority {
-				same = append(same, w)
-			}
-		}
-	}
-	if len(same) == 0 {
-		same = all
-	}
-	slices.Sort(same)
-	return slices.Compact(same)
 }
 
 func ambiguityError(h *hostlist.Host, candidates []*endpointv3.LocalityLbEndpoints) error {
