@@ -12,8 +12,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// checkUnusedHosts refuses an edit that changes only hosts which Envoy ignores. If a cluster asks a server for its hosts, the
-// edit only gets a warning, because serve offers those of a load_assignment.
+// checkUnusedHosts refuses an edit that changes only hosts or a policy which Envoy ignores. If a cluster asks a server for its
+// hosts, the edit only gets a warning, because serve offers those of a load_assignment.
 func (r *Request) checkUnusedHosts(edits []*Planned) error {
 	var refusal error
 	hasEffect := false
@@ -42,10 +42,10 @@ func (r *Request) checkUnusedHosts(edits []*Planned) error {
 }
 
 func (r *Request) unusedHostsError(file string, c *clusterv3.Cluster) error {
-	kind, advice := "aggregate", "edit the hosts of one of its members"
+	ignored, advice := "the hosts in the load_assignment of the aggregate cluster", "edit the hosts of one of its members"
 	if _, usesEDS := subscription.OfCluster(c); usesEDS {
-		kind, advice = "EDS", "edit the file that its eds_config names, and delete the load_assignment"
+		ignored, advice = "the hosts and the policy in the load_assignment of the EDS cluster", "edit the file that its eds_config names, and delete the load_assignment"
 	}
-	err := fmt.Errorf("%s: %s because Envoy ignores the hosts in the load_assignment of the %s cluster %q", file, r.Scope.Refused(), kind, c.GetName())
+	err := fmt.Errorf("%s: %s because Envoy ignores %s %q", file, r.Scope.Refused(), ignored, c.GetName())
 	return exit.WithCode(exit.Findings, hint.With(err, advice))
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// UnusedHosts returns the clusters whose load_assignment has other hosts in a new version of the file, although Envoy ignores
-// them. It returns none if any other hosts have changed too.
+// UnusedHosts returns the clusters whose load_assignment has other hosts or another policy in a new version of the file,
+// although Envoy ignores them. It returns none if any hosts or policy that Envoy uses have changed too.
 func (f *File) UnusedHosts(after *eds.File) (clusters []*clusterv3.Cluster) {
 	if !slices.ContainsFunc(after.Resources, hasUnusedHosts) {
 		return nil
@@ -27,8 +27,13 @@ func (f *File) UnusedHosts(after *eds.File) (clusters []*clusterv3.Cluster) {
 
 	isSame := func(a, b *endpointv3.LocalityLbEndpoints) bool { return proto.Equal(a, b) }
 	for i, r := range after.Resources {
+		old := before.Resources[i].Assignment
+		hasSameHosts := slices.EqualFunc(old.GetEndpoints(), r.Assignment.GetEndpoints(), isSame)
+		hasSamePolicy := proto.Equal(old.GetPolicy(), r.Assignment.GetPolicy())
 		switch {
-		case slices.EqualFunc(before.Resources[i].Assignment.GetEndpoints(), r.Assignment.GetEndpoints(), isSame):
+		case hasSameHosts && hasSamePolicy:
+		case !hasSamePolicy && r.IsAggregate(): // it applies its own drops
+			return nil
 		case hasUnusedHosts(r):
 			clusters = append(clusters, r.Cluster.Message)
 		default:
