@@ -2,8 +2,11 @@ package whatif
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,9 +47,25 @@ func (o *CallerFlags) Bind(cmd *cobra.Command) {
 	flagset.HasCommas(flags, "resolve")
 }
 
+// furtherPair is the beginning of a second KEY=VALUE within a value.
+var furtherPair = regexp.MustCompile(`,[\pL_][^,=\s]*=`)
+
+// parseKeyValue refuses a list of pairs, which would otherwise be one value that silently matches nothing.
 func parseKeyValue(s string) (keyValue, error) {
 	key, value, err := flagset.SplitPair(s, "KEY=VALUE")
-	return keyValue{key, value}, err
+	if err != nil {
+		return keyValue{}, err
+	}
+	if furtherPair.MatchString(value) && !isDelimited(value) {
+		return keyValue{}, errors.New("takes one KEY=VALUE; repeat the flag for each, or put the value in double quotes if the comma belongs to it")
+	}
+	return keyValue{key, value}, nil
+}
+
+// isDelimited reports whether a whole value is JSON or one text in double quotes.
+func isDelimited(value string) bool {
+	isQuoted := len(value) > 1 && value[0] == '"' && strings.IndexByte(value[1:], '"') == len(value)-2
+	return isQuoted || json.Valid([]byte(value))
 }
 
 func parseResolve(s string) (keyValue, error) {
