@@ -100,7 +100,9 @@ func (s *run) envoy() error {
 
 // surroundingNotes says where what is around the cluster does not do what it looks like.
 func (s *run) surroundingNotes(in *envoy.Input) {
-	if s.o.NodeLocality != nil && in.Local == nil && !hashes(in) && in.Policy.Name != envoy.LoadAwareLocality {
+	b := s.resource.Surroundings()
+	hasLocalCluster := in.Local != nil || b != nil && b.LocalClusterName != "" // in.Local is nil for the local cluster itself
+	if s.o.NodeLocality != nil && !hasLocalCluster && !hashes(in) && in.Policy.Name != envoy.LoadAwareLocality {
 		s.result.ask(diag.NeedsLocalCluster, "no-local-cluster", "the node's locality has no effect without a local cluster")
 	}
 	if !s.resource.Shows().Has(eds.ShowsDraining) && hasUnhealthy(s.assignment()) {
@@ -109,7 +111,7 @@ func (s *run) surroundingNotes(in *envoy.Input) {
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {
 		s.result.note("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
 	}
-	if b := s.resource.Surroundings(); b != nil && len(in.Drops) > 0 {
+	if b != nil && len(in.Drops) > 0 {
 		if over := b.AggregateOf(s.cluster().GetName()); over != nil {
 			s.result.note("drops-skipped", "requests that come through the aggregate cluster %s are not dropped", over.Message.GetName())
 		}

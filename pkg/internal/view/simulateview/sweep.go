@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,6 +73,11 @@ func (s *Sweeps) Write(w io.Writer, format string, o layout.Options) error {
 type series struct {
 	name   string
 	values []float64
+}
+
+// moves reports whether the values differ by more than the rounding errors of their sums.
+func (s series) moves() bool {
+	return slices.ContainsFunc(s.values, func(v float64) bool { return math.Abs(v-s.values[0]) > 1e-6 })
 }
 
 // The losses of a sweep, which have the same colour in every chart.
@@ -147,11 +153,15 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 	return ranges
 }
 
-// page describes each sweep in turn, with a chart in characters.
+// page describes each sweep in turn, with a chart in characters if any of its lines moves.
 func (s *Sweeps) page(m layout.Medium, o layout.Options) (page layout.Blocks) {
 	sweeps, shared := s.headlined(o)
 	for _, sweep := range sweeps {
-		page.Add(sweep.blocks(), layout.Gap{}, textChart(sweep.Sweep, o.Color), layout.Gap{}, sweepBlocks(sweep.Sweep, ""))
+		page.Add(sweep.blocks(), layout.Gap{})
+		if slices.ContainsFunc(seriesOf(sweep.Sweep), series.moves) {
+			page.Add(textChart(sweep.Sweep, o.Color), layout.Gap{})
+		}
+		page.Add(sweepBlocks(sweep.Sweep, ""))
 	}
 
 	unswept, leads := s.unswept(o)
