@@ -6,13 +6,16 @@ const DropsNeedEndpointChange = "Envoy applies a new drop rate only once an endp
 // DropRateUnconfirmed is the caveat for a proxy that shows a drop rate.
 const DropRateUnconfirmed = DropsNeedEndpointChange + ", so the rate that it shows may not be in effect"
 
-const requestsSent = "upstream_rq_total"
+const (
+	requestsSent = "upstream_rq_total"
+	authzDenials = "ext_authz.denied"
+)
 
 // Outcomes returns the statistics of a cluster that count what became of each try of a request. Each try ends in a status or a
 // retry, unless it is open or was given up.
 func Outcomes() []string {
 	return []string{
-		requestsSent, "upstream_rq_pending_failure_eject", "upstream_rq_cancelled", "ratelimit.over_limit", "ext_authz.denied",
+		requestsSent, "upstream_rq_pending_failure_eject", "upstream_rq_cancelled", "ratelimit.over_limit", authzDenials,
 		"upstream_cx_none_healthy", MaintenanceRefused, "upstream_rq_pending_overflow", "upstream_rq_active_overflow",
 	}
 }

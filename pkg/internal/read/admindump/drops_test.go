@@ -21,11 +21,13 @@ func TestHasDropped(t *testing.T) {
 		"upstream_rq_total=90": false,
 		"upstream_cx_active=1": false, // the tries are hidden
 
-		half + "upstream_cx_none_healthy=50":          false,
-		half + "upstream_rq_pending_failure_eject=50": false,
-		half + "upstream_rq_pending_overflow=50":      false,
-		half + "upstream_rq_maintenance_mode=50":      false,
-		half + "ratelimit.by_user.over_limit=50":      false,
+		half + "upstream_cx_none_healthy=50":                   false,
+		half + "upstream_rq_pending_failure_eject=50":          false,
+		half + "upstream_rq_pending_overflow=50":               false,
+		half + "upstream_rq_maintenance_mode=50":               false,
+		half + "ext_authz.login.denied=50":                     false,
+		half + "ext_authz.denied=25 ext_authz.login.denied=25": false,
+		half + "ratelimit.by_user.over_limit=50":               false,
 	} {
 		var lines string
 		for stat := range strings.FieldsSeq(stats + " upstream_rq_completed=100") {

@@ -121,7 +121,7 @@ func (s Stats) add(kind ScopeKind, scope, stat, name, value string) {
 	case !known || isRepeated: // it is stored as it is
 	case kind == RouteScope && next.Count() <= old.Count(): // several listeners can subscribe to one route configuration
 		return
-	case kind == ManagerScope, kind == ListenerScope, kind == MeshScope: // of several filters, filter chains or callers
+	case kind == ManagerScope, kind == ListenerScope, kind == MeshScope, stat == authzDenials: // of several filters, filter chains or callers
 		next = Stat{old.Name, strconv.FormatUint(old.Count()+next.Count(), 10)}
 	}
 	s[kind][scope][stat] = next
@@ -132,7 +132,7 @@ var filterCounters = []string{"denied", "error", "failure_mode_allowed", "over_l
 
 // withoutFilterPrefix removes the optional prefix that an authorization or rate limit filter puts before the name of a counter.
 func withoutFilterPrefix(name string) string {
-	for _, owned := range [...][2]string{{"http.", ".rbac."}, {"http.", ".ext_authz."}, {"cluster.", ".ratelimit."}} {
+	for _, owned := range [...][2]string{{"http.", ".rbac."}, {"http.", ".ext_authz."}, {"cluster.", ".ratelimit."}, {"cluster.", ".ext_authz."}} {
 		owner, filter := owned[0], owned[1]
 		i := strings.LastIndex(name, filter)
 		if i < len(owner) || !strings.HasPrefix(name, owner) {
