@@ -91,9 +91,14 @@ func (p *statusPage) proxies() {
 	for _, proxy := range p.report.Proxies {
 		state := layout.TextCell(report.Spaced(shownState(proxy)))
 		state.Style = cmp.Or(colours[shownState(proxy)], layout.Red)
+
+		compared := "-" // 0 would read as a proxy without clusters
+		if proxy.Compared > 0 {
+			compared = strconv.Itoa(proxy.Compared)
+		}
 		g.Rows = append(g.Rows, []layout.Cell{
 			layout.TextCell(proxy.Source), layout.TextCell(cmp.Or(proxy.NodeID, "-")), state,
-			layout.TextCell(strconv.Itoa(proxy.Compared)), layout.TextCell(proxy.Reason),
+			layout.TextCell(compared), layout.TextCell(proxy.Reason),
 		})
 	}
 	p.Add(g, layout.Gap{})
