@@ -98,8 +98,8 @@ func (s sibling) String() string {
 func siblingsIn(p *workspace.Proxy) map[string][]sibling {
 	all := map[string][]sibling{}
 	add := func(first, second *routev3.Route) {
-		for _, cluster := range destinations(first.GetRoute()) {
-			for _, other := range destinations(second.GetRoute()) {
+		for _, cluster := range route.ClustersOf(first.GetRoute()) {
+			for _, other := range route.ClustersOf(second.GetRoute()) {
 				all[cluster] = append(all[cluster], sibling{other, first != second})
 			}
 		}

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
@@ -88,21 +88,6 @@ func (w *wiring) addRoutes(d *deployment.Deployment) {
 	}
 }
 
-// destinations returns the clusters of a route. An empty name stands for one that is chosen at run time.
-func destinations(action *routev3.RouteAction) []string {
-	switch {
-	case action == nil:
-		return nil
-	case action.GetWeightedClusters() == nil:
-		return []string{action.GetCluster()}
-	}
-	var names []string
-	for _, c := range action.GetWeightedClusters().GetClusters() {
-		names = append(names, c.GetName())
-	}
-	return names
-}
-
 // entrance is the configuration behind the statistics of a listener or a connection manager.
 type entrance struct {
 	listener string          // empty if it is not known, or several share the statistics
@@ -149,7 +134,7 @@ func (e *entrance) add(chain *deployment.Chain) {
 	}
 	for _, host := range chain.Config.GetVirtualHosts() {
 		for _, r := range host.GetRoutes() {
-			for _, name := range destinations(r.GetRoute()) {
+			for _, name := range route.ClustersOf(r.GetRoute()) {
 				e.clusters[name] = true
 			}
 		}

@@ -41,7 +41,7 @@ func (in *ingress) addRoutes(chain *deployment.Chain) {
 			if controlplane.Broken(r) != nil && !slices.Contains(in.broken, owner) {
 				in.broken = append(in.broken, owner)
 			}
-			for _, cluster := range destinations(r.GetRoute()) {
+			for _, cluster := range route.ClustersOf(r.GetRoute()) {
 				if plane != nil && !slices.Contains(in.routes[cluster], owner) {
 					in.routes[cluster] = append(in.routes[cluster], owner)
 				}

@@ -81,7 +81,7 @@ func (w *walk) limitOf(flow *route.Flow, split *simulate.Split, targets []simula
 		if w.Request == nil { // the split of a whole route is about the requests that it takes
 			limit.share *= fraction
 		}
-		if fraction == 0 && limit.share == 0 && slices.Contains(destinations(r.GetRoute()), targets[0].Cluster) {
+		if fraction == 0 && limit.share == 0 && slices.Contains(route.ClustersOf(r.GetRoute()), targets[0].Cluster) {
 			limit.isOff = true
 		}
 	}

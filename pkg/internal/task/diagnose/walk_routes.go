@@ -142,7 +142,7 @@ func (w *walk) explainShadowedCluster(p *part) bool {
 	}
 
 	leadsHere := func(r *routev3.Route) bool {
-		names := destinations(r.GetRoute())
+		names := route.ClustersOf(r.GetRoute())
 		return slices.Contains(names, p.Name) || slices.Contains(names, p.Aggregate) // "" is a cluster that is chosen at run time
 	}
 	var hidden []route.Shadow
