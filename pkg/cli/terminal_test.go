@@ -91,7 +91,6 @@ func TestLastScreenHasTheAnswer(t *testing.T) {
 	for answer, args := range map[string][]string{
 		"failing 33.3":               {"simulate", file, "--fail", "zone=us-east-1a"},
 		"if 10 of 18 endpoints fail": {"simulate", file, "--sweep", "all"},
-		"No step would":              {"simulate", file, "--sweep", "zone=us-east-1a"},
 		"50.00%":                     {"edit", file, "drain", "zone=us-east-1a", "--dry-run"},
 	} {
 		if lines := onTerminal(t, 24, args...); len(lines) < 24 {
@@ -100,6 +99,15 @@ func TestLastScreenHasTheAnswer(t *testing.T) {
 		if got := lastScreen(t, 24, args...); !strings.Contains(got, answer) {
 			t.Errorf("%q: the last screen lacks %q: %s", args, answer, got)
 		}
+	}
+}
+
+func TestLastScreenOfASweepWithoutAChart(t *testing.T) {
+	t.Parallel()
+	const rows = 10 // fewer than the report has
+	got := lastScreen(t, rows, "simulate", writeThreeZones(t), "--sweep", "zone=us-east-1a")
+	if !strings.Contains(got, "No step would") {
+		t.Errorf("the last screen lacks the answer: %s", got)
 	}
 }
 
