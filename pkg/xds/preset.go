@@ -36,7 +36,7 @@ type Preset struct {
 // Presets are the values of --as, in the order of help texts.
 func Presets() []Preset {
 	istio := func(kind, about string, metadata map[string]string) Preset {
-		m := map[string]string{"NAMESPACE": "default", "ISTIO_VERSION": "65536.65536.65536"}
+		m := map[string]string{"NAMESPACE": "default", "CLUSTER_ID": "Kubernetes", "ISTIO_VERSION": "65536.65536.65536"}
 		for k, v := range metadata {
 			m[k] = v
 		}
@@ -94,6 +94,10 @@ func (p *Preset) Apply(n *corev3.Node) {
 		n.Metadata = &structpb.Struct{Fields: map[string]*structpb.Value{}}
 	}
 	for k, v := range p.Metadata {
+		// istiod finds a real pod without a cluster id, but drops its inbound clusters if the id is wrong.
+		if k == "CLUSTER_ID" && p.NodeID != "" && n.GetId() != p.NodeID {
+			continue
+		}
 		if k == "NAMESPACE" { // istiod prefers this key to the node id, so the two must agree
 			v = cmp.Or(istioNamespace(n.GetId()), v)
 		}
