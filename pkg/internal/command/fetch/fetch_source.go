@@ -80,7 +80,8 @@ func takeURL(flags *pflag.FlagSet, args []string) (url *source.Ref, names []stri
 }
 
 // takeBareAddress removes HOST:PORT from the names if the bootstrap names no server, or names that one. If several
-// look like an address, a local one is the likeliest.
+// look like an address, a local one is the likeliest. A local one that comes first also replaces the server of an Envoy
+// bootstrap, as a forwarded port does.
 func takeBareAddress(ctx context.Context, env *console.Process, server connect.Server, args []string) givenSource {
 	isAddress := func(arg string) bool {
 		_, ok := source.ParseBare(arg)
@@ -96,14 +97,17 @@ func takeBareAddress(ctx context.Context, env *console.Process, server connect.S
 	if err != nil { // it is reported later
 		return givenSource{server: server, names: args}
 	}
-	if b.Target != "" {
-		return takeBootstrapServer(server, b, args)
-	}
-
 	isLocal := func(arg string) bool {
 		ref, ok := source.ParseBare(arg)
 		return ok && source.IsLocal(ref.Address)
 	}
+	if b.Target != "" {
+		given, isFound := takeBootstrapServer(server, b, args)
+		if isFound || b.GRPC || !isLocal(args[0]) {
+			return given
+		}
+	}
+
 	i = max(i, slices.IndexFunc(args, isLocal))
 	ref, _ := source.ParseBare(args[i])
 	return givenSource{url: &ref, server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
@@ -111,19 +115,19 @@ func takeBareAddress(ctx context.Context, env *console.Process, server connect.S
 
 // takeBootstrapServer removes the address of the bootstrap's own server from the names. Any other HOST:PORT stays, because
 // that is also the form of a gRPC target.
-func takeBootstrapServer(server connect.Server, b *xds.Bootstrap, args []string) givenSource {
+func takeBootstrapServer(server connect.Server, b *xds.Bootstrap, args []string) (_ givenSource, isFound bool) {
 	list := source.NewProxy(b.Node, server.Bootstrap.EnvoyText).Subscriptions
 	for i, arg := range args {
 		switch ref, isAddress := source.ParseBare(arg); {
 		case !isAddress:
 		case subscription.Address(ref.Address) == subscription.Address(b.Target):
-			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
+			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}, true
 		case server.Bootstrap.Name != "" && list.IsHostOfMainServer(ref.Address): // a replica other than the first
 			server.Address = ref.Address
-			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}
+			return givenSource{server: server, names: slices.Concat(args[:i], ref.Names, args[i+1:])}, true
 		}
 	}
-	return givenSource{server: server, names: args}
+	return givenSource{server: server, names: args}, false
 }
 
 // serverForURL returns the server that goes with a source URL, which overrides variables and configuration files.
