@@ -26,8 +26,9 @@ func Script(text string) string {
 // what Text masks, it hides generated keys, since a template can put them anywhere.
 func Template(src []byte) string { return Generated(string(Text(src))) }
 
-// literal matches a quoted string, with what marks it as the name of a header or of a JSON field.
-var literal = regexp.MustCompile(`(:(?:get|add|replace|remove)\(\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\[\[.*\]\])(:\s*)?`)
+// literal matches a quoted string, with what marks it as the name of a header or of a JSON field. It also matches the
+// placeholder, which as an index would otherwise seem to open one of Lua's long strings.
+var literal = regexp.MustCompile(`(:(?:get|add|replace|remove)\(\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\[?\[redacted\]|\[\[.*\]\])(:\s*)?`)
 
 // unfinishedLine matches a line that ends in an operator, or holds one argument of several.
 var unfinishedLine = regexp.MustCompile(`(=|\.\.|^\s*["'][\w-]+["'],)\s*$`)
@@ -40,7 +41,7 @@ func openBrackets(line string) int {
 // hideLiterals hides the quoted values in a line of a script or of embedded settings.
 func hideLiterals(line string) string {
 	return literal.ReplaceAllStringFunc(line, func(text string) string {
-		if parts := literal.FindStringSubmatch(text); parts[1] != "" || parts[3] != "" {
+		if parts := literal.FindStringSubmatch(text); parts[1] != "" || parts[3] != "" || parts[2] == "["+Placeholder {
 			return text
 		}
 		return Placeholder
