@@ -156,8 +156,12 @@ func (l *WatchLine) text(p layout.Palette) string {
 		} else {
 			text = strings.Join(append([]string{text}, l.errors(p)...), "; ")
 		}
-		for _, n := range l.NotEDS {
+		named := l.NotEDS[:min(len(l.NotEDS), phrase.Few)]
+		for _, n := range named {
 			text += "; not EDS: " + layout.OneLine(n)
+		}
+		if rest := len(l.NotEDS) - len(named); rest > 0 {
+			text += "; " + escape.Count(rest, "more cluster") + " without EDS"
 		}
 		return text
 	}
