@@ -165,7 +165,7 @@ func RedactURL(s string) string {
 	} else {
 		scheme, rest = "", s
 	}
-	if at := strings.LastIndex(rest, "@"); at >= 0 {
+	if at := strings.LastIndex(rest, "@"); at >= 0 && rest[:at] != "unix:" { // unix:@NAME is an abstract socket
 		s = scheme + "***@" + rest[at+1:]
 	}
 	return WithoutQuery(s)

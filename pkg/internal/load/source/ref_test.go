@@ -52,3 +52,15 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestAbstractSocketHasNoPassword(t *testing.T) {
+	for address, want := range map[string]string{
+		"unix:@admin":         "unix:@admin",
+		"admin://unix:@admin": "admin://unix:@admin",
+		"unix:s3cret@host:80": "***@host:80",
+	} {
+		if got := RedactURL(address); got != want {
+			t.Errorf("RedactURL(%q) = %q, want %q", address, got, want)
+		}
+	}
+}
