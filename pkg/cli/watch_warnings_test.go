@@ -75,8 +75,8 @@ func TestFetchWatchAndReplayNameTheSameRules(t *testing.T) {
 			withFindings++
 		}
 	}
-	if compared < 197 || withFindings < 65 {
-		t.Errorf("compared %d assignments, of which %d have findings; want at least 197 and 65", compared, withFindings)
+	if compared < 197 || withFindings < 64 {
+		t.Errorf("compared %d assignments, of which %d have findings; want at least 197 and 64", compared, withFindings)
 	}
 }
 

@@ -133,11 +133,17 @@ func (w *walk) socketFields(s *corev3.SocketAddress, path func() diag.Path) {
 			Message: "the protocol of an endpoint's address is ignored: the listener and its filters determine the protocol",
 		})
 	}
-	if s.GetIpv4Compat() {
+	if s.GetIpv4Compat() && !isIPv4Mapped(s.GetAddress()) {
 		w.report(diag.Problem{
 			Rule: "ipv4-compat", Path: path().Field("socket_address.ipv4_compat"), Message: "ipv4_compat has no effect on the address of an endpoint",
 		})
 	}
+}
+
+// isIPv4Mapped reports whether an address has the form ::ffff:A.B.C.D, which Envoy reaches only with ipv4_compat.
+func isIPv4Mapped(address string) bool {
+	ip, err := netip.ParseAddr(address)
+	return err == nil && ip.Is4In6()
 }
 
 // families remembers the first address of each IP family.
