@@ -31,6 +31,8 @@ type Connector struct {
 	BesideControlPlane bool
 	// WaitsForServer is set if a server that is not up yet is no error.
 	WaitsForServer bool
+	// Proxy, if set, is the client as which a server is asked without a bootstrap. It has no say in the address or in TLS.
+	Proxy *ProxyNode
 }
 
 // connection says how a management server is asked.
@@ -172,7 +174,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		preset.Transport = b.Transport // older releases have no delta, and their bootstrap says so
 	}
 
-	node, hasDefaultNode, err := c.node(b.Node, &preset, env)
+	node, hasDefaultNode, err := c.node(c.baseNode(say, b), &preset, env)
 	if err != nil {
 		return nil, err
 	}

@@ -203,6 +203,9 @@ func (p *Profile) clients() []diag.Client {
 	return []diag.Client{diag.Envoy}
 }
 
+// SetEnvoyVersion replaces the value of --envoy-version with one of EnvoyVersions.
+func (p *Profile) SetEnvoyVersion(version string) { p.envoyVersion = version }
+
 // minorVersion is the minor version of Envoy.
 func (p *Profile) minorVersion() int {
 	if minor, err := strconv.Atoi(strings.TrimPrefix(p.envoyVersion, "1.")); err == nil {

@@ -27,35 +27,47 @@ import (
 // readBareAddresses reads the sources without a scheme, except those that are endpoints of the inputs named by known.
 // The user probably asks about such an endpoint, and it must not receive requests that are meant for a proxy.
 func (set *Set) readBareAddresses(bare []*source.Source, known []string) {
-	// The first may be the proxy that has the others as endpoints.
-	for _, group := range [][]*source.Source{bare[:1], bare[1:]} {
-		if len(group) > 0 && len(known) > 0 {
-			assignments := withOtherClusters(set.readableAssignments(known))
-			for _, s := range group {
-				if err := endpointAsSource(set.cmd, s, assignments); err != nil {
-					s.Err = err
-				}
+	// The first may be the proxy or server that has the others as endpoints.
+	first, others := bare[0], bare[1:]
+	set.readUnlessEndpoints(bare[:1], known)
+	if len(others) == 0 {
+		return
+	}
+
+	if i := set.heldIndex(first.Name); i >= 0 {
+		known = append(known, set.probeServers(set.HeldServers[i:i+1])...)
+	} else {
+		known = append(known, first.Name)
+	}
+	set.readUnlessEndpoints(others, known)
+}
+
+func (set *Set) readUnlessEndpoints(bare []*source.Source, known []string) {
+	if len(known) > 0 {
+		assignments := withOtherClusters(set.readableAssignments(known))
+		for _, s := range bare {
+			if err := endpointAsSource(set.cmd, s, assignments); err != nil {
+				s.Err = err
 			}
 		}
-		set.readLive(group)
-		known = append(known, bare[0].Name)
 	}
+	set.readLive(bare)
 }
 
 // probeServers reads the control planes that come before a bare address, which may then be one of their endpoints, and returns
 // their names. It does not wait long, because a server may answer only the proxy's node, which is not known yet.
-func (set *Set) probeServers(servers []*source.Source) (names []string) {
+func (set *Set) probeServers(servers []HeldServer) (names []string) {
 	ctx, cancel := context.WithTimeout(set.cmd.Context(), 2*time.Second)
 	defer cancel()
 	quiet := &connect.Remarks{Cmd: set.cmd, Out: io.Discard} // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.Connection.ControlPlane(ctx, set.env, quiet, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, false); err != nil { // such as a lockout
+		if _, err := set.Connection.ControlPlane(ctx, set.env, quiet, string(source.XDS), s.Probed, false); err != nil { // such as a lockout
 			continue
 		}
-		in := &Live{Source: s}
-		if set.read(ctx, quiet, in) == nil {
+		in := &Live{Source: s.Source}
+		if set.readServer(ctx, quiet, s.Probed, in) == nil {
 			// What is missing is no error yet, because the server is asked again.
-			set.Live[s.Name] = &Live{Source: s, snapshot: in.snapshot, Fetched: in.Fetched, GRPC: in.GRPC}
+			set.Live[s.Name] = &Live{Source: s.Source, snapshot: in.snapshot, Fetched: in.Fetched, GRPC: in.GRPC}
 			names = append(names, s.Name)
 		}
 	}

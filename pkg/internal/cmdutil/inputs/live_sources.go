@@ -81,7 +81,8 @@ type Live struct {
 	GRPC       bool            // the source is a gRPC client, or was asked as one
 	notes      bytes.Buffer
 	ReadErr    error
-	unanswered error // says what the snapshot of a control plane lacks
+	unanswered error              // says what the snapshot of a control plane lacks
+	held       *connect.ProbedRef // set if contacting the source has shown a control plane, which is not read yet
 }
 
 // wholeProxy returns all that was read of an Envoy whose address ends in names, and nil for other inputs.
@@ -93,7 +94,7 @@ func (set *Set) wholeProxy(name string) *eds.File {
 	return in.snapshot.Unnarrowed(name)
 }
 
-// readSources resolves the sources of the request, and reads those that it does not hold back.
+// readSources resolves the sources of the request, and reads all but the control planes, which it holds back.
 func (set *Set) readSources() {
 	ctx := set.cmd.Context()
 	resolver := set.Connection.Resolver(set.env)
@@ -110,20 +111,25 @@ func (set *Set) readSources() {
 		set.noteUnusedFlags()
 	}
 
-	var bare, others, leading []*source.Source
+	var bare, others []*source.Source
 	var otherNames []string
+	var leading []HeldServer
 	for _, s := range sources {
 		switch {
 		case s.Bare:
 			bare = append(bare, s)
-		case s.Kind == source.ControlPlane && set.request.HoldsServers:
-			set.HeldServers = append(set.HeldServers, s)
+		case s.Kind == source.ControlPlane:
+			held := HeldServer{Source: s, Probed: connect.ProbedRef{Ref: s.Ref}}
+			set.HeldServers = append(set.HeldServers, held)
 			if len(bare) == 0 {
-				leading = append(leading, s)
+				leading = append(leading, held)
 			}
 		default:
 			others = append(others, s)
 			otherNames = append(otherNames, s.Name)
+		}
+		if s.Kind == source.Path && s.Err == nil {
+			set.paths = append(set.paths, s.Name)
 		}
 	}
 
@@ -148,13 +154,18 @@ func (set *Set) noteUnusedFlags() {
 
 // readLive adds the sources that are not plain files to a set that is being built.
 func (set *Set) readLive(sources []*source.Source) {
+	set.readEach(sources, func(say *connect.Remarks, i int, in *Live) error { return set.read(set.cmd.Context(), say, in) })
+}
+
+// readEach is readLive with another way to read a source, which has the index i.
+func (set *Set) readEach(sources []*source.Source, read func(say *connect.Remarks, i int, in *Live) error) {
 	inputs := make([]*Live, len(sources))
 	done := console.ReadingProgress(set.env, sources)
 	waiting := console.NewProgress(set.env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
 		if s := sources[i]; s.Kind != source.Path || s.Err != nil || connect.IsRecording(s.Name) {
 			in := &Live{Source: s}
-			in.ReadErr = set.read(set.cmd.Context(), &connect.Remarks{Cmd: set.cmd, Out: &in.notes, Progress: waiting}, in)
+			in.ReadErr = read(&connect.Remarks{Cmd: set.cmd, Out: &in.notes, Progress: waiting}, i, in)
 			inputs[i] = in
 		}
 	})
@@ -163,11 +174,15 @@ func (set *Set) readLive(sources []*source.Source) {
 		if in == nil {
 			continue
 		}
+		fmt.Fprint(set.env.Stderr, in.notes.String())
+		if in.held != nil {
+			set.HeldServers = append(set.HeldServers, HeldServer{Source: in.Source, Probed: *in.held})
+			continue
+		}
 		set.Live[in.Name] = in
 		if in.unanswered != nil {
 			set.gaps = append(set.gaps, in.unanswered)
 		}
-		fmt.Fprint(set.env.Stderr, in.notes.String())
 		if in.GRPC && !set.cmd.Flags().Changed("client") {
 			set.client = diag.GRPC.String()
 		}
@@ -213,7 +228,8 @@ func (set *Set) read(ctx context.Context, say *connect.Remarks, in *Live) (err e
 		say.NotesAbout(in.Arg, notes)
 		return err
 	case source.ControlPlane:
-		err = set.readServer(ctx, say, ref, in)
+		in.held = &ref
+		return nil
 	case source.Running:
 		err = set.readClient(ctx, say, in)
 		reportsFacts := set.request.WantsState || in.GRPC
@@ -223,16 +239,25 @@ func (set *Set) read(ctx context.Context, say *connect.Remarks, in *Live) (err e
 		if rest, ok := set.Connection.RESTFallback(&in.Ref, in.Client); ok && !set.request.HoldsServers {
 			in.Ref = rest.Ref
 			in.Kind, in.Client = source.ControlPlane, nil
-			err = set.readServer(ctx, say, rest, in)
+			in.held = &rest
+			return nil
 		}
 	case source.Path:
 		in.snapshot, err = connect.ReadRecording(in.Name)
 	}
 
-	if err == nil && in.snapshot.IsEmpty() {
+	if err != nil {
+		return err
+	}
+	return in.checkContent()
+}
+
+// checkContent returns an error if a source that was read has nothing to work on.
+func (in *Live) checkContent() error {
+	if in.snapshot.IsEmpty() {
 		return fmt.Errorf("%s: no assignment found", layout.OneLine(in.Name))
 	}
-	return err
+	return nil
 }
 
 // identifySource makes an address without a scheme a control plane or a running Envoy. Its name stays as it was given.
@@ -254,6 +279,10 @@ func (set *Set) identifySource(ctx context.Context, say *connect.Remarks, s *sou
 }
 
 func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connect.ProbedRef, in *Live) error {
+	if in.Err != nil {
+		return in.Err
+	}
+
 	need := set.clusterNeed(in.Names) // before the timeout begins, because it may wait for a pipe
 	ctx, cancel := context.WithTimeout(ctx, set.options.Live.Timeout)
 	defer cancel()
@@ -274,7 +303,9 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 		sub.OnWait = say.Progress.Note
 	}
 
-	validation := set.Profile().Resolve(set.env.ClientGetenv()).Validation
+	profile := set.Profile()
+	profile.Client = set.options.Client // a gRPC source does not change what a server is asked for
+	validation := profile.Resolve(set.env.ClientGetenv()).Validation
 	check := connect.NewChecker(validation, set.cmd.Flags().Changed("client"), &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	sub.JudgedFor = check.Options.Clients
@@ -299,7 +330,7 @@ func (set *Set) readServer(ctx context.Context, say *connect.Remarks, ref connec
 	if set.options.ClusterFile == "" {
 		say.NotesAbout("", in.snapshot.ClusterNotes())
 	}
-	return nil
+	return in.checkContent()
 }
 
 // reportsRefusal reports whether the command's report would make a note about refused clusters redundant.

@@ -1,7 +1,6 @@
 package inputs
 
 import (
-	"maps"
 	"slices"
 	"sync"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -29,7 +27,7 @@ type Request struct {
 	Focus         string // see source.Client
 	BareAddresses bool   // see source.Resolver
 	WantsState    bool   // a client without assignments is no error if it says why
-	HoldsServers  bool   // control planes are not read, but returned in HeldServers
+	HoldsServers  bool   // the command decides whether to read the control planes in HeldServers
 	NeedsSubsets  bool   // see workspace.Config
 
 	// A server's refusal of clusters needs no note if the command's report says the same.
@@ -48,16 +46,18 @@ type Set struct {
 	request Request
 
 	Names    []string   // of the sources in the request's args, and of the renderings
+	paths    []string   // the args and singles that are not live
 	disk     input.Tree // shared by all workspaces of a run, because a pipe can be read only once
 	Rendered rendering.Outputs
 	Istio    *istio.Options // nil without --workload
 
-	Connection  connect.Connector
-	OnlyFiles   bool             // no source is live
-	Live        map[string]*Live // by the name of the source
-	HeldServers []*source.Source
-	gaps        []error // what control planes have left unanswered
-	client      string  // the value of --client, or the default that a gRPC source implies
+	Connection   connect.Connector
+	OnlyFiles    bool             // no source is live
+	Live         map[string]*Live // by the name of the source
+	HeldServers  []HeldServer
+	gaps         []error // what control planes have left unanswered
+	client       string  // the value of --client, or the default that a gRPC source implies
+	envoyVersion string  // the default of --envoy-version that the proxy implies, or ""
 
 	suppliedNames func() map[string]bool // see readSuppliedNames
 }
@@ -73,6 +73,9 @@ func (o *Options) Open(cmd *cobra.Command, env *console.Process, request Request
 	if !request.FilesOnly {
 		set.Connection = o.Live.connectionFor(slices.Concat(request.Args, request.Singles))
 		set.readSources()
+		if !request.HoldsServers {
+			set = set.WithHeldServers()
+		}
 	}
 
 	if request.StdinName != "" {
@@ -111,28 +114,13 @@ func (set *Set) WithUnsaved(contents map[string][]byte) *Set {
 	return &out
 }
 
-// WithHeldServers reads the control planes that were held back.
-func (set *Set) WithHeldServers() *Set {
-	out := *set
-	out.HeldServers = nil
-	out.Live = maps.Clone(set.Live)
-	out.gaps = slices.Clone(set.gaps)
-	out.readLive(set.HeldServers)
-	return &out
-}
-
-// WithoutHeldServers leaves the control planes to a command that asks them itself.
-func (set *Set) WithoutHeldServers() *Set {
-	out := *set
-	out.HeldServers = nil
-	out.Names = slices.DeleteFunc(slices.Clone(set.Names), source.IsControlPlane)
-	return &out
-}
-
 // Profile returns that of the flags, with what the sources and the request imply.
 func (set *Set) Profile() *fileflags.Profile {
 	p := set.options.Profile
 	p.Client = set.client
+	if set.envoyVersion != "" {
+		p.SetEnvoyVersion(set.envoyVersion)
+	}
 	if set.request.AllFindings {
 		p.MaxFindings = new(uint(0))
 	}

@@ -60,11 +60,17 @@ func (o *Options) ListSkipped(env *console.Process, skipped []*workspace.File) {
 	}
 }
 
+// inputOptions says how the files of the arguments are found and read.
+func (set *Set) inputOptions() input.Options {
+	o := set.options
+	return input.Options{Stdin: set.env.Stdin, Tree: set.disk, Include: o.Include, Exclude: o.Excluded(), MaxBytes: o.MaxBytes}
+}
+
 // FlagConfig returns the workspace configuration that the flags alone describe.
 func (set *Set) FlagConfig() workspace.Config {
 	o, env := set.options, set.env
 	c := workspace.Config{
-		Input:        input.Options{Stdin: env.Stdin, Tree: set.disk, Include: o.Include, Exclude: o.Excluded(), MaxBytes: o.MaxBytes},
+		Input:        set.inputOptions(),
 		PathMap:      o.PathMap,
 		Variables:    o.Variables.Values(),
 		ClusterFile:  o.ClusterFile,

@@ -1,19 +1,15 @@
 package why
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -30,15 +26,14 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 	}
 
 	sources := diagnose.Sources{Timeout: o.Live.Timeout, Settle: drift.DefaultSettle}
-	others := set.WithoutHeldServers()
-	if len(set.HeldServers) == 0 || !hasProxy(cmd.Context(), others) {
+	if len(set.HeldServers) == 0 || !set.HasProxies(diagnose.HasProxy) {
 		return set.WithHeldServers(), sources, nil
 	}
 
 	say := &connect.Remarks{Out: env.Stderr}
 	progress := console.NewProgress(env, "waiting for the control plane")
 	for _, s := range set.HeldServers {
-		reference, err := set.Connection.ControlPlane(cmd.Context(), env, say, string(source.XDS), connect.ProbedRef{Ref: s.Ref}, o.allowLockout)
+		reference, err := set.Connection.ControlPlane(cmd.Context(), env, say, string(source.XDS), s.Probed, o.allowLockout)
 		if err != nil {
 			return nil, sources, err
 		}
@@ -48,7 +43,7 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 		sources.Servers = append(sources.Servers, diagnose.Server{Name: s.Name, Reference: reference, Names: s.Names})
 	}
 	sources.Wait = func() func() { return progress.Countdown(o.Live.Timeout) }
-	return others, sources, nil
+	return set.WithoutHeldServers(), sources, nil
 }
 
 // refusedClusters returns the gap that stands for the note about a server's refusal of clusters.
@@ -80,29 +75,4 @@ func unreadRoutes(set *inputs.Set) (gaps []diagnose.Gap) {
 		gaps = append(gaps, diagnose.Gap{What: "routes and filters, because the address ends in a name", Command: cmdline.Join(words)})
 	}
 	return gaps
-}
-
-// hasProxy reports whether any of the inputs is a running proxy or its saved pages.
-func hasProxy(ctx context.Context, set *inputs.Set) bool {
-	for _, in := range set.Live {
-		isDown := in.ReadErr != nil && exit.CodeOf(in.ReadErr) != exit.Usage // the server is then examined alone
-		if in.Kind == source.Running && !isDown {
-			return true
-		}
-	}
-	if len(set.Names) == 0 {
-		return false
-	}
-	config, err := set.ProjectConfig()
-	return err == nil && hasSavedProxy(ctx, config, set.Names)
-}
-
-// hasSavedProxy ignores errors, which the command reports when it loads the same inputs.
-func hasSavedProxy(ctx context.Context, config workspace.Config, names []string) bool {
-	ws, err := workspace.Open(ctx, config)
-	if err != nil {
-		return false
-	}
-	inv, _ := ws.Inventory(ctx, names)
-	return inv != nil && diagnose.HasProxy(inv.Files)
 }

@@ -2,13 +2,11 @@ package drift
 
 import (
 	"encoding/json"
-	"errors"
 	"strings"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -27,7 +25,6 @@ type bootstrap struct {
 
 // dumpedBootstrap is the part of the bootstrap in a config dump that a comparison needs.
 type dumpedBootstrap struct {
-	Node json.RawMessage
 	admindump.Subscriptions
 	Static  struct{ Listeners []struct{ Name string } } `json:"static_resources"`
 	Manager struct {
@@ -48,12 +45,11 @@ func (s *snapshot) readBootstrap(data []byte) error {
 		return admindump.JSONError(err)
 	}
 
-	if b.Node != nil {
-		s.node = &corev3.Node{}
-		if (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(b.Node, s.node) != nil {
-			return errors.New("the bootstrap's node is not valid") // protojson's error could quote a token in the metadata
-		}
+	node, err := source.ParseNode(data)
+	if err != nil {
+		return err
 	}
+	s.node = node
 
 	if ads := b.Dynamic.ADS; ads != nil {
 		s.adsTransport = xds.SotW

@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/capture"
@@ -113,6 +115,20 @@ func SavedPages(pages *workspace.Pages) Source {
 	add(admindump.HostList, pages.Hosts)
 	add(admindump.Statistics, pages.Stats)
 	return v
+}
+
+// SavedNode returns the node in a saved config dump. It returns nil for any other file, and for one that cannot be read.
+func SavedNode(ctx context.Context, f *input.File) *corev3.Node {
+	data, err := f.Read(ctx)
+	if err != nil {
+		return nil
+	}
+	p := &admindump.Pages{}
+	if err := addPage(p, data, false); err != nil || p.Dump == nil {
+		return nil
+	}
+	node, _ := source.ParseNode(p.Dump.Bootstrap) // nil after an error
+	return node
 }
 
 // splitDump also accepts YAML, as written by fetch --with-clusters.

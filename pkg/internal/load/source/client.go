@@ -37,6 +37,8 @@ type Client struct {
 	reading *Reading         // likewise
 	wasTorn bool             // its pages disagreed
 
+	bootstrap []byte // the JSON in the last config dump
+
 	wasRead   bool  // at least once, so a later 404 is only an outage
 	dumpError error // of /config_dump before that, which may show that the server is no Envoy
 }
@@ -63,6 +65,9 @@ func (c *Client) readAdmin(ctx context.Context, get pageGetter, onlyClusters boo
 		return nil, nil, err
 	}
 	c.wasRead = true
+	if pages.Dump != nil {
+		c.bootstrap = pages.Dump.Bootstrap
+	}
 	pages.Narrowed, pages.Filtered = c.narrow.IsNarrowed(), c.narrow.IsFiltered()
 	return admin, pages, nil
 }

@@ -5,9 +5,6 @@ import (
 	"encoding/json"
 	"time"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/encoding/protojson"
-
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -25,19 +22,4 @@ func (c *Client) Uptime(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	return time.ParseDuration(info.Uptime)
-}
-
-// Node returns the node that an Envoy sends to its control plane, or nil if the admin interface does not show it. Unlike the
-// bootstrap in the config dump, it includes --service-node, --service-cluster and --service-zone.
-func (c *Client) Node(ctx context.Context) *corev3.Node {
-	page, err := xds.GetAdmin(ctx, c.Dial, "/server_info")
-	var info struct{ Node json.RawMessage }
-	if err != nil || json.Unmarshal(page, &info) != nil {
-		return nil
-	}
-	node := &corev3.Node{}
-	if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(info.Node, node); err != nil || node.GetId() == "" {
-		return nil
-	}
-	return node
 }

@@ -36,7 +36,7 @@ func IsSecretHeader(name string) bool {
 }
 
 func credentialWords() []string {
-	return []string{"auth", "cookie", "credential", "jwt", "key", "pass", "pwd", "secret", "session", "signature", "token"}
+	return []string{"auth", "bearer", "cookie", "credential", "hmac", "jwt", "key", "pass", "psk", "pwd", "secret", "session", "signature", "token"}
 }
 
 func containsAny(s string, words ...string) bool {

@@ -9,7 +9,7 @@ import (
 var secretWords = sync.OnceValue(func() *wordTable {
 	t := &wordTable{
 		words: append(credentialWords(),
-			"-bin", "://", "@tcp", "@unix", "basic ", "bearer ", "extensions", "headers", "inline", "pkcs12", "users", "eyj", "curl ", "receive", "rewrite", "send", "sig=", "valid command"),
+			"-bin", "://", "@tcp", "@unix", "basic ", "extensions", "headers", "inline", "pkcs12", "users", "eyj", "curl ", "receive", "rewrite", "send", "sig=", "valid command"),
 	}
 	for _, word := range t.words {
 		t.starts[roll(roll(roll(0, word[0]), word[1]), word[2])] = true
