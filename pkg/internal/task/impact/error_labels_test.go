@@ -67,7 +67,7 @@ func TestWhichErrorsStopTraffic(t *testing.T) {
 			{
 				"a rejected cluster gets another error",
 				proxy(toWeb, cluster("web", "connect_timeout: 0s", hosts)), proxy(toWeb, cluster("web", "dns_refresh_rate: 0s", group("", "1"))),
-				[2]string{"review! rejected connect_timeout dns_refresh_rate", "review! rejected connect_timeout dns_refresh_rate"},
+				[2]string{"fail rejected connect_timeout dns_refresh_rate", "fail rejected connect_timeout dns_refresh_rate"},
 			},
 		} {
 			checkVerdict(t, c.name, compareFiles(t, c.before, c.after), c.want[i])

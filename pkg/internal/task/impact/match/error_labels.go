@@ -25,8 +25,8 @@ const (
 	// change is judged without it.
 	LabelOld
 	// LabelDoubtful is not in the old version, but replaces or resembles an error there. It needs review. Either the file has no
-	// more errors of its rule than before, or it is another use of the same unknown name or removed API, or another value of the
-	// wrong type in a field of the same name.
+	// more errors of its errorKind than before, or it is another use of the same unknown name or removed API, or another value of
+	// the wrong type in a field of the same name.
 	LabelDoubtful
 	// LabelNew is any other. It fails the gate.
 	LabelNew
@@ -89,17 +89,29 @@ func (c *Comparison) labelFile(p result.FilePair) (file LabelledFile) {
 	return file
 }
 
+// errorKind is equal for errors that can replace each other. It lacks the resource, because a renamed one keeps its errors.
+type errorKind struct{ rule, field string }
+
+func kindOf(f diag.Finding) errorKind {
+	for _, step := range slices.Backward(f.Path) {
+		if step.Name != "" && !step.IsKey {
+			return errorKind{f.Rule, step.Name}
+		}
+	}
+	return errorKind{rule: f.Rule}
+}
+
 // labelErrors decides which errors of a file are new.
 func labelErrors(client diag.Client, before, after []diag.Finding, oldText, text baseline.Source) (labelled []LabelledError) {
 	isOld := baseline.Covered(before, after, oldText, text)
-	growth := grouping.Growth(before, after, func(f diag.Finding) string { return f.Rule })
+	growth := grouping.Growth(before, after, kindOf)
 	oldQuotes := side.QuotesOf(before, oldText)
 	for i, q := range side.QuotesOf(after, text) {
 		e := LabelledError{Finding: after[i], Client: client, Label: LabelNew}
 		switch {
 		case isOld[i]:
 			e.Label = LabelOld
-		case growth[e.Rule] <= 0, slices.ContainsFunc(oldQuotes, func(old side.Quote) bool { return resembles(q, old) }):
+		case growth[kindOf(e.Finding)] <= 0, slices.ContainsFunc(oldQuotes, func(old side.Quote) bool { return resembles(q, old) }):
 			e.Label = LabelDoubtful
 		}
 		labelled = append(labelled, e)

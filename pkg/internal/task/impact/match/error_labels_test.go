@@ -22,7 +22,8 @@ func TestLabels(t *testing.T) {
 	}{
 		{"unchanged", findings{regex}, findings{regex}, LabelOld},
 		{"another one is fixed", findings{typo, regex}, findings{regex}, LabelOld},
-		{"replaced under its rule", findings{typo}, findings{at(side.RuleUnknownField, "web", "mode")}, LabelDoubtful},
+		{"replaced in another field", findings{typo}, findings{at(side.RuleUnknownField, "web", "mode")}, LabelNew},
+		{"its resource is renamed", findings{regex}, findings{at("regex-invalid", "api", "regex")}, LabelDoubtful},
 		{"unknown name used again", findings{typo}, findings{typo, at(side.RuleUnknownField, "api", "vendor")}, LabelDoubtful},
 		{"repeated in its resource", findings{regex}, findings{regex, regex}, LabelNew},
 		{"copied to another resource", findings{regex}, findings{regex, at("regex-invalid", "api", "regex")}, LabelNew},
