@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
@@ -130,4 +131,72 @@ func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
 		shrinks("clusters and routes from a server", unread, "fail load x3"),
 		shrinks("template", "{{ if .edge }}\n"+withEDS(idle, "")["e.yaml"]+"{{ range .more }}\n{{ . }}\n{{ end }}{{ end }}\n", "fail load x3"),
 	})
+}
+
+func TestClusterIsIdleOnlyIfRoutesAreWhole(t *testing.T) {
+	t.Parallel()
+	const overloads = "fail load x3"
+	toGreen := to("/", "cluster: green")
+	shrinks := func(name string, site fileSet, want string) verdictCase {
+		return verdictCase{name, site, site.edited(group("", "1", "2", "3"), group("", "1")), want}
+	}
+	routed := func(routes string) fileSet { return blueGreen(routes, "1", "2", "3") }
+	beside := func(other fileSet) fileSet {
+		f := routed(toGreen)
+		f["other.yaml"] = other["e.yaml"]
+		return f
+	}
+	byRDS := func(configs ...string) fileSet {
+		f := routed("").edited(`route_config: {validate_clusters: false, virtual_hosts: [{name: all, domains: ["*"], routes: []}]}`,
+			"rds: {route_config_name: r, config_source: {path_config_source: {path: ./rds.yaml}}}")
+		f["e.yaml"] += "node: {id: a, cluster: a}\n"
+		f["rds.yaml"] = response("route.v3.RouteConfiguration", configs...)
+		return f
+	}
+	const authz = `{name: authz, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz, ` +
+		"grpc_service: {envoy_grpc: {cluster_name: absent}}}}, "
+
+	checkLoadVerdicts(t, []verdictCase{
+		shrinks("undefined cluster", routed(to("/", "cluster: ACTIVE")), overloads),
+		shrinks("undefined mirror", routed(to("/", "cluster: green, request_mirror_policies: [{cluster: SHADOW}]")), overloads),
+		shrinks("undefined cluster of a filter", routed(toGreen).edited("http_filters: [", "http_filters: ["+authz), "pass"),
+		shrinks("unread weight", routed(withBlueWeight(", weight: __BLUE__", "")), "fail load unparsed x3"),
+		shrinks("unread value outside the routes", routed(toGreen).edited("port_value: 80}}\n", "port_value: __PORT__}}\n"), "review unparsed"),
+		shrinks("empty RDS file", byRDS(), overloads),
+		shrinks("filled RDS file", byRDS(`{name: r, virtual_hosts: [{name: all, domains: ["*"], routes: [`+toGreen+"]}]}"), "pass"),
+		shrinks("listener in another file", beside(proxyWith(to("/", "cluster: blue"))), overloads),
+		shrinks("undefined cluster of another proxy", beside(proxyWith(to("/", "cluster: ACTIVE"))), "pass"),
+		shrinks("namesake in another proxy", beside(proxyWith(to("/", "cluster: blue"), cluster("blue", "", group("", "8")))), "pass"),
+	})
+}
+
+func TestOnlyRoutesForGRPCShowThatItsClusterIsIdle(t *testing.T) {
+	t.Parallel()
+	const weighted = zoneA + ", load_balancing_weight: 1"
+	behindEnvoy := func(hosts ...string) fileSet { return withEDS(to("/", "cluster: xds"), "", group(weighted, hosts...)) }
+	proxyless := func(hosts ...string) fileSet {
+		const eds = ", type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}"
+		f := edsFile(assignmentOf("blue", group(weighted, hosts...)), assignmentOf("green", group(weighted, "9")))
+		f["cds.yaml"] = response("cluster.v3.Cluster", "{name: blue"+eds, "{name: green"+eds)
+		f["rds.yaml"] = response("route.v3.RouteConfiguration",
+			`{name: r, virtual_hosts: [{name: all, domains: ["*"], routes: [`+withBlueWeight(", weight: 0", "")+"]}]}")
+		return f
+	}
+
+	for _, c := range []struct {
+		name    string
+		site    func(hosts ...string) fileSet
+		clients []diag.Client
+		want    string
+	}{
+		{"Envoy", behindEnvoy, []diag.Client{diag.Envoy}, "pass"},
+		{"gRPC", behindEnvoy, []diag.Client{diag.GRPC}, "fail load x3"},
+		{"both", behindEnvoy, diag.Clients[:], "fail load x3"},
+		{"gRPC with its own routes", proxyless, []diag.Client{diag.GRPC}, "pass"},
+	} {
+		report := compareFiles(t, c.site("1", "2", "3"), c.site("1"), func(in *invocation) { in.Profile = profileFor(c.clients...) })
+		if got := byLoad(report); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
 }

@@ -22,6 +22,8 @@ type calls struct {
 	clusters     []string
 	// toUnreadCluster is set if a route or a call names a cluster that may be defined outside the input.
 	toUnreadCluster bool
+	// byUnfinishedRoutes is set if the routes may not be the ones that Envoy gets.
+	byUnfinishedRoutes bool
 }
 
 func findCalls(s *Index, p *Proxy) (found calls) {
@@ -43,6 +45,8 @@ func findCalls(s *Index, p *Proxy) (found calls) {
 	names := slices.AppendSeq(slices.Clone(found.clusters), maps.Keys(p.routed()))
 	undefined := slices.DeleteFunc(names, isDefined)
 	found.toUnreadCluster = slices.ContainsFunc(undefined, func(name string) bool { return !p.Lacks(name) })
+
+	found.byUnfinishedRoutes = s.hasUnfinishedRoutes(p)
 
 	undefinedText := strings.Join(undefined, " ")
 	for file := range files {

@@ -3,6 +3,7 @@ package side
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -72,9 +73,16 @@ func (s *Index) IsIdle(a *workspace.Assignment) bool {
 		}
 	}
 
+	if slices.Contains(a.Validation.Clients, diag.GRPC) && !slices.ContainsFunc(users, hasGRPCRoutes) {
+		return false
+	}
+
 	for _, cluster := range grouping.Distinct(grouping.Map(users, func(user ClusterOfProxy) string { return user.Name })) {
 		names := append([]string{cluster}, s.idleFacts().aggregates[cluster]...)
 		for _, p := range s.AllProxies { // UsersOf lacks those whose cluster is not linked with these hosts
+			if slices.ContainsFunc(names, p.routesToUndefined) { // its file may be merged with the one that has the cluster
+				return false
+			}
 			if s.mayHaveHosts(p, cluster, hosts) && slices.ContainsFunc(names, p.maySendTo) {
 				return false
 			}
@@ -89,6 +97,19 @@ func (s *Index) knowsRoutes(d *deployment.Deployment, cluster string) bool {
 		hasRoutes := len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
 		return hasRoutes && s.ProxyOf[user] != nil
 	})
+}
+
+// hasGRPCRoutes reports whether the input shows where gRPC clients of a cluster send their calls. An Envoy's routes do not.
+func hasGRPCRoutes(c ClusterOfProxy) bool {
+	isForGRPC := func(ch *deployment.Chain) bool { return ch.Listener == nil || ch.Listener.GetApiListener() != nil }
+	return slices.ContainsFunc(c.Proxy.UsersOf(c.Name), func(user *deployment.Deployment) bool {
+		return slices.ContainsFunc(user.Chains(), isForGRPC)
+	})
+}
+
+// routesToUndefined reports whether a route of a proxy names a cluster, although the proxy has none of that name.
+func (p *Proxy) routesToUndefined(cluster string) bool {
+	return p.Assignment(cluster) == nil && len(p.Senders(cluster)) > 0
 }
 
 // mayHaveHosts reports whether a cluster of a proxy has some hosts, or the input does not say which it has.
@@ -109,6 +130,8 @@ func (p *Proxy) maySendTo(cluster string) bool {
 	case p.LacksListeners() && !p.hasRouteTo(cluster): // the server may have more listeners than the input, and a dump may be filtered
 		return true
 	case p.calls().toUnreadCluster: // it may be an aggregate cluster
+		return true
+	case p.calls().byUnfinishedRoutes:
 		return true
 	}
 	return p.MayCall(cluster)
