@@ -49,6 +49,7 @@ func compareSides(before, after side.Side, o match.Options) (*result.Report, err
 		{inFiles.Compare, o.ComparesAll()},
 		{inRoutes.ReviewDeadRoutes, o.ComparesAll()},
 		{inRoutes.ReviewEmptySubsets, o.ComparesAll()},
+		{inRoutes.ReviewDoubtfulListeners, o.ComparesAll()},
 		{inClusters.CheckSubsets, true},
 		{inClusters.FindLeftOut, true},
 	}

@@ -143,6 +143,8 @@ const (
 	// Advisory REVIEW: requests that a route refused are forwarded.
 	ReasonUnblocked = "unblocked"
 	// Advisory REVIEW: a new route, filter, tracer, log or stats sink names a cluster that does not exist.
+	//
+	// Advisory REVIEW: you edit a listener, and Envoy may reject both of its versions because a route names such a cluster.
 	ReasonUnknownCluster = "unknown-cluster"
 	// Advisory REVIEW: a new route or TCP proxy leads to a cluster that loses its requests. The subject is the cluster. If a new
 	// warning such as `destination-without-hosts` already reports the loss, the kind is the id of that rule instead.

@@ -16,6 +16,7 @@ type Comparer struct {
 
 	// These are kept for ReviewDeadRoutes and ReviewEmptySubsets.
 	addedTargets, editedTargets []newTarget
+	editedListeners             []listenerEdit // for ReviewDoubtfulListeners
 }
 
 // New returns the steps for a comparison.

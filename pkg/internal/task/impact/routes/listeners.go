@@ -141,10 +141,12 @@ func (c *Comparer) CompareProxies() error {
 		for _, pair := range pairs {
 			switch either := cmp.Or(pair.New, pair.Old); {
 			case pair.Old != nil && pair.New != nil:
+				earlier := len(c.Report.Results)
 				unknown, err := c.compareListeners(p, pair.Old, pair.New)
 				if err != nil {
 					return err
 				}
+				c.recordEdit(p, pair.Old, pair.New, c.Report.Results[earlier:])
 				skipped = append(skipped, unknown...)
 			case pair.Old == nil && c.wouldShow(c.Old, p.Old, before, either, c.New.IsDumped(p.New) && oldFiles.mayHide(either)):
 				c.addListener(p, either, before)

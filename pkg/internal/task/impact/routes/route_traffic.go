@@ -117,6 +117,9 @@ func (c *chainComparison) losesTrack(traffic []diff.Traffic) bool {
 	})
 }
 
+// fieldChangedClusters marks the change of a route that was not edited itself.
+const fieldChangedClusters = "clusters"
+
 // affectedRoutes are unchanged routes with the same destination.
 type affectedRoutes struct {
 	result *result.Result // nil if their traffic does not change
@@ -156,7 +159,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		return nil // hosts that only one side shows are no shift
 	}
 
-	change := diff.Change{Kind: diff.Route, Field: "clusters", Text: "its clusters changed", Effect: diff.Computed}
+	change := diff.Change{Kind: diff.Route, Field: fieldChangedClusters, Text: "its clusters changed", Effect: diff.Computed}
 	r := now.newResult(was.at.File, now.at.File)
 	r.Changes = []diff.Change{c.Located(change, was.at, now.at)}
 	r.Traffic = traffic

@@ -8,6 +8,7 @@ import (
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -35,6 +36,7 @@ type Index struct {
 
 	sharedHosts map[assignmentID]*SharedHosts
 	idleFacts   func() idleFacts
+	doubts      map[*workspace.File]map[entryID]*diag.Finding // for the roots that DoubtAbout has validated
 }
 
 // NewIndex indexes a side. routing has the options with which its routes are simulated.
@@ -42,6 +44,7 @@ func NewIndex(in Side, routing *simulate.Options) *Index {
 	s := &Index{
 		Side: in, RootNamed: map[string]*workspace.File{}, Mounts: map[string][]Mount{},
 		Places: map[proto.Message]Place{}, ProxyOf: map[*deployment.Deployment]*Proxy{},
+		doubts: map[*workspace.File]map[entryID]*diag.Finding{},
 	}
 	s.Contents = contentsOf(s.Roots())
 	s.SeenClusters = map[ClusterID]bool{}
