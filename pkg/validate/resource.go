@@ -65,6 +65,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	var ignored ignoredWeights
+	var outage outages
 	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
 		problem, ok := rules.apply(p)
 		if !ok {
@@ -73,6 +74,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
 		ignored.consider(&problem)
+		outage.consider(c, &problem)
 		if o.verdictsOnly {
 			return
 		}
@@ -83,6 +85,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	subjects := decisive.subjects(r)
 	for client := range subjects {
 		subjects[client].IgnoredWeights = ignored[client]
+		subjects[client].Outage = outage[client]
 	}
 	scoped.describe(&subjects[diag.Envoy], c, finder)
 	out := Resource{

@@ -112,7 +112,7 @@ func ShownWarnings(v *Validation, o layout.Options) []*diag.Finding {
 
 // minorRules are about what works as it was meant to, with their usual severity. A higher one means that the user asked for the
 // finding.
-var minorRules = map[string]diag.Severity{"enum-case": diag.Info, "json-lenient": diag.Warning, "static-cluster-name-unused": diag.Info}
+var minorRules = map[string]diag.Severity{"enum-case": diag.Info, "static-cluster-name-unused": diag.Info}
 
 func isMinor(f *diag.Finding) bool { return f.Severity <= minorRules[f.Rule] && !f.Misread }
 
