@@ -63,7 +63,7 @@ func everydayFlags(command string) []briefFlag {
 			{"base REV", "compare the working tree with its merge base with REV"},
 			{"gate harm|strict", "exit 1 for FAIL (harm), or for REVIEW too (strict)"},
 			{"max-load FACTOR", "fail if a host gets over FACTOR times its usual load"},
-			{"max-shift PERCENT", "fail if more of a route's or cluster's traffic moves"},
+			{"max-shift PERCENT", "fail if more traffic moves; new hosts do not count"},
 			{"accept REASON", "approve a reason for a FAIL or REVIEW"},
 			{"name NAME", "compare only this assignment or cluster"},
 			cluster,

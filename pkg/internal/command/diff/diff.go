@@ -223,26 +223,11 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		return err
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
-	unchecked := r.inputs.UnreadTypes()
-	proxies, notes := report.UncheckedProxies()
-	report.Notes = append(report.Notes, notes...)
-	if r.gated() {
-		subsets, notes := report.UncheckedSubsets()
-		unchecked = slices.Concat(unchecked, proxies, subsets)
-		report.Notes = append(report.Notes, notes...)
-
-		siblings, notes := report.UncheckedSiblings(r.inputs.UnreadSiblings(r.sides[1].name))
-		unchecked = slices.Concat(unchecked, siblings)
-		report.Notes = append(report.Notes, notes...)
-	}
-	if r.maxLoad.IsSet {
-		loads, notes := report.UncheckedLoads()
-		unchecked = slices.Concat(unchecked, loads)
-		report.Notes = append(report.Notes, notes...)
-	}
+	policy, skipped := r.policy(report)
+	report.Notes = append(report.Notes, skipped...)
 
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report, r.shared.Advice)
-	out.Gate, out.RepositoryPath = r.judge(env, report, r.acceptances, r.outcome.IsComplete(), unchecked), env.Scope.Relative
+	out.Gate, out.RepositoryPath = r.judge(env, report, policy), env.Scope.Relative
 	r.outcome.Failure, r.outcome.IsQuiet = diffFailure(out)
 	passes := r.outcome.Failure == ""
 	if passes {
@@ -267,11 +252,10 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		_, _ = fmt.Fprintln(env.Stderr, "not checked: clusters")
 	}
 	if out.Same() {
-		notes, unread := brief.ShownNotes(r.render(output.Target{})), r.inputs.UnreadTypes()
-		if isBlank && len(notes)+len(unread) > 0 { // a note alone would read as a failure to compare
-			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(unread))
+		if isBlank {
+			_, _ = fmt.Fprintln(env.Stderr, "no differences found"+diffview.NotChecked(r.inputs.UnreadTypes()))
 		}
-		for _, note := range notes { // text output has none when nothing differs
+		for _, note := range brief.ShownNotes(r.render(output.Target{})) { // text output has none when nothing differs
 			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
 		}
 	}

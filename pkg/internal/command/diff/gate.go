@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -25,7 +26,7 @@ type gateOptions struct {
 func (o *gateOptions) bind(cmd *cobra.Command) {
 	modes := []string{string(gate.Harm), string(gate.Strict)}
 	flagset.EnumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; harm exits 1 only for FAIL, and strict for REVIEW too")
-	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves")
+	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves; new hosts do not count")
 	cmd.Flags().Var(&o.maxLoad, "max-load", "give a verdict, which is FAIL if a host gets more than this many times its usual load")
 	flagset.ListVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", gate.ParseAcceptance)
 }
@@ -72,20 +73,38 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 	return acceptances{all: all, explicit: o.accepted}, nil
 }
 
+// policy returns what the flags ask of the gate, and the notes about the parts of a report that the gate does not cover.
+func (r *diffRun) policy(report *result.Report) (p gate.Policy, notes diag.Notes) {
+	p = gate.Policy{Mode: r.gateMode(), Accepted: r.acceptances.all, Incomplete: !r.outcome.IsComplete(), Unchecked: r.inputs.UnreadTypes()}
+	skip := func(unchecked []string, why diag.Notes) {
+		p.Unchecked = slices.Concat(p.Unchecked, unchecked)
+		notes = append(notes, why...)
+	}
+
+	skip(report.UncheckedProxies())
+	if r.gated() {
+		skip(report.UncheckedSubsets())
+		skip(report.UncheckedSiblings(r.inputs.UnreadSiblings(r.sides[1].name)))
+	}
+	if r.maxLoad.IsSet {
+		p.MaxLoad = &r.maxLoad.Factor
+		skip(report.UncheckedLoads())
+	}
+	if r.maxShift.IsSet {
+		shifts, why := report.UncheckedShifts(r.maxShift.Fraction)
+		p.MaxShift, p.UncheckedShifts = &r.maxShift.Fraction, shifts
+		notes = append(notes, why...)
+	}
+	return p, notes
+}
+
 // judge returns the verdict, or nil if there is no gate.
-func (o *gateOptions) judge(env *console.Process, report *result.Report, accepted acceptances, isComplete bool, unchecked []string) *gate.Verdict {
-	if !o.gated() {
+func (r *diffRun) judge(env *console.Process, report *result.Report, policy gate.Policy) *gate.Verdict {
+	if !r.gated() {
 		return nil
 	}
-	policy := gate.Policy{Mode: o.gateMode(), Accepted: accepted.all, Incomplete: !isComplete, Unchecked: unchecked}
-	if o.maxShift.IsSet {
-		policy.MaxShift = &o.maxShift.Fraction
-	}
-	if o.maxLoad.IsSet {
-		policy.MaxLoad = &o.maxLoad.Factor
-	}
 	v := gate.Judge(report, policy)
-	for _, a := range accepted.explicit {
+	for _, a := range r.acceptances.explicit {
 		if v.Level != result.Pass && !v.Uses(a) {
 			_, _ = fmt.Fprintf(env.Stderr, "note: --accept %s matches no reason\n", escape.Line(a.Text))
 		}

@@ -154,7 +154,8 @@ func (b brief) whyItPasses() string {
 		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.Share(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
 	case !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
 		return text + ", and no existing traffic moves"
-	case len(b.Unchecked) > 0: // some endpoints may have no load factor
+	case gate.MayLackLoads(b.Verdict):
+	case len(b.Unchecked) > 0 && b.MaxLoad == nil: // a load that nobody asked about would play down what was skipped
 	case load != nil && !load.Exceeds(1):
 		return text + ", and no endpoint gets more than its usual load"
 	case load != nil && b.MaxLoad != nil:

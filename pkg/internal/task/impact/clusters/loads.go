@@ -23,6 +23,7 @@ func (c *Comparer) judgeHosts(r *result.Result, u *update) error {
 	}
 
 	if c.staysIdle(u) {
+		r.IsIdle = true
 		noteIdle(r, groups)
 		r.HasFactors = true // no move among the hosts needs one
 	} else {
@@ -110,6 +111,7 @@ func (c *Comparer) readsOutsidePaths() bool {
 // noteIdle says why hosts whose shares change have no load factors.
 func noteIdle(r *result.Result, groups []measure.HostGroup) {
 	if slices.ContainsFunc(groups, func(g measure.HostGroup) bool { return slices.ContainsFunc(g.Traffic.Modes(), measure.ChangesShares) }) {
+		r.LoadGap = result.GapIdle
 		r.AddNotes(diag.Notef("cluster-idle",
 			"no route gives it requests before or after the change, so its hosts have no load factors").About(r.Name))
 	}

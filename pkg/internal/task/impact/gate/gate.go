@@ -14,7 +14,8 @@ import (
 func Judge(report *result.Report, p Policy) *Verdict {
 	v := &Verdict{
 		Level: result.Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad,
-		Unchecked: p.Unchecked, Reasons: []result.Reason{}, Accepted: []result.Reason{},
+		Unchecked: slices.Concat(p.Unchecked, p.UncheckedShifts), mayLackLoads: len(p.Unchecked) > 0,
+		Reasons: []result.Reason{}, Accepted: []result.Reason{},
 	}
 	if report.ComparedNothing() {
 		v.UnreadFiles = report.UnreadFiles

@@ -71,7 +71,7 @@ func busyShift(r *result.Result, t *diff.Traffic, idle float64, limit *float64) 
 	if busy == nil {
 		return nil
 	}
-	moved := r.MovedShare(busy) - max(0, -t.Unavailable.Delta)
+	moved := r.Shift(busy).Share
 	if moved <= *limit+result.Negligible {
 		return nil
 	}

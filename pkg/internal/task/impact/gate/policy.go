@@ -40,6 +40,8 @@ type Policy struct {
 	// Unchecked names what a live source did not supply, such as "listeners", and the limits that were skipped.
 	// It does not affect the verdict.
 	Unchecked []string
+	// UncheckedShifts continues Unchecked with what only MaxShift has skipped.
+	UncheckedShifts []string
 }
 
 // anyNotComputed accepts every change whose effect is not computed.

@@ -44,16 +44,10 @@ type trafficHarm struct {
 func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest float64, reasons []result.Reason) {
 	var harms []trafficHarm
 	for _, t := range traffic.Modes() {
-		recovered := max(0, -t.Unavailable.Delta) // requests that found no endpoint before lose nothing
-		moved := max(0, r.MovedShare(t)-recovered)
-		counted := moved
-		limitsOnlyLoad := p.MaxLoad != nil && p.MaxShift == nil
-		if limitsOnlyLoad && r.HasFactors && !r.MovesKeys(t) {
-			counted = min(moved, result.MovesOf(t).BetweenRegions()-recovered)
-		}
-		if result.ClientOf(t) == diag.Envoy {
-			moved = max(moved, r.SubsetShift-recovered)
-			counted = max(counted, r.SubsetShift-recovered)
+		shift := r.Shift(t)
+		counted := shift.Share
+		if p.MaxLoad != nil && p.MaxShift == nil {
+			counted = shift.BeyondLoads
 		}
 
 		own := trafficHarms(r, t, counted, p.MaxShift)
@@ -61,12 +55,12 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 			harms, own = joinModes(harms, own)
 		}
 
-		if moved > largest+result.Negligible {
+		if shift.Share > largest+result.Negligible {
 			harms = append(own, harms...)
 		} else {
 			harms = append(harms, own...)
 		}
-		largest = max(largest, moved)
+		largest = max(largest, shift.Share)
 	}
 
 	for _, h := range harms {

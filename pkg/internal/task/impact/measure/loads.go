@@ -56,6 +56,9 @@ func AddLoads(c *match.Comparison, r *result.Result, groups []HostGroup) (comple
 			load, ok := g.highestLoad(t.Before, t.After)
 			if !ok {
 				hasAllFactors = false
+				if servesRequests(t.After) {
+					addLoadGap(r, result.GapFirstHosts, g, t)
+				}
 				continue
 			}
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
@@ -75,6 +78,10 @@ func AddLoads(c *match.Comparison, r *result.Result, groups []HostGroup) (comple
 		r.AddReason(reason) // the policy decides whether it stays one
 	}
 	return complete
+}
+
+func servesRequests(r *simulate.Result) bool {
+	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 })
 }
 
 func (g HostGroup) newLoad(name string, t *diff.Traffic, load, byDefault hostload.Load) *result.HostLoad {

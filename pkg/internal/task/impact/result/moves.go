@@ -83,8 +83,12 @@ func movedElsewhere(t *diff.Traffic) float64 {
 	return sum
 }
 
-// joinSuccessors also lets a new host take the place of a drained one, and of one in another zone of its region.
-func (m *Moves) joinSuccessors() { m.join(regionOf, (*hostMove).hasLeft) }
+// withSuccessors also lets a new host take the place of a drained one, and of one in another zone of its region.
+func (m Moves) withSuccessors() Moves {
+	m.hosts = slices.Clone(m.hosts)
+	m.join(regionOf, (*hostMove).hasLeft)
+	return m
+}
 
 func (h *hostMove) hasLeft() bool {
 	if h.now == nil {

@@ -41,6 +41,7 @@ type circumstances struct {
 	// Settings has the kinds of a route's settings, by the Field of their changes.
 	Settings map[string]route.SettingKind `json:"-"`
 	Unhashed bool                         // no request has a hash key, whatever the load balancer
+	IsIdle   bool                         // no route gives the hosts requests, before or after the change
 	// HasFactors is set if load factors describe every move among the hosts of a cluster or subset.
 	HasFactors bool
 	LoadGap    LoadGap        // why some hosts have no load factors

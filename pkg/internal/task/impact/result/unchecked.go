@@ -1,6 +1,8 @@
 package result
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -23,6 +25,8 @@ const (
 	GapUnknownHosts
 	GapOtherRoutes
 	GapFilter
+	GapFirstHosts
+	GapIdle // the result has a note of its own
 )
 
 // String completes the words "not checked, because".
@@ -35,6 +39,8 @@ func (g LoadGap) String() string {
 		GapUnknownHosts: "some requests reach no known host before or after the change",
 		GapOtherRoutes:  "the routes to the hosts differ, or are not all known",
 		GapFilter:       "a filter may choose the subsets",
+		GapFirstHosts:   "some hosts get requests that none served before, so they have no usual load",
+		GapIdle:         "no route gives it requests",
 	}[g]
 }
 
@@ -47,9 +53,51 @@ func (report *Report) UncheckedLoads() (unchecked []string, notes diag.Notes) {
 	}
 
 	for _, same := range grouping.By(skipped, func(r *Result) LoadGap { return r.LoadGap }) {
-		notes.Add(diag.Notef("load-unchecked", "--max-load is not checked for %s, because %s", listUnchecked(same), same[0].LoadGap))
+		if gap := same[0].LoadGap; gap != GapIdle {
+			notes.Add(diag.Notef("load-unchecked", "--max-load is not checked for %s, because %s", listUnchecked(same), gap))
+		}
 	}
 	return []string{"--max-load for " + listUnchecked(skipped)}, notes
+}
+
+// UncheckedShifts names the traffic that is within a limit on the shift only because new hosts do not count, for
+// gate.Policy.UncheckedShifts. The largest shares come first, and the note repeats them.
+func (report *Report) UncheckedShifts(limit float64) (unchecked []string, notes diag.Notes) {
+	shares := map[string]float64{}
+	for _, r := range report.Results {
+		if share := r.waivedShift(limit); share > 0 {
+			name := cmp.Or(r.Label, r.Name)
+			shares[name] = max(shares[name], share)
+		}
+	}
+	if len(shares) == 0 {
+		return nil, nil
+	}
+
+	largestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(shares[b], shares[a]), cmp.Compare(a, b)) }
+	describe := func(name string) string { return phrase.ShareBeside(shares[name], limit) + " of " + name }
+	parts := grouping.Map(slices.SortedFunc(maps.Keys(shares), largestFirst), describe)
+	traffic := "the traffic that goes to new hosts (" + phrase.List(parts, phrase.Few) + ")"
+
+	note := diag.Notef("shift-unchecked", "--max-shift does not count %s; check that they are the right hosts", traffic)
+	return []string{"--max-shift for " + traffic}, diag.Notes{note}
+}
+
+// waivedShift returns the largest share of new hosts that exceeds a limit while the shift does not, or 0.
+func (r *Result) waivedShift(limit float64) (largest float64) {
+	if r.IsIdle {
+		return 0
+	}
+
+	exceeds := func(share float64) bool { return share > limit+Negligible }
+	for i := range r.SettledTraffic() {
+		for _, t := range r.SettledTraffic()[i].Modes() {
+			if shift := r.Shift(t); IsAccepted(t) && exceeds(shift.ToNewHosts) && !exceeds(shift.Share) {
+				largest = max(largest, shift.ToNewHosts)
+			}
+		}
+	}
+	return largest
 }
 
 // listUnchecked names some results. A route goes by its clusters, if those are known.

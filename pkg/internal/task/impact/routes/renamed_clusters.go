@@ -77,7 +77,7 @@ func (c *chainComparison) reviewRename(r *result.Result) {
 	renameCluster(t.Before, from, to)
 	oldHosts, _ := measure.SocketsOf(was)
 	hosts, _ := measure.SocketsOf(now)
-	if measure.Overlap(oldHosts, hosts) && r.MovedShare(&t) <= result.Negligible {
+	if measure.Overlap(oldHosts, hosts) && r.Shift(&t).Share <= result.Negligible {
 		fields := phrase.List(renameChanges(was, now), phrase.Many)
 		r.ReviewedShift = &result.ShiftReview{
 			Cause: fmt.Sprintf("%s goes to %s instead of %s, which keeps its hosts but differs in %s", result.TheSubject, to, from, fields),
