@@ -74,10 +74,10 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
 		ignored.consider(&problem)
-		outage.consider(c, &problem)
 		if o.verdictsOnly {
 			return
 		}
+		outage.consider(c, &problem)
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}

@@ -18,8 +18,17 @@ func (d *Deployment) IsAggregateMember(cluster string) bool {
 	if d == nil {
 		return false
 	}
-	listsIt := func(aggregate *eds.Cluster) bool {
-		return slices.Contains(eds.AggregateMembers(aggregate.Message), cluster)
-	}
-	return slices.ContainsFunc(d.UsersOf(cluster), func(user *Deployment) bool { return slices.ContainsFunc(user.aggregates, listsIt) })
+	return slices.ContainsFunc(d.UsersOf(cluster), func(user *Deployment) bool { return user.aggregateMembers()[cluster] })
+}
+
+func (d *Deployment) aggregateMembers() map[string]bool {
+	d.routing.indexMembers.Do(func() {
+		d.routing.isMember = map[string]bool{}
+		for _, aggregate := range d.aggregates {
+			for _, member := range eds.AggregateMembers(aggregate.Message) {
+				d.routing.isMember[member] = true
+			}
+		}
+	})
+	return d.routing.isMember
 }

@@ -66,6 +66,9 @@ type routing struct {
 	indexMirrors sync.Once
 	mirrors      map[string][]Mirror
 
+	indexMembers sync.Once
+	isMember     map[string]bool
+
 	indexMinimums sync.Once
 	minimums      map[string][]int
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
@@ -19,8 +20,12 @@ func (s *Index) hasUnfinishedRoutes(p *Proxy) bool {
 		return true
 	}
 
+	entries := map[*eds.Resource]bool{} // static listeners share that of their bootstrap
 	for m := range p.settings() {
-		if entry := s.Places[m].Resource; entry != nil && slices.ContainsFunc(entry.Problems, losesValueOfRoute) {
+		entries[s.Places[m].Resource] = true
+	}
+	for entry := range entries {
+		if entry != nil && slices.ContainsFunc(entry.Problems, losesValueOfRoute) {
 			return true
 		}
 	}
