@@ -30,7 +30,10 @@ func IsOutbound(cluster string) bool { return strings.HasPrefix(cluster, outboun
 // of Istio's names, so the definition and the hosts must fit too. Each is nil if the source does not show it, as in a log.
 func IsBuiltIn(name string, definition *clusterv3.Cluster, hosts *endpointv3.ClusterLoadAssignment) bool {
 	hasType := func(t clusterv3.Cluster_DiscoveryType) bool {
-		return definition == nil || definition.GetClusterType() == nil && definition.GetType() == t
+		if definition == nil { // listed hosts may be those of a user's cluster
+			return isEmpty(hosts)
+		}
+		return definition.GetClusterType() == nil && definition.GetType() == t
 	}
 
 	switch name {

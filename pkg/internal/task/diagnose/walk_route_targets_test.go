@@ -1,6 +1,7 @@
 package diagnose_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -15,6 +16,7 @@ func TestWholeRoutes(t *testing.T) {
 	direct := func(name string) files {
 		return proxy(routes("{name: "+name+", match: {prefix: /}, direct_response: {status: 500}}"), web)
 	}
+	const blocking = "{name: block_all, match: {prefix: /}, direct_response: {status: 502}}"
 	const hashed = "hash_policy: [{header: {header_name: user}}], "
 	api, empty := clusterOf("api", host(2)), emptyCluster("api")
 	runScenarios(t, []scenario{
@@ -37,7 +39,7 @@ func TestWholeRoutes(t *testing.T) {
 			causes: []string{"requests_fail cluster-missing invalid-backend-cluster | Envoy Gateway writes | 10% | backendRefs | !define"},
 		},
 		{name: "rule without a backend", files: direct("httproute/a/b"), causes: []string{"requests_fail local-reply httproute/a/b | kubectl -n a describe httproute b"}},
-		{name: "outside the mesh", files: direct("block_all")},
+		{name: "outside the mesh", files: proxy(strings.Replace(routes(blocking), "name: shop", "name: block_all", 1), web)},
 		{name: "hashed split", files: proxy(routes(split("api", "", hashed)), web, api), notes: []string{"split, hash_policy does not choose"}},
 		{name: "hashed request", files: proxy(routes(split("api", "", hashed)), web, api), route: "shop/s", notes: []string{"use_hash_policy keeps"}},
 		{name: "sticky split", files: proxy(routes(split("api", "use_hash_policy: true, ", hashed)), web, api), notes: []string{"!does not choose"}},

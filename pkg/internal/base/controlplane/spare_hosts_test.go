@@ -1,0 +1,53 @@
+package controlplane
+
+import (
+	"testing"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+)
+
+func TestFindSpareHosts(t *testing.T) {
+	const cart, ownDomain, outside = "cart.shop.svc.cluster.local", "cart.shop.svc.corp", "pay.example.net"
+	on80 := func(service string, domains ...string) VirtualHost {
+		return VirtualHost{"80", service + ":80", append(domains, service)}
+	}
+	on8080 := func(service string) VirtualHost { return VirtualHost{"8080", service + ":8080", []string{service}} }
+	other := "outbound|80||other.shop.svc.cluster.local"
+
+	for _, tt := range []struct {
+		name     string
+		hosts    []VirtualHost // the first is asked about
+		clusters []string
+		want     bool
+	}{
+		{"a Service on another port", []VirtualHost{on80(cart), on8080(cart)}, []string{"outbound|8080||" + cart}, true},
+		{"a domain with the port", []VirtualHost{on80(cart, cart+":80")}, []string{"outbound|8080||" + cart}, true},
+		{"a TCP Service in another cluster domain", []VirtualHost{on80(ownDomain)}, []string{"outbound|5432||" + ownDomain}, true},
+		{"routes without clusters", []VirtualHost{on80(cart), on8080(cart), {"80", "allow_any", []string{"*"}}}, nil, true},
+		{"an outside host with routes elsewhere", []VirtualHost{on80(outside), on8080(outside)}, []string{other}, true},
+		{"TLS origination", []VirtualHost{on80(outside)}, []string{"outbound|443||" + outside}, false},
+		{"an outside host with both ports", []VirtualHost{on80(outside), on8080(outside)}, []string{"outbound|80||" + outside}, false},
+		{"a host that is no service", []VirtualHost{on80(cart)}, []string{other}, false},
+		{"a Service whose cluster is lost", []VirtualHost{on80(cart, "cart"), on8080(cart)}, []string{"outbound|8080||" + cart}, false},
+		{"a gateway", []VirtualHost{{"http.80", cart + ":80", []string{cart}}}, []string{"outbound|8080||" + cart}, false},
+		{"another control plane", []VirtualHost{on80(cart), on8080(cart)}, []string{"cart"}, false},
+	} {
+		spare := FindSpareHosts(tt.hosts, func() []string { return tt.clusters })
+		if got := spare.Has(tt.hosts[0].RouteConfig, tt.hosts[0].Name); got != tt.want {
+			t.Errorf("%s: got %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestRemoveFromKeepsTheOriginal(t *testing.T) {
+	spare := SpareHosts{"a:80": true}
+	for name, want := range map[string]int{"80": 1, "http.80": 2} {
+		config := &routev3.RouteConfiguration{Name: name, VirtualHosts: []*routev3.VirtualHost{{Name: "a:80"}, {Name: "b:80"}}}
+		if got := spare.RemoveFrom(config).GetVirtualHosts(); len(got) != want || got[want-1].GetName() != "b:80" {
+			t.Errorf("%s: got %v, want %d hosts", name, got, want)
+		}
+		if config.GetVirtualHosts()[0].GetName() != "a:80" {
+			t.Errorf("%s: the original became %v", name, config)
+		}
+	}
+}
