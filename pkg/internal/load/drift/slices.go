@@ -161,7 +161,7 @@ func (svc *service) endpointsFor(s *snapshot, c *cluster, port string) (*endpoin
 	ports := svc.ports.named(port)
 
 	// Of the control planes whose names are known, only istiod applies internalTrafficPolicy. It uses this node.
-	fromIstio := strings.HasPrefix(c.name, "outbound|")
+	fromIstio := controlplane.IsOutbound(c.name)
 	node := s.node.GetMetadata().GetFields()["NODE_NAME"].GetStringValue()
 	isLocal := fromIstio && svc.spec.InternalTrafficPolicy == "Local"
 	switch {

@@ -58,7 +58,7 @@ func TestRouteClustersAreThoseThatGetRequests(t *testing.T) {
 	if err := json.Unmarshal([]byte(text), &config); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([]string{"web", "stable", "canary"}, config.Clusters()); diff != "" {
+	if diff := cmp.Diff([]string{"web", "stable", "canary"}, config.Clusters(nil)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if string(config.Whole) != text {
