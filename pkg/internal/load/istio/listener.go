@@ -12,7 +12,6 @@ import (
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -159,6 +158,3 @@ func lookUpService(services []meshService, host, domain string) meshService {
 	}
 	return meshService{}
 }
-
-// IsBuiltIn reports whether a cluster has the name of one that a mesh has for the traffic that belongs to no service.
-func IsBuiltIn(cluster string) bool { return controlplane.IsBuiltIn(cluster, nil, nil) }

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
-	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
@@ -155,7 +155,8 @@ func (d *diagnosis) addLoggedShares(byDestination map[string][]loggedRequests, c
 		if !useSameHosts(requests) {
 			o.Untested = "they are from proxies that use different hosts"
 		}
-		if len(o.Endpoints) > 1 && !istio.IsBuiltIn(name) {
+		isBuiltIn := a == nil && controlplane.IsBuiltIn(name, nil, nil) // the inventory has a user's cluster of that name
+		if len(o.Endpoints) > 1 && !isBuiltIn {
 			observations = append(observations, o)
 		}
 	}
