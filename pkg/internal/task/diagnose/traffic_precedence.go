@@ -28,10 +28,15 @@ func (d *diagnosis) joinFilePredictions(p *proxy) {
 // test them only if it has none.
 func (a *auditor) doubtPredictions(l *ledger) []*Cause {
 	isJudged := a.kind == history && !a.isIdleNow(l)
-	if isJudged || l.total == 0 || len(l.clusters) != 1 {
+	isLeftToHistory := a.kind == window && l.total == 0
+	if isJudged || isLeftToHistory || len(l.clusters) != 1 {
 		return nil
 	}
+
 	predictions := a.predictionsFor(l)
+	if l.total == 0 { // there is nothing to add to one that is uncertain already
+		return slices.DeleteFunc(predictions, func(c *Cause) bool { return c.Effect != Failing })
+	}
 	if a.kind == window && l.total >= enoughRequests {
 		for _, c := range predictions {
 			c.Effect = Warning
@@ -53,7 +58,8 @@ func (a *auditor) predictionsFor(l *ledger) (found []*Cause) {
 
 	switch {
 	case l.partial: // it lacks the requests that reach no host
-		if a.kind == window && a.proxy.knowsSettings(cluster) {
+		isTested := a.kind == window || a.kind == history && l.failed() == 0
+		if isTested && a.proxy.knowsSettings(cluster) {
 			add(a.proxy.Name, panicMode)
 		}
 		return found
@@ -61,7 +67,7 @@ func (a *auditor) predictionsFor(l *ledger) (found []*Cause) {
 		if !drops {
 			add(a.proxy.Name, dropped)
 		}
-		if l.failed() == 0 && l.stats.of(chosenInPanic) > 0 {
+		if a.doubtsPanic(l) {
 			add(a.proxy.Name, panicMode)
 		}
 	default:
@@ -74,14 +80,34 @@ func (a *auditor) predictionsFor(l *ledger) (found []*Cause) {
 	return found
 }
 
-// weighUnconfirmed completes the predictions for which no failure was counted. A few requests, or past ones, do not refute
+// doubtsPanic reports whether the totals of a ledger leave it open that a panic fails requests. For an idle proxy, they must
+// confirm that. Saved pages may be of a busy proxy whose panic has just begun, so they must contradict it.
+func (a *auditor) doubtsPanic(l *ledger) bool {
+	sentInPanic := l.stats.of(chosenInPanic)
+	if a.kind == history {
+		return sentInPanic == 0 || negligible(l.failed(), sentInPanic)
+	}
+	return sentInPanic > 0 && l.total > 0 && l.failed() == 0
+}
+
+// weighUnconfirmed completes the predictions that no counted failures confirm. A few requests, or past ones, do not refute
 // one, but it is then only possible.
 func (a *auditor) weighUnconfirmed(l *ledger, predictions []*Cause) {
 	for _, c := range predictions {
 		if c.Measured != nil {
 			continue
 		}
-		c.Message += fmt.Sprintf("; but none of its %s failed for that reason %s", escape.Count(int(l.total), l.unit), a.period)
+
+		requests := escape.Count(int(l.total), l.unit)
+		switch {
+		case l.total == 0:
+			c.Message += "; but it has finished no request that could confirm this"
+		case a.kind == history && c.Code == panicMode && l.failed() > 0:
+			c.Message += fmt.Sprintf("; but the failures among its %s %s do not confirm this", requests, a.period)
+		default:
+			c.Message += fmt.Sprintf("; but none of its %s failed for that reason %s", requests, a.period)
+		}
+
 		if c.Effect == Failing {
 			c.Effect = Possible
 			c.gap = Gap{"whether more requests would fail", observeLonger}
