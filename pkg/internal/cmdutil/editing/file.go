@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/view/editview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -81,7 +82,7 @@ func (t *OpenFile) PrintReport(r *rewrite.Report, verbose bool) {
 
 // PrintFindings prints findings in the new contents of the file, each with its source line.
 func (t *OpenFile) PrintFindings(w io.Writer, findings []diag.Finding, data []byte) {
-	var lines workspace.Lines
+	var lines redact.Lines
 	lines.Add(t.Name, data)
 	_ = validateview.Findings(w, t.InSource(findings, data), lines.Line, layout.Options{Width: t.Env.Width(w)}) // as for any other message
 }

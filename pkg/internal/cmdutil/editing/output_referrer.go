@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/unsaved"
 )
 
 // Referrer is a file from which Envoy is led to an output file.
@@ -27,7 +28,7 @@ func FindReferrer(ctx context.Context, env *console.Process, file string, pathMa
 		return nil, nil
 	}
 
-	tree := workspace.StdinAs(input.Disk(bytes.NewReader(content)), file)
+	tree := unsaved.WithStdin(input.Disk(bytes.NewReader(content)), file)
 	ws, err := workspace.Open(ctx, workspace.Config{Input: input.Options{Tree: tree}, PathMap: pathMap})
 	if err != nil {
 		return nil, err

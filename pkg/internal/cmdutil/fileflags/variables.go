@@ -10,14 +10,14 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 // variableOptions are the flags that fill in the placeholders of templates.
 type variableOptions struct {
 	Vars     []map[string]string
-	EnvFiles []workspace.EnvFile
+	EnvFiles []placeholder.EnvFile
 }
 
 func (o *variableOptions) bind(flags *pflag.FlagSet) {
@@ -38,16 +38,16 @@ func parseVariable(s string) (map[string]string, error) {
 	return map[string]string{strings.TrimPrefix(name, "."): value}, nil
 }
 
-func readEnvFile(name string) (workspace.EnvFile, error) {
-	data, err := input.ReadFile(context.Background(), name, workspace.MaxEnvFileBytes)
+func readEnvFile(name string) (placeholder.EnvFile, error) {
+	data, err := input.ReadFile(context.Background(), name, placeholder.MaxEnvFileBytes)
 	if err != nil {
-		return workspace.EnvFile{}, fmt.Errorf("cannot be read: %w", err)
+		return placeholder.EnvFile{}, fmt.Errorf("cannot be read: %w", err)
 	}
 	values, err := plaintext.Variables(data)
-	return workspace.EnvFile{Name: name, Values: values}, err
+	return placeholder.EnvFile{Name: name, Values: values}, err
 }
 
 // Values returns the variables, or nil if neither flag was given. --var overrides the files, and later flags override earlier ones.
 func (o *variableOptions) Values() map[string]string {
-	return workspace.MergeVariables(o.EnvFiles, o.Vars)
+	return placeholder.MergeVariables(o.EnvFiles, o.Vars)
 }

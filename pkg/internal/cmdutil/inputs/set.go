@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/unsaved"
 )
 
 // Request says what a command wants of its inputs, beyond what the shared flags say.
@@ -79,7 +79,7 @@ func (o *Options) Open(cmd *cobra.Command, env *console.Process, request Request
 	}
 
 	if request.StdinName != "" {
-		set.disk = workspace.StdinAs(set.disk, request.StdinName)
+		set.disk = unsaved.WithStdin(set.disk, request.StdinName)
 		for i, name := range set.Names {
 			if name == "-" {
 				set.Names[i] = request.StdinName
@@ -110,7 +110,7 @@ func (set *Set) WithRenderings() (*Set, error) {
 // WithUnsaved gives files other contents, by name.
 func (set *Set) WithUnsaved(contents map[string][]byte) *Set {
 	out := *set
-	out.disk = workspace.WithUnsaved(set.disk, contents)
+	out.disk = unsaved.WithContents(set.disk, contents)
 	return &out
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // Options describe a comparison.
@@ -24,7 +25,7 @@ type Options struct {
 	IsNarrowed bool
 	// Config reads the working tree. Its variables come from EnvFiles and Overrides.
 	Config    workspace.Config
-	EnvFiles  []workspace.EnvFile
+	EnvFiles  []placeholder.EnvFile
 	Overrides []map[string]string
 
 	// Commands are run in a temporary copy of each side.

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 func must(t *testing.T, err error) {
@@ -141,13 +142,13 @@ func TestOldSideHasOldSettings(t *testing.T) {
 
 	o := againstHead(t)
 	o.Config.ClusterFile = "cds.yaml"
-	o.EnvFiles = []workspace.EnvFile{
+	o.EnvFiles = []placeholder.EnvFile{
 		{Name: "prod.env", Values: map[string]string{"PORT": "81"}},
 		{Name: "added.env", Values: map[string]string{"NEW": "1"}},
 		{Name: "local.env", Values: map[string]string{"USER": "me"}},
 	}
 	o.Overrides = []map[string]string{{"ZONE": "b"}}
-	o.Config.Variables = workspace.MergeVariables(o.EnvFiles, o.Overrides)
+	o.Config.Variables = placeholder.MergeVariables(o.EnvFiles, o.Overrides)
 	s := resolve(t, o)
 
 	equal(t, "old variables", s.Old.Config.Variables, map[string]string{"PORT": "80", "ZONE": "b", "USER": "me"})

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
@@ -52,7 +53,7 @@ func findProjectFile(tree *gittree.Tree) (string, bool) {
 }
 
 func (o *Options) envFileNames() []string {
-	return grouping.Map(o.EnvFiles, func(file workspace.EnvFile) string { return file.Name })
+	return grouping.Map(o.EnvFiles, func(file placeholder.EnvFile) string { return file.Name })
 }
 
 // oldVariables returns the variables of the base revision.
@@ -65,11 +66,11 @@ func (o *Options) oldVariables(ctx context.Context, changes gittree.Changes) (ma
 		}
 		files[i].Values = values
 	}
-	return workspace.MergeVariables(files, o.Overrides), nil
+	return placeholder.MergeVariables(files, o.Overrides), nil
 }
 
 // oldValues reads an env file in the base revision. One that git does not track is the same for both sides.
-func (o *Options) oldValues(ctx context.Context, file workspace.EnvFile, changes gittree.Changes) (map[string]string, error) {
+func (o *Options) oldValues(ctx context.Context, file placeholder.EnvFile, changes gittree.Changes) (map[string]string, error) {
 	oldPath := o.Base.Abs(file.Name)
 	if from, renamed := changes.RenamedFrom[oldPath]; renamed {
 		oldPath = from
@@ -80,7 +81,7 @@ func (o *Options) oldValues(ctx context.Context, file workspace.EnvFile, changes
 		return file.Values, nil
 	}
 
-	data, err := o.Base.ReadFile(ctx, oldPath, workspace.MaxEnvFileBytes)
+	data, err := o.Base.ReadFile(ctx, oldPath, placeholder.MaxEnvFileBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}

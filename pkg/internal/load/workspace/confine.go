@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/read/unsaved"
 )
 
 // errOutside is the error for a file whose content must not be shown.
@@ -25,9 +26,7 @@ func (w *Workspace) confine(from, name string, data []byte) error {
 }
 
 func (w *Workspace) isInside(from, name string) bool {
-	stdin, isRenamed := w.config.Input.Tree.(stdinTree)
-	isRenamedStdin := isRenamed && AbsPath(name) == stdin.path
-	if name == input.Stdin || isRenamedStdin || w.config.Documents[name] != nil {
+	if name == input.Stdin || unsaved.IsStdin(w.config.Input.Tree, name) || w.config.Documents[name] != nil {
 		return true
 	}
 

@@ -12,12 +12,10 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/launcher"
 )
 
-// Node holds Envoy's --service-node, --service-cluster and --service-zone options, which override a bootstrap's node.
-type Node struct{ ID, Cluster, Zone string }
-
-func (n Node) applyTo(b *eds.Bootstrap) {
+func overrideNode(b *eds.Bootstrap, n launcher.Node) {
 	b.NodeID, b.NodeCluster = cmp.Or(n.ID, b.NodeID), cmp.Or(n.Cluster, b.NodeCluster)
 	switch {
 	case strings.ContainsAny(n.Zone, "${"): // known only at run time
@@ -29,36 +27,39 @@ func (n Node) applyTo(b *eds.Bootstrap) {
 
 // applyNodeOptions updates each bootstrap in a file from the command line that starts it, and then from Config.Node.
 func (w *Workspace) applyNodeOptions(f *eds.File, data []byte) {
-	own := sync.OnceValue(func() []command { return append(containerCommands(data), envoyProxyCommands(data)...) })
+	own := sync.OnceValue(func() []launcher.Command {
+		return append(launcher.InContainers(data), launcher.InEnvoyProxies(data)...)
+	})
 	for _, config := range f.Configs {
 		if config.Entry.Shape != eds.ShapeBootstrap {
 			continue
 		}
 		b := config.Entry.Bootstrap
 		line := b.Node.Span().Start.Line
-		inline := slices.IndexFunc(own(), func(c command) bool { return c.firstLine <= line && line <= c.lastLine })
+		inline := slices.IndexFunc(own(), func(c launcher.Command) bool { return c.FirstLine <= line && line <= c.LastLine })
 		if inline >= 0 {
-			own()[inline].node.applyTo(b)
+			overrideNode(b, own()[inline].Node)
 		} else {
-			nodeFor(slices.Concat(own(), w.commandsNear(f.Name, config.Entry.Embedded)), func(name string) bool {
+			isConfig := func(name string) bool {
 				if config.Entry.Embedded { // a key of a ConfigMap
 					return bytes.Contains(data, []byte(name+":"))
 				}
 				return name == filepath.Base(f.Name)
-			}).applyTo(b)
+			}
+			overrideNode(b, nodeFor(slices.Concat(own(), w.commandsNear(f.Name, config.Entry.Embedded)), isConfig))
 		}
-		w.config.Node.applyTo(b)
+		overrideNode(b, w.config.Node)
 	}
 }
 
 // nodeFor returns the node options of the commands that start a configuration file.
-func nodeFor(commands []command, isConfig func(baseName string) bool) Node {
-	commands = slices.DeleteFunc(commands, func(c command) bool { return c.config == "" || !isConfig(filepath.Base(c.config)) })
+func nodeFor(commands []launcher.Command, isConfig func(baseName string) bool) launcher.Node {
+	commands = slices.DeleteFunc(commands, func(c launcher.Command) bool { return c.Config == "" || !isConfig(filepath.Base(c.Config)) })
 	if len(commands) == 0 {
-		return Node{}
+		return launcher.Node{}
 	}
-	node := commands[0].node
-	if slices.ContainsFunc(commands, func(c command) bool { return c.node.Zone != node.Zone }) {
+	node := commands[0].Node
+	if slices.ContainsFunc(commands, func(c launcher.Command) bool { return c.Node.Zone != node.Zone }) {
 		node.Zone = "$ZONE" // it differs from proxy to proxy
 	}
 	return node
@@ -73,7 +74,7 @@ var (
 
 // commandsNear returns the Envoy command lines in the directory of a file, and those up to two directories above it that lead
 // to this very file.
-func (w *Workspace) commandsNear(file string, embedded bool) []command {
+func (w *Workspace) commandsNear(file string, embedded bool) []launcher.Command {
 	if _, err := w.config.Input.Tree.RealPath(file); err != nil { // standard input or a live source
 		return nil
 	}
@@ -86,7 +87,7 @@ func (w *Workspace) commandsNear(file string, embedded bool) []command {
 	for range 2 {
 		dir = filepath.Dir(dir)
 		for _, c := range w.commandsIn(dir, launcherName) {
-			if filepath.Join(dir, c.config) == file {
+			if filepath.Join(dir, c.Config) == file {
 				commands = append(commands, c)
 			}
 		}
@@ -95,7 +96,7 @@ func (w *Workspace) commandsNear(file string, embedded bool) []command {
 }
 
 // commandsIn returns the Envoy command lines in the matching files of a directory, which it reads once.
-func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []command {
+func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []launcher.Command {
 	key := dir + "/" + names.String()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -112,9 +113,9 @@ func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []command {
 		switch {
 		case err != nil:
 		case strings.HasSuffix(entry.Name(), "ml"):
-			commands = append(commands, containerCommands(data)...)
+			commands = append(commands, launcher.InContainers(data)...)
 		default:
-			commands = append(commands, scriptCommands(data)...)
+			commands = append(commands, launcher.InScript(data)...)
 		}
 	}
 	w.commands[key] = commands

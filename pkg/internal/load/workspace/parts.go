@@ -137,7 +137,7 @@ func (v *Validation) NamePlaces(report *validate.Report) {
 	name := func(file string, line int) string {
 		place := v.renderings.Place(file, line)
 		if place != file {
-			v.Lines.Add(place, v.Lines.sources[file], v.Lines.docs[file]...)
+			v.Lines.Alias(place, file)
 		}
 		return place
 	}

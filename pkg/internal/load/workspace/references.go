@@ -187,12 +187,7 @@ func (w *Workspace) withinRoot(from, name string, candidates []string) []string 
 }
 
 // AbsPath returns the spelling of a path by which two paths are compared.
-func AbsPath(name string) string {
-	if abs, err := filepath.Abs(name); err == nil {
-		return abs
-	}
-	return name
-}
+func AbsPath(name string) string { return checkout.AbsPath(name) }
 
 func (w *Workspace) readRegular(name string) ([]byte, error) {
 	return readRegular(w.config.Input.Tree, name, w.config.Input.MaxBytes)

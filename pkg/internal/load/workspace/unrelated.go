@@ -12,12 +12,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/read/skim"
 )
 
 // envoySigns has the words of everything that the loader recognizes in a file that nobody named, misspelt forms included. A file
 // needs all the words of one entry. A new input shape needs an entry here.
-var envoySigns = sync.OnceValue(func() *wordScanner {
-	return newWordScanner(
+var envoySigns = sync.OnceValue(func() *skim.WordScanner {
+	return skim.NewWordScanner(
 		// Bootstraps, also with a misspelt section.
 		"static_resources", "dynamic_resources", "clusters:", "listeners:", "cds_config", "lds_config", "ads_config",
 		// Typed messages and responses.
@@ -47,7 +48,7 @@ func mayHoldEnvoy(name string, text []byte) bool {
 	}
 
 	isHostList := containsAny(head, "::", "OUTLIER", "OK", "FAILED") && hoststatus.IsText(head)
-	return envoySigns().match(text) || hidesLetter(text) || isHostList || isStats(name, text)
+	return envoySigns().Match(text) || hidesLetter(text) || isHostList || isStats(name, text)
 }
 
 // hasTextKeys reports whether a file is YAML, JSON or a source of them. Other files may be protobuf, UTF-16 or compressed, which

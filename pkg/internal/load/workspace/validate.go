@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -25,7 +26,7 @@ type Validation struct {
 	Read    []string      // every file that contributed, including referenced files
 	Notes   diag.Notes    // about text that was ignored
 	Clients []diag.Client // of any checked file
-	Lines   *Lines
+	Lines   *redact.Lines
 	Mesh    Mesh
 	// Misshapen are the inputs whose findings a fix can only see with Workspace.WithMisshapen.
 	Misshapen Misshapen
@@ -68,7 +69,7 @@ func (w *Workspace) Examine(ctx context.Context, args []string) (*Inventory, *Va
 func (w *Workspace) validate(ctx context.Context, parts []*part, names []string) (*Validation, error) {
 	mesh := parts[0].mesh
 	if mesh.err != nil {
-		return &Validation{Lines: &Lines{}}, mesh.err
+		return &Validation{Lines: &redact.Lines{}}, mesh.err
 	}
 
 	var errs []error
@@ -202,7 +203,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		envoy, grpc          diag.Effect
 	}
 
-	out := &Validation{Lines: &Lines{}}
+	out := &Validation{Lines: &redact.Lines{}}
 	out.Resources = slices.Grow(out.Resources, len(files))
 	out.addSources(w.clusterFiles...)
 	reportedBy := map[findingKey]*File{}

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
+	"github.com/edsctl/edsctl/pkg/internal/read/launcher"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -31,7 +32,7 @@ type Config struct {
 	// Confidential collects what reports must not show from the Kubernetes Secrets that are read. It may be nil.
 	Confidential *redact.Confidential
 	Compared     bool // the caller compares messages; see eds.Options.DigestUnknownTypes
-	Node         Node
+	Node         launcher.Node
 	// OmitConfigNotes leaves ConfigNotes to the caller of Inventory. They take as long as loading the files.
 	OmitConfigNotes bool
 	// Subject, if set, is the only cluster or assignment of interest. No note then says that others lack their endpoints.
@@ -106,7 +107,7 @@ type Workspace struct {
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
-	commands  map[string][]command           // by directory
+	commands  map[string][]launcher.Command  // by directory
 	templates map[string]map[string][]string // see templatesIn
 }
 
@@ -155,7 +156,7 @@ func (c Config) withDefaults() Config {
 func newWorkspace(c Config) *Workspace {
 	return &Workspace{
 		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{}, variables: &sync.Map{},
-		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
+		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]launcher.Command{}, templates: map[string]map[string][]string{},
 		clientSigns: &sync.Map{},
 		unlinked:    &sync.Map{},
 	}

@@ -198,6 +198,14 @@ func within(dir, path string) bool {
 	return err == nil && filepath.IsLocal(rel)
 }
 
+// AbsPath makes a path absolute without resolving any link. It returns the path itself if the working directory is unknown.
+func AbsPath(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
+	}
+	return name
+}
+
 // maxLinks ends a loop of symbolic links.
 const maxLinks = 40
 

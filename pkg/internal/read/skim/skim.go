@@ -1,5 +1,5 @@
-// Package skim answers questions about a text without parsing it. The search for bootstraps uses it to choose the files that are
-// worth parsing, and for templates, which cannot be parsed.
+// Package skim answers questions about a text without parsing it. The workspace uses it to choose the files that are worth parsing,
+// and for templates, which cannot be parsed.
 package skim
 
 import (

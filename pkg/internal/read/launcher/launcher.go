@@ -1,4 +1,6 @@
-package workspace
+// Package launcher finds the command lines that start Envoy in scripts, Dockerfiles and manifests. Their options can give a
+// bootstrap the node that it lacks.
+package launcher
 
 import (
 	"bytes"
@@ -11,40 +13,43 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
-// command is what a command line tells about the Envoy that it starts.
-type command struct {
-	node                Node
-	config              string // path of the configuration file, outside the container if known; empty if it is inline
-	firstLine, lastLine int    // of a container's definition
+// Node holds Envoy's --service-node, --service-cluster and --service-zone options, which override a bootstrap's node.
+type Node struct{ ID, Cluster, Zone string }
+
+// Command is what a command line tells about the Envoy that it starts.
+type Command struct {
+	Node                Node
+	Config              string // path of the configuration file, outside the container if known; empty if it is inline
+	FirstLine, LastLine int    // of a container's definition
 }
 
 const nodeOptionPrefix = "--service-"
 
 // parseCommand reads Envoy's options from a shell command or from a Dockerfile's JSON array. mounts are SOURCE:TARGET pairs.
-func parseCommand(text string, mounts []string) command {
-	c := command{config: "/etc/envoy/envoy.yaml"} // the default of the official image
+func parseCommand(text string, mounts []string) Command {
+	c := Command{Config: "/etc/envoy/envoy.yaml"} // the default of the official image
 	words := shellWords(text)
 	for i := 1; i < len(words); i++ {
 		switch value := words[i]; words[i-1] {
 		case "--service-node":
-			c.node.ID = value
+			c.Node.ID = value
 		case "--service-cluster":
-			c.node.Cluster = value
+			c.Node.Cluster = value
 		case "--service-zone":
-			c.node.Zone = value
+			c.Node.Zone = value
 		case "-c", "--config-path":
 			if path.Ext(value) != "" { // neither a variable nor the argument of sh -c
-				c.config = value
+				c.Config = value
 			}
 		case "-v", "--volume":
 			mounts = append(slices.Clip(mounts), value)
 		case "--config-yaml":
 			if !slices.Contains(words, "-c") && !slices.Contains(words, "--config-path") {
-				c.config = ""
+				c.Config = ""
 			}
 		}
 	}
-	c.config = hostPath(c.config, mounts)
+	c.Config = hostPath(c.Config, mounts)
 	return c
 }
 
@@ -69,8 +74,8 @@ func hostPath(name string, mounts []string) string {
 	return host
 }
 
-// scriptCommands finds the lines of a shell script or Dockerfile that set node options.
-func scriptCommands(data []byte) (commands []command) {
+// InScript finds the lines of a shell script or Dockerfile that set node options.
+func InScript(data []byte) (commands []Command) {
 	var copies []string
 	for line := range strings.Lines(strings.NewReplacer("\\\r\n", " ", "\\\n", " ").Replace(string(data))) {
 		if strings.HasPrefix(line, "COPY ") || strings.HasPrefix(line, "ADD ") {
@@ -85,8 +90,8 @@ func scriptCommands(data []byte) (commands []command) {
 	return commands
 }
 
-// containerCommands finds the containers of a Kubernetes or Compose file that set node options or hold an inline bootstrap.
-func containerCommands(data []byte) (commands []command) {
+// InContainers finds the containers of a Kubernetes or Compose file that set node options or hold an inline bootstrap.
+func InContainers(data []byte) (commands []Command) {
 	if !bytes.Contains(data, []byte(nodeOptionPrefix)) {
 		return nil
 	}
@@ -94,7 +99,7 @@ func containerCommands(data []byte) (commands []command) {
 	visit = func(n document.Node) {
 		if text := fieldText(n, "entrypoint", "command", "args"); strings.Contains(text, nodeOptionPrefix) || strings.Contains(text, "--config-yaml") {
 			c := parseCommand(text, shellWords(fieldText(n, "volumes")))
-			c.firstLine, c.lastLine = n.Span().Start.Line, n.Span().End.Line
+			c.FirstLine, c.LastLine = n.Span().Start.Line, n.Span().End.Line
 			commands = append(commands, c)
 			return
 		}
@@ -109,9 +114,9 @@ func containerCommands(data []byte) (commands []command) {
 	return commands
 }
 
-// envoyProxyCommands returns a command for the bootstrap of each EnvoyProxy, because Envoy Gateway always passes the node
+// InEnvoyProxies returns a command for the bootstrap of each EnvoyProxy, because Envoy Gateway always passes the node
 // options. Their values are known only at run time.
-func envoyProxyCommands(data []byte) (commands []command) {
+func InEnvoyProxies(data []byte) (commands []Command) {
 	if !bytes.Contains(data, []byte("EnvoyProxy")) {
 		return nil
 	}
@@ -119,7 +124,7 @@ func envoyProxyCommands(data []byte) (commands []command) {
 	for _, o := range k8s.Objects(docs...) {
 		if o.Is("gateway.envoyproxy.io", "EnvoyProxy") {
 			node := Node{ID: "$POD", Cluster: o.Ref()}
-			commands = append(commands, command{node: node, firstLine: o.Span().Start.Line, lastLine: o.Span().End.Line})
+			commands = append(commands, Command{Node: node, FirstLine: o.Span().Start.Line, LastLine: o.Span().End.Line})
 		}
 	}
 	return commands

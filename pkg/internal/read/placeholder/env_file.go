@@ -1,4 +1,4 @@
-package workspace
+package placeholder
 
 import "maps"
 
@@ -11,7 +11,7 @@ type EnvFile struct {
 	Values map[string]string
 }
 
-// MergeVariables returns the value for Config.Variables, which is nil without any file or override. A later value replaces an
+// MergeVariables returns the values of all placeholders, or nil without any file or override. A later value replaces an
 // earlier one.
 func MergeVariables(files []EnvFile, overrides []map[string]string) map[string]string {
 	if len(files)+len(overrides) == 0 {

@@ -1,10 +1,10 @@
-package workspace
+package skim
 
 import "testing"
 
 func TestWordScanner(t *testing.T) {
 	t.Parallel()
-	s := newWordScanner("cluster_name", "hosts: url:", "@type", "resources:[", "weighted_priority_health")
+	s := NewWordScanner("cluster_name", "hosts: url:", "@type", "resources:[", "weighted_priority_health")
 	for text, want := range map[string]bool{
 		"":                          false,
 		`{"clusterName" : "a"}`:     true,
@@ -25,7 +25,7 @@ func TestWordScanner(t *testing.T) {
 		"weightedPriorityHealth":    true,
 		"health":                    false,
 	} {
-		if got := s.match([]byte(text)); got != want {
+		if got := s.Match([]byte(text)); got != want {
 			t.Errorf("%q: got %t, want %t", text, got, want)
 		}
 	}

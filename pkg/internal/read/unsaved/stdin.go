@@ -1,4 +1,4 @@
-package workspace
+package unsaved
 
 import (
 	"context"
@@ -10,9 +10,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
-// StdinAs returns a tree in which the file with a name, which need not exist, has the content of standard input. That
+// WithStdin returns a tree in which the file with a name, which need not exist, has the content of standard input. That
 // way an editor's unsaved text gets the settings and the neighbours of its file.
-func StdinAs(tree input.Tree, name string) input.Tree { return stdinTree{tree, AbsPath(name)} }
+func WithStdin(tree input.Tree, name string) input.Tree {
+	return stdinTree{tree, checkout.AbsPath(name)}
+}
+
+// IsStdin reports whether a tree from WithStdin reads a file from standard input.
+func IsStdin(tree input.Tree, name string) bool {
+	t, hasStdin := tree.(stdinTree)
+	return hasStdin && checkout.AbsPath(name) == t.path
+}
 
 type stdinTree struct {
 	input.Tree
@@ -20,21 +28,21 @@ type stdinTree struct {
 }
 
 func (t stdinTree) Stat(name string) (fs.FileInfo, error) {
-	if AbsPath(name) == t.path {
+	if checkout.AbsPath(name) == t.path {
 		return stdinInfo(filepath.Base(name)), nil
 	}
 	return t.Tree.Stat(name)
 }
 
 func (t stdinTree) ReadFile(ctx context.Context, name string, maxBytes int64) ([]byte, error) {
-	if AbsPath(name) == t.path {
+	if checkout.AbsPath(name) == t.path {
 		name = input.Stdin
 	}
 	return t.Tree.ReadFile(ctx, name, maxBytes)
 }
 
 func (t stdinTree) RealPath(name string) (string, error) {
-	if AbsPath(name) != t.path {
+	if checkout.AbsPath(name) != t.path {
 		target, err := t.Tree.RealPath(name)
 		if err != nil && checkout.RealPath(new(checkout.Scope).Abs(name)) == checkout.RealPath(t.path) { // a link to it, which is not on disk yet
 			return t.RealPath(t.path)

@@ -1,4 +1,4 @@
-package workspace
+package skim
 
 import (
 	"bytes"
@@ -13,13 +13,13 @@ const (
 	windowMask  = 1<<(4*codeBits) - 1
 )
 
-// wordScanner finds any of many keys in a YAML or JSON text in one pass, without parsing it. It is safe for concurrent use.
+// WordScanner finds any of many keys in a YAML or JSON text in one pass, without parsing it. It is safe for concurrent use.
 //
 // It compares letters and three signs, and ignores case and all other characters, except that a space ends a word. The word
 // "cluster_name:" thus also matches `"clusterName" :`, and some text that is no key at all. The signs are "@", ":" for anything
 // that ends a key, and "[" for a flow sequence or for what can come before one: an anchor, an alias, a tag or a comment. A word
 // with a final ":" must not follow a letter, and any other word may be part of a longer one.
-type wordScanner struct {
+type WordScanner struct {
 	codes [256]uint8 // 0 for a character that is ignored
 	// isEnding and byEnding know the words by the codes of their last four characters.
 	isEnding [windowMask + 1]bool
@@ -27,10 +27,10 @@ type wordScanner struct {
 	sets     [][]string
 }
 
-// newWordScanner returns a scanner for some sets, in each of which the words are separated by spaces. A word needs at least four
+// NewWordScanner returns a scanner for some sets, in each of which the words are separated by spaces. A word needs at least four
 // characters that count.
-func newWordScanner(sets ...string) *wordScanner {
-	s := &wordScanner{byEnding: map[uint][]string{}}
+func NewWordScanner(sets ...string) *WordScanner {
+	s := &WordScanner{byEnding: map[uint][]string{}}
 	for i := range uint8(letterCount) {
 		s.codes['a'+i] = i + 1
 		s.codes['A'+i] = i + 1
@@ -51,7 +51,7 @@ func newWordScanner(sets ...string) *wordScanner {
 }
 
 // add returns the codes of a word.
-func (s *wordScanner) add(word string) string {
+func (s *WordScanner) add(word string) string {
 	var codes []byte
 	var window uint
 	for _, c := range []byte(word) {
@@ -65,8 +65,8 @@ func (s *wordScanner) add(word string) string {
 	return string(codes)
 }
 
-// match reports whether a text has all the words of one of the sets.
-func (s *wordScanner) match(text []byte) bool {
+// Match reports whether a text has all the words of one of the sets.
+func (s *WordScanner) Match(text []byte) bool {
 	found := map[string]bool{}
 	isComplete := func(set []string) bool {
 		return !slices.ContainsFunc(set, func(word string) bool { return !found[word] })
@@ -92,7 +92,7 @@ func (s *wordScanner) match(text []byte) bool {
 }
 
 // endsWith reports whether a text ends with the codes of a word.
-func (s *wordScanner) endsWith(text []byte, word string) bool {
+func (s *WordScanner) endsWith(text []byte, word string) bool {
 	at := len(text) - 1
 	for i := len(word) - 2; i >= 0; i-- {
 		for at--; at >= 0 && s.codes[text[at]] == 0; at-- {

@@ -1,10 +1,9 @@
-package workspace
+package redact
 
 import (
 	"bytes"
 
 	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // Lines looks up source lines by file and number. It resumes from the previous lookup, so looking up sorted findings scans
@@ -14,10 +13,10 @@ type Lines struct {
 	docs    map[string][]*document.Document
 
 	file   string
-	source *redact.Source // of file
-	number int            // of the line that was looked up last
-	start  int            // of that line in source.Text
-	text   string         // of that line, which can be megabytes long and have thousands of findings
+	source *Source // of file
+	number int     // of the line that was looked up last
+	start  int     // of that line in source.Text
+	text   string  // of that line, which can be megabytes long and have thousands of findings
 }
 
 // Add makes the contents of a file available. Its documents, if given, make the masking of a large file faster.
@@ -29,6 +28,9 @@ func (l *Lines) Add(name string, data []byte, docs ...*document.Document) {
 	l.sources[name] = data
 	l.docs[name] = docs
 }
+
+// Alias makes the contents of a file available under another name too.
+func (l *Lines) Alias(name, file string) { l.Add(name, l.sources[file], l.docs[file]...) }
 
 // Source returns the contents of a file, secrets included, or nil.
 func (l *Lines) Source(file string) []byte { return l.sources[file] }
@@ -43,7 +45,7 @@ func (l *Lines) Line(file string, number int) (string, bool) {
 		return l.text, true
 	}
 	if file != l.file {
-		l.source = redact.NewSource(data, l.docs[file])
+		l.source = NewSource(data, l.docs[file])
 	}
 	if file != l.file || number < l.number {
 		l.file = file
