@@ -25,6 +25,14 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 	return (&run{o: o, client: client}).simulate(r)
 }
 
+// simulate is the entry of every simulation of one assignment.
+func (s *run) simulate(r *eds.Resource) (*Result, error) {
+	if result := s.simulateSubsetAlone(r); result != nil {
+		return result, nil
+	}
+	return s.simulateModelled(r)
+}
+
 func (s *run) simulateModelled(r *eds.Resource) (*Result, error) {
 	var documentedNotes diag.Notes
 	r, s.o, documentedNotes = applyDocumented(r, s.client, s.o)

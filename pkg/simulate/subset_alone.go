@@ -12,20 +12,24 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// simulate tries the selected subset alone if the options ask for that, and otherwise gives the model every host.
-func (s *run) simulate(r *eds.Resource) (*Result, error) {
-	if members := s.separableSubset(r); len(members) > 0 {
-		// Samples of the other hosts keep every locality in the model, and the notes that depend on a host's health.
-		alone := *s
-		alone.modelled = s.o.OnlySubset.Of(r.Assignment).WithSamples(members)
-
-		result, err := alone.simulateModelled(r)
-		if err == nil && result.isServedBy(s.o.MetadataMatch) {
-			result.keepOnly(members)
-			return result, nil
-		}
+// simulateSubsetAlone is the speed-up that Options.OnlySubset asks for: Envoy's model gets only the hosts of the selected subset. It
+// returns nil if the other hosts could change the result.
+func (s *run) simulateSubsetAlone(r *eds.Resource) *Result {
+	members := s.separableSubset(r)
+	if len(members) == 0 {
+		return nil
 	}
-	return s.simulateModelled(r)
+
+	// Samples of the other hosts keep every locality in the model, and the notes that depend on a host's health.
+	alone := *s
+	alone.modelled = s.o.OnlySubset.Of(r.Assignment).WithSamples(members)
+	result, err := alone.simulateModelled(r)
+	if err != nil || !result.isServedBy(s.o.MetadataMatch) { // the full simulation reports the error
+		return nil
+	}
+
+	result.keepOnly(members)
+	return result
 }
 
 // separableSubset returns the hosts of the selected subset if it may be simulated alone, and otherwise nil.
