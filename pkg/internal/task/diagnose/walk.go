@@ -27,7 +27,7 @@ type walk struct {
 	endpointsMissing map[string]bool                 // by cluster
 	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
 	weightKeys       map[weightedCluster]string      // see findWeightKeys
-	servedSubsets    map[servedSubset]bool
+	servedSubsets    examinedSubsets
 	labels           labelindex.Cache
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
@@ -82,7 +82,7 @@ func (d *diagnosis) followTraffic() error {
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
 	w.shownByProxies = map[string]bool{}
 	w.weightKeys = map[weightedCluster]string{}
-	w.servedSubsets = map[servedSubset]bool{}
+	w.servedSubsets = examinedSubsets{}
 	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
 
 	follow := w.followRoutes
@@ -168,8 +168,11 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 		return nil
 	}
 	t.RandomHash = false // the target stands for every route to the cluster
-	if w.repeatsServedSubset(t, r, *o, from) {
-		return nil
+	if subset := w.findServedSubset(t, r, *o, from); subset != nil {
+		if w.servedSubsets.hasLike(subset) {
+			return nil
+		}
+		w.servedSubsets.add(subset)
 	}
 	return w.examineSplit(&simulate.Split{Name: t.Cluster, Targets: []simulate.Target{t}}, o, from)
 }
