@@ -1,5 +1,3 @@
-// Package workspace turns the paths on a command line into loaded, linked and validated resources. Every command that reads
-// configuration goes through it, so they all see the same deployment.
 package workspace
 
 import (

@@ -1,0 +1,27 @@
+// Package workspace turns the paths on a command line into loaded, linked and validated resources. Every command that reads
+// configuration goes through it, so they all see the same deployment.
+//
+// [Open] returns a [Workspace]. Its two main methods, [Workspace.Validate] and [Workspace.Inventory], share the first five of
+// these stages. Start with loadParts in parts.go, which calls them in order. A name with * stands for several files.
+//
+//  1. Find lists the inputs: workspace.go, and pages.go for the saved admin pages of one proxy.
+//  2. Read parses each input, together with the files that it references. This is one recursion.
+//     - The loader: read_*.go, load.go, references*.go, confine.go, stand_in.go, misshapen.go and manifest_*.go.
+//     - What is no plain configuration: captured.go, logs.go, generator.go, client_status.go and unrelated.go.
+//     - Placeholders: variables.go and template*.go.
+//     - Facts from outside a file: cluster*.go for --cluster, and node.go for Envoy's command line.
+//  3. Translate adds what istiod generates: istio.go, environments.go and kustomize.go.
+//  4. Search finds the neighbours, which are the files outside the inputs that use them: neighbours*.go, and change*.go for a
+//     comparison with a revision. left_out*.go names the proxies that it could not use.
+//  5. Link pairs clusters with assignments, and narrows the result to the user's paths: neighbours_link.go, selection*.go,
+//     empty_lists.go and responses.go. directory*.go and waiting_clusters.go check the names that found no partner, and
+//     client*.go chooses between Envoy and gRPC.
+//  6. The result has one of three forms:
+//     - Findings: validate.go, findings.go and names.go.
+//     - Resources to simulate or compare: inventory.go, assignment*.go, proxy.go, missing.go, rejections.go, copies.go and
+//     file_kind.go.
+//     - Files to edit: editable*.go.
+//
+// The remaining files make the notes and errors that go with a result: config_notes.go, path_errors.go, skipped_assignments.go,
+// unread_routes.go, unused_inputs.go and variants.go.
+package workspace
