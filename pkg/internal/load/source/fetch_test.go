@@ -30,7 +30,7 @@ func TestSilenceIsReportedAfterTwoSeconds(t *testing.T) {
 		s := &Server{Options: xds.Options{Node: &corev3.Node{Id: "edge"}}, Proxy: NewProxy(nil, nil), OnSilence: func(cause string) { causes <- cause }}
 		s.contact.HasSent.Store(true)
 		for _, silence := range []time.Duration{1900 * time.Millisecond, 2100 * time.Millisecond} {
-			heard := (&fetch{Fetched: newFetched(), server: s, requests: newRequests(), onWait: s.OnSilence}).reportSilence()
+			heard := (&fetch{Fetched: newFetched(), server: s, requests: newRequests(), output: &fetchOutput{server: s}}).reportSilence()
 			time.Sleep(silence)
 			heard()
 		}

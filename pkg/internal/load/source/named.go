@@ -158,7 +158,7 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 	}
 	for _, name := range unknown[:min(len(unknown), phrase.Few)] {
 		f.hasNotedName.Store(true)
-		f.onWait(fmt.Sprintf("no answer yet for %q; %s", name, suggest.OnServer(f.suggestions(name, known))))
+		f.output.warnOfWait(fmt.Sprintf("no answer yet for %q; %s", name, suggest.OnServer(f.suggestions(name, known))))
 	}
 }
 
