@@ -7,7 +7,7 @@
 // The packages below it are the stages:
 //
 //   - side indexes one version.
-//   - match pairs the two versions, and labels their errors as old, doubtful or new.
+//   - match pairs the two versions, and finds the age of each error: old, doubtful or new.
 //   - clusters, routes and files have the steps, which compare the pairs. The first two compute figures with measure.
 //   - result holds what they find.
 //   - gate applies a team's limits and approvals to that.

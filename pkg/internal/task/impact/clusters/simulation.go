@@ -138,11 +138,11 @@ func (c *Comparer) setOldSiblingsAside(u *update) {
 
 // hasOldCounterpart reports whether the old version is known to have an error of the new one, or a similar error.
 func (c *Comparer) hasOldCounterpart(f *diag.Finding) bool {
-	label := c.Errors.LabelOf(diag.Envoy, f)
-	if label == match.NoLabel { // a file is unchanged then, but a served resource that was not requested was never compared
+	age := c.Errors.AgeOf(diag.Envoy, f)
+	if age == match.AgeUnknown { // a file is unchanged then, but a served resource that was not requested was never compared
 		return !c.New.IsServed()
 	}
-	return label != match.LabelNew
+	return age != match.AgeNew
 }
 
 // withoutSibling returns a judge that accepts a valid resource despite the siblings that isSetAside selects.

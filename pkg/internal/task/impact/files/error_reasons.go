@@ -12,17 +12,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
 
-// reportErrors gives each error of a changed file what its label calls for.
-func (c *Comparer) reportErrors(r *result.Result, p result.FilePair, errors []match.LabelledError) {
+// reportErrors gives each error of a changed file what its age calls for.
+func (c *Comparer) reportErrors(r *result.Result, p result.FilePair, errors []match.AgedError) {
 	for _, e := range errors {
 		switch {
-		case e.Label == match.LabelNew:
+		case e.Age == match.AgeNew:
 			c.addRejection(r, p, e.Client, &e.Finding, result.Fail)
 		case decode.IsFatal(e.Rule) && !hasChangesIn(&c.Report, e.File): // reviewUnparsed reports a change to such a file
-		case e.Label == match.LabelDoubtful, e.HidesChange:
+		case e.Age == match.AgeDoubtful, e.HidesChange:
 			c.addRejection(r, p, e.Client, &e.Finding, result.Review)
 		}
-		if e.Label == match.LabelOld {
+		if e.Age == match.AgeOld {
 			match.SetAside(&c.Report, e.Client, &e.Finding)
 		}
 	}

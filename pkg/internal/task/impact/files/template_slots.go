@@ -121,7 +121,7 @@ func (t *template) visit(n document.Node, sampled *workspace.Sampled, around slo
 				inner.reach = reachesListeners
 			case key == "node" && field == "locality":
 				inner.reach = reachesAll
-			case key != "node": // its cluster and metadata are only labels
+			case key != "node": // its cluster and metadata only describe it
 				inner.reach = reaches[field]
 			}
 			t.visit(name.Next(), sampled, inner, field)

@@ -118,9 +118,9 @@ func isSharedByTwins(r *result.Result, reason result.Reason, reasons map[*result
 // withDisplay completes the Display of a reason of the i-th result.
 func withDisplay(r *result.Result, reason result.Reason, i int) result.Reason {
 	d := &reason.Display
-	label := cmp.Or(r.Label, r.Name) + r.ForDomain
+	displayName := cmp.Or(r.DisplayName, r.Name) + r.ForDomain
 	d.Subject = i
-	d.About = cmp.Or(d.About, label)
+	d.About = cmp.Or(d.About, displayName)
 	d.Template = cmp.Or(d.Text, reason.Message)
 	reason.Message = strings.ReplaceAll(reason.Message, result.TheSubject, r.Name+r.ForDomain)
 	if reason.Change != nil {

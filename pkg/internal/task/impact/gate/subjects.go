@@ -11,6 +11,7 @@ import (
 
 // Subject is an assignment, cluster, listener, route or file, as people are told of it.
 type Subject struct {
+	// Label is its display name. Programs reach the field through render.Diff, so it keeps that name.
 	Label  string
 	Result *diff.Result
 	// Cluster is set for an assignment that is compared under several clusters or proxies.
@@ -75,7 +76,7 @@ func subjectsOf(report *result.Report, v *Verdict) []Subject {
 
 		changes := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return isDescribed(i, r, c) || !owners.Claim(r.Result, &c) })
 		subjects = append(subjects, Subject{
-			Label: cmp.Or(r.Label, r.Name), Result: r.Result, Changes: joinDestinations(r, changes, reasons[i]),
+			Label: cmp.Or(r.DisplayName, r.Name), Result: r.Result, Changes: joinDestinations(r, changes, reasons[i]),
 			Cluster: r.Cluster, Edit: edits[key], Rerouted: r.Rerouted, HasReason: len(reasons[i]) > 0,
 			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile],
 		})

@@ -65,7 +65,7 @@ func Sides(before, after side.Side, o Options) *Comparison {
 
 	for _, p := range c.Files.Changed {
 		if CanValidate(p) {
-			c.Errors[p.New] = sync.OnceValue(func() LabelledFile { return c.labelFile(c.WithOrigin(p)) })
+			c.Errors[p.New] = sync.OnceValue(func() FileErrors { return c.findErrors(c.WithOrigin(p)) })
 		}
 	}
 	return c
@@ -105,7 +105,7 @@ func (c *Comparison) Notef(code, format string, args ...any) {
 // Add puts a result in the report if it has changes, and those of its changes that have no effect in result.Report.Other. A
 // rejection in its traffic cannot fail the gate if a real proxy may load the file.
 func (c *Comparison) Add(r *result.Result) {
-	mayLoad := func(file LabelledFile) bool { return file.mayLoad }
+	mayLoad := func(file FileErrors) bool { return file.mayLoad }
 	if c.ComparesAll() && slices.ContainsFunc(r.Traffic, result.IsNewlyRejected) && slices.ContainsFunc(c.Errors.around(r.NewFile), mayLoad) {
 		r.Doubt = result.CheckProxiesAccept
 	}
@@ -123,7 +123,7 @@ func (c *Comparison) Add(r *result.Result) {
 	}
 	if len(other) > 0 {
 		harmless := result.New(r.Name, r.OldFile, r.NewFile, other...)
-		harmless.Label = r.Label
+		harmless.DisplayName = r.DisplayName
 		c.Report.Other = append(c.Report.Other, harmless)
 	}
 }

@@ -2,9 +2,9 @@
 // proxies and assignments. The steps in the packages clusters, routes and files compare those pairs, and add what they find to its
 // report.
 //
-// It also labels each error in a changed file, when a step first needs it. An error is a finding for which a client rejects
+// It also gives each error in a changed file an age, when a step first needs it. An error is a finding for which a client rejects
 // something. An obstacle is an error outside the simulated resource that keeps Envoy from loading it, such as a missing node.
-// The steps follow the [Label]:
+// The steps follow the [Age]:
 //
 //   - An old error is set aside, a doubtful one needs review, and a new one fails.
 //   - Traffic that a client newly rejects fails, unless a real proxy may load the file.

@@ -56,7 +56,7 @@ func preventsDecoding(f *diag.Finding) bool {
 }
 
 // markHiddenChange marks the error at the first difference between the values that two versions lose to their errors.
-func markHiddenChange(errors []LabelledError, was, now []lostValue) {
+func markHiddenChange(errors []AgedError, was, now []lostValue) {
 	for i := range now {
 		isChanged := i >= len(was) || was[i].digest != now[i].digest
 		endsEarly := i == len(now)-1 && len(was) > len(now)

@@ -52,9 +52,9 @@ func filledKeys(s *side.Index, others []string) keysByName {
 // KeepsTexts reports whether an old file has a key, and every object has the same text under that name as before, in whichever file.
 func (c KeyCensus) KeepsTexts(key, oldFile string) bool {
 	texts := func(keys []k8s.StoredKey) []string {
-		labelled := grouping.Map(keys, func(k k8s.StoredKey) string { return k.Object.String() + "\n" + k.Value })
-		slices.Sort(labelled)
-		return labelled
+		entries := grouping.Map(keys, func(k k8s.StoredKey) string { return k.Object.String() + "\n" + k.Value })
+		slices.Sort(entries)
+		return entries
 	}
 
 	before, after := c.before()[key], c.after()[key]

@@ -3,7 +3,7 @@ package result
 import "strings"
 
 // TheSubject stands for the name of a result in the text of its reasons, until the gate fills it in. JSON gets the exact name
-// and people get the label. It is Unicode's object replacement character.
+// and people get the display name. It is Unicode's object replacement character.
 const TheSubject = "\uFFFC"
 
 // Display is how a reason reads in every format but JSON. No verdict depends on it.

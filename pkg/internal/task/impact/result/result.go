@@ -66,9 +66,9 @@ type ShiftReview struct{ Cause, Check string }
 
 // wording is what a Result has only for people. See Display.
 type wording struct {
-	Label     string // its name without indexes, or ""
-	Rerouted  bool   // the traffic is only those requests that one route takes from another
-	ForDomain string // follows the name if the traffic is only that of a moved domain
+	DisplayName string // its name without indexes, or ""
+	Rerouted    bool   // the traffic is only those requests that one route takes from another
+	ForDomain   string // follows the name if the traffic is only that of a moved domain
 	// Takeover describes a new route that takes requests from another.
 	Takeover        Display
 	Unmatched       string // describes a route whose requests find no other

@@ -66,7 +66,7 @@ func (report *Report) UncheckedShifts(limit float64) (unchecked []string, notes 
 	shares := map[string]float64{}
 	for _, r := range report.Results {
 		if share := r.waivedShift(limit); share > 0 {
-			name := cmp.Or(r.Label, r.Name)
+			name := cmp.Or(r.DisplayName, r.Name)
 			shares[name] = max(shares[name], share)
 		}
 	}

@@ -85,7 +85,7 @@ func (c *Comparer) newLoss(t newTarget) (targetLoss, error) {
 
 	isEmpty := len(outcome.Endpoints) == 0 && !loss.isUndefined
 	isStub := isEmpty && (t.proxies.Old.RoutesToCluster(t.Cluster) || isOneMoreStub(t.proxies, t.Cluster))
-	hasNewError := !outcome.Accepted() && loss.cause != nil && c.Errors.LabelOf(t.client, loss.cause) > match.LabelOld
+	hasNewError := !outcome.Accepted() && loss.cause != nil && c.Errors.AgeOf(t.client, loss.cause) > match.AgeOld
 	if isStub || hasNewError {
 		return targetLoss{}, nil
 	}

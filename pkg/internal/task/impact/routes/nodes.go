@@ -22,14 +22,14 @@ import (
 // node is a filter chain, virtual host, route or TCP proxy with its place. Its Node is nil on the side that lacks it.
 type node struct {
 	*route.Node
-	Message proto.Message // for a filter chain, its route configuration if it has one
-	at      side.Place
-	alias   string           // its path, with as few indexes as possible
-	label   string           // its path for people, which shows the match of a route without a name
-	parent  string           // the label of the node that contains it
-	tcp     *tcpv3.TcpProxy  // of a filter chain
-	outline *route.Outline   // of a filter chain with routes
-	later   []*routev3.Route // for a route, those after it
+	Message     proto.Message // for a filter chain, its route configuration if it has one
+	at          side.Place
+	alias       string           // its path, with as few indexes as possible
+	displayName string           // its path for people, which shows the match of a route without a name
+	parent      string           // the display name of the node that contains it
+	tcp         *tcpv3.TcpProxy  // of a filter chain
+	outline     *route.Outline   // of a filter chain with routes
+	later       []*routev3.Route // for a route, those after it
 	// corsFilter is the key of typed_per_filter_config that does the same as the field cors here, or "".
 	corsFilter string
 	// inheritsRetries is set for a route whose virtual host has a retry policy, which applies unless the route has its own.
@@ -41,9 +41,9 @@ func (ch *chain) node() node {
 	case ch == nil:
 		return node{}
 	case ch.config == nil:
-		return node{Node: &ch.Node, at: ch.routes, alias: ch.alias, label: ch.alias, tcp: ch.tcp}
+		return node{Node: &ch.Node, at: ch.routes, alias: ch.alias, displayName: ch.alias, tcp: ch.tcp}
 	}
-	return node{Node: &ch.Node, Message: ch.config, outline: ch.Outline, at: ch.routes, alias: ch.alias, label: ch.alias, corsFilter: ch.corsFilter}
+	return node{Node: &ch.Node, Message: ch.config, outline: ch.Outline, at: ch.routes, alias: ch.alias, displayName: ch.alias, corsFilter: ch.corsFilter}
 }
 
 // route returns the message of a route, and nil for any other node.
@@ -94,7 +94,7 @@ func (n node) nameChildren(children []*node) {
 	byKey := map[string][]*node{}
 	for _, child := range children {
 		child.alias = n.alias + strings.TrimPrefix(child.Path, n.Path)
-		child.setLabel(n)
+		child.setDisplayName(n)
 		if child.route() == nil || child.Name != "" {
 			continue
 		}
@@ -113,7 +113,7 @@ func (n node) nameChildren(children []*node) {
 func (n node) newResult(oldFile, newFile string) *result.Result {
 	r := result.New(n.Path, oldFile, newFile)
 	r.Alias = n.alias
-	r.Label = n.label
+	r.DisplayName = n.displayName
 	r.InheritsRetries = n.inheritsRetries
 	if n.Flow != nil {
 		r.Edit = result.NewEdit(result.EditDestination, n.Node, "")
@@ -167,10 +167,10 @@ func reordered(before []*node, pairs []nodePair) []diff.Change {
 	for last := len(was) - 1; was[last] == now[last]; last-- {
 		was, now = was[:last], now[:last]
 	}
-	return []diff.Change{{Kind: diff.Route, Field: "order", Old: labels(was...), New: labels(now...)}}
+	return []diff.Change{{Kind: diff.Route, Field: "order", Old: displayNames(was...), New: displayNames(now...)}}
 }
 
-func labels(routes ...*node) string {
+func displayNames(routes ...*node) string {
 	names := grouping.Map(routes, func(n *node) string { return cmp.Or(n.Name, "("+n.Selector+")") })
 	return phrase.List(names, phrase.Many)
 }

@@ -56,7 +56,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			if isNarrower && destination(*was) != destination(*now) {
 				r.ReviewedShift = &result.ShiftReview{
 					Cause: fmt.Sprintf("%s sends some requests of route %s elsewhere: %s -> %s",
-						result.TheSubject, labels(was), actionOf(was), actionOf(now)),
+						result.TheSubject, displayNames(was), actionOf(was), actionOf(now)),
 					Check: "its match (" + now.Selector + ") takes only the requests that are meant for it",
 				}
 			}
@@ -120,7 +120,7 @@ const checkUnblocked = "these requests are meant to reach the hosts"
 // unblock describes requests that one route refused and that another forwards.
 func (c *chainComparison) unblock(was, now node) *result.Result {
 	r := now.newResult(was.at.File, now.at.File)
-	text := fmt.Sprintf("forwards requests that route %s refused: %s -> %s", labels(&was), actionOf(&was), actionOf(&now))
+	text := fmt.Sprintf("forwards requests that route %s refused: %s -> %s", displayNames(&was), actionOf(&was), actionOf(&now))
 	change := c.Located(diff.Change{Kind: diff.Route, Field: "rerouted", Text: text, Effect: diff.Computed}, was.at, now.at)
 	r.Changes = []diff.Change{change}
 	reason := result.NewReason(result.ReasonUnblocked, r.Name, change, result.TheSubject+" "+text).AsAdvice(checkUnblocked)
@@ -172,12 +172,12 @@ func (c *chainComparison) handOver(was, now node, h route.Handover) (*result.Res
 	if now.Node != nil {
 		r = now.newResult(was.at.File, now.at.File)
 		r.WholeEdit = true
-		change.Text = "takes requests from route " + labels(&was)
-		r.TakenFrom = labels(&was)
+		change.Text = "takes requests from route " + displayNames(&was)
+		r.TakenFrom = displayNames(&was)
 		r.Destinations = destinationChange(&was, &now)
 		after = withFraction(now)
 		if was.route().GetMatch().GetSafeRegex() != nil || now.route().GetMatch().GetSafeRegex() != nil {
-			change.Text = "may take requests from route " + labels(&was) // not every expression can be compared
+			change.Text = "may take requests from route " + displayNames(&was) // not every expression can be compared
 		}
 	}
 	if h.Undecided {
@@ -208,7 +208,7 @@ func (c *chainComparison) handOver(was, now node, h route.Handover) (*result.Res
 	settings := slices.DeleteFunc(c.settingDifferences(was, now), func(d protodiff.Difference) bool { return measure.EffectOf(&d) == diff.NoEffect })
 	for _, d := range settings {
 		other := measure.ChangeOf(c.Comparison, diff.Route, &d, was.at, now.at)
-		other.Text = fmt.Sprintf("%s differs for the requests that it takes from route %s", other.Field, labels(&was))
+		other.Text = fmt.Sprintf("%s differs for the requests that it takes from route %s", other.Field, displayNames(&was))
 		if other.Old != "" || other.New != "" {
 			other.Text += ": " + cmp.Or(other.Old, "(unset)") + " -> " + cmp.Or(other.New, "(unset)")
 		}

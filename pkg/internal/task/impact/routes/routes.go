@@ -171,13 +171,13 @@ func (c *chainComparison) compareOwn(was, now node, children []nodePair, order [
 	case was.Node == nil:
 		r.Changes = []diff.Change{c.Located(diff.Change{Kind: diff.RouteAdded, New: now.Selector, Effect: rerouted}, was.at, now.at)}
 		r.Changes[0].Summary = now.asNewRoute() + now.otherSettings()
-		r.Label = now.parent
+		r.DisplayName = now.parent
 		c.reviewUnknownClusters(r, now)
 		c.addedTargets = append(c.addedTargets, c.newTargetsOf(&now, c.proxies, r)...)
 	default:
 		r.Changes = []diff.Change{c.Located(diff.Change{Kind: diff.RouteRemoved, Old: was.Selector, Effect: rerouted}, was.at, now.at)}
 		r.Changes[0].Summary = "route " + was.requests() + " to " + actionOf(&was) + " removed"
-		r.Label = was.parent
+		r.DisplayName = was.parent
 	}
 
 	_, isHost := either.Message.(*routev3.VirtualHost)

@@ -21,12 +21,12 @@ func (n node) requests() string {
 	return strings.TrimPrefix(n.Selector, "prefix ")
 }
 
-func (n *node) setLabel(parent node) {
-	n.parent = parent.label
-	n.label = parent.label + strings.TrimPrefix(n.Path, parent.Path)
+func (n *node) setDisplayName(parent node) {
+	n.parent = parent.displayName
+	n.displayName = parent.displayName + strings.TrimPrefix(n.Path, parent.Path)
 	n.at.Requests = n.requests()
 	if n.route() != nil && n.Name == "" {
-		n.label = parent.label + " > " + n.requests()
+		n.displayName = parent.displayName + " > " + n.requests()
 	}
 }
 

@@ -14,45 +14,45 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// Label says how an error of the new version relates to the old version. A real proxy may get past an error through its flags, a
+// Age says how an error of the new version relates to the old version. A real proxy may get past an error through its flags, a
 // substituted value or another build, so only a new error is proof of harm.
-type Label int
+type Age int
 
 const (
-	// NoLabel stands for an error of an unchanged file, or one that only a simulation finds, such as gRPC's in a bootstrap.
-	NoLabel Label = iota
-	// LabelOld is one that the old version has too, with the same rule, resource, field and value. It is set aside, and the
+	// AgeUnknown stands for an error of an unchanged file, or one that only a simulation finds, such as gRPC's in a bootstrap.
+	AgeUnknown Age = iota
+	// AgeOld is one that the old version has too, with the same rule, resource, field and value. It is set aside, and the
 	// change is judged without it.
-	LabelOld
-	// LabelDoubtful is not in the old version, but replaces or resembles an error there. It needs review. Either the file has no
+	AgeOld
+	// AgeDoubtful is not in the old version, but replaces or resembles an error there. It needs review. Either the file has no
 	// more errors of its errorKind than before, or it is another use of the same unknown name or removed API, or another value of
 	// the wrong type in a field of the same name.
-	LabelDoubtful
-	// LabelNew is any other. It fails the gate.
-	LabelNew
+	AgeDoubtful
+	// AgeNew is any other. It fails the gate.
+	AgeNew
 )
 
-// LabelledError is an error for which a client rejects the new version.
-type LabelledError struct {
+// AgedError is an error for which a client rejects the new version.
+type AgedError struct {
 	diag.Finding
 	Client diag.Client // that rejects it
-	Label  Label       // whether the old version has it too
+	Age    Age         // whether the old version has it too
 	// HidesChange is set if the error keeps some text from being decoded, and that text has changed.
 	HidesChange bool
 }
 
-// LabelledFile has all errors of a changed file and of those that it references. For each client, the most serious come first.
-type LabelledFile struct {
-	Errors []LabelledError
+// FileErrors has all errors of a changed file and of those that it references. For each client, the most serious come first.
+type FileErrors struct {
+	Errors []AgedError
 	// mayLoad is set if a real proxy may load the file even where a simulation newly rejects it. The file has no new error,
 	// and is either a template, whose placeholders are filled in, or has a doubtful error beside an obstacle.
 	mayLoad bool
 }
 
-// ErrorTable labels each changed file once. It does so on first use, because a comparison of one name needs few of them.
-type ErrorTable map[*workspace.File]func() LabelledFile
+// ErrorTable finds the errors of each changed file once. It does so on first use, because a comparison of one name needs few of them.
+type ErrorTable map[*workspace.File]func() FileErrors
 
-func (c *Comparison) labelFile(p result.FilePair) (file LabelledFile) {
+func (c *Comparison) findErrors(p result.FilePair) (file FileErrors) {
 	var oldFiles []*workspace.File
 	if c.HasServedSide() { // a server has the resources of many files in one
 		oldFiles = c.Old.Roots()
@@ -64,24 +64,24 @@ func (c *Comparison) labelFile(p result.FilePair) (file LabelledFile) {
 	isTemplate := p.New.Unevaluated() && p.Old.Unevaluated()
 	hasObstacle := slices.ContainsFunc(report.Resources, func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil })
 	for _, client := range ClientsOfFiles(p) {
-		worst := NoLabel
+		worst := AgeUnknown
 		if after := errorsOf(p.New, report, client); len(after) > 0 {
 			var before []diag.Finding
 			for _, f := range oldFiles {
 				before = append(before, errorsOf(f, c.Old.Workspace.Check(f), client)...)
 			}
 			oldText, text := c.Texts()
-			labelled := labelErrors(client, before, after, oldText, text)
+			aged := withAges(client, before, after, oldText, text)
 			if p.Old != nil && !c.HasServedSide() {
-				markHiddenChange(labelled, lostValues(p.Old, before), lostValues(p.New, after))
+				markHiddenChange(aged, lostValues(p.Old, before), lostValues(p.New, after))
 			}
-			slices.SortStableFunc(labelled, func(a, b LabelledError) int { return cmp.Compare(b.Label, a.Label) })
-			file.Errors = append(file.Errors, labelled...)
-			worst = labelled[0].Label
+			slices.SortStableFunc(aged, func(a, b AgedError) int { return cmp.Compare(b.Age, a.Age) })
+			file.Errors = append(file.Errors, aged...)
+			worst = aged[0].Age
 		}
 
-		isTemplateNoWorse := isTemplate && worst != LabelNew
-		isInDoubt := hasObstacle && worst == LabelDoubtful
+		isTemplateNoWorse := isTemplate && worst != AgeNew
+		isInDoubt := hasObstacle && worst == AgeDoubtful
 		if isTemplateNoWorse || isInDoubt {
 			file.mayLoad = true
 		}
@@ -101,22 +101,22 @@ func kindOf(f diag.Finding) errorKind {
 	return errorKind{rule: f.Rule}
 }
 
-// labelErrors decides which errors of a file are new.
-func labelErrors(client diag.Client, before, after []diag.Finding, oldText, text baseline.Source) (labelled []LabelledError) {
+// withAges decides which errors of a file are new.
+func withAges(client diag.Client, before, after []diag.Finding, oldText, text baseline.Source) (aged []AgedError) {
 	isOld := baseline.Covered(before, after, oldText, text)
 	growth := grouping.Growth(before, after, kindOf)
 	oldQuotes := side.QuotesOf(before, oldText)
 	for i, q := range side.QuotesOf(after, text) {
-		e := LabelledError{Finding: after[i], Client: client, Label: LabelNew}
+		e := AgedError{Finding: after[i], Client: client, Age: AgeNew}
 		switch {
 		case isOld[i]:
-			e.Label = LabelOld
+			e.Age = AgeOld
 		case growth[kindOf(e.Finding)] <= 0, slices.ContainsFunc(oldQuotes, func(old side.Quote) bool { return resembles(q, old) }):
-			e.Label = LabelDoubtful
+			e.Age = AgeDoubtful
 		}
-		labelled = append(labelled, e)
+		aged = append(aged, e)
 	}
-	return labelled
+	return aged
 }
 
 // resembles reports whether a proxy that gets past an old error may get past another one too: it repeats an unknown name,
@@ -148,17 +148,17 @@ func (c *Comparison) Texts() (oldText, text baseline.Source) {
 func noText(string) []byte { return nil }
 
 // around returns the changed files that have a name, or that reference the file which does.
-func (t ErrorTable) around(name string) (files []LabelledFile) {
-	for root, labelled := range t {
+func (t ErrorTable) around(name string) (files []FileErrors) {
+	for root, find := range t {
 		if root.Name == name || slices.Contains(root.Followed, name) {
-			files = append(files, labelled())
+			files = append(files, find())
 		}
 	}
 	return files
 }
 
-// LabelOf looks up an error that a simulation of the new side met.
-func (t ErrorTable) LabelOf(client diag.Client, f *diag.Finding) (worst Label) {
+// AgeOf looks up an error that a simulation of the new side met.
+func (t ErrorTable) AgeOf(client diag.Client, f *diag.Finding) (worst Age) {
 	for _, file := range t.around(f.File) {
 		for _, e := range file.Errors {
 			isSameError := e.Client == client && e.Rule == f.Rule
@@ -168,7 +168,7 @@ func (t ErrorTable) LabelOf(client diag.Client, f *diag.Finding) (worst Label) {
 
 			isSameField := e.Resource == f.Resource && slices.Equal(e.Path, f.Path)
 			if f.Span.IsKnown() || isSameField {
-				worst = max(worst, e.Label)
+				worst = max(worst, e.Age)
 			}
 		}
 	}
@@ -179,7 +179,7 @@ func (t ErrorTable) LabelOf(client diag.Client, f *diag.Finding) (worst Label) {
 // the field of the one that the old side's simulation met. The traffic is simulated without those, so that a team which approves
 // the error still learns what else its change does. A finding is nil if no rule explains the rejection.
 func (t ErrorTable) StopsTraffic(client diag.Client, f, old *diag.Finding) bool {
-	return !obstacle.SameRuleAndField(old, f) && (f == nil || t.LabelOf(client, f) != LabelOld)
+	return !obstacle.SameRuleAndField(old, f) && (f == nil || t.AgeOf(client, f) != AgeOld)
 }
 
 // ReportedError identifies an error of the new side that has a reason.
@@ -208,7 +208,7 @@ func (c *Comparison) IsNewObstacle(was, now *diag.Finding) bool {
 	case now == nil:
 	case was == nil:
 		return true
-	case obstacle.SameRuleAndField(was, now) && c.Errors.LabelOf(diag.Envoy, now) <= LabelOld:
+	case obstacle.SameRuleAndField(was, now) && c.Errors.AgeOf(diag.Envoy, now) <= AgeOld:
 		SetAside(&c.Report, diag.Envoy, now)
 	default:
 		c.Report.Notes.Add(obstacle.Note(now))
