@@ -11,4 +11,7 @@
 //   - clusters, routes and files have the steps, which compare the pairs. The first two compute figures with measure.
 //   - result holds what they find.
 //   - gate applies a team's limits and approvals to that.
+//
+// The stages are tested together, in this package, because each test compares two whole inputs. Only a few helpers have tests
+// beside them.
 package impact

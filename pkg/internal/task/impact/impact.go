@@ -35,7 +35,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 
 // compareSides runs the steps of one comparison. Their order matters, because a step leaves out what an earlier one has reported.
 func compareSides(before, after side.Side, o match.Options) (*result.Report, error) {
-	c := match.Sides(before, after, o)
+	c := match.PairSides(before, after, o)
 	inClusters, inRoutes, inFiles := clusters.New(c), routes.New(c), files.New(c)
 
 	steps := []struct {

@@ -30,7 +30,7 @@ func TestLedgerNamesEachKindOfResource(t *testing.T) {
 		"ClusterLoadAssignment web": response("endpoint.v3.ClusterLoadAssignment", "cluster_name: web, "+endpoints),
 	} {
 		before, after := directoryHolding(t, text), directoryHolding(t, strings.ReplaceAll(text, "old", "new"))
-		c := match.Sides(before, after, match.Options{Routing: &simulate.Options{}})
+		c := match.PairSides(before, after, match.Options{Routing: &simulate.Options{}})
 		clear(c.Compared) // pairing has recorded the assignment
 		New(c).reviewUnaccounted(c.Files.Roots[0])
 

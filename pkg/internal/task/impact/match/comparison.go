@@ -42,8 +42,8 @@ type Comparison struct {
 	finders    map[*eds.Resource]*eds.Finder // see SpanOf
 }
 
-// Sides indexes two sides, and pairs their files, proxies and assignments.
-func Sides(before, after side.Side, o Options) *Comparison {
+// PairSides indexes two sides, and pairs their files, proxies and assignments.
+func PairSides(before, after side.Side, o Options) *Comparison {
 	c := &Comparison{
 		Options:       o,
 		Old:           side.NewIndex(before, o.Routing),
@@ -56,7 +56,7 @@ func Sides(before, after side.Side, o Options) *Comparison {
 		finders:       map[*eds.Resource]*eds.Finder{},
 	}
 
-	c.Files = Files(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
+	c.Files = PairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.Old.NewNames = c.Files.NewNames
 	c.Proxies = c.pairProxies()
 	c.lendStaticClusters()

@@ -1,4 +1,4 @@
-// Package match pairs two versions of a configuration. [Sides] takes them and returns a [Comparison] with the pairs of their files,
+// Package match pairs two versions of a configuration. [PairSides] takes them and returns a [Comparison] with the pairs of their files,
 // proxies and assignments. The steps in the packages clusters, routes and files compare those pairs, and add what they find to its
 // report.
 //

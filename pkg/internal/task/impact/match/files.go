@@ -23,9 +23,9 @@ type FileTable struct {
 	NewNames, OldNames map[string]string
 }
 
-// Files pairs files by the moves that the checkout shows, by their text, and then by their paths. origins has old names by
+// PairFiles pairs files by the moves that the checkout shows, by their text, and then by their paths. origins has old names by
 // new names.
-func Files(before, after side.Side, origins map[string]string) FileTable {
+func PairFiles(before, after side.Side, origins map[string]string) FileTable {
 	was, now := before.Roots(), after.Roots()
 	moves := findRenames(was, now)
 	for to, from := range origins {
