@@ -36,13 +36,17 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 // compareSides runs the steps of one comparison. Their order matters, because a step leaves out what an earlier one has reported.
 func compareSides(before, after side.Side, o match.Options) (*result.Report, error) {
 	c := match.PairSides(before, after, o)
-	inClusters, inRoutes, inFiles := clusters.New(c), routes.New(c), files.New(c)
+	inClusters := clusters.New(c)
+	effects, err := inClusters.CompareAssignments()
+	if err != nil {
+		return nil, err
+	}
 
+	inRoutes, inFiles := routes.New(c, effects), files.New(c, effects)
 	steps := []struct {
 		run     func() error
 		applies bool
 	}{
-		{inClusters.CompareAssignments, true},
 		{inClusters.CompareClusters, o.ComparesAll()},
 		{inRoutes.CompareProxies, o.Name == ""},
 		{inRoutes.CheckNotServed, o.ComparesAll()},

@@ -20,15 +20,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// CompareAssignments compares each pair of assignments.
-func (c *Comparer) CompareAssignments() error {
+// CompareAssignments compares each pair of assignments, and returns what the later stages need to know about them.
+func (c *Comparer) CompareAssignments() (match.ClusterEffects, error) {
 	wait := parallel.Go(c.WorkAhead) // the loop below changes the comparison, and so takes one pair at a time
 	defer wait()
 	for i, u := range c.updates {
 		c.Progress(float64(i) / float64(len(c.updates)))
 		r, err := c.compareAssignment(u)
 		if err != nil {
-			return fmt.Errorf("%s: %w", r.Name, err)
+			return match.ClusterEffects{}, fmt.Errorf("%s: %w", r.Name, err)
 		}
 		u.result = r
 		if c.Add(r); r.Same() {
@@ -36,21 +36,38 @@ func (c *Comparer) CompareAssignments() error {
 			continue
 		}
 		c.ClustersChanged = true
-		markChanged(c.Old, u.OldUse)
-		markChanged(c.New, u.NewUse)
 	}
 	linkTwins(c.updates)
-	return nil
+	return c.collectEffects(), nil
 }
 
-// markChanged records that an assignment, which may be nil, differs.
-func markChanged(s *side.Index, a *workspace.Assignment) {
+// collectEffects says what the compared updates mean for the proxies that use them.
+func (c *Comparer) collectEffects() match.ClusterEffects {
+	effects := match.ClusterEffects{
+		Changed: map[*side.Proxy]bool{}, LacksFactors: map[match.ProxyCluster]bool{}, Running: map[match.ProxyCluster]*eds.Resource{},
+	}
+	for _, u := range c.updates {
+		if !u.result.Same() {
+			for _, p := range slices.Concat(usersOf(c.Old, u.OldUse), usersOf(c.New, u.NewUse)) {
+				effects.Changed[p] = true
+			}
+		}
+		for _, cluster := range u.judgedIn {
+			effects.LacksFactors[cluster] = !u.result.HasFactors
+			if u.running != nil {
+				effects.Running[cluster] = u.running
+			}
+		}
+	}
+	return effects
+}
+
+// usersOf returns the proxies that use an assignment, which may be nil.
+func usersOf(s *side.Index, a *workspace.Assignment) []*side.Proxy {
 	if a == nil {
-		return
+		return nil
 	}
-	for _, p := range proxiesUsing(s, a, a.ClusterName()) {
-		p.Changed = true
-	}
+	return proxiesUsing(s, a, a.ClusterName())
 }
 
 // compareAssignment compares two versions of one assignment and simulates both for each client.

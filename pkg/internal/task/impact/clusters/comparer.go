@@ -3,6 +3,7 @@ package clusters
 import (
 	"sync"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
@@ -37,4 +38,7 @@ type update struct {
 	subsets       subsetUse
 	isApplied     bool // Envoy has shares for both versions, and changes to the new one
 	inPlace       bool // Envoy accepts the new version and applies it to its existing hosts
+
+	judgedIn []match.ProxyCluster // the clusters of the new side whose hosts were judged with it
+	running  *eds.Resource        // the new version with the removed hosts that Envoy keeps, or nil if it keeps none
 }

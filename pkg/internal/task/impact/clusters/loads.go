@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
@@ -36,9 +37,8 @@ func (c *Comparer) judgeHosts(r *result.Result, u *update) error {
 	groups = slices.DeleteFunc(groups, func(g measure.HostGroup) bool { return g.IsLent })
 	reviewReplacements(r, groups)
 	name := side.ClusterOf(u.Routed.New).GetName()
-	proxies := proxiesUsing(c.New, u.NewUse, name)
-	for _, p := range proxies {
-		p.LacksFactors[name] = !r.HasFactors
+	for _, p := range proxiesUsing(c.New, u.NewUse, name) {
+		u.judgedIn = append(u.judgedIn, match.ProxyCluster{Proxy: p, Name: name})
 	}
 	if !u.inPlace {
 		return nil
@@ -46,9 +46,7 @@ func (c *Comparer) judgeHosts(r *result.Result, u *update) error {
 
 	model := hostload.NewUpdate(u.Sent.Old, u.Routed.New, c.Profile.Validation.EnvoyVersion)
 	if len(model.Kept) > 0 {
-		for _, p := range proxies {
-			p.Running[name] = model.Running
-		}
+		u.running = model.Running
 	}
 	reviewUpdate(r, model)
 	if err := c.reviewWarmUp(r, model, groups); err != nil {

@@ -14,6 +14,7 @@ import (
 // Comparer has the step that accounts for each changed file.
 type Comparer struct {
 	*match.Comparison
+	effects match.ClusterEffects
 
 	// These are set if there is a Checkout.
 	advisors       [2]*rendering.Advisor
@@ -22,7 +23,9 @@ type Comparer struct {
 }
 
 // New returns the step for a comparison.
-func New(c *match.Comparison) *Comparer { return &Comparer{Comparison: c} }
+func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
+	return &Comparer{Comparison: c, effects: effects}
+}
 
 // Compare finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.
 func (c *Comparer) Compare() error {

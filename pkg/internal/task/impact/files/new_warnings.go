@@ -51,7 +51,7 @@ func (c *Comparer) reviewWarnings() {
 	}
 	untouched := map[string]bool{}
 	for _, p := range c.Proxies {
-		if c.IsUntouched(p) {
+		if c.IsUntouched(p, c.effects) {
 			untouched[p.New.File] = true
 		}
 	}

@@ -32,7 +32,7 @@ func TestLedgerNamesEachKindOfResource(t *testing.T) {
 		before, after := directoryHolding(t, text), directoryHolding(t, strings.ReplaceAll(text, "old", "new"))
 		c := match.PairSides(before, after, match.Options{Routing: &simulate.Options{}})
 		clear(c.Compared) // pairing has recorded the assignment
-		New(c).reviewUnaccounted(c.Files.Roots[0])
+		New(c, match.ClusterEffects{}).reviewUnaccounted(c.Files.Roots[0])
 
 		reasons := gate.Judge(&c.Report, gate.Policy{}).Reasons
 		if len(reasons) != 1 || reasons[0].Kind != result.ReasonNotCompared || !strings.HasSuffix(reasons[0].Message, "cannot compare "+want) {

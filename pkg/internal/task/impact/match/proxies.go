@@ -42,12 +42,12 @@ func proxyKey(s *side.Index, p *side.Proxy) pairing.Key {
 
 // IsUntouched reports whether a pair of proxies is certain to be the same, as most in a repository are. Each must be described
 // completely by one file and those that it references.
-func (c *Comparison) IsUntouched(p ProxyPair) bool {
+func (c *Comparison) IsUntouched(p ProxyPair, effects ClusterEffects) bool {
 	was, now := c.Old.OwnFile(p.Old), c.New.OwnFile(p.New)
 	if was == nil || now == nil {
 		return false
 	}
-	return !p.Old.Changed && !p.New.Changed && side.SameText(was, now)
+	return !effects.Changed[p.Old] && !effects.Changed[p.New] && side.SameText(was, now)
 }
 
 // ProxiesOf returns the proxy that had the cluster of an old resource, and its successor. Either may be nil.

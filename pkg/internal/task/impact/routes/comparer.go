@@ -8,6 +8,7 @@ import (
 // Comparer has the steps that compare bootstraps, listeners and routes.
 type Comparer struct {
 	*match.Comparison
+	effects match.ClusterEffects
 
 	sharedRoutes    map[firstChains]*sharedRoutes
 	followedDomains map[domainMove]bool
@@ -20,9 +21,10 @@ type Comparer struct {
 }
 
 // New returns the steps for a comparison.
-func New(c *match.Comparison) *Comparer {
+func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
 	return &Comparer{
 		Comparison:      c,
+		effects:         effects,
 		sharedRoutes:    map[firstChains]*sharedRoutes{},
 		followedDomains: map[domainMove]bool{},
 		equalProxies:    map[*side.Index]map[*side.Proxy]*side.Proxy{},

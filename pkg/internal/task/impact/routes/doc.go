@@ -1,5 +1,5 @@
-// Package routes compares bootstraps, listeners and routes. [New] takes a comparison whose clusters have been compared, and each
-// step adds results to its report:
+// Package routes compares bootstraps, listeners and routes. [New] takes a comparison and the effects of its changed clusters, and
+// each step adds results to its report:
 //
 //   - [Comparer.CompareProxies] walks each pair of proxies from the bootstrap down to the routes. It simulates the routes whose
 //     traffic may change, and the requests that another route takes over.

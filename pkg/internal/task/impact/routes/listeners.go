@@ -125,7 +125,7 @@ func (c *Comparer) CompareProxies() error {
 	var skipped []string
 	wasRequested, isRequested := match.RequestedRoutes(c.Old), match.RequestedRoutes(c.New)
 	for _, p := range c.Proxies {
-		if c.IsUntouched(p) {
+		if c.IsUntouched(p, c.effects) {
 			continue
 		}
 		if !c.AssignmentsOnly {

@@ -71,11 +71,15 @@ func (c *chainComparison) addTraffic(r *result.Result, was, now node) error {
 // hasFactors reports whether the load factors of a route's clusters describe all moves within them.
 func (c *chainComparison) hasFactors(r *result.Result) bool {
 	for _, t := range r.Traffic {
-		if slices.ContainsFunc(t.After.Clusters, func(s simulate.ClusterShare) bool { return c.proxies.New.LacksFactors[s.Name] }) {
+		if slices.ContainsFunc(t.After.Clusters, func(s simulate.ClusterShare) bool { return c.lacksFactors(s.Name) }) {
 			return false
 		}
 	}
 	return !slices.ContainsFunc(r.Changes, r.Reweights)
+}
+
+func (c *chainComparison) lacksFactors(cluster string) bool {
+	return c.effects.LacksFactors[match.ProxyCluster{Proxy: c.proxies.New, Name: cluster}]
 }
 
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
@@ -171,7 +175,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		r.Edit = c.proxies.New.RemovalOf(targets[i].Cluster)
 	}
 	r.HasFactors = c.hasFactors(r)
-	lacksFactors := func(t simulate.Target) bool { return c.proxies.New.LacksFactors[t.Cluster] } // it may be an aggregate
+	lacksFactors := func(t simulate.Target) bool { return c.lacksFactors(t.Cluster) } // it may be an aggregate
 	if !r.HasFactors || slices.ContainsFunc(targets, lacksFactors) {
 		c.addRouteLoads(r, was.Flow, now.Flow)
 	}
@@ -293,13 +297,15 @@ func (c *chainComparison) addRouteLoads(r *result.Result, was, now *route.Flow) 
 func (c *chainComparison) showKeptHosts(r *result.Result, flow *route.Flow) error {
 	p := c.proxies.New
 	i := slices.IndexFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && result.IsAccepted(&t) })
-	keepsHosts := func(cluster simulate.ClusterShare) bool { return p.Running[cluster.Name] != nil }
+	running := func(cluster string) *eds.Resource {
+		return c.effects.Running[match.ProxyCluster{Proxy: p, Name: cluster}]
+	}
+	keepsHosts := func(cluster simulate.ClusterShare) bool { return running(cluster.Name) != nil }
 	if i < 0 || !slices.ContainsFunc(r.Traffic[i].After.Clusters, keepsHosts) {
 		return nil
 	}
 	options := hostload.WithoutValidation(p.Options)
 	options.Cache = nil
-	running := func(cluster string) *eds.Resource { return p.Running[cluster] }
 	options.Clusters = measure.ReplacedClusters{ClusterSet: p.Deployment, Replacement: running}
 	after, err := simulate.FromSplit(flow.Split(diag.Envoy, p.Runtime, options), diag.Envoy, options)
 	if err != nil {

@@ -77,7 +77,7 @@ func (s *Index) addProxies(routing *simulate.Options) {
 	}
 
 	for _, d := range s.Deployments {
-		p := &Proxy{Deployment: d, Routing: routed[d], LacksFactors: map[string]bool{}, Running: map[string]*eds.Resource{}}
+		p := &Proxy{Deployment: d, Routing: routed[d]}
 		p.Clients = workspace.ClientsOf(s.RootNamed[d.File])
 		if p.Routing != nil {
 			p.Clients = p.Routing.Validation.Clients

@@ -31,11 +31,6 @@ type Proxy struct {
 	Clusters []*eds.Resource            // one resource for each
 	Splits   func() []*simulate.Split   // Envoy's, one for each route; only Targets and Untraced are valid
 
-	// The comparison of the clusters leaves these for that of the routes.
-	Changed      bool                     // one of its assignments or clusters differs
-	LacksFactors map[string]bool          // true for the changed clusters whose hosts have no load factors
-	Running      map[string]*eds.Resource // the assignments from which Envoy keeps removed hosts, with those hosts, by cluster
-
 	texts   func() map[string]bool // see mentionedTexts
 	calls   func() calls
 	targets map[TargetKey]*simulate.Result // see SimulateTarget
