@@ -125,7 +125,7 @@ func (c *Comparer) checkChanges(r *result.Result, u *update) {
 	checkLabels(r, u.Sent)
 	c.reviewHosts(r, u)
 	reviewUnmarked(r, u.Sent)
-	checkAffinity(r, u.Pair, u.OldUse.Deployment, u.NewUse.Deployment)
+	c.checkCluster(r, clusterPair{Pair: u.Pair, oldProxy: u.OldUse.Deployment, newProxy: u.NewUse.Deployment, hasAssignments: true})
 }
 
 // judgeUpdate adds the reasons and findings that follow from the traffic.
