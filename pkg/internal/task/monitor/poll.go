@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -31,6 +32,9 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			}
 			return ctx.Err()
 		case err == nil:
+			if len(requested) == 0 {
+				current.Assignments = slices.DeleteFunc(current.Assignments, isBuiltIn)
+			}
 			w.Names = resolve(current, requested)
 			w.copies = furtherCopies(current, len(requested) > 0)
 			known := previous.NeverReceived()
@@ -74,6 +78,10 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		case <-time.After(pause):
 		}
 	}
+}
+
+func isBuiltIn(held source.Held) bool {
+	return held.Assignment != nil && deployment.IsBuiltIn(held.Assignment)
 }
 
 // resolve replaces cluster names by the names of their assignments. Without names it returns all that come from EDS.
