@@ -31,7 +31,7 @@ func (f *File) AddVerb(a *Add) author.Verb {
 type addPlan struct {
 	given   []*hostlist.Host
 	specs   []*author.EndpointSpec
-	forGRPC bool // a new group needs a locality and a weight
+	forGRPC bool // a new group needs a locality
 }
 
 // take adds one host, and describes it as sync does.
@@ -44,7 +44,8 @@ func (p *addPlan) take(step int, cla *endpointv3.ClusterLoadAssignment) (*author
 	written, groups := p.specs[step].Endpoint, outcome.Want.GetEndpoints()
 	g := slices.IndexFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool { return slices.Contains(g.GetLbEndpoints(), written) })
 	added := arrival{given: p.given[step].Endpoint, written: written, group: groups[g], isGroupNew: g >= len(cla.GetEndpoints())}
-	if p.forGRPC && added.isGroupNew {
+	needsLocality := p.forGRPC || added.group.GetLoadBalancingWeight() != nil // without one, Envoy discards the weight and gRPC rejects it
+	if needsLocality && added.isGroupNew {
 		added.group.Locality = cmp.Or(added.group.Locality, &corev3.Locality{})
 	}
 

@@ -76,3 +76,23 @@ func TestWeightOfANewLocality(t *testing.T) {
 		})
 	}
 }
+
+func TestNewWeightComesWithALocality(t *testing.T) {
+	for hosts, want := range map[string]bool{"1,zone=a,locality_weight=5": true, "1,zone=a": false} {
+		h, err := hostlist.ParseSpec("10.0.0.9,priority=1")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		f := open(t, fileOf(t, hosts, ""), validate.Options{Clients: []diag.Client{diag.Envoy}})
+		edited, err := f.Edit(f.Resources, f.AddVerb(&Add{Hosts: []*hostlist.Host{h}}))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		standby := edited.File.Resources[0].Assignment.GetEndpoints()[1]
+		if got := standby.GetLocality() != nil; got != want {
+			t.Errorf("beside %s, the new group is %v", hosts, standby)
+		}
+	}
+}
