@@ -113,7 +113,7 @@ func (o *Options) configs(ctx context.Context, changes gittree.Changes) (was, no
 	}
 	if was.ClusterFile != "" && o.isNew(was.ClusterFile) { // a new file, or a glob
 		was.MayLackClusters = true
-		if !hasClusters(ctx, was) {
+		if !usesOwnClusters(ctx, was, now) {
 			was.ClusterFile = ""
 		}
 	}
@@ -131,8 +131,13 @@ func (o *Options) isNew(name string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// hasClusters reports whether the ClusterFile of a side supplies any cluster.
-func hasClusters(ctx context.Context, c workspace.Config) bool {
-	_, err := workspace.Open(ctx, c)
-	return err == nil
+// usesOwnClusters reports whether a glob finds clusters in the base revision, and each has a successor. Otherwise an assignment
+// that loses one of two clusters would seem to be removed, and one that loses its only cluster could be rejected by another.
+func usesOwnClusters(ctx context.Context, was, now workspace.Config) bool {
+	before, err := workspace.Open(ctx, was)
+	if err != nil {
+		return false
+	}
+	after, err := workspace.Open(ctx, now)
+	return err == nil && after.ContinuesClustersOf(before)
 }

@@ -75,6 +75,21 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	return nil
 }
 
+// ContinuesClustersOf reports whether each cluster from the Config.ClusterFile of an earlier version has a clear successor. Several
+// clusters of one name pair by their order, so they must be unchanged.
+func (w *Workspace) ContinuesClustersOf(earlier *Workspace) bool {
+	isEqual := func(a, b *eds.Resource) bool { return proto.Equal(a.Cluster.Message, b.Cluster.Message) }
+	successors := w.clusters.byClusterName()
+	for name, was := range earlier.clusters.byClusterName() {
+		now := successors[name]
+		isUnique := len(was) == 1 && len(now) == 1
+		if !isUnique && !slices.EqualFunc(was, now, isEqual) {
+			return false
+		}
+	}
+	return true
+}
+
 // ClusterDeployments returns the proxies of the clusters that come from Config.ClusterFile or WithClustersFor. Some may be nil.
 func (w *Workspace) ClusterDeployments() []*deployment.Deployment {
 	if w.clusterDeployments == nil {
@@ -101,6 +116,16 @@ func (f *File) DeploymentOf(r *eds.Resource) *deployment.Deployment {
 
 // clusterOwners has the resources of clusters by the name that they ask for.
 type clusterOwners map[string][]*eds.Resource
+
+func (c clusterOwners) byClusterName() map[string][]*eds.Resource {
+	named := map[string][]*eds.Resource{}
+	for _, assignment := range slices.Sorted(maps.Keys(c)) {
+		for _, r := range c[assignment] {
+			named[r.ClusterName()] = append(named[r.ClusterName()], r)
+		}
+	}
+	return named
+}
 
 // add keeps one of equal clusters, preferably with its bootstrap.
 func (c clusterOwners) add(r *eds.Resource) {
