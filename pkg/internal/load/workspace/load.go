@@ -151,7 +151,7 @@ func (w *Workspace) unusedOverrideNotes(f *File) (notes diag.Notes) {
 		overridden := differingFlags(own, w.config.Profile)
 		unused := slices.DeleteFunc(differingFlags(own, f.Profile), func(flag string) bool { return !slices.Contains(overridden, flag) })
 		if len(unused) > 0 {
-			note := diag.Notef("override-unused", "its override of %s is not used, because %s loads it; to apply that, check it alone", phrase.And(unused), f.Name)
+			note := diag.Notef("override-unused", "its override of %s is not used, because %s loads it; to apply that, validate it alone", phrase.And(unused), f.Name)
 			note.File = name
 			notes.Add(note)
 		}
