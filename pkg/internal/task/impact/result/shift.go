@@ -25,7 +25,8 @@ import (
 //	--max-shift        ToNewHosts   unchanged, but "not checked" if this is above the limit and Share is not
 //
 // A shift that is no larger than the rise in failures is reported only as those. A result with a Doubt or a ReviewedShift gets a
-// review in place of the failure. A route to a renamed cluster has a ReviewedShift if its Share would be 0 under the old name.
+// review in place of the failure, and a ReviewedShift within the limit gets an advisory one. A route to a renamed cluster has a
+// ReviewedShift if its Share would be 0 under the old name.
 type Shift struct {
 	Share       float64 // that counts as moved; the verdict also prints the largest
 	BeyondLoads float64 // the part of Share that the load factors of the hosts do not describe
