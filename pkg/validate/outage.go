@@ -37,12 +37,14 @@ func concernsAllHosts(c *lint.Context, r *ruled) bool {
 	return false
 }
 
-// mayBeSpare reports whether an assignment may well fail no request without hosts: it is empty or drained like that of an idle
-// cluster, or other members of an aggregate cluster can stand in for it.
+// mayBeSpare reports whether an assignment may well fail no request without hosts: it is empty or drained, no route gives it
+// requests, or other members of an aggregate cluster can stand in for it.
 func mayBeSpare(c *lint.Context) bool {
 	isMeantToServe := func(h hostload.Host) bool { return h.GetHealthStatus() != corev3.HealthStatus_DRAINING }
 	if !slices.ContainsFunc(hostload.HostsOf(c.Resource), isMeantToServe) {
 		return true
 	}
-	return c.Deployment.IsAggregateMember(c.Resource.ClusterName())
+
+	cluster := c.Resource.ClusterName()
+	return c.Deployment.MayBeIdle(cluster) || c.Deployment.IsAggregateMember(cluster)
 }

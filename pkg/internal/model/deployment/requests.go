@@ -26,8 +26,30 @@ func (d *Deployment) maySendRequests(cluster string) bool {
 	if d.Usage(cluster).HTTP {
 		return true
 	}
+	return d.otherRequests().toAnyCluster || d.otherRequests().clusters[cluster]
+}
+
+// MayBeIdle reports whether the input has the routes of a cluster's proxies, and no route or filter gives it requests. That is
+// enough to doubt an outage, but not to waive a limit, because a script may complete the routes. d may be nil.
+func (d *Deployment) MayBeIdle(cluster string) bool {
+	if d == nil {
+		return false
+	}
+
+	showsRoutes := func(user *Deployment) bool {
+		return len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
+	}
+	mayUse := func(user *Deployment) bool {
+		isRouted := slices.ContainsFunc(user.Senders(cluster), Sender.MayHaveWeight)
+		return isRouted || user.HasUnknownRoutes() || user.otherRequests().clusters[cluster]
+	}
+	users := d.UsersOf(cluster)
+	return slices.ContainsFunc(users, showsRoutes) && !slices.ContainsFunc(users, mayUse)
+}
+
+func (d *Deployment) otherRequests() otherRequests {
 	d.routing.findOthers.Do(func() { d.routing.others = d.findOtherRequests() })
-	return d.routing.others.toAnyCluster || d.routing.others.clusters[cluster]
+	return d.routing.others
 }
 
 func (d *Deployment) findOtherRequests() otherRequests {

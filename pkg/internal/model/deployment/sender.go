@@ -107,6 +107,12 @@ func (c *Chain) senders() []Sender {
 	return all
 }
 
+// MayHaveWeight is false only for a written weight of 0 that no runtime key can replace.
+func (s Sender) MayHaveWeight() bool {
+	weight := s.Weighted.GetWeight()
+	return weight == nil || weight.GetValue() > 0 || s.Route.GetRoute().GetWeightedClusters().GetRuntimeKeyPrefix() != ""
+}
+
 // choosesAtRunTime reports whether a header or a plugin names the cluster.
 func (s Sender) choosesAtRunTime() bool {
 	action := s.Route.GetRoute()

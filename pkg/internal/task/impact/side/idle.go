@@ -123,7 +123,7 @@ func (s *Index) mayHaveHosts(p *Proxy, cluster string, hosts *SharedHosts) bool 
 // maySendTo reports whether a route or a filter of a proxy may give a cluster any requests.
 func (p *Proxy) maySendTo(cluster string) bool {
 	switch {
-	case slices.ContainsFunc(p.Senders(cluster), mayHaveWeight):
+	case slices.ContainsFunc(p.Senders(cluster), deployment.Sender.MayHaveWeight):
 		return true
 	case p.HasUnknownRoutes():
 		return true
@@ -143,10 +143,4 @@ func (p *Proxy) hasRouteTo(cluster string) bool {
 		isOwn := user == p.Deployment || user.Bootstrap == nil
 		return isOwn && len(user.Senders(cluster)) > 0
 	})
-}
-
-// mayHaveWeight is false only for a written weight of 0 that no runtime key can replace.
-func mayHaveWeight(s deployment.Sender) bool {
-	weight := s.Weighted.GetWeight()
-	return weight == nil || weight.GetValue() > 0 || s.Route.GetRoute().GetWeightedClusters().GetRuntimeKeyPrefix() != ""
 }
