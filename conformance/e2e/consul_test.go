@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/everyday"
 )
 
 const consulConfig = `
@@ -60,6 +62,18 @@ func TestConsul(t *testing.T) {
 	edsctl(t, "simulate", "xds://", "--bootstrap", bootstrap, "--assert", shares).want(t, 0, "75.00%", "local_app")
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "--as", "consul", "--transport", "sotw", "--node-id", "nobody", "--timeout", "2s").
 		want(t, 4, `Consul has no proxy with the service id "nobody"`)
+
+	// Today's Envoy cannot connect to this release, so the server is the only source.
+	everyday.Check(t, everyday.System{
+		Server: []string{"xds://", "--bootstrap", bootstrap}, Cluster: "local_app",
+		Exemptions: []everyday.Exemption{{
+			Rows: []string{
+				"validate SERVER NODE", "why SERVER NODE --observe 0", "fetch SERVER NODE -o table", "watch SERVER NODE --until true --timeout 1m",
+			},
+			Alarm:  `\[outlier-ejection-limit\]|fix: set max_ejection_percent|\b1 warning\b`,
+			Reason: "the warning is true: with Consul's defaults, neither of two hosts can be ejected",
+		}},
+	}, runEveryday)
 
 	// Consul puts the proxy's private key into every cluster.
 	recording := filepath.Join(t.TempDir(), "consul.rec")

@@ -18,6 +18,9 @@ type ingressKind struct {
 	listenerPorts           map[string]string // of a proxy, by scheme
 	firstProxy              int               // the last byte of its address
 
+	// webCluster selects the cluster of the site web.example.com.
+	webCluster string
+
 	// install starts the controller, and says how to start its proxies.
 	install func(*testing.T, *ingress)
 
@@ -45,7 +48,7 @@ type ingressRule struct {
 var contour = ingressKind{
 	name: "Contour", preset: "contour", namespace: "projectcontour", clientSecret: "envoycert",
 	xdsPort: 8001, adminPort: 9001, listenerPorts: map[string]string{"http": "8080", "https": "8443"}, firstProxy: 10,
-	install: installContour, route: httpProxySpec,
+	install: installContour, route: httpProxySpec, webCluster: "shop/web/http",
 	routeKind: "HTTPProxy", routes: "/apis/projectcontour.io/v1/namespaces/shop/httpproxies",
 	removePromo: "kubectl -n shop delete httpproxy promo",
 }
@@ -82,7 +85,7 @@ func httpProxySpec(s ingressSite) string {
 var envoyGateway = ingressKind{
 	name: "Envoy Gateway", preset: "envoy-gateway", namespace: "envoy-gateway-system", clientSecret: "envoy",
 	xdsPort: 18000, adminPort: 19000, listenerPorts: map[string]string{"http": "10080", "https": "10443"}, firstProxy: 20,
-	install: installEnvoyGateway, route: httpRouteSpec,
+	install: installEnvoyGateway, route: httpRouteSpec, webCluster: "httproute/shop/web/rule/0",
 	routeKind: "HTTPRoute", routes: "/apis/gateway.networking.k8s.io/v1/namespaces/shop/httproutes",
 	removePromo: `kubectl -n shop patch gateway edge --type json -p '[{"op": "remove", "path": "/spec/listeners/2"}]'
 		kubectl -n shop delete httproute promo`,

@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/everyday"
 )
 
 // TestIngress runs a real Contour and a real Envoy Gateway, with two proxies each. Later subtests change the cluster.
@@ -110,27 +112,34 @@ func (in *ingress) testShares(t *testing.T) {
 	}
 }
 
-var ingressAlarm = regexp.MustCompile(`(?i)warning|\berror\b|fix:|/\S+: not compared|separately configured|unavailable`)
-
 func (in *ingress) wantQuiet(t *testing.T, lines ...string) {
 	t.Helper()
 	for _, line := range lines {
 		r := in.ask(t, line)
-		if alarm := ingressAlarm.FindString(r.stdout + r.stderr); r.code != 0 || alarm != "" {
-			t.Errorf("edsctl %s is not quiet: exit code %d, alarm %q", line, r.code, alarm)
+		for _, fault := range everyday.Faults(r.stdout+r.stderr, r.code) {
+			t.Errorf("edsctl %s is not quiet: %s", line, fault)
 		}
 	}
 }
 
 func (in *ingress) testHealthy(t *testing.T) {
+	words := func(line string) []string { return strings.Fields(in.expand(line)) }
+	system := everyday.System{
+		Dump:  saveDump(t, loopback(in.proxies[0].expose(t, in.adminPort))),
+		Admin: in.expand("PROXY1"), Replica: in.expand("PROXY2"), Server: words("SERVICE"),
+		Cluster: in.webCluster, Route: "secure.example.com/",
+	}
+	everyday.Check(t, system, func(t *testing.T, args ...string) (string, int) {
+		return runEveryday(t, append(args, in.args("reader", "")...)...)
+	})
+
+	// The sources that the table does not know: a whole workload, EndpointSlices, --server and a local port.
 	in.wantQuiet(t,
-		"fetch SERVER -o table", "fetch LOOPBACK -o table", "fetch PROXY1 -o table",
-		"validate SERVER", "validate LOOPBACK", "validate PROXIES",
-		"simulate SERVER", "simulate SERVER --routes", "simulate PROXY1", "simulate PROXY1 --routes",
-		"diff PROXY1 PROXY2", "diff xds:// PROXY1 SERVER",
-		"status PROXIES", "status PROXIES --against xds:// SERVER", "status PROXIES --against k8s://shop",
-		"fetch SERVICE -o table", "diff PROXY1 SERVICE", "status PROXIES --against SERVICE", "why PROXY1 SERVICE --observe 0",
-		"why SERVER", "why PROXIES", "why PROXY1 SERVER", "why PROXY1 --observe 0 --route secure.example.com/",
+		"validate PROXIES", "why PROXIES", "status PROXIES", "status PROXIES --against k8s://shop", "diff PROXY1 PROXY2",
+		"status PROXIES --against SERVICE", "status PROXIES --against xds:// SERVER",
+		"fetch SERVER -o table", "validate SERVER", "simulate SERVER", "simulate SERVER --routes", "why SERVER",
+		"diff xds:// PROXY1 SERVER", "why PROXY1 SERVER",
+		"fetch LOOPBACK -o table", "validate LOOPBACK",
 	)
 }
 

@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"strconv"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/everyday"
 )
 
 // startJavaControlPlane returns the server and its standard input, which takes the port of its endpoint.
@@ -58,6 +60,8 @@ func TestJavaControlPlaneGetsNoCause(t *testing.T) {
 	serve(0)
 	server.waitFor(t, "serving 8000")
 	p.start().await("/clusters", "192.0.2.1:8000")
+	everyday.Check(t, p.system("proxy"), runEveryday)
+
 	watch := p.watch("--node-id", "proxy")
 	watch.waitFor(t, `"event":"update"`)
 	p.repeat(serve)

@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/everyday"
 )
 
 const restBootstrap = `
@@ -50,4 +52,9 @@ func TestSovereign(t *testing.T) {
 	edsctl(t, "diff", "admin://"+loopback(admin), "xds://", "--bootstrap", bootstrap, "--as", "envoy").want(t, 0)
 	edsctl(t, "validate", "xds://", "--bootstrap", bootstrap).want(t, 0)
 	edsctl(t, "validate", "admin://"+loopback(admin)).want(t, 0)
+
+	everyday.Check(t, everyday.System{
+		Dump: saveDump(t, loopback(admin)), Admin: "admin://" + loopback(admin),
+		Server: []string{"xds://", "--bootstrap", bootstrap, "--as", "envoy"}, Cluster: "web",
+	}, runEveryday)
 }

@@ -145,7 +145,7 @@ func (s System) exemption(row string) Exemption {
 // alarm matches the words in which the commands report a failure, or a gap that a healthy system does not have.
 // Many such reports leave the exit code at 0.
 var alarm = regexp.MustCompile(`(?i)` + strings.Join([]string{
-	`warning`, `\berror\b`, `possible:`, `fix:`, `^(FAIL|REVIEW)\b`, `\bstale\b`, `unavailable`,
+	`\bwarning\b`, `\d warnings`, `\berror\b`, `possible:`, `fix:`, `^(FAIL|REVIEW)\b`, `\bstale\b`, `unavailable`,
 	`% fail`, `(requests|connections) fail`, `finds? no endpoint`, `no healthy`, `had no requests`,
 	`does not have`, `(input|assignment) has no endpoints`,
 	`not checked: the endpoints`, `/\S+: not compared`, `separately configured`,

@@ -18,6 +18,8 @@ func TestJudge(t *testing.T) {
 		want         []string
 	}{
 		{name: "a clean answer", output: "no cause found\n  limit  1% of requests may fail\nnote: not compared: endpoint_stale_after\n"},
+		{name: "no warnings", output: "no errors or warnings, 1 informational finding\n"},
+		{name: "counted warnings", output: "2 warnings\n", want: []string{"false alarm: 2 warnings"}},
 		{name: "an exit code", output: "1 change\n", code: 1, want: []string{"exit code 1"}},
 		{name: "silence", want: []string{"no answer"}},
 		{name: "a failure with exit code 0", output: failure + "\n", want: []string{"false alarm: " + failure}},
