@@ -179,6 +179,9 @@ e2e-ingress: build
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -timeout 30m -tags e2e,ingress \
 		-exec 'unshare --map-root-user --net' -run '^TestIngress$$' $(E2EFLAGS) ./conformance/e2e
 
-# edsctl as a client of istiod, which runs in the test's process.
-e2e-istio:
-	$(GO) -C cmd/edsctl-istio test -vet=off -count=1 -v ./e2e
+# edsctl as a client of istiod, which runs in the test's process, and of two Envoys as its sidecars. Needs Linux with user namespaces
+# and iproute2. The test builds edsctl without a network, so make build downloads its modules first.
+e2e-istio: build
+	conformance/install $(ENVOY_VERSION)
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) -C cmd/edsctl-istio test -vet=off -count=1 -v \
+		-exec $(CURDIR)/cmd/edsctl-istio/e2e/testdata/isolated $(E2EFLAGS) ./e2e

@@ -109,6 +109,12 @@ func run(t *testing.T, stdin string, args ...string) result {
 // startIstiod returns the API server that istiod watches, and istiod's address.
 func startIstiod(t *testing.T) (kube.Client, string) {
 	t.Helper()
+	return startIstiodWith(t, configs, kubernetes)
+}
+
+// startIstiodWith is startIstiod for other objects: those of Istio's own kinds, and those of Kubernetes.
+func startIstiodWith(t *testing.T, configs, kubernetes string) (kube.Client, string) {
+	t.Helper()
 	entries, _, err := crd.ParseInputs(configs)
 	if err != nil {
 		t.Fatal(err)
