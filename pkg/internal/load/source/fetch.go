@@ -75,13 +75,13 @@ func (c *fetchCall) attempt(ctx context.Context, onEvent handler) (*Fetched, err
 type fetch struct {
 	Fetched
 	server       *Server
-	list         *subscription.List
-	onEvent      handler
+	list         *subscription.List // what the proxy subscribes to
+	onEvent      handler            // call it only through output.send
 	output       *fetchOutput
 	hasNotedName atomic.Bool // a note has said that a name is probably wrong
 	set          *served.Set
 	requests     *requests
-	listing      *sharedListing
+	listing      *sharedListing // the names of all assignments that the server has
 	polls        *slowPolls
 	awaited      atomic.Value // names the type that was requested last, apart from assignments
 	onStall      func()       // if set, it is called when assignments are slow
@@ -94,6 +94,7 @@ type fetch struct {
 	sought *reply
 }
 
+// fetch makes the requests that suit the client and the user's names. It then completes the result, even after an error.
 func (f *fetch) fetch(ctx context.Context) (err error) {
 	s := f.server
 	f.Fetched = newFetched()

@@ -23,7 +23,7 @@ type leftOutFinder struct {
 // linkedFiles is what the inputs and their neighbours show.
 type linkedFiles struct {
 	has         func(file string) bool
-	waiting     waitingProxies
+	waiting     waitingProxies   // those among these files that linking gave no hosts
 	assignments map[request]bool // by folder and name
 }
 
@@ -84,8 +84,8 @@ func (inv *Inventory) HasUnlinkedProxy(r *eds.Resource) bool {
 	return slices.ContainsFunc(x.reader.waitingFor(r.Name), func(p waitingProxy) bool { return !x.hasOwnHosts(p, r) })
 }
 
-// find returns every proxy that waits for an assignment without a cluster. If the assignment has one, only the linked proxies of its
-// folder count, and in a comparison those of all folders. x may be nil.
+// find returns the proxies that wait for r and have no hosts of their own. If linking gave r no cluster, any proxy counts. Otherwise
+// only those among the linked files do, and outside a comparison they must lie in r's folder. x may be nil.
 func (x *leftOutFinder) find(r *eds.Resource) (found []LeftOut) {
 	if x == nil || !isSeparate(r) || !x.linked.has(r.File) {
 		return nil

@@ -10,7 +10,8 @@ import (
 )
 
 // servedSubset is a subset whose first priority serves all of its requests. Examining it can find only the causes of its whole
-// cluster, and its notes. So if 500 routes select 500 healthy subsets of one cluster, the walk examines only the first.
+// cluster, and its notes. So if 500 routes select 500 healthy subsets of one cluster, and their notes are equal, the walk examines
+// only the first.
 type servedSubset struct {
 	use   clusterUse
 	notes diag.Notes
@@ -23,7 +24,8 @@ type clusterUse struct {
 	isTCP    bool
 }
 
-// findServedSubset simulates the subset that a target selects, without the other hosts. It returns nil unless that is served.
+// findServedSubset simulates the subset that a target selects, without the other hosts. It returns nil unless the subset's first
+// priority serves all requests.
 func (w *walk) findServedSubset(t simulate.Target, r *eds.Resource, o simulate.Options, from origin) *servedSubset {
 	if len(t.MetadataMatch) == 0 || r == nil || r.IsAggregate() || w.Endpoints != nil {
 		return nil
