@@ -30,16 +30,17 @@ func IsOutbound(cluster string) bool { return strings.HasPrefix(cluster, outboun
 // of Istio's names, so the definition and the hosts must fit too. Each is nil if the source does not show it, as in a log.
 func IsBuiltIn(name string, definition *clusterv3.Cluster, hosts *endpointv3.ClusterLoadAssignment) bool {
 	hasType := func(t clusterv3.Cluster_DiscoveryType) bool {
-		if definition == nil { // listed hosts may be those of a user's cluster
-			return isEmpty(hosts)
-		}
 		return definition.GetClusterType() == nil && definition.GetType() == t
 	}
 
 	switch name {
 	case blackHoleCluster:
-		return hasType(clusterv3.Cluster_STATIC) && isEmpty(hosts) && isEmpty(definition.GetLoadAssignment())
+		isStatic := definition == nil || hasType(clusterv3.Cluster_STATIC)
+		return isStatic && isEmpty(hosts) && isEmpty(definition.GetLoadAssignment())
 	case passthroughCluster:
+		if definition == nil {
+			return hasOnlyOriginalDestinations(name, hosts)
+		}
 		return hasType(clusterv3.Cluster_ORIGINAL_DST)
 	}
 	return strings.HasPrefix(name, kumaClusterPrefix)
@@ -49,6 +50,18 @@ func isEmpty(hosts *endpointv3.ClusterLoadAssignment) bool {
 	for _, group := range hosts.GetEndpoints() {
 		if len(group.GetLbEndpoints()) > 0 {
 			return false
+		}
+	}
+	return true
+}
+
+// hasOnlyOriginalDestinations recognizes the hosts of an ORIGINAL_DST cluster, which Envoy names like PassthroughCluster192.0.2.1:443.
+func hasOnlyOriginalDestinations(cluster string, hosts *endpointv3.ClusterLoadAssignment) bool {
+	for _, group := range hosts.GetEndpoints() {
+		for _, host := range group.GetLbEndpoints() {
+			if !strings.HasPrefix(host.GetEndpoint().GetHostname(), cluster) {
+				return false
+			}
 		}
 	}
 	return true
