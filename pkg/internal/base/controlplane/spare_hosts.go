@@ -35,8 +35,20 @@ func VirtualHosts(configs ...*routev3.RouteConfiguration) (hosts []VirtualHost) 
 // the virtual host cart.shop.svc.cluster.local:80, whose routes lead to clusters for port 80, which do not exist. Nobody calls it.
 type SpareHosts map[string]bool
 
+// Registry looks up a service by its full name. It also knows those for which a proxy has no cluster, because they are hidden from
+// it or have only an ExternalName. It is nil if the input has only what istiod sent.
+type Registry func(host string) (ports []string, isService bool)
+
+func (r Registry) hasOnlyOtherPorts(host string) bool {
+	if r == nil {
+		return false
+	}
+	ports, isService := r(host)
+	return isService && !slices.Contains(ports, "80")
+}
+
 // FindSpareHosts takes all virtual hosts of a proxy. It asks for the names of the clusters only if some host may be spare.
-func FindSpareHosts(hosts []VirtualHost, clusterNames func() []string) SpareHosts {
+func FindSpareHosts(hosts []VirtualHost, clusterNames func() []string, registry Registry) SpareHosts {
 	if !slices.ContainsFunc(hosts, VirtualHost.mayBeSpare) {
 		return nil
 	}
@@ -48,7 +60,7 @@ func FindSpareHosts(hosts []VirtualHost, clusterNames func() []string) SpareHost
 
 	spare, ports := SpareHosts{}, servicePorts(hosts, clusters)
 	for _, h := range hosts {
-		if service := strings.TrimSuffix(h.Name, ":80"); h.mayBeSpare() && ports[service].lack80(service) {
+		if service := strings.TrimSuffix(h.Name, ":80"); h.mayBeSpare() && ports[service].lack80(service, registry) {
 			spare[h.Name] = true
 		}
 	}
@@ -90,11 +102,14 @@ type knownPorts struct {
 
 // lack80 reports whether a service has only other ports. An outside host with only a TLS port has no routes there, and is
 // called on port 80 on purpose, so that the sidecar originates TLS.
-func (p knownPorts) lack80(service string) bool {
+func (p knownPorts) lack80(service string, registry Registry) bool {
 	if p.hasClusterFor80 {
 		return false
 	}
-	return p.hasOtherRoutes || p.hasOtherCluster && isInKubernetes(service)
+	if p.hasOtherRoutes {
+		return true
+	}
+	return isInKubernetes(service) && (p.hasOtherCluster || registry.hasOnlyOtherPorts(service))
 }
 
 func servicePorts(hosts []VirtualHost, clusters []string) map[string]knownPorts {

@@ -32,9 +32,21 @@ func TestFindSpareHosts(t *testing.T) {
 		{"a gateway", []VirtualHost{{"http.80", cart + ":80", []string{cart}}}, []string{"outbound|8080||" + cart}, false},
 		{"another control plane", []VirtualHost{on80(cart), on8080(cart)}, []string{"cart"}, false},
 	} {
-		spare := FindSpareHosts(tt.hosts, func() []string { return tt.clusters })
+		spare := FindSpareHosts(tt.hosts, func() []string { return tt.clusters }, nil)
 		if got := spare.Has(tt.hosts[0].RouteConfig, tt.hosts[0].Name); got != tt.want {
 			t.Errorf("%s: got %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestRegistryKnowsServicesWithoutClusters(t *testing.T) {
+	services := map[string][]string{"cart.shop.svc.corp": {"8080"}, "site.shop.svc.corp": {"8080", "80"}, "pay.example.net": {"443"}}
+	registry := func(host string) ([]string, bool) { return services[host], services[host] != nil }
+
+	for host, want := range map[string]bool{"cart.shop.svc.corp": true, "site.shop.svc.corp": false, "pay.example.net": false, "old.shop.svc.corp": false} {
+		hosts := []VirtualHost{{"80", host + ":80", []string{host}}, {"80", "allow_any", []string{"*"}}}
+		if got := FindSpareHosts(hosts, func() []string { return nil }, registry).Has("80", host+":80"); got != want {
+			t.Errorf("%s: got %v, want %v", host, got, want)
 		}
 	}
 }

@@ -146,6 +146,15 @@ func (s *Sidecar) resolve(host string) meshService {
 	return meshService{}
 }
 
+// ServicePorts is the controlplane.Registry of the translation.
+func (s *Sidecar) ServicePorts(host string) (ports []string, isService bool) {
+	i := slices.IndexFunc(s.Services, func(svc meshService) bool { return svc.Host == host })
+	if i < 0 {
+		return nil, false
+	}
+	return s.Services[i].Ports, true
+}
+
 // lookUpService searches as the resolver of a pod does whose domain is NAMESPACE.svc.CLUSTER_DOMAIN.
 func lookUpService(services []meshService, host, domain string) meshService {
 	_, serviceDomain, _ := strings.Cut(domain, ".")

@@ -56,7 +56,7 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 	}
 
 	var uses []use
-	spare := spareHostsIn(f)
+	spare := s.spareHostsIn(f)
 	for _, config := range f.RouteConfigs() {
 		for _, host := range spare.RemoveFrom(config.Message).GetVirtualHosts() {
 			for _, route := range host.GetRoutes() {
@@ -83,12 +83,12 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 	return uses
 }
 
-func spareHostsIn(f *eds.File) controlplane.SpareHosts {
+func (s *Sidecar) spareHostsIn(f *eds.File) controlplane.SpareHosts {
 	var hosts []controlplane.VirtualHost
 	for _, config := range f.RouteConfigs() {
 		hosts = append(hosts, controlplane.VirtualHosts(config.Message)...)
 	}
-	return controlplane.FindSpareHosts(hosts, func() []string { return grouping.Map(f.Resources, (*eds.Resource).ClusterName) })
+	return controlplane.FindSpareHosts(hosts, func() []string { return grouping.Map(f.Resources, (*eds.Resource).ClusterName) }, s.ServicePorts)
 }
 
 func routeUse(host *routev3.VirtualHost, route *routev3.Route) use {

@@ -112,6 +112,16 @@ func (w *Workspace) parseSidecar(s *istio.Sidecar) *File {
 	return f
 }
 
+func registriesOf(files []*File) map[string]controlplane.Registry {
+	registries := map[string]controlplane.Registry{}
+	for _, f := range files {
+		if f.sidecar != nil {
+			registries[f.Name] = f.sidecar.ServicePorts
+		}
+	}
+	return registries
+}
+
 // IsTranslation reports whether istiod generated the file.
 func (f *File) IsTranslation() bool { return f.sidecar != nil }
 

@@ -286,6 +286,7 @@ func inputsAmong(files []*File) deployment.Inputs {
 	for _, name := range withFollowed(slices.Concat(named, given)) {
 		delete(inputs.Neighbours, name)
 	}
+	inputs.Registries = registriesOf(files)
 	return inputs
 }
 

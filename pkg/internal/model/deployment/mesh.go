@@ -28,7 +28,8 @@ func (d *Deployment) findSpareHosts(chains []*Chain) controlplane.SpareHosts {
 	for _, c := range chains {
 		configs[c.Config] = true
 	}
-	return controlplane.FindSpareHosts(controlplane.VirtualHosts(slices.Collect(maps.Keys(configs))...), d.clusterNames)
+	hosts := controlplane.VirtualHosts(slices.Collect(maps.Keys(configs))...)
+	return controlplane.FindSpareHosts(hosts, d.clusterNames, d.set.inputs.Registries[d.File])
 }
 
 // clusterNames returns the names of the clusters that the proxy may have. A name can repeat.

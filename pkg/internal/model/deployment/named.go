@@ -4,12 +4,15 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
 // Inputs says how the linked files were chosen, by their names. Any other file was found in a directory that the user gave.
 type Inputs struct {
 	Named      map[string]bool // by the user
 	Neighbours map[string]bool // read only because they use an input
+
+	Registries map[string]controlplane.Registry // of the files that are translations of Istio's objects
 }
 
 // soleFiles finds a name's last resort: the only file that has it, if the user named that file. The file's own name and its

@@ -68,7 +68,7 @@ func (in *inspection) spareHosts() controlplane.SpareHosts {
 			hosts = append(hosts, controlplane.VirtualHost{RouteConfig: route.Config.Name, Name: host.Name, Domains: host.Domains})
 		}
 	}
-	return controlplane.FindSpareHosts(hosts, func() []string { return slices.Collect(maps.Keys(in.clusters)) })
+	return controlplane.FindSpareHosts(hosts, func() []string { return slices.Collect(maps.Keys(in.clusters)) }, nil)
 }
 
 // require reports those of the clusters that do not exist. An aggregate cluster needs at least one of its members.
