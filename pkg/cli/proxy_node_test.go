@@ -110,19 +110,20 @@ func TestAsWhomAServerIsAsked(t *testing.T) {
 
 func TestProxyLendsNoSecretAndNoUserAgent(t *testing.T) {
 	t.Parallel()
-	node := envoyNode("edge-7", envoyapi.NewestEnvoy, `"team": "plain-1", "auth_token": "secret-1", "link": {"psk": "secret-2", "zone": "plain-2"}`)
+	node := envoyNode("edge-7", envoyapi.NewestEnvoy, `"team": "plain-1", "auth_token": "secret-1", "link": {"psk": "secret-2", "zone": "plain-2"}`+
+		`, "notes": {"applied": "{\"token\": \"secret-3\"}", "owner": "{\"team\": \"plain-3\"}"}`)
 	proxy, _ := envoyWithNode(t, node, node)
 	server, seen := serverForNodes(t, "edge-7")
 	diff := []string{"diff", "admin://" + proxy, server, "--plaintext"}
 
-	expectRun(t, exit.OK, `without its metadata "auth_token", "link.psk"; --node-metadata adds it`, diff...)
-	for text, wantsSent := range map[string]bool{"plain-1": true, "plain-2": true, `"edsctl"`: true, "secret-": false, "build_version": false} {
+	expectRun(t, exit.OK, `without its metadata "auth_token", "link.psk", "notes.applied"; --node-metadata adds it`, diff...)
+	for text, wantsSent := range map[string]bool{"plain-1": true, "plain-2": true, "plain-3": true, `"edsctl"`: true, "secret-": false, "build_version": false} {
 		if wasSent := seen.count(text) > 0; wasSent != wantsSent {
 			t.Errorf("%s was sent: %v", text, wasSent)
 		}
 	}
 
-	expectRun(t, exit.OK, `without its metadata "link.psk";`, append(diff, "--node-metadata=auth_token=given")...)
+	expectRun(t, exit.OK, `without its metadata "link.psk", "notes.applied";`, append(diff, "--node-metadata=auth_token=given")...)
 	if seen.count("given") == 0 {
 		t.Error("--node-metadata was not sent")
 	}
