@@ -18,7 +18,7 @@ func TestLabels(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		before, after findings
-		want          Label // of the last error
+		want          Age // of the last error
 	}{
 		{"unchanged", findings{regex}, findings{regex}, AgeOld},
 		{"another one is fixed", findings{typo, regex}, findings{regex}, AgeOld},
@@ -31,8 +31,8 @@ func TestLabels(t *testing.T) {
 		{"the first", nil, findings{regex}, AgeNew},
 	} {
 		got := withAges(diag.Envoy, c.before, c.after, noText, noText)[len(c.after)-1]
-		if got.Label != c.want {
-			t.Errorf("%s: got label %d, want %d", c.name, got.Label, c.want)
+		if got.Age != c.want {
+			t.Errorf("%s: got age %d, want %d", c.name, got.Age, c.want)
 		}
 	}
 }
@@ -43,7 +43,7 @@ func TestFilesAreLabelledOnDemand(t *testing.T) {
 		t.Error("a file was labelled for an error in another one")
 		return FileErrors{}
 	}}
-	if got := table.LabelOf(diag.Envoy, &diag.Finding{File: "e.yaml"}); got != AgeUnknown {
-		t.Errorf("got label %d for an unchanged file", got)
+	if got := table.AgeOf(diag.Envoy, &diag.Finding{File: "e.yaml"}); got != AgeUnknown {
+		t.Errorf("got age %d for an unchanged file", got)
 	}
 }
