@@ -111,6 +111,18 @@ func TestSpareHostsNeedARequest(t *testing.T) {
 	}
 }
 
+func TestRouteOnlyForPort80IsChecked(t *testing.T) {
+	t.Parallel()
+	mesh := meshDump("east", placedHosts("east", 0, 1, 2))
+	works := mesh.save(t, cartOn80, cartCluster)
+	lacksSubset := mesh.save(t, cartOn80, "outbound|8080|typo|"+cartService)
+
+	expectRun(t, 0, "no cause found", "why", works)
+	expectRun(t, 1, `outbound\|8080\|typo`, "why", lacksSubset)
+	expectRun(t, 1, `outbound\|8080\|typo`, "status", lacksSubset)
+	expectRun(t, 1, `outbound\|8080\|typo`, "diff", works, lacksSubset, "--gate=strict")
+}
+
 func TestBuiltInClustersNeedTheirName(t *testing.T) {
 	t.Parallel()
 	mesh := meshDump("east", placedHosts("east", 0, 1, 2))

@@ -12,21 +12,30 @@ import (
 // routesOfPort80 is the name of a sidecar's route configuration for that port. A gateway's is "http.80".
 const routesOfPort80 = "80"
 
-// VirtualHost is a virtual host without its routes.
+// VirtualHost is a virtual host, reduced to its names and destinations.
 type VirtualHost struct {
 	RouteConfig string
 	Name        string
 	Domains     []string
+	Clusters    func() []string // it is called only if some host may be spare
 }
 
 // VirtualHosts returns those of some route configurations, which may be nil.
 func VirtualHosts(configs ...*routev3.RouteConfiguration) (hosts []VirtualHost) {
 	for _, config := range configs {
 		for _, host := range config.GetVirtualHosts() {
-			hosts = append(hosts, VirtualHost{config.GetName(), host.GetName(), host.GetDomains()})
+			clusters := func() []string { return clustersOf(host) }
+			hosts = append(hosts, VirtualHost{config.GetName(), host.GetName(), host.GetDomains(), clusters})
 		}
 	}
 	return hosts
+}
+
+func clustersOf(host *routev3.VirtualHost) (clusters []string) {
+	for _, r := range host.GetRoutes() {
+		clusters = append(clusters, envoyapi.ClustersOf(r.GetRoute())...)
+	}
+	return clusters
 }
 
 // SpareHosts has the names of the virtual hosts on a sidecar's port 80 that are for a service without that port.
@@ -58,13 +67,48 @@ func FindSpareHosts(hosts []VirtualHost, clusterNames func() []string, registry 
 		return nil
 	}
 
-	spare, ports := SpareHosts{}, servicePorts(hosts, clusters)
+	spare := SpareHosts{}
+	ports := servicePorts(hosts, clusters)
+	isOnlyFor80 := onlyFor80(hosts)
 	for _, h := range hosts {
-		if service := strings.TrimSuffix(h.Name, ":80"); h.mayBeSpare() && ports[service].lack80(service, registry) {
+		service := strings.TrimSuffix(h.Name, ":80")
+		if !h.mayBeSpare() || !ports[service].lack80(service, registry) {
+			continue
+		}
+		hasOwnRoute := ports[service].hasOtherCluster && slices.ContainsFunc(h.Clusters(), isOnlyFor80)
+		if !hasOwnRoute {
 			spare[h.Name] = true
 		}
 	}
 	return spare
+}
+
+// onlyFor80 returns a test for a destination that is no mere repeat, as with "match: [{port: 80}]". It is a cluster for another
+// port, to which no virtual host leads that is certainly in use.
+func onlyFor80(hosts []VirtualHost) func(cluster string) bool {
+	isRouted := map[string]bool{}
+	for _, h := range hosts {
+		if h.mayBeSpare() {
+			continue
+		}
+		for _, name := range h.Clusters() {
+			isRouted[name] = true
+		}
+	}
+
+	return func(cluster string) bool {
+		port, _, ok := parseOutbound(cluster)
+		return ok && port != "80" && !isRouted[cluster]
+	}
+}
+
+// parseOutbound reads the name outbound|PORT|SUBSET|SERVICE.
+func parseOutbound(cluster string) (port, service string, ok bool) {
+	parts := strings.Split(cluster, "|")
+	if len(parts) != 4 || !IsOutbound(cluster) {
+		return "", "", false
+	}
+	return parts[1], parts[3], true
 }
 
 // Has reports whether a virtual host of a route configuration is spare.
@@ -121,17 +165,17 @@ func servicePorts(hosts []VirtualHost, clusters []string) map[string]knownPorts 
 	}
 
 	for _, name := range clusters {
-		parts := strings.Split(name, "|") // outbound|PORT|SUBSET|HOST
-		if len(parts) != 4 || !IsOutbound(name) {
+		port, service, ok := parseOutbound(name)
+		if !ok {
 			continue
 		}
-		ports := all[parts[3]]
-		if parts[1] == "80" {
+		ports := all[service]
+		if port == "80" {
 			ports.hasClusterFor80 = true
 		} else {
 			ports.hasOtherCluster = true
 		}
-		all[parts[3]] = ports
+		all[service] = ports
 	}
 	return all
 }

@@ -6,12 +6,22 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 )
 
+func leadsTo(clusters ...string) func() []string {
+	return func() []string { return clusters }
+}
+
 func TestFindSpareHosts(t *testing.T) {
 	const cart, ownDomain, outside = "cart.shop.svc.cluster.local", "cart.shop.svc.corp", "pay.example.net"
 	on80 := func(service string, domains ...string) VirtualHost {
-		return VirtualHost{"80", service + ":80", append(domains, service)}
+		return VirtualHost{"80", service + ":80", append(domains, service), leadsTo()}
 	}
-	on8080 := func(service string) VirtualHost { return VirtualHost{"8080", service + ":8080", []string{service}} }
+	on8080 := func(service string) VirtualHost {
+		return VirtualHost{"8080", service + ":8080", []string{service}, leadsTo("outbound|8080|v1|" + service)}
+	}
+	cartTo := func(clusters ...string) []VirtualHost {
+		return []VirtualHost{{"80", cart + ":80", []string{cart}, leadsTo(clusters...)}, on8080(cart)}
+	}
+	cartClusters := []string{"outbound|8080||" + cart}
 	other := "outbound|80||other.shop.svc.cluster.local"
 
 	for _, tt := range []struct {
@@ -23,13 +33,18 @@ func TestFindSpareHosts(t *testing.T) {
 		{"a Service on another port", []VirtualHost{on80(cart), on8080(cart)}, []string{"outbound|8080||" + cart}, true},
 		{"a domain with the port", []VirtualHost{on80(cart, cart+":80")}, []string{"outbound|8080||" + cart}, true},
 		{"a TCP Service in another cluster domain", []VirtualHost{on80(ownDomain)}, []string{"outbound|5432||" + ownDomain}, true},
-		{"routes without clusters", []VirtualHost{on80(cart), on8080(cart), {"80", "allow_any", []string{"*"}}}, nil, true},
+		{"routes without clusters", []VirtualHost{on80(cart), on8080(cart), {"80", "allow_any", []string{"*"}, leadsTo()}}, nil, true},
 		{"an outside host with routes elsewhere", []VirtualHost{on80(outside), on8080(outside)}, []string{other}, true},
+		{"a repeat without a port", cartTo("outbound|80|v1|" + cart), cartClusters, true},
+		{"a repeat with a port", cartTo("outbound|8080|v1|" + cart), cartClusters, true},
+		{"a route that only port 80 has", cartTo("outbound|8080|v2|" + cart), cartClusters, false},
+		{"a wrong port in such a route", cartTo("outbound|8081||" + cart), cartClusters, false},
+		{"a Service that the proxy cannot see", cartTo("outbound|8080|v2|" + cart), []string{other}, true},
 		{"TLS origination", []VirtualHost{on80(outside)}, []string{"outbound|443||" + outside}, false},
 		{"an outside host with both ports", []VirtualHost{on80(outside), on8080(outside)}, []string{"outbound|80||" + outside}, false},
 		{"a host that is no service", []VirtualHost{on80(cart)}, []string{other}, false},
 		{"a Service whose cluster is lost", []VirtualHost{on80(cart, "cart"), on8080(cart)}, []string{"outbound|8080||" + cart}, false},
-		{"a gateway", []VirtualHost{{"http.80", cart + ":80", []string{cart}}}, []string{"outbound|8080||" + cart}, false},
+		{"a gateway", []VirtualHost{{"http.80", cart + ":80", []string{cart}, leadsTo()}}, []string{"outbound|8080||" + cart}, false},
 		{"another control plane", []VirtualHost{on80(cart), on8080(cart)}, []string{"cart"}, false},
 	} {
 		spare := FindSpareHosts(tt.hosts, func() []string { return tt.clusters }, nil)
@@ -44,7 +59,7 @@ func TestRegistryKnowsServicesWithoutClusters(t *testing.T) {
 	registry := func(host string) ([]string, bool) { return services[host], services[host] != nil }
 
 	for host, want := range map[string]bool{"cart.shop.svc.corp": true, "site.shop.svc.corp": false, "pay.example.net": false, "old.shop.svc.corp": false} {
-		hosts := []VirtualHost{{"80", host + ":80", []string{host}}, {"80", "allow_any", []string{"*"}}}
+		hosts := []VirtualHost{{"80", host + ":80", []string{host}, leadsTo()}, {"80", "allow_any", []string{"*"}, leadsTo()}}
 		if got := FindSpareHosts(hosts, func() []string { return nil }, registry).Has("80", host+":80"); got != want {
 			t.Errorf("%s: got %v, want %v", host, got, want)
 		}

@@ -7,6 +7,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
@@ -63,13 +64,13 @@ func (a *Authorities) addRewrites(action *routev3.RouteAction) {
 	switch rewrite := action.GetHostRewriteSpecifier().(type) {
 	case nil:
 	case *routev3.RouteAction_HostRewriteLiteral:
-		addLiteral(rewrite.HostRewriteLiteral, ClustersOf(action)...)
+		addLiteral(rewrite.HostRewriteLiteral, envoyapi.ClustersOf(action)...)
 	case *routev3.RouteAction_AutoHostRewrite:
 		if rewrite.AutoHostRewrite.GetValue() {
-			a.byHostName = append(a.byHostName, ClustersOf(action)...)
+			a.byHostName = append(a.byHostName, envoyapi.ClustersOf(action)...)
 		}
 	default:
-		a.byOtherText = append(a.byOtherText, ClustersOf(action)...)
+		a.byOtherText = append(a.byOtherText, envoyapi.ClustersOf(action)...)
 	}
 }
 
@@ -100,7 +101,7 @@ func (a *Authorities) search(request Logged) []string {
 			if r.GetDirectResponse() != nil && !request.Forwarded {
 				return nil
 			}
-			clusters = append(clusters, ClustersOf(r.GetRoute())...)
+			clusters = append(clusters, envoyapi.ClustersOf(r.GetRoute())...)
 		}
 	}
 
@@ -108,15 +109,4 @@ func (a *Authorities) search(request Logged) []string {
 		return nil
 	}
 	return grouping.Distinct(clusters)
-}
-
-// ClustersOf returns the clusters of an action, which may be nil. One that a header or a plugin chooses is "".
-func ClustersOf(action *routev3.RouteAction) []string {
-	switch {
-	case action == nil:
-		return nil
-	case action.GetWeightedClusters() == nil:
-		return []string{action.GetCluster()}
-	}
-	return grouping.Map(action.GetWeightedClusters().GetClusters(), (*routev3.WeightedCluster_ClusterWeight).GetName)
 }

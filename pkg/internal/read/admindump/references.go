@@ -27,13 +27,22 @@ type RouteSubscription struct {
 
 // RouteConfig is a route configuration, reduced to its destinations.
 type RouteConfig struct {
-	Name  string `json:"name"`
-	Hosts []struct {
-		Name    string
-		Domains []string
-		Routes  []struct{ Route destination }
-	} `json:"virtual_hosts"`
+	Name  string          `json:"name"`
+	Hosts []virtualHost   `json:"virtual_hosts"`
 	Whole json.RawMessage `json:"-"`
+}
+
+type virtualHost struct {
+	Name    string
+	Domains []string
+	Routes  []struct{ Route destination }
+}
+
+func (h virtualHost) clusters() (clusters []string) {
+	for _, r := range h.Routes {
+		clusters = append(clusters, r.Route.clusters()...)
+	}
+	return clusters
 }
 
 // UnmarshalJSON also keeps the whole text.
@@ -47,11 +56,8 @@ func (c *RouteConfig) UnmarshalJSON(data []byte) error {
 func (c RouteConfig) Clusters(spare controlplane.SpareHosts) []string {
 	var out []string
 	for _, host := range c.Hosts {
-		if spare.Has(c.Name, host.Name) {
-			continue
-		}
-		for _, r := range host.Routes {
-			out = append(out, r.Route.clusters()...)
+		if !spare.Has(c.Name, host.Name) {
+			out = append(out, host.clusters()...)
 		}
 	}
 	return out

@@ -65,7 +65,7 @@ func (in *inspection) spareHosts() controlplane.SpareHosts {
 	var hosts []controlplane.VirtualHost
 	for _, route := range in.dump.Routes {
 		for _, host := range route.Config.Hosts {
-			hosts = append(hosts, controlplane.VirtualHost{RouteConfig: route.Config.Name, Name: host.Name, Domains: host.Domains})
+			hosts = append(hosts, controlplane.VirtualHost{RouteConfig: route.Config.Name, Name: host.Name, Domains: host.Domains, Clusters: host.clusters})
 		}
 	}
 	return controlplane.FindSpareHosts(hosts, func() []string { return slices.Collect(maps.Keys(in.clusters)) }, nil)

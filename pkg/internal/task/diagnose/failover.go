@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -98,8 +99,8 @@ func (s sibling) String() string {
 func siblingsIn(p *workspace.Proxy) map[string][]sibling {
 	all := map[string][]sibling{}
 	add := func(first, second *routev3.Route) {
-		for _, cluster := range route.ClustersOf(first.GetRoute()) {
-			for _, other := range route.ClustersOf(second.GetRoute()) {
+		for _, cluster := range envoyapi.ClustersOf(first.GetRoute()) {
+			for _, other := range envoyapi.ClustersOf(second.GetRoute()) {
 				all[cluster] = append(all[cluster], sibling{other, first != second})
 			}
 		}

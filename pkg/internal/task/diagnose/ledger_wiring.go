@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
@@ -134,7 +133,7 @@ func (e *entrance) add(chain *deployment.Chain) {
 	}
 	for _, host := range chain.Config.GetVirtualHosts() {
 		for _, r := range host.GetRoutes() {
-			for _, name := range route.ClustersOf(r.GetRoute()) {
+			for _, name := range envoyapi.ClustersOf(r.GetRoute()) {
 				e.clusters[name] = true
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -41,7 +42,7 @@ func (in *ingress) addRoutes(chain *deployment.Chain) {
 			if controlplane.Broken(r) != nil && !slices.Contains(in.broken, owner) {
 				in.broken = append(in.broken, owner)
 			}
-			for _, cluster := range route.ClustersOf(r.GetRoute()) {
+			for _, cluster := range envoyapi.ClustersOf(r.GetRoute()) {
 				if plane != nil && !slices.Contains(in.routes[cluster], owner) {
 					in.routes[cluster] = append(in.routes[cluster], owner)
 				}

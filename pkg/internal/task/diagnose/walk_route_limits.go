@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -81,7 +82,7 @@ func (w *walk) limitOf(flow *route.Flow, split *simulate.Split, targets []simula
 		if w.Request == nil { // the split of a whole route is about the requests that it takes
 			limit.share *= fraction
 		}
-		if fraction == 0 && limit.share == 0 && slices.Contains(route.ClustersOf(r.GetRoute()), targets[0].Cluster) {
+		if fraction == 0 && limit.share == 0 && slices.Contains(envoyapi.ClustersOf(r.GetRoute()), targets[0].Cluster) {
 			limit.isOff = true
 		}
 	}

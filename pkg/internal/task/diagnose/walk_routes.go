@@ -9,6 +9,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -142,7 +143,7 @@ func (w *walk) explainShadowedCluster(p *part) bool {
 	}
 
 	leadsHere := func(r *routev3.Route) bool {
-		names := route.ClustersOf(r.GetRoute())
+		names := envoyapi.ClustersOf(r.GetRoute())
 		return slices.Contains(names, p.Name) || slices.Contains(names, p.Aggregate) // "" is a cluster that is chosen at run time
 	}
 	var hidden []route.Shadow
