@@ -34,6 +34,12 @@ func (tr *traffic) add(what string, headers map[string][]string) {
 	tr.lines = append(tr.lines, fmt.Sprint(what, " ", headers))
 }
 
+func (tr *traffic) text() string {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return strings.Join(tr.lines, "\n")
+}
+
 func (tr *traffic) count(text string) (n int) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()

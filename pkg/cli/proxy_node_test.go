@@ -98,7 +98,7 @@ func TestAsWhomAServerIsAsked(t *testing.T) {
 			if code > exit.Findings || !matchesUnwrapped(want.note, stderr) {
 				t.Errorf("exit code %d, want an answer and %q:\n%s%s", code, want.note, stdout, stderr)
 			}
-			requests := strings.Join(strings.Fields(strings.Join(seen.lines, "")), "")
+			requests := strings.Join(strings.Fields(seen.text()), "")
 			for _, id := range ids {
 				if wasSent := strings.Contains(requests, `{id:"`+id+`"`); wasSent != (id == want.id) {
 					t.Errorf("asked as %q: %v", id, wasSent)
