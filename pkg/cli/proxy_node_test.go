@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
@@ -53,7 +54,9 @@ func serverForNodes(t *testing.T, ids ...string) (string, *traffic) {
 	t.Helper()
 	snapshots := cache.NewSnapshotCache(false, cache.IDHash{}, nil)
 	for _, id := range ids {
-		if err := snapshots.SetSnapshot(t.Context(), id, resourceSet(edsCluster("web", "192.0.2.1")).asSnapshot(t)); err != nil {
+		snapshot := resourceSet(edsCluster("web", "192.0.2.1")).asSnapshot(t)
+		snapshot.Resources[types.Listener] = cache.NewResources("1", nil) // or else each command would wait for them
+		if err := snapshots.SetSnapshot(t.Context(), id, snapshot); err != nil {
 			t.Fatal(err)
 		}
 	}
