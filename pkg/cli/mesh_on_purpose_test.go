@@ -140,6 +140,15 @@ func TestBuiltInClustersNeedTheirName(t *testing.T) {
 	expectRun(t, 1, `"BlackHoleCluster" has no hosts`, "why", own)
 }
 
+func TestServiceRouteToBuiltInClusterIsChecked(t *testing.T) {
+	t.Parallel()
+	mesh := meshDump("east", placedHosts("east", 0, 1, 2))
+	patched := mesh.save(t, `{cluster: "`+cartCluster+`"}`, "{cluster: BlackHoleCluster}")
+
+	expectRun(t, 1, `"BlackHoleCluster" has no hosts`, "why", patched)
+	expectRun(t, 1, cartService+":8080 .*100% of requests fail", "simulate", patched, "--routes", "--max-failed=0")
+}
+
 func TestStatusComparesPlacementByLocality(t *testing.T) {
 	t.Parallel()
 	eastFirst := []string{placedHosts("east", 0, 1, 2), placedHosts("west", 1, 3)}

@@ -309,7 +309,13 @@ func (p *Proxy) ExplainCatchAll(r route.Request, flow *route.Flow) diag.Notes {
 func (p *Proxy) isCatchAll(flow *route.Flow) bool {
 	host := flow.VirtualHost(diag.Envoy)
 	isSpare := p.SpareHosts().Has(flow.Chain().Config.GetName(), host.GetName())
-	return isSpare || controlplane.BlocksUnknownHosts(host) || p.HasBuiltIn(flow.OnlyCluster())
+	if isSpare || controlplane.BlocksUnknownHosts(host) {
+		return true
+	}
+
+	// A patch can send a service's own route to a built-in cluster. A TCP proxy has no virtual host.
+	isForAnyHost := host == nil || slices.Contains(host.GetDomains(), "*")
+	return isForAnyHost && p.HasBuiltIn(flow.OnlyCluster())
 }
 
 // IsTranslation reports whether istiod generated the proxy's configuration.
