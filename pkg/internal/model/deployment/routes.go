@@ -78,6 +78,9 @@ type routing struct {
 	findOthers sync.Once
 	others     otherRequests
 
+	findCalls sync.Once
+	calls     calls
+
 	identify   sync.Once
 	controller *controlplane.Plane
 }

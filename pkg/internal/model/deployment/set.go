@@ -28,6 +28,8 @@ type Set struct {
 	locations map[string]location             // by file
 	docs      map[string][]*document.Document // likewise
 
+	hasUnreadRoutes map[string]bool // by file; see losesValueOfRoute
+
 	replaced  map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
 	paired    map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
 	ambiguous map[*eds.Resource]bool            // the clusters with several assignments, whose hosts therefore remain unknown
@@ -64,7 +66,7 @@ func (inputs Inputs) Link(files ...*eds.File) *Set {
 		paired: map[*eds.Resource]*eds.Resource{}, ambiguous: map[*eds.Resource]bool{}, contested: map[*eds.Resource]bool{},
 		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
 		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
-		docs: map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{},
+		docs: map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{}, hasUnreadRoutes: map[string]bool{},
 	}
 	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
 
@@ -191,6 +193,9 @@ func (s *Set) addFile(f *eds.File) {
 	}
 
 	for _, c := range f.Configs {
+		if slices.ContainsFunc(c.Entry.Problems, losesValueOfRoute) {
+			s.hasUnreadRoutes[c.Entry.File] = true
+		}
 		if c.Fact != nil && c.Fact.LacksCluster() {
 			d := s.deployment(c.Entry.Surroundings(), f.Name)
 			d.unusable = append(d.unusable, c.Fact.Name)

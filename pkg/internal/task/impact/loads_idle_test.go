@@ -10,6 +10,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
+const webIsIdle = "weighted_clusters: {clusters: [{name: web, weight: 0}, {name: xds, weight: 1}]}"
+
 // blueGreen writes a proxy whose cluster blue has the given hosts.
 func blueGreen(routes string, hosts ...string) fileSet {
 	return proxyWith(routes, cluster("blue", "", group("", hosts...)), cluster("green", "", group("", "9")))
@@ -28,12 +30,12 @@ func TestIdleClusterHasNoLoadFactors(t *testing.T) {
 	}
 	checkLoadVerdicts(t, []verdictCase{
 		shrinks("weight of 0", zero, "pass"),
-		shrinks("no route", to("/", "cluster: green"), "pass"),
+		shrinks("no route", to("/", "cluster: green"), overloads),
 		shrinks("small weight", withBlueWeight(", weight: 1", ""), overloads),
 		shrinks("runtime key", withBlueWeight(", weight: 0", "runtime_key_prefix: split, "), overloads),
 		shrinks("preview route", to("/preview", "cluster: blue")+zero, overloads),
 		shrinks("chosen by a header", to("/any", "cluster_header: to")+zero, overloads),
-		shrinks("mirror", to("/", "cluster: green, request_mirror_policies: [{cluster: blue}]"), overloads),
+		shrinks("mirror", to("/a", "cluster: green, request_mirror_policies: [{cluster: blue}]")+zero, overloads),
 	})
 
 	const note = "its hosts have no load factors"
@@ -56,7 +58,8 @@ func TestMemberOfCompositeClusterIsNotIdle(t *testing.T) {
 	const composite = `{name: front, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: envoy.clusters.composite, typed_config: {` +
 		`"@type": type.googleapis.com/envoy.extensions.clusters.composite.v3.ClusterConfig, clusters: [{name: blue}]}}}`
 	site := func(hosts ...string) fileSet {
-		return proxyWith(to("/", "cluster: front"), composite, cluster("blue", "", group("", hosts...)))
+		routes := to("/", "weighted_clusters: {clusters: [{name: blue, weight: 0}, {name: front, weight: 1}]}")
+		return proxyWith(routes, composite, cluster("blue", "", group("", hosts...)))
 	}
 	checkLoadVerdicts(t, []verdictCase{{"composite", site("1", "2", "3"), site("1"), "fail load x3"}})
 }
@@ -65,7 +68,7 @@ func TestMemberOfCompositeClusterIsNotIdle(t *testing.T) {
 func TestClusterBesideUnreadClusterIsNotIdle(t *testing.T) {
 	t.Parallel()
 	site := func(routes string, hosts ...string) fileSet {
-		f := withEDS(routes, "", group(zoneA, hosts...))
+		f := withEDS(to("/old", webIsIdle)+routes, "", group(zoneA, hosts...))
 		f["e.yaml"] = strings.Replace(f["e.yaml"], "dynamic_resources: {", "dynamic_resources: {cds_config: {ads: {}}, ", 1)
 		return f
 	}
@@ -115,7 +118,7 @@ func TestAnotherVersionOfBusyHostsIsNotIdle(t *testing.T) {
 
 func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
 	t.Parallel()
-	idle := to("/", "cluster: xds")
+	idle := to("/", webIsIdle)
 	beside := func(other string, hosts ...string) fileSet {
 		f := maps.Clone(withEDS(idle, "", group(zoneA, hosts...)))
 		f["other.yaml"] = other
@@ -136,7 +139,7 @@ func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
 func TestClusterIsIdleOnlyIfRoutesAreWhole(t *testing.T) {
 	t.Parallel()
 	const overloads = "fail load x3"
-	toGreen := to("/", "cluster: green")
+	toGreen := withBlueWeight(", weight: 0", "")
 	shrinks := func(name string, site fileSet, want string) verdictCase {
 		return verdictCase{name, site, site.edited(group("", "1", "2", "3"), group("", "1")), want}
 	}
@@ -157,8 +160,8 @@ func TestClusterIsIdleOnlyIfRoutesAreWhole(t *testing.T) {
 		"grpc_service: {envoy_grpc: {cluster_name: absent}}}}, "
 
 	checkLoadVerdicts(t, []verdictCase{
-		shrinks("undefined cluster", routed(to("/", "cluster: ACTIVE")), overloads),
-		shrinks("undefined mirror", routed(to("/", "cluster: green, request_mirror_policies: [{cluster: SHADOW}]")), overloads),
+		shrinks("undefined cluster", routed(to("/a", "cluster: ACTIVE")+toGreen), overloads),
+		shrinks("undefined mirror", routed(to("/a", "cluster: green, request_mirror_policies: [{cluster: SHADOW}]")+toGreen), overloads),
 		shrinks("undefined cluster of a filter", routed(toGreen).edited("http_filters: [", "http_filters: ["+authz), "pass"),
 		shrinks("unread weight", routed(withBlueWeight(", weight: __BLUE__", "")), "fail load unparsed x3"),
 		shrinks("unread value outside the routes", routed(toGreen).edited("port_value: 80}}\n", "port_value: __PORT__}}\n"), "review unparsed"),
@@ -173,7 +176,7 @@ func TestClusterIsIdleOnlyIfRoutesAreWhole(t *testing.T) {
 func TestOnlyRoutesForGRPCShowThatItsClusterIsIdle(t *testing.T) {
 	t.Parallel()
 	const weighted = zoneA + ", load_balancing_weight: 1"
-	behindEnvoy := func(hosts ...string) fileSet { return withEDS(to("/", "cluster: xds"), "", group(weighted, hosts...)) }
+	behindEnvoy := func(hosts ...string) fileSet { return withEDS(to("/", webIsIdle), "", group(weighted, hosts...)) }
 	proxyless := func(hosts ...string) fileSet {
 		const eds = ", type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}"
 		f := edsFile(assignmentOf("blue", group(weighted, hosts...)), assignmentOf("green", group(weighted, "9")))

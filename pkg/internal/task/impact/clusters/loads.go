@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
@@ -85,11 +86,15 @@ func (c *Comparer) skipsSubsets(u *update, groups []measure.HostGroup) bool {
 // staysIdle reports whether the hosts of an update get no requests in either version. The new version alone is not enough,
 // because Envoy may get the hosts before the routes.
 func (c *Comparer) staysIdle(u *update) bool {
-	isNarrowed := !c.ComparesAll() || c.Generated || len(u.after.MetadataMatch) > 0
-	if isNarrowed || !c.New.IsIdle(u.NewUse) || !c.Old.IsIdle(u.OldUse) {
+	if c.Generated || !isIdle(c.New, u.NewUse) || !isIdle(c.Old, u.OldUse) {
 		return false
 	}
 	return !c.leavesPaths() && !c.New.HasUnlinkedProxy(u.New)
+}
+
+// isIdle is false if the side lacks the proxy that lent the cluster, or has a template that may hold another route.
+func isIdle(s *side.Index, a *workspace.Assignment) bool {
+	return len(s.Templates) == 0 && a.Deployment.IsIdle(a.Resource, a.Validation.Clients) && !a.Cluster.FromFlag
 }
 
 // readsOutsidePaths reports whether a comparison with a revision uses a file that the paths do not include. Both sides may

@@ -35,7 +35,6 @@ type Index struct {
 	Entries      map[*workspace.File][]Entry // of the roots, before the comparison lends clusters or replaces messages
 
 	sharedHosts map[assignmentID]*SharedHosts
-	idleFacts   func() idleFacts
 	doubts      map[*workspace.File]map[entryID]*diag.Finding // for the roots that DoubtAbout has validated
 }
 
@@ -65,7 +64,6 @@ func NewIndex(in Side, routing *simulate.Options) *Index {
 	s.addProxies(routing)
 	s.addClusters()
 	s.addHostUsers()
-	s.idleFacts = sync.OnceValue(s.findIdleFacts)
 	return s
 }
 
@@ -89,7 +87,6 @@ func (s *Index) addProxies(routing *simulate.Options) {
 			continue
 		}
 		p.Splits, p.texts = sync.OnceValue(p.splitRoutes), sync.OnceValue(p.mentionedTexts)
-		p.calls = sync.OnceValue(func() calls { return findCalls(s, p) })
 		p.routed = sync.OnceValue(p.routedLabels)
 		s.AllProxies = append(s.AllProxies, p)
 		s.ProxyOf[d] = p

@@ -31,8 +31,7 @@ type Proxy struct {
 	Clusters []*eds.Resource            // one resource for each
 	Splits   func() []*simulate.Split   // Envoy's, one for each route; only Targets and Untraced are valid
 
-	texts   func() map[string]bool // see mentionedTexts
-	calls   func() calls
+	texts   func() map[string]bool         // see mentionedTexts
 	targets map[TargetKey]*simulate.Result // see SimulateTarget
 	routed  func() map[string][]string     // see routedLabels
 }
@@ -145,4 +144,9 @@ func (p *Proxy) IsFromLDS(ch *deployment.Chain) bool {
 // RemovalOf is the edit that removes a cluster from a proxy.
 func (p *Proxy) RemovalOf(cluster string) result.Edit {
 	return result.NewEdit(result.EditRemoval, p, cluster)
+}
+
+// MembersOf returns the members of an aggregate cluster, and nil for any other.
+func (p *Proxy) MembersOf(cluster string) []string {
+	return eds.AggregateMembers(ClusterOf(p.Assignment(cluster)))
 }
