@@ -26,6 +26,9 @@ type Checkout struct {
 	Omitted []string
 	// InScope reports whether a file or directory overlaps with the paths that are compared.
 	InScope func(name string) bool
+	// IsSetting reports whether a file was read as a setting of the run.
+	IsSetting func(name string) bool
+	Unmerged  Unmerged
 }
 
 // changedInPaths returns the changed files that the paths include, with the old names of those that were moved there.
@@ -38,6 +41,7 @@ func (o *Options) describeCheckout(ctx context.Context, changes gittree.Changes)
 	c := Checkout{InScope: o.inScope}
 	settings := slices.Concat(o.envFileNames(), changes.Submodules, []string{o.Config.ClusterFile})
 	isSetting := grouping.Set(settings, o.Base.Abs)
+	c.IsSetting = func(name string) bool { return isSetting[o.Base.Abs(name)] }
 	changed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(changes.Files, changes.Untracked))))
 	for _, path := range changed {
 		if !o.isExcluded(path) && !isSetting[path] {

@@ -40,7 +40,7 @@ type Side struct {
 	Config workspace.Config
 }
 
-// Sides are the base revision and the working tree.
+// Sides are the base revision, and the result of merging the working tree into it.
 type Sides struct {
 	Old, New Side
 	Checkout Checkout
@@ -68,7 +68,13 @@ func Resolve(ctx context.Context, o Options) (*Sides, error) {
 		return nil, err
 	}
 
+	unmerged, err := o.mergeIntoBase(ctx, changes)
+	if err != nil {
+		return nil, err
+	}
+
 	s := &Sides{Checkout: o.describeCheckout(ctx, changes), Submodules: o.updatedSubmodules(changes)}
+	s.Checkout.Unmerged = unmerged
 	s.Old.Config, s.New.Config, err = o.configs(ctx, changes)
 	if err != nil {
 		return nil, err

@@ -56,6 +56,24 @@ func (o *Options) envFileNames() []string {
 	return grouping.Map(o.EnvFiles, func(file placeholder.EnvFile) string { return file.Name })
 }
 
+// rereadVariables takes the values of the env files that git tracks from the new side, instead of the disk.
+func (o *Options) rereadVariables(ctx context.Context) error {
+	o.EnvFiles = slices.Clone(o.EnvFiles)
+	for i, file := range o.EnvFiles {
+		if !o.Base.Tracks(file.Name) {
+			continue
+		}
+		values, err := readValues(ctx, o.Config.Input.Tree, file.Name)
+		if err != nil {
+			return fmt.Errorf("--env-file: %s, merged with %s: %w", file.Name, o.BaseName, err)
+		}
+		o.EnvFiles[i].Values = values
+	}
+
+	o.Config.Variables = placeholder.MergeVariables(o.EnvFiles, o.Overrides)
+	return nil
+}
+
 // oldVariables returns the variables of the base revision.
 func (o *Options) oldVariables(ctx context.Context, changes gittree.Changes) (map[string]string, error) {
 	files := slices.Clone(o.EnvFiles)
@@ -80,8 +98,12 @@ func (o *Options) oldValues(ctx context.Context, file placeholder.EnvFile, chang
 	if wasNeverAdded || !o.Base.Tracks(file.Name) {
 		return file.Values, nil
 	}
+	return readValues(ctx, o.Base, oldPath)
+}
 
-	data, err := o.Base.ReadFile(ctx, oldPath, placeholder.MaxEnvFileBytes)
+// readValues reads an env file. A missing one has no values.
+func readValues(ctx context.Context, tree input.Tree, name string) (map[string]string, error) {
+	data, err := tree.ReadFile(ctx, name, placeholder.MaxEnvFileBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}

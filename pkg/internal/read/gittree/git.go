@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -20,8 +19,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
-// Open returns the tree of the merge base of a revision and HEAD, in the checkout that contains the working directory. Names
-// that git does not track, outside the checkout or ignored, are read from disk. The caller must close the tree.
+// Open returns the tree of a revision, in the checkout that contains the working directory. Names that git does not track,
+// outside the checkout or ignored, are read from disk. The caller must close the tree.
 func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) {
 	t := &Tree{disk: disk}
 	var err error
@@ -43,7 +42,11 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 		return nil, err
 	}
 
-	t.Commit, err = t.mergeBase(ctx, revision)
+	t.Commit, err = t.commitOf(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	t.mergeBase, err = t.findMergeBase(ctx, revision)
 	if err != nil {
 		return nil, err
 	}
@@ -62,59 +65,10 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 // Close ends the git process that reads the files.
 func (t *Tree) Close() error { return t.blobs.close() }
 
-func (t *Tree) mergeBase(ctx context.Context, revision string) (string, error) {
-	deepen := func() string {
-		return "run 'git fetch --unshallow" + t.fetchArguments(ctx, revision) + "', or check out with fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on GitLab"
-	}
-	shallow := func() bool {
-		answer, _ := t.git(ctx, "rev-parse", "--is-shallow-repository") // it only selects the hint
-		return answer == "true"
-	}
-	commit, err := t.git(ctx, "rev-parse", "--verify", "--quiet", "--end-of-options", revision+"^{commit}")
-	switch {
-	case err != nil && shallow():
-		return "", hint.With(fmt.Errorf("unknown revision %q in this shallow clone", revision), deepen())
-	case err != nil:
-		return "", hint.With(fmt.Errorf("unknown revision %q", revision),
-			"check the name with 'git branch --all'; a remote branch may need 'git fetch"+t.fetchArguments(ctx, revision)+"'")
-	}
-	base, err := t.git(ctx, "merge-base", commit, "HEAD")
-	switch {
-	case err != nil && shallow():
-		return "", hint.With(fmt.Errorf("this shallow clone lacks the common ancestor of %q and HEAD", revision), deepen())
-	case err != nil:
-		return "", fmt.Errorf("%q and HEAD have no common ancestor", revision)
-	}
-	return base, nil
-}
-
-var (
-	refName  = regexp.MustCompile(`^\w[\w./+-]*`) // without a suffix such as ~1
-	objectID = regexp.MustCompile(`^[[:xdigit:]]{7,}$`)
-)
-
-// fetchArguments returns the remote and the refspec that fetch a revision, each after a space. Without them, a single-branch
-// clone fetches only its own branch.
-func (t *Tree) fetchArguments(ctx context.Context, revision string) string {
-	name := strings.TrimPrefix(refName.FindString(revision), "refs/remotes/")
-	list, _ := t.git(ctx, "remote") // it only selects the hint
-	remotes := strings.Fields(list)
-	remote, branch, _ := strings.Cut(name, "/")
-	switch {
-	case slices.Contains(remotes, remote) && branch != "":
-		return fmt.Sprintf(" %s %s:refs/remotes/%s", remote, branch, name)
-	case name == "" || name == "HEAD" || !slices.Contains(remotes, "origin"):
-		return ""
-	case objectID.MatchString(name):
-		return ` origin "+refs/heads/*:refs/remotes/origin/*"`
-	}
-	return fmt.Sprintf(" origin %s:%[1]s", name)
-}
-
 // safeDirectory matches the command that git suggests for a checkout of another user.
 var safeDirectory = regexp.MustCompile(`git config .*safe\.directory .*`)
 
-// Changes is what differs between the revision and the checkout. All names are absolute.
+// Changes is what the checkout has changed since its merge base with the revision. All names are absolute.
 type Changes struct {
 	Files       []string          // the tracked ones; may include files that were only touched
 	Untracked   []string          // the files that are neither in git's index nor ignored
@@ -123,7 +77,7 @@ type Changes struct {
 	Omitted     []string          // the files outside a sparse checkout, which are not among Files
 }
 
-// Changes compares the revision with the checkout. Finding renames reads every deleted file, so it is optional.
+// Changes compares the merge base with the checkout. Finding renames reads every deleted file, so it is optional.
 func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 	renames := "--no-renames"
 	if findRenames {
@@ -135,7 +89,7 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 		c.Untracked, err = t.listFiles(ctx)
 		return err
 	})
-	out, err := t.git(ctx, "diff-index", "-z", renames, "--ignore-submodules=dirty", t.Commit, "--")
+	out, err := t.git(ctx, "diff-index", "-z", renames, "--ignore-submodules=dirty", t.mergeBase, "--")
 	if err := cmp.Or(err, listing.Wait()); err != nil {
 		return Changes{}, err
 	}

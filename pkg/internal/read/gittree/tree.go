@@ -32,6 +32,7 @@ const maxLinks = 40
 type Tree struct {
 	Commit string
 
+	mergeBase  string // of Commit and HEAD
 	root, cwd  string
 	disk       input.Tree
 	blobs      *blobReader
@@ -48,6 +49,8 @@ type entry struct {
 	mode     fs.FileMode
 	tree     *Tree
 	children []fs.DirEntry
+	// uncommitted reads the content of a file or link that has no id.
+	uncommitted func(maxBytes int64) ([]byte, error)
 }
 
 func (e *entry) Name() string       { return e.name }
@@ -61,8 +64,16 @@ func (e *entry) Size() int64 {
 	if e.IsDir() {
 		return 0
 	}
-	data, _ := e.tree.blobs.read(e.id, input.DefaultMaxBytes) // ReadFile reports the error
+	data, _ := e.read(input.DefaultMaxBytes) // ReadFile reports the error
 	return int64(len(data))
+}
+
+// read returns the content of a file, or the target of a link.
+func (e *entry) read(maxBytes int64) ([]byte, error) {
+	if e.uncommitted != nil {
+		return e.uncommitted(maxBytes)
+	}
+	return e.tree.blobs.read(e.id, maxBytes)
 }
 
 // list fills the entries and the untracked paths.
@@ -187,7 +198,7 @@ func (t *Tree) resolve(name string) (string, error) {
 func (t *Tree) linkTarget(path string) (string, error) {
 	switch e := t.entries[path]; {
 	case e != nil && e.mode == fs.ModeSymlink:
-		target, err := t.blobs.read(e.id, input.DefaultMaxBytes)
+		target, err := e.read(input.DefaultMaxBytes)
 		return string(target), err
 	case t.tracks(path):
 		return "", nil
@@ -252,7 +263,7 @@ func (t *Tree) ReadFile(ctx context.Context, name string, maxBytes int64) ([]byt
 	case e.IsDir():
 		return nil, errors.New("is a directory")
 	}
-	return t.blobs.read(e.id, maxBytes)
+	return e.read(maxBytes)
 }
 
 // RealPath implements input.Tree.

@@ -204,21 +204,6 @@ func TestLinksOfTheRevision(t *testing.T) {
 	}
 }
 
-func TestMergeBase(t *testing.T) {
-	enterRepository(t, map[string]string{"a": "base"})
-	base := git(t, "rev-parse", "HEAD")
-	write(t, "a", "later on main")
-	commit(t)
-	git(t, "checkout", "--quiet", "-b", "topic", base)
-	write(t, "a", "topic")
-	commit(t)
-	tree := open(t, "main")
-	if tree.Commit != base {
-		t.Errorf("got the commit %s, want %s", tree.Commit, base)
-	}
-	checkContent(t, tree, map[string]string{"a": "base"})
-}
-
 func TestChanges(t *testing.T) {
 	enterRepository(t, map[string]string{"before": "moves", "deleted": "goes", "edited": "old", "same": "stays"})
 	setSubmodule := func(digit string) {
@@ -265,6 +250,11 @@ func TestOpenErrors(t *testing.T) {
 		git(t, "checkout", "--quiet", "-b", "topic")
 		write(t, ".git/shallow", commit(t)+"\n")
 	}
+	tagged := func(t *testing.T) {
+		enterRepository(t, nil)
+		git(t, "update-ref", "refs/remotes/origin/main", "HEAD")
+		git(t, "tag", "origin/main", commit(t))
+	}
 	withoutGit := func(t *testing.T) { t.Setenv("PATH", t.TempDir()) }
 	tests := []struct {
 		name                string
@@ -275,6 +265,7 @@ func TestOpenErrors(t *testing.T) {
 		{"no checkout", enterDirectory, "main", "not in a usable git checkout: git rev-parse: ", ""},
 		{"unknown revision", diverged, "mian", `unknown revision "mian"`, "git branch --all"},
 		{"revision like an option", diverged, "--all", `unknown revision "--all"`, "git branch --all"},
+		{"tag named like a branch", tagged, "origin/main", "is ambiguous", "refs/remotes/origin/main"},
 		{"unrelated history", diverged, "main", "no common ancestor", ""},
 		{"branch not fetched", shallow, "other", `"other" in this shallow clone`, "--unshallow"},
 		{"history not fetched", shallow, "main", "shallow clone lacks the common ancestor", "--unshallow"},
