@@ -37,7 +37,6 @@ archives:
       - NOTICE
       - README.md
       - CHANGELOG.md
-      - docs/upgrading.md
       - {src: bin/_licenses/edsctl, dst: licenses}
       - {src: bin/completions/*, dst: completions, strip_parent: true}
       - {src: bin/man/*, dst: man, strip_parent: true}

@@ -122,7 +122,8 @@ test-dist: dist-files
 # Prints the top section of the changelog, unless TAG is for another version. Its links must work outside the repository.
 release-notes:
 	@test "$$TAG" = 'v$(VERSION)' || { echo "the tag is '$$TAG', but must be v$(VERSION) to match cmd/edsctl/version.go" >&2; exit 1; }
-	@awk '/^## / { section++; next } section == 1' CHANGELOG.md | sed 's|](docs/|](https://github.com/edsctl/edsctl/blob/v$(VERSION)/docs/|g'
+	@awk '/^## [0-9]/ { section++; next } section == 1' CHANGELOG.md | \
+		sed -E 's,\]\((docs/|CHANGELOG\.md),](https://github.com/edsctl/edsctl/blob/v$(VERSION)/\1,g'
 
 # The pages about Istio are rewritten only after make build-istio.
 docs:

@@ -15,7 +15,7 @@ func TestVersionMatchesChangelog(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	heading := regexp.MustCompile(`(?m)^## (\S+)`).FindSubmatch(changelog)
+	heading := regexp.MustCompile(`(?m)^## (\d\S+)`).FindSubmatch(changelog)
 	if heading == nil {
 		t.Fatal("CHANGELOG.md has no section")
 	}
@@ -41,7 +41,7 @@ func TestReleaseNotes(t *testing.T) {
 	if err != nil || !strings.Contains(notes, "\n- ") || strings.Contains(notes, "\n## ") {
 		t.Errorf("want one section of the changelog, got %v:\n%s", err, notes)
 	}
-	if link := "/blob/v" + version + "/docs/upgrading.md#"; !strings.Contains(notes, link) {
+	if link := "/blob/v" + version + "/CHANGELOG.md#try-the-new-release"; !strings.Contains(notes, link) {
 		t.Errorf("the notes do not link to %s:\n%s", link, notes)
 	}
 	for _, tag := range []string{"", version, "v0.4.0", "v" + version + "-rc1"} {
