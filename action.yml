@@ -11,13 +11,13 @@ inputs:
     description: A git revision, such as origin/main. If set, edsctl diff compares with it and writes the job summary. It needs fetch-depth 0.
     default: ""
   gate:
-    description: harm fails the step only for a FAIL, and strict for a REVIEW too. harm is recommended.
+    description: A FAIL and a REVIEW both fail the step. With harm, only a FAIL does, so set it once a person has reviewed the change.
     default: ""
   max-load:
-    description: The highest factor by which the load of a host may rise. 2 is recommended.
+    description: The highest factor by which the load of a host may rise. The default is 2 unless gate or max-shift is set, or the .edsctl.yaml of the base sets one of the three.
     default: ""
   max-shift:
-    description: The largest share of a route's or cluster's traffic that may move. The default is 10% unless gate or max-load is set, or the .edsctl.yaml of the base sets one of the three.
+    description: The largest share of a route's or cluster's traffic that may move, such as 10% for a canary step
     default: ""
   render:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
@@ -84,8 +84,53 @@ runs:
       if: steps.istio.outputs.needed == 'true'
       shell: bash
       run: echo "$RUNNER_TEMP/edsctl-istio" >> "$GITHUB_PATH"
+    # The gate comes first, because GitHub shows only ten annotations of each level.
+    - name: Compare with the base
+      id: diff
+      shell: bash
+      env:
+        INPUT_PATHS: ${{ inputs.paths }}
+        INPUT_ARGS: ${{ inputs.diff-args }}
+        INPUT_BASE: ${{ inputs.base }}
+        INPUT_GATE: ${{ inputs.gate }}
+        INPUT_MAX_LOAD: ${{ inputs.max-load }}
+        INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
+        INPUT_RENDER: ${{ inputs.render }}
+      run: |
+        if [[ -z $INPUT_BASE ]]; then
+          gate_inputs=$INPUT_GATE$INPUT_MAX_LOAD$INPUT_MAX_SHIFT$INPUT_ARGS
+          if [[ $GITHUB_EVENT_NAME != pull_request* || $gate_inputs != *[![:space:]]* ]]; then exit 0; fi
+          echo "::error::the gate has inputs, but cannot run without the input base; set base: origin/$GITHUB_BASE_REF"
+          exit 2
+        fi
+        # Quotes group words. eval would also expand them, and xargs would remove backslashes.
+        piece=$'^[[:space:]]*("([^"]*)"|\'([^\']*)\'|([^"\'[:space:]]+))(.*)'
+        args=() word='' rest="$INPUT_ARGS "
+        while [[ $rest =~ $piece ]]; do
+          word+=${BASH_REMATCH[2]}${BASH_REMATCH[3]}${BASH_REMATCH[4]}
+          rest=${BASH_REMATCH[5]}
+          if [[ $rest == [[:space:]]* ]]; then args+=("$word"); word=''; fi
+        done
+        if [[ $rest == *[![:space:]]* ]]; then echo "::error::the arguments have a quote that is not closed"; exit 2; fi
+        IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
+        IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
+        for command in "${commands[@]}"; do args+=(--render "$command"); done
+        gate=(${INPUT_GATE:+--gate "$INPUT_GATE"} ${INPUT_MAX_LOAD:+--max-load "$INPUT_MAX_LOAD"} ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"})
+        # As in edsctl, the settings are those of the base, so that a pull request cannot choose its own gate.
+        in_base() { git show --end-of-options "$INPUT_BASE:$1" 2>/dev/null; }
+        settings=$(in_base .edsctl.yaml || in_base .edsctl.yml || true)
+        setting='^([^#]*[[:space:]{,"'\''])?(gate|max-load|max-shift)["'\'' ]*:'
+        if [[ -z ${gate[*]:-} ]] && ! grep -qE "$setting" <<< "$settings"; then gate=(--max-load 2); fi
+        summary="$RUNNER_TEMP/edsctl-diff.md"
+        : > "$summary"
+        status=0
+        "$RUNNER_TEMP/edsctl/edsctl" diff --base "$INPUT_BASE" "${gate[@]}" \
+          --output github --output "markdown=$summary" "${args[@]}" -- "${paths[@]}" || status=$?
+        cat "$summary" >> "$GITHUB_STEP_SUMMARY"
+        exit "$status"
     - name: Validate
       id: validate
+      if: ${{ !cancelled() && steps.diff.outcome != 'skipped' }}
       shell: bash
       env:
         INPUT_PATHS: ${{ inputs.paths }}
@@ -105,43 +150,3 @@ runs:
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
         "$RUNNER_TEMP/edsctl/edsctl" validate --output github "${args[@]}" -- "${paths[@]}"
-    - name: Compare with the base
-      id: diff
-      if: ${{ !cancelled() && inputs.base != '' && steps.validate.outcome != 'skipped' }}
-      shell: bash
-      env:
-        INPUT_PATHS: ${{ inputs.paths }}
-        INPUT_ARGS: ${{ inputs.diff-args }}
-        INPUT_BASE: ${{ inputs.base }}
-        INPUT_GATE: ${{ inputs.gate }}
-        INPUT_MAX_LOAD: ${{ inputs.max-load }}
-        INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
-        INPUT_RENDER: ${{ inputs.render }}
-      run: |
-        # Quotes group words. eval would also expand them, and xargs would remove backslashes.
-        piece=$'^[[:space:]]*("([^"]*)"|\'([^\']*)\'|([^"\'[:space:]]+))(.*)'
-        args=() word='' rest="$INPUT_ARGS "
-        while [[ $rest =~ $piece ]]; do
-          word+=${BASH_REMATCH[2]}${BASH_REMATCH[3]}${BASH_REMATCH[4]}
-          rest=${BASH_REMATCH[5]}
-          if [[ $rest == [[:space:]]* ]]; then args+=("$word"); word=''; fi
-        done
-        if [[ $rest == *[![:space:]]* ]]; then echo "::error::the arguments have a quote that is not closed"; exit 2; fi
-        IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
-        IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
-        for command in "${commands[@]}"; do args+=(--render "$command"); done
-        gate=(${INPUT_GATE:+--gate "$INPUT_GATE"} ${INPUT_MAX_LOAD:+--max-load "$INPUT_MAX_LOAD"} ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"})
-        # As in edsctl, the settings are those of the merge base, so that a pull request cannot choose its own gate.
-        settings=
-        if base=$(git merge-base "$INPUT_BASE" HEAD 2>/dev/null); then
-          settings=$(git show "$base:.edsctl.yaml" 2>/dev/null || git show "$base:.edsctl.yml" 2>/dev/null || true)
-        fi
-        setting='^([^#]*[[:space:]{,"'\''])?(gate|max-load|max-shift)["'\'' ]*:'
-        if [[ -z ${gate[*]:-} ]] && ! grep -qE "$setting" <<< "$settings"; then gate=(--max-shift 10%); fi
-        summary="$RUNNER_TEMP/edsctl-diff.md"
-        : > "$summary"
-        status=0
-        "$RUNNER_TEMP/edsctl/edsctl" diff --base "$INPUT_BASE" "${gate[@]}" \
-          --output github --output "markdown=$summary" "${args[@]}" -- "${paths[@]}" || status=$?
-        cat "$summary" >> "$GITHUB_STEP_SUMMARY"
-        exit "$status"

@@ -37,18 +37,37 @@ func actionScript(t *testing.T, id string) string {
 	return ""
 }
 
-func TestActionBuild(t *testing.T) {
+// gitLabScript returns the last command of the manual's recipe for GitLab, which runs the gate.
+func gitLabScript(t *testing.T) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "guide", "ci.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, recipe, _ := strings.Cut(string(page), "## GitLab\n\n```yaml\n")
+	recipe, _, _ = strings.Cut(recipe, "```")
+
+	var jobs struct{ Envoy struct{ Script []string } }
+	if err := yaml.Unmarshal([]byte(recipe), &jobs); err != nil || len(jobs.Envoy.Script) == 0 {
+		t.Fatalf("the recipe for GitLab has no script: %v", err)
+	}
+	return jobs.Envoy.Script[len(jobs.Envoy.Script)-1]
+}
+
+func TestActionScripts(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("shell scripts stand in for curl and go")
 	}
 	testcache.DependOn(t, "../../.ci/action-build")
-	revisionStep := actionScript(t, "revision")
+	revisionStep, diffStep, gitLabStep := actionScript(t, "revision"), actionScript(t, "diff"), gitLabScript(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "../../testdata/action",
 		Setup: func(env *testscript.Env) error {
 			checkout, err := filepath.Abs("../..")
 			env.Setenv("CHECKOUT", checkout)
 			env.Setenv("REVISION_STEP", revisionStep)
+			env.Setenv("DIFF_STEP", diffStep)
+			env.Setenv("GITLAB_STEP", gitLabStep)
 			return err
 		},
 	})
@@ -128,7 +147,7 @@ git init -q -b main && commit "$0" "$1" && git checkout -q -b change && commit "
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		if args := runDiffStep(t, cmd.Dir); strings.Contains(args, "--max-shift 10%") != tt.wantDefault {
+		if args := runDiffStep(t, cmd.Dir); strings.Contains(args, "--max-load 2") != tt.wantDefault {
 			t.Errorf("%q in the base and %q in the change: got %q", tt.base, tt.change, args)
 		}
 	}
@@ -148,7 +167,7 @@ func TestActionGroupsQuotedWords(t *testing.T) {
 		} {
 			cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", stub+actionScript(t, step))
 			cmd.Dir = t.TempDir()
-			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "RUNNER_TEMP=.", "GITHUB_STEP_SUMMARY=summary", "INPUT_ARGS=" + args}
+			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "RUNNER_TEMP=.", "GITHUB_STEP_SUMMARY=summary", "INPUT_BASE=main", "INPUT_ARGS=" + args}
 			if out, err := cmd.CombinedOutput(); !strings.HasSuffix(string(out), want) {
 				t.Errorf("%s with %q: got %q, %v; want %q", step, args, out, err, want)
 			}
@@ -159,9 +178,9 @@ func TestActionGroupsQuotedWords(t *testing.T) {
 func TestActionPassesTheLimits(t *testing.T) {
 	t.Parallel()
 	for inputs, want := range map[string]string{
-		"":                                    "--max-shift 10%",
+		"":                                    "--max-load 2",
 		"INPUT_GATE=strict":                   "--gate strict",
-		"INPUT_MAX_LOAD=2":                    "--max-load 2",
+		"INPUT_MAX_SHIFT=10%":                 "--max-shift 10%",
 		"INPUT_GATE=harm INPUT_MAX_LOAD=1.5":  "--gate harm --max-load 1.5",
 		"INPUT_MAX_SHIFT=5% INPUT_MAX_LOAD=2": "--max-load 2 --max-shift 5%",
 	} {
