@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -135,7 +136,7 @@ func subsetNames(r *eds.Resource, envoyVersion int) []string {
 
 func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP bool) bool {
 	hasKnownHosts := coverage.IsDecoded(r) && hasEndpoints(r)
-	if !hasKnownHosts || !r.HasSubsets() || plainlyMatches(r, criteria) {
+	if !hasKnownHosts || !r.HasSubsets() || c.plainlyMatches(r, criteria) {
 		return false
 	}
 
@@ -153,11 +154,15 @@ func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP 
 
 // plainlyMatches reports whether a selector has exactly the keys of the criteria, and a host their values. A placeholder matches any
 // value. That spares most routes a simulation.
-func plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
+func (c *Context) plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
 	keys := slices.Sorted(maps.Keys(criteria))
 	hasKeys := func(s *clusterv3.Cluster_LbSubsetConfig_LbSubsetSelector) bool {
 		return slices.Equal(slices.Sorted(slices.Values(s.GetKeys())), keys)
 	}
+	if !slices.ContainsFunc(r.Cluster.Message.GetLbSubsetConfig().GetSubsetSelectors(), hasKeys) {
+		return false
+	}
+
 	hasValues := func(e *endpointv3.LbEndpoint) bool {
 		labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
 		return !slices.ContainsFunc(keys, func(key string) bool {
@@ -170,8 +175,21 @@ func plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
 			return label != wanted && !isVariable
 		})
 	}
-	hasHost := func(g *endpointv3.LocalityLbEndpoints) bool {
-		return slices.ContainsFunc(g.GetLbEndpoints(), hasValues)
+	groups := r.Assignment.GetEndpoints()
+
+	literal := maps.Clone(criteria)
+	maps.DeleteFunc(literal, func(_ string, value any) bool {
+		wanted, _ := value.(string)
+		return eds.HasPlaceholder(wanted)
+	})
+	if len(literal) == 0 {
+		return slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool {
+			return slices.ContainsFunc(g.GetLbEndpoints(), hasValues)
+		})
 	}
-	return slices.ContainsFunc(r.Cluster.Message.GetLbSubsetConfig().GetSubsetSelectors(), hasKeys) && slices.ContainsFunc(r.Assignment.GetEndpoints(), hasHost)
+
+	index := c.labels.Of(r.Assignment)
+	isMember := func(at selector.Ref) bool { return hasValues(groups[at.Group].GetLbEndpoints()[at.Index]) }
+	hasTemplatedMember := func(key string) bool { return slices.ContainsFunc(index.Templated(key), isMember) }
+	return slices.ContainsFunc(index.Matching(literal), isMember) || slices.ContainsFunc(keys, hasTemplatedMember)
 }

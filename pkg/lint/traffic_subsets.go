@@ -78,7 +78,7 @@ func (w *walk) subsetHealth(selections route.Selections) {
 func (w *walk) checkSubset(match map[string]any, selection route.Selection, reportsEmpty bool) {
 	r := *w.c.Resource
 	r.Cluster = w.c.Cluster
-	if !w.hasDownHost() && plainlyMatches(&r, match) {
+	if !w.hasDownHost() && w.c.plainlyMatches(&r, match) {
 		return
 	}
 

@@ -58,7 +58,7 @@ func (s *run) separableSubset(r *eds.Resource) []selector.Ref {
 	}
 
 	index := o.OnlySubset.Of(r.Assignment)
-	if !index.IsPlain {
+	if !index.IsPlain() {
 		return nil
 	}
 	return index.Matching(o.MetadataMatch)

@@ -7,10 +7,13 @@ import (
 	"encoding/json"
 	"net/netip"
 	"slices"
+	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -34,32 +37,33 @@ func (c *Cache) Of(cla *endpointv3.ClusterLoadAssignment) *Index {
 
 // Index describes the hosts of one assignment. Its lists are in document order.
 type Index struct {
-	// IsPlain is set if the hosts meet the API's constraints, each has an IP address and port of its own, and no label is a list.
-	IsPlain bool
-
 	byLabel   map[label][]selector.Ref
+	templated map[string][]selector.Ref // by the key of a label that has a placeholder
 	samples   []selector.Ref
-	addresses map[string]bool
+	survey    func() survey // it takes much longer than the rest, and only simulations need it
 }
 
-type label struct{ key, value string }
+// label tells the number 1 from the string "1", as Envoy does.
+type label struct {
+	key, value string
+	isString   bool
+}
 
-// labelOf tells the number 1 from the string "1", as Envoy does.
 func labelOf(key string, value any) label {
+	if text, isString := value.(string); isString {
+		return label{key, text, true}
+	}
 	text, _ := json.Marshal(value) // NaN and the infinities share the empty text, which only adds hosts to a match
-	return label{key, string(text)}
+	return label{key, string(text), false}
 }
 
 // samplesPerKind is enough to tell whether there are several hosts of a kind.
 const samplesPerKind = 2
 
 func newIndex(cla *endpointv3.ClusterLoadAssignment) *Index {
-	x := &Index{IsPlain: true, byLabel: map[label][]selector.Ref{}, addresses: map[string]bool{}}
+	x := &Index{byLabel: map[label][]selector.Ref{}, templated: map[string][]selector.Ref{}}
+	x.survey = sync.OnceValue(func() survey { return newSurvey(cla) })
 	for g, group := range cla.GetEndpoints() {
-		if group.Validate() != nil {
-			x.IsPlain = false
-		}
-
 		counts := map[corev3.HealthStatus]int{}
 		for i, e := range group.GetLbEndpoints() {
 			at := selector.Ref{Group: g, Index: i}
@@ -75,23 +79,56 @@ func newIndex(cla *endpointv3.ClusterLoadAssignment) *Index {
 }
 
 func (x *Index) add(at selector.Ref, e *endpointv3.LbEndpoint) {
-	address := canonical.Address(e.GetEndpoint().GetAddress())
-	if _, err := netip.ParseAddrPort(address); err != nil || x.addresses[address] {
-		x.IsPlain = false
-	}
-	x.addresses[address] = true
-
-	for key, value := range e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields() {
-		if value.GetListValue() != nil {
-			x.IsPlain = false
-		}
+	for key, value := range labelsOf(e) {
 		l := labelOf(key, value.AsInterface())
 		x.byLabel[l] = append(x.byLabel[l], at)
+		if eds.HasPlaceholder(value.GetStringValue()) {
+			x.templated[key] = append(x.templated[key], at)
+		}
 	}
 }
 
+func labelsOf(e *endpointv3.LbEndpoint) map[string]*structpb.Value {
+	return e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
+}
+
+type survey struct {
+	isPlain   bool
+	addresses map[string]bool
+}
+
+func newSurvey(cla *endpointv3.ClusterLoadAssignment) survey {
+	s := survey{isPlain: true, addresses: map[string]bool{}}
+	for _, group := range cla.GetEndpoints() {
+		if group.Validate() != nil {
+			s.isPlain = false
+		}
+
+		for _, e := range group.GetLbEndpoints() {
+			address := canonical.Address(e.GetEndpoint().GetAddress())
+			if _, err := netip.ParseAddrPort(address); err != nil || s.addresses[address] {
+				s.isPlain = false
+			}
+			s.addresses[address] = true
+
+			for _, value := range labelsOf(e) {
+				if value.GetListValue() != nil {
+					s.isPlain = false
+				}
+			}
+		}
+	}
+	return s
+}
+
+// IsPlain reports whether the hosts meet the API's constraints, each has an IP address and port of its own, and no label is a list.
+func (x *Index) IsPlain() bool { return x.survey().isPlain }
+
 // HasAddress reports whether any host has an address, in the spelling of canonical.Address.
-func (x *Index) HasAddress(address string) bool { return x.addresses[address] }
+func (x *Index) HasAddress(address string) bool { return x.survey().addresses[address] }
+
+// Templated returns the hosts that have a placeholder in the label with a key.
+func (x *Index) Templated(key string) []selector.Ref { return x.templated[key] }
 
 // Matching returns the hosts that have all of some labels. It returns none if there are no labels.
 func (x *Index) Matching(labels map[string]any) []selector.Ref {

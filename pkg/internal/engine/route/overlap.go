@@ -50,8 +50,9 @@ func Handovers(before, after []*routev3.Route, origins []int, clients []diag.Cli
 			set.implied, set.undecided = widenedConditions(set, edited, clients, b)
 		}
 	}
+	formerTakers, currentTakers := newTakers(was), newTakers(now)
 	for _, set := range slices.Concat(was, now) {
-		set.lastOld, set.lastNew = lastChance(was, set), lastChance(now, set)
+		set.lastOld, set.lastNew = formerTakers.lastChance(set), currentTakers.lastChance(set)
 	}
 
 	// keepOrder reports whether old route i and new route j are in both versions, and neither has overtaken the other.
@@ -67,7 +68,7 @@ func Handovers(before, after []*routev3.Route, origins []int, clients []diag.Cli
 		if from.lastOld < i {
 			continue // it takes no requests
 		}
-		lastCertain := from.lastChanceAtBest(now)
+		lastCertain := from.lastChanceAtBest(currentTakers)
 		for j, to := range now[:min(from.lastNew+1, len(now))] {
 			isReachable := to.lastOld >= i && to.lastNew >= j
 			if isReachable && !keepOrder(i, j) && from.overlaps(to) {
@@ -143,22 +144,14 @@ func newRequestSet(r *routev3.Route) *requestSet {
 	return s
 }
 
-// lastChance returns the index of the first route that takes all of a set, or the number of routes if there is none.
-func lastChance(routes []*requestSet, set *requestSet) int {
-	if i := slices.IndexFunc(routes, func(r *requestSet) bool { return !r.partial && r.contains(set) }); i >= 0 {
-		return i
-	}
-	return len(routes)
-}
-
 // lastChanceAtBest returns what lastNew would be if the requests met all undecided conditions.
-func (s *requestSet) lastChanceAtBest(routes []*requestSet) int {
+func (s *requestSet) lastChanceAtBest(routes *takers) int {
 	if len(s.undecided) == 0 {
 		return s.lastNew
 	}
 	best := *s
 	best.implied = slices.Concat(s.implied, s.undecided)
-	return lastChance(routes, &best)
+	return routes.lastChance(&best)
 }
 
 // contains reports whether it is certain that every request of other is in s.

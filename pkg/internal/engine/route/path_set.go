@@ -232,6 +232,9 @@ func (s *pathSet) isWithin(others ...*pathSet) bool {
 
 // mayMeet reports whether a path can be in both sets.
 func (s *pathSet) mayMeet(other *pathSet) bool {
+	if s.has(other.example) || other.has(s.example) {
+		return true
+	}
 	path, complete := findPath([]*pathSet{s, other}, nil)
 	return path != "" || !complete
 }

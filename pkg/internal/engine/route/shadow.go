@@ -40,8 +40,9 @@ func Shadowed(routes []*routev3.Route) []Shadow {
 	}
 	var out []Shadow
 	sets := requestSets(routes)
+	takers := newTakers(sets)
 	for i, set := range sets {
-		if by := slices.IndexFunc(sets[:i], func(earlier *requestSet) bool { return earlier.hides(set) }); by >= 0 {
+		if by := takers.first(set, i, (*requestSet).hides); by < i {
 			out = append(out, Shadow{i, by, routes})
 		}
 	}

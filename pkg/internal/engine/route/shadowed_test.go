@@ -21,6 +21,11 @@ func TestRoutesThatAreNeverChosen(t *testing.T) {
 		{[]string{"prefix: /, headers: [{name: x}]", "path: /a, headers: [{name: z}, {name: x}]"}, "1<0 "},
 		{[]string{"prefix: /", "connect_matcher: {}"}, ""},
 		{[]string{"", ""}, ""},
+		// The first of several is named, whatever its start and its conditions are.
+		{[]string{"prefix: /a/b", "prefix: /a", "prefix: /", "path: /a/b/c", "path: /a/c", "path: /c"}, "3<0 4<1 5<2 "},
+		{[]string{"prefix: /a, headers: [{name: z}]", "prefix: /, headers: [{name: x}]", "path: /a, headers: [{name: x}, {name: z}]"}, "2<0 "},
+		{[]string{"prefix: /, headers: [{name: x}, {name: z}]", "prefix: /, headers: [{name: x}]", "path: /a, headers: [{name: x}]"}, "2<1 "},
+		{[]string{"prefix: /A, case_sensitive: false", "safe_regex: {regex: '.*b'}", "path: /a/c", "path: /b"}, "2<0 3<1 "},
 	} {
 		var routes []*routev3.Route
 		for _, match := range c.matches {
