@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
@@ -23,58 +22,80 @@ import (
 // removed or reordered or match other requests. Nothing says how many there are, so the shares are fractions of them.
 func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error {
 	origins := originsOf(before, after, pairs)
-	reported := map[string]*result.Result{}
+	isPair := grouping.Set(pairs, func(p nodePair) nodePair { return p })
+	successors := map[int]*node{}
+	for j, i := range origins {
+		successors[i] = after[j]
+	}
+
+	kinds := c.newHandoverKinds()
+	ofKind, reported := map[handoverKind]*result.Result{}, map[string]*result.Result{}
+	lines := map[*node]result.FileLine{}
 	oldRoutes, newRoutes := grouping.Map(before, (*node).route), grouping.Map(after, (*node).route)
 	for _, h := range route.Handovers(oldRoutes, newRoutes, origins, match.ClientsOfProxies(c.proxies), c.proxies.New.Bootstrap) {
 		was, now := before[h.From], &node{}
 		if h.To >= 0 {
 			now = after[h.To]
 		}
-
-		var r *result.Result
-		switch {
-		case slices.Contains(pairs, nodePair{Old: was, New: now}): // their differences have been reported already
+		isReported := isPair[nodePair{Old: was, New: now}]
+		losesNothing := answersWithError(was) && (!forwards(now) || isNotFoundPage(was))
+		if isReported || losesNothing {
 			continue
-		case answersWithError(was): // such requests are not traffic that could be lost
-			if !forwards(now) || isNotFoundPage(was) {
-				continue
-			}
-			r = c.unblock(*was, *now)
-		default:
-			var err error
-			r, err = c.handOver(*was, *now, h)
+		}
+
+		kind := kinds.of(was, now, h)
+		if ofKind[kind] == nil {
+			r, err := c.describeReroute(was, now, h, origins, pairs)
 			if err != nil {
 				return err
 			}
-			describeHandover(r, was, now, pairs)
 
-			isNewMatch := h.To >= 0 && origins[h.To] < 0
-			isNarrower := isNewMatch && !h.All && slices.Contains(origins, h.From)
-			if isNarrower && now.Flow.MayBeHTTPOnly() {
-				r.FailureChecks[diag.GRPC] = "none of your gRPC methods matches " + now.Selector
-			}
-			if isNarrower && destination(*was) != destination(*now) {
-				r.ReviewedShift = &result.ShiftReview{
-					Cause: fmt.Sprintf("%s sends some requests of route %s elsewhere: %s -> %s",
-						result.TheSubject, displayNames(was), actionOf(was), actionOf(now)),
-					Check: "its match (" + now.Selector + ") takes only the requests that are meant for it",
+			key := fmt.Sprint(r.Name, h.To, h.Undecided, destination(*was), len(r.Changes))
+			if reported[key] == nil {
+				reported[key] = r
+				if now.Node != nil {
+					c.addRouteLoads(r, withFraction(*was), withFraction(*now))
 				}
+				c.Add(r)
 			}
+			ofKind[kind] = reported[key]
 		}
 
-		key := fmt.Sprint(r.Name, h.To, h.Undecided, destination(*was), len(r.Changes))
-		if reported[key] == nil {
-			reported[key] = r
-			if now.Node != nil {
-				c.addRouteLoads(r, withFraction(*was), withFraction(*now))
+		if successor := successors[h.From]; successor != nil && successor.at.Resource != nil {
+			if _, isKnown := lines[successor]; !isKnown {
+				lines[successor] = c.RecordLines(successor.at)
 			}
-			c.Add(r)
-		}
-		if j := slices.Index(origins, h.From); j >= 0 && after[j].at.Resource != nil {
-			reported[key].TakesFrom = append(reported[key].TakesFrom, c.RecordLines(after[j].at))
+			ofKind[kind].TakesFrom = append(ofKind[kind].TakesFrom, lines[successor])
 		}
 	}
 	return nil
+}
+
+// describeReroute returns the result for one handover.
+func (c *chainComparison) describeReroute(was, now *node, h route.Handover, origins []int, pairs []nodePair) (*result.Result, error) {
+	if answersWithError(was) { // such requests are not traffic that could be lost
+		return c.unblock(*was, *now), nil
+	}
+
+	r, err := c.handOver(*was, *now, h)
+	if err != nil {
+		return nil, err
+	}
+	describeHandover(r, was, now, pairs)
+
+	isNewMatch := h.To >= 0 && origins[h.To] < 0
+	isNarrower := isNewMatch && !h.All && slices.Contains(origins, h.From)
+	if isNarrower && now.Flow.MayBeHTTPOnly() {
+		r.FailureChecks[diag.GRPC] = "none of your gRPC methods matches " + now.Selector
+	}
+	if isNarrower && destination(*was) != destination(*now) {
+		r.ReviewedShift = &result.ShiftReview{
+			Cause: fmt.Sprintf("%s sends some requests of route %s elsewhere: %s -> %s",
+				result.TheSubject, displayNames(was), actionOf(was), actionOf(now)),
+			Check: "its match (" + now.Selector + ") takes only the requests that are meant for it",
+		}
+	}
+	return r, nil
 }
 
 // originsOf returns, for each new route, the index of its old version if that matches the same requests, and otherwise -1.
@@ -205,8 +226,7 @@ func (c *chainComparison) handOver(was, now node, h route.Handover) (*result.Res
 		return r, nil
 	}
 
-	settings := slices.DeleteFunc(c.settingDifferences(was, now), func(d protodiff.Difference) bool { return measure.EffectOf(&d) == diff.NoEffect })
-	for _, d := range settings {
+	for _, d := range c.effectiveDifferences(was, now) {
 		other := measure.ChangeOf(c.Comparison, diff.Route, &d, was.at, now.at)
 		other.Text = fmt.Sprintf("%s differs for the requests that it takes from route %s", other.Field, displayNames(&was))
 		if other.Old != "" || other.New != "" {
