@@ -87,7 +87,7 @@ var sharedFlagGroups = []flagGroup{
 	{"Input flags", "include exclude input-format input-shape api-version path-map var env-file max-bytes"},
 	{"Proxy flags", "client envoy-version custom-type cluster cluster-origin source expect-name unknown-fields node-id node-cluster node-locality node-metadata local-cluster runtime resolve"},
 	{"Istio flags", "workload all-workloads zones istiod-env"},
-	{"Connection flags", "kubeconfig context bootstrap as transport transport-version resource-version service ack retry timeout connect-timeout cluster-wait keepalive refresh-delay max-msg-size authority header"},
+	{"Connection flags", "kubeconfig context bootstrap as transport transport-version resource-version service ack retry timeout connect-timeout cluster-wait keepalive refresh-delay max-msg-size authority header allow-lockout"},
 	{"Security flags", "plaintext insecure cacert cert key client-ca servername bearer-token-file"},
 }
 

@@ -43,16 +43,43 @@ func serveAgent(t *testing.T, path string) (flag string, streams *atomic.Int32) 
 	return "--server=unix:" + socket, streams
 }
 
-func TestFetchWarnsOfIstioAgent(t *testing.T) {
+func TestIstioAgentNeedsConsent(t *testing.T) {
 	t.Parallel()
-	agent, _ := serveAgent(t, "etc/istio/proxy/XDS")
-	expectRun(t, exit.OK, "192.0.2.1.* warning: .* disconnects the pod's proxy hint: .*admin port.*istiod", "fetch", agent, agentCluster, "--cluster-wait=0")
+	agent, streams := serveAgent(t, "etc/istio/proxy/XDS")
+	dump := dumpWithNode(t, "{id: edsctl, cluster: edge}")
+	for _, args := range [][]string{
+		{"fetch", agentCluster},
+		{"watch", agentCluster, "--for=50s"},
+		{"validate", "xds://"},
+		{"simulate", "xds://"},
+		{"diff", dump, "xds://"},
+		{"status", dump, "--against=xds://"},
+		{"why", dump, "xds://"},
+	} {
+		expectRun(t, exit.Usage, "disconnects the pod's proxy; pass --allow-lockout .* hint: .*admin port.*istiod", append(args, agent)...)
+	}
+	if n := streams.Load(); n != 0 {
+		t.Errorf("%d streams, want none", n)
+	}
+
+	expectRun(t, exit.OK, "192.0.2.1", "fetch", agent, agentCluster, "--cluster-wait=0", "--allow-lockout")
+}
+
+func TestProxysNodeShowsIstioAgent(t *testing.T) {
+	t.Parallel()
+	agent, streams := serveAgent(t, "mesh/XDS")
+	dump := dumpWithNode(t, "{id: edsctl, cluster: edge, metadata: {PROXY_CONFIG: {configPath: ./mesh}}}")
+	expectRun(t, exit.Usage, "--allow-lockout", "status", dump, "--against=xds://", agent)
+	expectRun(t, exit.Usage, "--allow-lockout", "why", dump, "xds://", agent)
+	if n := streams.Load(); n != 0 {
+		t.Errorf("%d streams, want none", n)
+	}
 }
 
 func TestWatchDoesNotReconnectToIstioAgent(t *testing.T) {
 	t.Parallel()
 	agent, streams := serveAgent(t, "etc/istio/proxy/XDS")
-	expectRun(t, exit.Failure, "istio-agent closed the stream", "watch", agent, agentCluster, "--cluster-wait=0", "--for=50s")
+	expectRun(t, exit.Failure, "istio-agent closed the stream", "watch", agent, agentCluster, "--cluster-wait=0", "--for=50s", "--allow-lockout")
 	if n := streams.Load(); n != 1 {
 		t.Errorf("%d streams, want 1", n)
 	}
@@ -69,7 +96,7 @@ func TestTargetsAreNotReadThroughIstioAgent(t *testing.T) {
 		{"status", client, "--against=xds://"},
 		{"why", client, "xds://"},
 	} {
-		expectRun(t, exit.Usage, "gRPC targets cannot be read through istio-agent.*istiod", append(args, agent)...)
+		expectRun(t, exit.Usage, "gRPC targets cannot be read through istio-agent.*istiod", append(args, agent, "--allow-lockout")...)
 	}
 	if n := streams.Load(); n != 0 {
 		t.Errorf("%d streams, want none", n)

@@ -65,12 +65,12 @@ func TestNoCommandRegistersADataplane(t *testing.T) {
 	token := saveIn(t, t.TempDir(), "token", "t0ken")
 
 	for line, code := range map[string]int{
-		"fetch SERVER BOOTSTRAP":                       exit.OK,
-		"watch SERVER BOOTSTRAP --max-updates=1":       exit.OK,
-		"validate SERVER BOOTSTRAP":                    exit.OK,
-		"diff SERVER SERVER BOOTSTRAP":                 exit.OK,
-		"status DUMP --against SERVER --allow-lockout": exit.Findings,
-		"why DUMP SERVER --allow-lockout":              exit.Findings,
+		"fetch SERVER BOOTSTRAP":                                 exit.OK,
+		"watch SERVER BOOTSTRAP --max-updates=1 --allow-lockout": exit.OK,
+		"validate SERVER BOOTSTRAP":                              exit.OK,
+		"diff SERVER SERVER BOOTSTRAP":                           exit.OK,
+		"status DUMP --against SERVER --allow-lockout":           exit.Findings,
+		"why DUMP SERVER --allow-lockout":                        exit.Findings,
 	} {
 		t.Run(strings.Fields(line)[0], func(t *testing.T) {
 			t.Parallel()
@@ -145,10 +145,21 @@ func TestKumaLacksTheDataplane(t *testing.T) {
 	expectRun(t, exit.Failure, "does not register one.* hint: start .* its Dataplane first$", "fetch", server, "--as=kuma", "--node-id=default.web")
 }
 
+func TestWatchAsKumaProxyNeedsConsent(t *testing.T) {
+	t.Parallel()
+	seen := new(traffic)
+	server := serveSnapshot(t, shopResources(socketListener).asSnapshot(t), ordinaryADS, seen.ofMessages())
+	expectRun(t, exit.Usage, "--allow-lockout", "watch", kumaBootstrapFor(t, server), "--for=50s")
+	expectRun(t, exit.Usage, "--allow-lockout", "watch", server, "--plaintext", "--as=kuma", "--node-id=default.web", "--for=50s")
+	if len(seen.lines) > 0 {
+		t.Errorf("the server was asked: %q", seen.lines)
+	}
+}
+
 func TestWatchEndsIfItsNodeIsInUse(t *testing.T) {
 	t.Parallel()
 	server := cartAndSearch().atAddress(t, ordinaryADS, refuseStreams(func(int32) error { return errNodeInUse }))
-	for _, args := range [][]string{{server}, {server, "cart"}, {kumaBootstrapFor(t, server)}} {
+	for _, args := range [][]string{{server}, {server, "cart"}, {kumaBootstrapFor(t, server), "--allow-lockout"}} {
 		expectRun(t, exit.Failure, "this id is in use", append([]string{"watch", "--for=50s"}, args...)...)
 	}
 }

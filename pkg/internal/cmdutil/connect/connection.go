@@ -31,6 +31,8 @@ type Connector struct {
 	BesideControlPlane bool
 	// WaitsForServer is set if a server that is not up yet is no error.
 	WaitsForServer bool
+	// HoldsNodeID is set if the run stays connected or asks as a running proxy, so that the proxy may need its id meanwhile.
+	HoldsNodeID bool
 	// Proxy, if set, is the client as which a server is asked without a bootstrap. It has no say in the address or in TLS.
 	Proxy *ProxyNode
 }
@@ -185,7 +187,12 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if source.IsIstioAgent(o) && readsTargets(o.Client, names) {
 		return nil, source.ErrTargetsOnAgent
 	}
-	c.warnOfAgent(env, o)
+	if err := c.checkAgent(o); err != nil {
+		return nil, err
+	}
+	if c.HoldsNodeID && source.IsKuma(c.as, o.Node) && !c.allowLockout {
+		return nil, source.ErrKumaLockout
+	}
 	if b.TokenFile != "" && o.Dial.TokenFile == "" {
 		say.Note("the bootstrap's jwt_token_file is not sent, because gRPC sends it only over TLS")
 	}

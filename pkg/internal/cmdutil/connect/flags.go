@@ -32,11 +32,12 @@ type Flags struct {
 	clusterWait                        time.Duration
 	maxMsgSize                         int
 	ack                                string
+	allowLockout                       bool
 
 	FlagSet *pflag.FlagSet
 	Kube    *KubeFlags
 
-	bootstrapCheck, agentWarning *sync.Once // a run may connect several times
+	bootstrapCheck *sync.Once // a run may connect several times
 }
 
 // nodeField is one --node-metadata.
@@ -48,7 +49,7 @@ type nodeField struct {
 func (f *Flags) Bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.FlagSet, f.Kube = fs, BindKubeFlags(fs)
-	f.bootstrapCheck, f.agentWarning = new(sync.Once), new(sync.Once)
+	f.bootstrapCheck = new(sync.Once)
 	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL, unix:PATH or k8s://NAMESPACE/service/NAME:PORT")
 	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node, credentials, keepalive and size limit (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string
@@ -89,9 +90,11 @@ func (f *Flags) Bind(cmd *cobra.Command) {
 	flagset.LimitFlag(fs, "max-msg-size", "a number of bytes, at least 1", func() bool { return f.maxMsgSize > 0 })
 	flagset.EnumVar(cmd, &f.ack, "ack", string(xds.AckAlways), texts(xds.AckModes), "")
 	cmd.Flags().Lookup("ack").Usage = `acknowledge responses "always", "never", or only if they are "valid" for the client`
+	fs.BoolVar(&f.allowLockout, "allow-lockout", false, "connect to istio-agent or Kuma, although that can disconnect a proxy or lock it out")
+	flagset.NoEnv(fs, "allow-lockout")
 	flagset.NoProject(fs, "server", "bootstrap", "as", "transport", "service", "transport-version", "resource-version", "node-id", "node-cluster", "node-locality",
 		"node-metadata", "plaintext", "insecure", "cacert", "cert", "key", "servername", "authority", "header", "bearer-token-file", "connect-timeout",
-		"keepalive", "refresh-delay", "max-msg-size", "ack")
+		"keepalive", "refresh-delay", "max-msg-size", "ack", "allow-lockout")
 }
 
 // UseFlagSet names the set that is parsed, for a command that takes over only some of the flags that Bind has declared.

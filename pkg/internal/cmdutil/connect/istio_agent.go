@@ -1,14 +1,11 @@
 package connect
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -18,14 +15,10 @@ func readsTargets(client diag.Client, names []string) bool {
 	return client == diag.GRPC && (len(names) == 0 || slices.ContainsFunc(names, mayBeTarget))
 }
 
-// warnOfAgent says, once in a run, if the server is istio-agent. Like warnOfBootstrap, it bypasses Remarks.
-func (f *Flags) warnOfAgent(env *console.Process, o xds.Options) {
-	if !source.IsIstioAgent(o) {
-		return
+// checkAgent refuses istio-agent's socket without --allow-lockout.
+func (f *Flags) checkAgent(o xds.Options) error {
+	if source.IsIstioAgent(o) && !f.allowLockout {
+		return source.ErrAgentLockout
 	}
-
-	f.agentWarning.Do(func() {
-		const format = "warning: %s is istio-agent, which serves one client at a time, so edsctl disconnects the pod's proxy\nhint: %s\n"
-		fmt.Fprintf(env.Stderr, format, layout.OneLine(o.Dial.Target), source.AgentAdvice)
-	})
+	return nil
 }

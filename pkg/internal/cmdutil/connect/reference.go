@@ -5,52 +5,35 @@ import (
 	"fmt"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// AllowLockoutVar declares --allow-lockout, which only the command line can set.
-func AllowLockoutVar(fs *pflag.FlagSet, allow *bool) {
-	fs.BoolVar(allow, "allow-lockout", false, "ask Kuma as each proxy, although that can lock the proxy out")
-	flagset.NoProject(fs, "allow-lockout")
-	flagset.NoEnv(fs, "allow-lockout")
-}
-
 // ControlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *Flags) ControlPlane(
-	ctx context.Context, env *console.Process, say *Remarks, label string, ref ProbedRef, allowLockout bool,
-) (*drift.ControlPlane, error) {
+func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, say *Remarks, label string, ref ProbedRef) (*drift.ControlPlane, error) {
 	server, err := f.ServerOf(label, ref)
 	if err != nil {
 		return nil, err
 	}
-	conn, err := Connector{Flags: f}.connection(ctx, env, say, server, nil)
+	conn, err := Connector{Flags: f, HoldsNodeID: true}.connection(ctx, env, say, server, nil)
 	if err != nil {
 		return nil, err
 	}
 	if conn.hasFallenBack {
 		say.Note("found a server without TLS; this is the same as " + cmdline.Join(f.sameServer(conn, ref.Names)))
 	}
-	if source.IsKuma(f.as, conn.Node) && !allowLockout {
-		return nil, exit.UsageError(drift.ErrLockout)
-	}
 
 	options := conn.Options
 	if options.Transport == xds.SotW && !f.FlagSet.Changed("transport") {
 		options.Transport = "" // that of each proxy
 	}
-	cp := &drift.ControlPlane{Options: options, TLSAdvice: conn.security.advice(), Preset: f.as, AllowLockout: allowLockout, Overrides: f.overrides()}
+	cp := &drift.ControlPlane{Options: options, TLSAdvice: conn.security.advice(), Preset: f.as, AllowLockout: f.allowLockout, Overrides: f.overrides()}
 	cp.HasDefaultWait = f.hasDefaultWait()
 	cp.IsFromBootstrap = server.Address == ""
 	cp.CheckNode = func(node *corev3.Node) error {
-		f.warnOfAgent(env, xds.Options{Dial: options.Dial, Node: node}) // only the proxy's node may show where the socket is
 		if conn.hasFallenBack && hasSecretMetadata(node) {
 			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)
 		}

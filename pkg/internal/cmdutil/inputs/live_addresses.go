@@ -61,7 +61,7 @@ func (set *Set) probeServers(servers []HeldServer) (names []string) {
 	defer cancel()
 	quiet := &connect.Remarks{Cmd: set.cmd, Out: io.Discard} // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := set.Connection.ControlPlane(ctx, set.env, quiet, string(source.XDS), s.Probed, false); err != nil { // such as a lockout
+		if _, err := set.Connection.ControlPlane(ctx, set.env, quiet, string(source.XDS), s.Probed); err != nil { // such as a lockout
 			continue
 		}
 		in := &Live{Source: s.Source}

@@ -90,7 +90,7 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
 		return exit.UsageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	via := connect.Connector{Flags: &o.Flags, WaitsForServer: true}
+	via := connect.Connector{Flags: &o.Flags, WaitsForServer: true, HoldsNodeID: true}
 	ctx, cancel := o.limit(cmd.Context())
 	defer cancel()
 	w := &monitor.Watcher{Names: given.names, Until: until, MaxUpdates: o.maxUpdates}

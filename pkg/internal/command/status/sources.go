@@ -92,7 +92,7 @@ func (o *statusOptions) serverReference(cmd *cobra.Command, env *console.Process
 		return nil, nil, exit.Usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
 	}
 
-	server, err := via.ControlPlane(cmd.Context(), env, &connect.Remarks{Out: env.Stderr}, "--against", ref, o.allowLockout)
+	server, err := via.ControlPlane(cmd.Context(), env, &connect.Remarks{Out: env.Stderr}, "--against", ref)
 	return server, ref.Names, err
 }
 

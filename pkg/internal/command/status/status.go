@@ -31,7 +31,6 @@ type statusOptions struct {
 	observe, timeout time.Duration
 	concurrency      int
 	against          []string
-	allowLockout     bool
 	outputs          []output.Target
 }
 
@@ -90,7 +89,6 @@ Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
 	flagset.ListVar(fs, &o.names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
 	fs.DurationVar(&o.observe, "observe", 0, "count requests for this long and compare with the prediction")
 	fs.IntVar(&o.concurrency, "concurrency", 8, "number of proxies to read at a time")
-	connect.AllowLockoutVar(fs, &o.allowLockout)
 	fs.Bool("show-all", false, "do not shorten long lists")
 	connect.TimeoutVar(cmd, &o.timeout, "time limit for each proxy and each query of the control plane")
 	flagset.LimitFlag(fs, "observe", "a duration like 10s", func() bool { return o.observe >= 0 })

@@ -33,7 +33,7 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *console.Process, args [
 	say := &connect.Remarks{Out: env.Stderr}
 	progress := console.NewProgress(env, "waiting for the control plane")
 	for _, s := range set.HeldServers {
-		reference, err := set.Connection.ControlPlane(cmd.Context(), env, say, string(source.XDS), s.Probed, o.allowLockout)
+		reference, err := set.Connection.ControlPlane(cmd.Context(), env, say, string(source.XDS), s.Probed)
 		if err != nil {
 			return nil, sources, err
 		}

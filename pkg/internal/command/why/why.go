@@ -19,7 +19,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -41,7 +40,6 @@ type whyOptions struct {
 	inputs.Options
 	whatif.RouteFlags
 	name, endpoint string
-	allowLockout   bool
 	window         time.Duration
 	outputs        []output.Target
 }
@@ -110,7 +108,6 @@ only possible.`,
 	inputs.BindNodeFlags(flags)
 	o.BindWorkload(cmd)
 	o.Live.BindOnce(cmd)
-	connect.AllowLockoutVar(flags, &o.allowLockout)
 	return cmd
 }
 

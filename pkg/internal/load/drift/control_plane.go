@@ -48,12 +48,9 @@ type ControlPlane struct {
 	listeners memo[digest, *listener]
 }
 
-// ErrLockout is returned instead of connecting to Kuma as a live proxy.
-var ErrLockout = errors.New("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")
-
 // Refusal returns the reason if a proxy's error is that asking as that proxy would disturb it, and otherwise nil.
 func Refusal(err error) error {
-	for _, refusal := range []error{ErrLockout, source.ErrTargetsOnAgent} {
+	for _, refusal := range []error{source.ErrKumaLockout, source.ErrAgentLockout, source.ErrTargetsOnAgent} {
 		if errors.Is(err, refusal) {
 			return refusal
 		}
@@ -67,10 +64,13 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	}
 	o := cp.optionsFor(s)
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
-		return ErrLockout
+		return source.ErrKumaLockout
 	}
 	if len(s.targets) > 0 && source.IsIstioAgent(o) {
 		return source.ErrTargetsOnAgent
+	}
+	if source.IsIstioAgent(o) && !cp.AllowLockout { // only the proxy's node may show where the socket is
+		return source.ErrAgentLockout
 	}
 	o, notes := source.AsReader(cp.Preset, o)
 	for _, text := range notes {

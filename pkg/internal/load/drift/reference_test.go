@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/xds"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
@@ -108,8 +109,8 @@ func TestKumaNeedsConsent(t *testing.T) {
 	proxy.metadata = "dataplane.resource"
 	fleet := startFleet(t, proxy)
 	err := run(t, fleet, Options{Reference: cp}).Proxies[0].Err
-	if _, connected := nodes.Load("a"); connected || !errors.Is(err, ErrLockout) {
-		t.Errorf("connected = %t, error = %v; want no connection and ErrLockout", connected, err)
+	if _, connected := nodes.Load("a"); connected || !errors.Is(err, source.ErrKumaLockout) {
+		t.Errorf("connected = %t, error = %v; want no connection and ErrKumaLockout", connected, err)
 	}
 	cp.AllowLockout = true
 	checkReport(t, run(t, fleet, Options{Reference: cp}), "in_sync")

@@ -1,6 +1,8 @@
 package source
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -31,6 +33,28 @@ func TestIsIstioAgent(t *testing.T) {
 		o := xds.Options{Dial: xds.Dial{Target: tt.target}, Node: &corev3.Node{Metadata: metadata}}
 		if got := IsIstioAgent(o); got != tt.want {
 			t.Errorf("%s with the configPath %q: got %v", tt.target, tt.configPath, got)
+		}
+	}
+}
+
+func TestIstioAgentUnderAnotherPath(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "etc", "istio", "proxy")
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	for _, name := range []string{"XDS", "SDS"} {
+		if err := os.WriteFile(name, nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink("XDS", "link"); err != nil {
+		t.Fatal(err)
+	}
+
+	for target, want := range map[string]bool{"unix:XDS": true, "unix:link": true, "unix://" + dir + "/link": true, "unix:SDS": false} {
+		if got := IsIstioAgent(xds.Options{Dial: xds.Dial{Target: target}}); got != want {
+			t.Errorf("%s: got %v", target, got)
 		}
 	}
 }

@@ -15,6 +15,9 @@ import (
 // kumaKey matches the keys of the node metadata that kuma-dp sets. Other control planes use names such as dataplane.region.
 var kumaKey = regexp.MustCompile(`^dataplane\.(admin|appProbeProxy|dns|proxyType|readinessReporter|resource|token)(\.|$)`)
 
+// ErrKumaLockout is returned instead of holding the node id of a Kuma proxy.
+var ErrKumaLockout error = ArgumentError{errors.New("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")}
+
 // IsKuma reports whether a node belongs to Kuma, judging by the value of --as or by the metadata that kuma-dp sets. Kuma
 // allows one stream per node id, so connecting as a live proxy can lock that proxy out.
 func IsKuma(preset string, node *corev3.Node) bool {
