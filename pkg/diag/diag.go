@@ -147,6 +147,8 @@ type Problem struct {
 	// MayReject is set if Envoy rejects a listener or route configuration unless something outside the input prevents that.
 	// The verdict is then Unknown.
 	MayReject bool
+	// FailsRequests is set if a client on which the effect is Drop certainly fails requests, provided that the cluster gets any.
+	FailsRequests bool
 }
 
 // Finding is a problem with everything a user is told about it.
@@ -169,7 +171,14 @@ type Finding struct {
 	MissingCluster string
 	// Misread is set if a nonstandard spelling may give another value than it seems to, as 010 does.
 	Misread bool
+	// FailsRequests is set for an outage: a selected client accepts the configuration, but certainly fails requests with it.
+	// That is an error, unless the rule has a level.
+	FailsRequests bool
 }
+
+// IsInvalid reports whether the finding is an error other than an outage. A configuration with an outage is still valid, so it
+// can be simulated, served and edited.
+func (f *Finding) IsInvalid() bool { return f.Severity == Error && !f.FailsRequests }
 
 // Fix is the safe repair of a finding.
 type Fix struct {

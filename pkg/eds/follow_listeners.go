@@ -119,7 +119,7 @@ func (r *reader) addMissingRoutes(name string) {
 	var problems []diag.Problem
 	if len(r.file.Configs) == 0 { // anything else in the file has an error of its own
 		problems = append(problems, diag.Problem{
-			Rule: "config-file-invalid", Envoy: stage.Never.With(diag.Drop),
+			Rule: "config-file-invalid", Envoy: stage.Never.With(diag.Drop), FailsRequests: true,
 			Message: fmt.Sprintf("the RDS file has no route configuration %q, so its listener starts without routes", name),
 		})
 	}

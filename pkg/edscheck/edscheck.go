@@ -69,8 +69,9 @@ type Report struct {
 	err    error // why nothing could be validated
 }
 
-// Err returns nil if the client accepts every resource, even with warnings. Otherwise it joins one *RejectedError for each
-// resource that is not accepted. If the arguments were invalid, the report is empty and Err says why.
+// Err returns nil if the client accepts every resource and can use it, even with warnings. Otherwise it joins one *RejectedError
+// for each resource that is not accepted, and one error for each finding that certainly fails requests. If the arguments were
+// invalid, the report is empty and Err says why.
 func (r *Report) Err() error {
 	errs := []error{r.err}
 	for _, res := range r.Resources {
@@ -78,6 +79,11 @@ func (r *Report) Err() error {
 		isUnjudgedConfig := res.Kind != "" && v.Kind == diag.NotApplicable
 		if v.Kind != diag.Accept && !isUnjudgedConfig {
 			errs = append(errs, &RejectedError{Name: res.Name, Client: r.client, Verdict: v})
+		}
+	}
+	for _, f := range r.Findings {
+		if f.FailsRequests {
+			errs = append(errs, fmt.Errorf("%s fails requests with %q: %s [%s]", r.client, f.Resource, f.Message, f.Rule))
 		}
 	}
 	return errors.Join(errs...)

@@ -93,6 +93,10 @@ type configCheck struct {
 	enclosing  proto.Message           // the innermost extension around the part, or nil
 	inListener *listenerv3.Listener    // the last one that the walk has entered, or nil
 	inChain    *listenerv3.FilterChain // likewise
+	inFilter   *hcmv3.HttpFilter       // likewise
+
+	// isNeeded reports whether requests certainly depend on the setting that is being checked. It is nil if they may not.
+	isNeeded func() bool
 
 	ownOperators  bool // an extension may add command operators for format strings
 	beforeRuntime bool // Envoy reads the part before it has a runtime
@@ -120,11 +124,14 @@ func (k configCheck) warn(p diag.Problem) {
 	k.report(p)
 }
 
-// warnOfFailures reports a mistake that Envoy accepts, but that makes requests or calls fail.
-func (k configCheck) warnOfFailures(p diag.Problem) {
+// reportFailures reports a mistake that Envoy accepts, but that makes requests or calls fail. If it isNeeded, it is an outage.
+func (k configCheck) reportFailures(p diag.Problem) {
+	p.FailsRequests = k.isNeeded != nil && k.isNeeded()
 	p.Envoy = stage.Never.With(diag.Drop)
 	k.report(p)
 }
+
+func always() bool { return true }
 
 func problemf(rule string, at diag.Path, format string, args ...any) diag.Problem {
 	return diag.Problem{Rule: rule, Path: at, Message: fmt.Sprintf(format, args...)}
@@ -178,6 +185,8 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			filterOrder(k, "http", m.GetHttpFilters(), v.Path.Field("http_filters"))
 			k.router(m, v.Path)
 			k.perFilterConfigs(m.GetRouteConfig(), v.Path.Field("route_config"), m)
+		case *hcmv3.HttpFilter:
+			k.inFilter = m
 		case *hcmv3.Rds:
 			k.rds(m, v.Path)
 		case *tlsv3.SdsSecretConfig:

@@ -38,7 +38,7 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
 	}
 	if empty && !strings.Contains(strings.ToLower(name), "blackhole") {
-		k.warnOfFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
+		k.reportFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
 	}
 }
 
@@ -124,7 +124,10 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 			}
 		}
 		p.Hint = "make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy"
-		r.warnOfFailures(p)
+		if hostload.IsEmptyOrDrained(target) || !listsAllHosts(target) {
+			r.isNeeded = nil
+		}
+		r.reportFailures(p)
 	}
 }
 

@@ -14,7 +14,10 @@ func (r routeCheck) placeholderResponse(at diag.Path) {
 	if broken := controlplane.Broken(r.route); broken != nil {
 		p := problemf(ruleBackendUnusable, at.Field("direct_response"), "%s", broken.Message)
 		p.Hint = broken.Fix("")
-		r.warnOfFailures(p)
+		if broken.MayBeMeant {
+			r.isNeeded = nil
+		}
+		r.reportFailures(p)
 	}
 }
 

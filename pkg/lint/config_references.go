@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -86,6 +87,7 @@ func (k configCheck) references(v envoyapi.Visit) {
 		if ref.Use == clusterref.Route || ref.Use == clusterref.LocalCluster || eds.HasPlaceholder(ref.Cluster) {
 			continue
 		}
+		k.isNeeded = func() bool { return k.needsCluster(v.Message, ref) }
 		lookup := extensionLookup(k.enclosing, ref.Use)
 		if source, ok := v.Message.(*corev3.ApiConfigSource); ok {
 			lookup = sourceLookup(source, v.Path)
@@ -99,9 +101,21 @@ func (k configCheck) references(v envoyapi.Visit) {
 		if ref.Use == clusterref.GRPCService && sendsGRPCOverHTTP1(k.c.clusterNamed(ref.Cluster)) {
 			p := problemf(ruleNeedsHTTP2, ref.Path, "cluster %q uses HTTP/1.1 for these calls, but a gRPC server needs HTTP/2", ref.Cluster)
 			p.Hint = "set `explicit_http_config: {http2_protocol_options: {}}` in the cluster's HttpProtocolOptions"
-			k.warnOfFailures(p)
+			k.reportFailures(p)
 		}
 	}
+}
+
+// needsCluster reports whether requests fail without the cluster that a message names. They do not for telemetry, or behind a
+// filter that fails open.
+func (k configCheck) needsCluster(m proto.Message, ref clusterref.Reference) bool {
+	if _, isSource := m.(*corev3.ApiConfigSource); isSource {
+		return passesThrough(ref.Path, "ads_config", "cds_config", "eds_config", "lds_config", "rds", "sds_config")
+	}
+	if k.inFilter.GetDisabled() && passesThrough(ref.Path, "http_filters") { // until a route enables it
+		return false
+	}
+	return clusterref.FailsClosed(k.enclosing) || deployment.LeadsUpstream(k.enclosing, ref.Path)
 }
 
 // clusterExists reports a cluster that is not there when Envoy looks for it. It needs the bootstrap, where such
@@ -133,16 +147,19 @@ func (k configCheck) clusterExists(ref clusterref.Reference, lookup clusterLooku
 		return
 	}
 
+	if !k.showsAllClusters() {
+		k.isNeeded = nil
+	}
 	switch {
 	case passesThrough(ref.Path, "tracing", "access_log", "upstream_log", "stats_sinks"):
 		p.Message += ", so the data for it is lost"
 		k.warn(p)
 	case ref.Use == clusterref.Health:
 		p.Message += ", so the filter fails every health check"
-		k.warnOfFailures(p)
+		k.reportFailures(p)
 	default:
 		p.Message += ", so every call to it fails"
-		k.warnOfFailures(p)
+		k.reportFailures(p)
 	}
 }
 
@@ -166,6 +183,13 @@ func (c *Context) lacksCDS() bool {
 func (c *Context) showsStaticClusters() bool {
 	b := c.nearestBootstrap()
 	return b != nil && b.Message.GetStaticResources() != nil
+}
+
+// showsAllClusters reports whether the bootstrap that holds or loads the part has every cluster, or loads it. Otherwise it is only
+// inferred which files belong together, and a cluster that seems to be missing may be elsewhere.
+func (k configCheck) showsAllClusters() bool {
+	b := k.c.Bootstrap
+	return b != nil && (!b.HasCDS || b.CDSClusters != nil)
 }
 
 // clusterNamed returns a cluster of the same proxy, or nil.

@@ -5,13 +5,17 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -53,6 +57,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		readers = append(readers, diag.GRPC)
 	}
 
+	isServed := sync.OnceValue(func() bool { return k.servesRoutes(rc) })
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
@@ -60,6 +65,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		r.isSpare = k.c.Deployment.SpareHosts().Has(rc.GetName(), host.GetName())
 		for j, entry := range host.GetRoutes() {
 			r.route = entry
+			r.isNeeded = func() bool { return !r.isSpare && isServed() && route.TakesRequests(host, j, r.runtime()) }
 			r.placeholderResponse(at.Field("routes").Index(j))
 			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
 			k.routeSettings(rc, entry, at.Field("routes").Index(j))
@@ -85,6 +91,25 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		}
 	}
 }
+
+// servesRoutes is false for routes that no listener of their proxy asks for, and for those whose clusters may come on demand.
+func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
+	managers := k.c.Deployment.ManagersOf(rc)
+	if inline, ok := k.enclosing.(*hcmv3.HttpConnectionManager); ok {
+		managers = append(managers, inline)
+	}
+	if len(managers) == 0 {
+		return k.c.Deployment == nil || len(k.c.Deployment.Listeners()) == 0
+	}
+
+	isOnDemand := func(f *hcmv3.HttpFilter) bool { return f.GetTypedConfig().MessageName().Name() == "OnDemand" }
+	return slices.ContainsFunc(managers, func(m *hcmv3.HttpConnectionManager) bool {
+		return !slices.ContainsFunc(m.GetHttpFilters(), isOnDemand)
+	})
+}
+
+// runtime returns the keys with which the proxy starts.
+func (k configCheck) runtime() map[string]*structpb.Value { return k.c.nearestBootstrap().Runtime() }
 
 const ruleRouteShadowed = "route-shadowed"
 
@@ -126,6 +151,7 @@ func inheritsMirrors(host *routev3.VirtualHost) bool {
 }
 
 func (r routeCheck) mirrors(policies []*routev3.RouteAction_RequestMirrorPolicy, at diag.Path) {
+	r.isNeeded = nil // only the copies are lost
 	for i, mirror := range policies {
 		r.cluster(mirror.GetCluster(), "shadow cluster", at.Field("request_mirror_policies").Index(i).Field("cluster"))
 	}
@@ -154,6 +180,10 @@ func (r routeCheck) weightedClusters(config *routev3.WeightedCluster, match *cor
 			origin = ", with the keys in layered_runtime"
 		}
 
+		r := r
+		if atStart, _ := route.RuntimeWeight(config, c, r.runtime()); atStart == 0 {
+			r.isNeeded = nil
+		}
 		getsTraffic := weight > 0
 		hasWrittenWeight := c.GetWeight().GetValue() > 0
 		isLookedUpAtLoad := r.validated && !r.c.onlyGRPC()
@@ -180,6 +210,7 @@ func (k configCheck) tcpProxy(proxy *tcpv3.TcpProxy, at diag.Path) {
 	}
 
 	r := routeCheck{configCheck: k, isTCP: true}
+	r.isNeeded = func() bool { return proxy.GetCluster() != controlplane.NoRouteCluster }
 	if !fieldclass.MayChooseTCPSubset(k.inListener, k.inChain) {
 		r.emptySubsets = map[string]bool{}
 	}
@@ -215,7 +246,10 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 		p.Hint = "set `validate_clusters: false` in the route configuration"
 	case missing && r.isMonitoring() && !r.c.showsStaticClusters(): // the control plane's bootstrap defines it
 		return
-	case missing: // which files belong together is inferred, so this is no error
+	case missing:
+		if !r.showsAllClusters() {
+			r.isNeeded = nil
+		}
 		p = r.undefinedCluster(rule, name, at)
 		p.MayReject = r.validated && !r.lenient && !r.c.onlyGRPC()
 		if p.MayReject {
@@ -228,7 +262,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 			p.GRPC = diag.Override{Effect: new(diag.Drop)}
 		}
 		r.explainPlaceholderCluster(&p)
-		r.warnOfFailures(p)
+		r.reportFailures(p)
 		return
 	default:
 		return
@@ -237,7 +271,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	if !r.validated {
 		p.Message += ": Envoy accepts the configuration, but cannot send traffic there"
 		r.explainPlaceholderCluster(&p)
-		r.warnOfFailures(p)
+		r.reportFailures(p)
 		return
 	}
 	r.reject(p, fmt.Sprintf("route: unknown %s '%s'", role, name))

@@ -23,7 +23,8 @@ func (k configCheck) router(m *hcmv3.HttpConnectionManager, at diag.Path) {
 	filters := m.GetHttpFilters()
 	if len(filters) == 0 {
 		if route.AnswersNothing(m) {
-			k.warnOfFailures(problemf(ruleRouterMissing, at.Field("http_filters"), "the connection manager has no http_filters, so no request is answered"))
+			k.isNeeded = always
+			k.reportFailures(problemf(ruleRouterMissing, at.Field("http_filters"), "the connection manager has no http_filters, so no request is answered"))
 		}
 		return
 	}

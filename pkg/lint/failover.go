@@ -27,7 +27,9 @@ func failoverChecks(c *Context, report func(diag.Problem)) {
 	checkCircuitBreakers(c, report)
 	checkOutlierThresholds(c, report)
 	for _, k := range failover.RefusedKeepalives(c.Cluster.Message) {
-		report(problemf("keepalive-too-large", inCluster("upstream_connection_options.tcp_keepalive").Field(k.Field), "%s", k))
+		p := problemf("keepalive-too-large", inCluster("upstream_connection_options.tcp_keepalive").Field(k.Field), "%s", k)
+		p.FailsRequests = true
+		report(p)
 	}
 	if c.Resource.Kind() == eds.KindAssignment && c.EndpointsUsed() {
 		checkEjectionLimit(c, report)
@@ -91,6 +93,7 @@ func checkCircuitBreakers(c *Context, report func(diag.Problem)) {
 			}
 
 			p := diag.Problem{Rule: "circuit-breaker-zero", Path: inCluster("name"), Message: b.String()}
+			p.FailsRequests = stopsTCP || b.HTTP && !usage.OnlyOtherProxy()
 			if b.Index >= 0 {
 				p.Path = inCluster("circuit_breakers.thresholds").Index(b.Index).Field(b.Field)
 			}

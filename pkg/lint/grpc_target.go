@@ -38,7 +38,9 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 		}
 		if host != nil {
 			if reason := route.UnusableByGRPC(host); reason != "" {
-				k.report(problemf(ruleGRPCNoUsableRoute, at.Field("name"), "every call to %q fails: %s", l.GetName(), reason))
+				p := problemf(ruleGRPCNoUsableRoute, at.Field("name"), "every call to %q fails: %s", l.GetName(), reason)
+				p.FailsRequests = true
+				k.report(p)
 			}
 			return
 		}

@@ -159,6 +159,7 @@ func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
 		when, effect, words = stage.Never, diag.Crash, "gRPC accepts this incomplete policy, but crashes when it uses it"
 	case r.Late:
 		when, effect = stage.Never, diag.Drop
+		b.problem(rule, at, words).FailsRequests = true
 	case strings.HasPrefix(at.String(), "cluster.load_balancing_policy"):
 		when = grpcStageExtension
 	}

@@ -24,7 +24,8 @@ func policyUsageChecks(c *Context, report func(diag.Problem)) {
 	percents(c, m, report)
 	g := c.Policy(diag.GRPC)
 	if p := g.Find("ring_hash"); p != nil && g.Has("wrr_locality") {
-		report(diag.Problem{Rule: "grpc-wrr-ring-hash", Path: p.Path, Message: "gRPC never connects with ring_hash inside wrr_locality: ring_hash weights localities by itself"})
+		report(diag.Problem{Rule: "grpc-wrr-ring-hash", Path: p.Path, FailsRequests: true,
+			Message: "gRPC never connects with ring_hash inside wrr_locality: ring_hash weights localities by itself"})
 	}
 	if p := g.Find("least_request"); p != nil && p.ChoiceCount != nil && *p.ChoiceCount > eds.GRPCMaxChoiceCount {
 		report(diag.Problem{Rule: "grpc-least-request-choice-count", Path: p.ConfigPath.Field("choice_count"),

@@ -29,7 +29,9 @@ func TestRegistryRows(t *testing.T) {
 			t.Errorf("Lookup(%q) finds %q", r.ID, Lookup(r.ID).ID)
 		}
 		for _, client := range diag.Clients {
-			if strongest := r.Effects[client].Strongest(); client == diag.Envoy && !r.Departs && severityOf(strongest) != r.Severity {
+			strongest := r.Effects[client].Strongest()
+			isOutage := strongest == diag.Drop && r.Severity == diag.Error
+			if client == diag.Envoy && !r.Departs && !isOutage && severityOf(strongest) != r.Severity {
 				t.Errorf("%s: severity %s does not follow from the effect %s", r.ID, r.Severity, strongest)
 			}
 			if r.Effects[client].Strongest() >= diag.Reject && r.Stages[client][0] == "-" {

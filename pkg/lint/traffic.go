@@ -152,7 +152,7 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 		effect := fmt.Sprintf("its %d UNHEALTHY or DRAINING endpoints get traffic too", bad)
 		if w.failsOnPanic() {
 			effect = "its requests fail because of fail_traffic_on_panic"
-			problem.Envoy.Effect = new(diag.Drop)
+			problem.Envoy.Effect, problem.FailsRequests = new(diag.Drop), listsAllHosts(w.c.Resource)
 		}
 		problem.Message = fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so %s",
 			p, percent, cfg.PanicThreshold, effect)
@@ -201,7 +201,7 @@ func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
 	if !envoy && (w.traffic.grpc > 0 || !w.c.Resource.Shows().Has(eds.ShowsPolicy)) {
 		return
 	}
-	p := diag.Problem{Rule: "no-usable-endpoint", Path: diag.Path{}.Field("endpoints")}
+	p := diag.Problem{Rule: "no-usable-endpoint", Path: diag.Path{}.Field("endpoints"), FailsRequests: listsAllHosts(w.c.Resource)}
 	if envoy {
 		p.Message = "no endpoint is usable: every request fails with 503 \"no healthy upstream\""
 		p.Envoy = EnvoySays("no healthy upstream")
@@ -213,6 +213,13 @@ func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
 		p.GRPC.Effect = new(diag.None)
 	}
 	w.report(p)
+}
+
+// listsAllHosts is false if a locality gets its hosts from LEDS.
+func listsAllHosts(r *eds.Resource) bool {
+	return !slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
+		return g.GetLedsClusterLocalityConfig() != nil
+	})
 }
 
 // hashWithoutWeights tells whether a hash policy weights localities of which none has a weight (thread_aware_lb_impl.cc).

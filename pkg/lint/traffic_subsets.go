@@ -69,46 +69,47 @@ func (w *walk) subsetHealth(selections route.Selections) {
 				continue
 			}
 			isChecked[name] = true
-			w.checkSubset(subset.Match, selection, reportsEmpty && !isDisputed[name])
+			for _, problem := range w.checkSubset(subset.Match, selection, reportsEmpty && !isDisputed[name]) {
+				isInUse := !isDisputed[name] && slices.ContainsFunc(used, func(s route.Selection) bool { return selections.SendsTo(s, subset) })
+				problem.FailsRequests = isInUse && listsAllHosts(w.c.Resource)
+				w.report(problem)
+			}
 		}
 	}
 }
 
-// checkSubset reports a subset that is in panic or has no usable host.
-func (w *walk) checkSubset(match map[string]any, selection route.Selection, reportsEmpty bool) {
+// checkSubset returns the problems of a subset that is in panic or has no usable host.
+func (w *walk) checkSubset(match map[string]any, selection route.Selection, reportsEmpty bool) []diag.Problem {
 	r := *w.c.Resource
 	r.Cluster = w.c.Cluster
 	if !w.hasDownHost() && w.c.plainlyMatches(&r, match) {
-		return
+		return nil
 	}
 
 	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
 	options.OnlySubset = &w.c.labels
 	result, err := simulate.FromResource(&r, diag.Envoy, options)
 	if err != nil || result.Subset == nil { // other rules report what cannot be simulated
-		return
+		return nil
 	}
 
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
 		if reportsEmpty && needsSubset(&r, selection, match) && result.Unavailable > 0 {
-			w.report(emptySubsetProblem(subject))
+			return []diag.Problem{emptySubsetProblem(subject)}
 		}
-		return
+		return nil
 	}
 
 	panics := w.subsetPanics(result, subject)
-	for _, problem := range panics {
-		w.report(problem)
-	}
-
 	serves := func(e simulate.Endpoint) bool { return e.Share > 0 && !isOutOfService(e) }
 	isUnserved := result.Dropped < 1 && !slices.ContainsFunc(result.Endpoints, serves)
 	if isUnserved && len(panics) == 0 {
 		problem := problemf("no-usable-endpoint", diag.Path{}.Field("endpoints"), "no endpoint is usable in %s", subject)
 		problem.GRPC.Effect = new(diag.None)
-		w.report(problem)
+		return []diag.Problem{problem}
 	}
+	return panics
 }
 
 // needsSubset reports whether a route depends on the hosts with some labels. An aggregate cluster has other members, and a

@@ -19,23 +19,44 @@ func finding(r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, 
 	if !grpcApplies && (!r.rule.Departs || r.grpcAlone()) && envoy == diag.None && grpc != diag.None {
 		return found{}, false
 	}
-	file := fileOf(c, r.Path)
-	severity, set := o.level(file, r.Rule)
-	if !set {
-		severity = severityOf(r, o.Clients)
-	}
-	if severity == diag.Off {
-		return found{}, false
-	}
 	f := diag.Finding{
-		Rule: r.Rule, Severity: severity, File: file, Span: r.Span, Resource: c.Resource.Name,
+		Rule: r.Rule, Severity: severityOf(r, o.Clients), File: fileOf(c, r.Path), Span: r.Span, Resource: c.Resource.Name,
 		Path: r.Path, Message: r.Message, Hint: r.Hint, Clients: r.outcomes, Meant: r.Meant.From(r.Path),
 		RemovedAPI: r.RemovedAPI || slices.Contains(removedAPIRules, r.Rule), MissingCluster: r.MissingCluster, Misread: r.Misread,
 	}
+	if f.Severity < diag.Error && r.failsRequestsOf(o.Clients, grpcApplies) {
+		f.Severity, f.FailsRequests = diag.Error, true
+	}
+	if level, isSet := o.level(f.File, f.Rule); isSet {
+		f.Severity = AtLevel(&f, level, o.Clients)
+	}
+	if f.Severity == diag.Off {
+		return found{}, false
+	}
+
 	if !f.Span.IsKnown() && f.Path != nil {
 		f.Span = finder.Span(f.Path)
 	}
 	return found{f, r.around || c.Resource.NamedBy != nil || aboutSurroundings(f.Path)}, true
+}
+
+// AtLevel returns the severity of a finding whose rule was given a level. The level does not raise a finding that affects only
+// another client, unless the rule can never affect a selected one: the user then asks about that other client.
+func AtLevel(f *diag.Finding, level diag.Severity, clients []diag.Client) diag.Severity {
+	clients = selected(clients)
+	canAffect := func(client diag.Client) bool { return lint.Lookup(f.Rule).Effects[client].Strongest() != diag.None }
+	if coverage.ConcernsOtherClient(f, clients) && slices.ContainsFunc(clients, canAffect) {
+		return min(level, f.Severity)
+	}
+	return level
+}
+
+// selected applies the default of Options.Clients.
+func selected(clients []diag.Client) []diag.Client {
+	if len(clients) == 0 {
+		return diag.Clients[:diag.Envoy+1]
+	}
+	return clients
 }
 
 // removedAPIRules report only what earlier versions of Envoy accepted.
@@ -59,11 +80,8 @@ var lostTextRules = []string{"unknown-field", "enum-name-unknown", "duplicate-ke
 
 // severityOf is the severity for the selected clients: the strongest of those that each of them gives.
 func severityOf(r *ruled, clients []diag.Client) diag.Severity {
-	if len(clients) == 0 {
-		clients = diag.Clients[:diag.Envoy+1]
-	}
 	severity := diag.Info
-	for _, client := range clients {
+	for _, client := range selected(clients) {
 		severity = max(severity, severityFor(r, client))
 	}
 	return severity

@@ -3,6 +3,7 @@ package validate
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -65,7 +66,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	var decisive decisiveProblems
 	var scoped scopedProblems
 	var ignored ignoredWeights
-	var outage outages
+	isSpare := sync.OnceValue(func() bool { return mayBeSpare(c) })
 	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
 		problem, ok := rules.apply(p)
 		if !ok {
@@ -77,7 +78,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		if o.verdictsOnly {
 			return
 		}
-		outage.consider(c, &problem)
+		problem.FailsRequests = problem.failsRequestsOf(o.Clients, grpcApplies) && !isSpare()
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}
@@ -85,7 +86,6 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	subjects := decisive.subjects(r)
 	for client := range subjects {
 		subjects[client].IgnoredWeights = ignored[client]
-		subjects[client].Outage = outage[client]
 	}
 	scoped.describe(&subjects[diag.Envoy], c, finder)
 	out := Resource{

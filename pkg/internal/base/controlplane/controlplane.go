@@ -38,7 +38,12 @@ type Placeholder struct {
 	Reason string
 	// Policies lists, for kubectl, the other kinds of object that can cause it without affecting the route's status.
 	Policies string
+	// MayBeMeant is set if a healthy system has it too, as for a Service that is scaled to zero.
+	MayBeMeant bool
 }
+
+// NoRouteCluster has no hosts. Envoy Gateway gives it the connections of a TCP or TLS listener to which no route is attached.
+const NoRouteCluster = "EmptyCluster"
 
 // Preset is what a control plane expects of its clients. Most fields correspond to those of xds.Preset.
 type Preset struct {
@@ -87,8 +92,11 @@ var (
 		MonitoringStats:    []string{"eg-ready-http", "eg-stats-http"},
 		PlaceholderCluster: "invalid-backend-cluster",
 		PlaceholderStatuses: map[uint32]Placeholder{
-			500: {"an invalid backend, filter or policy", "securitypolicy,backendtrafficpolicy,clienttrafficpolicy,envoyextensionpolicy"},
-			503: {Reason: "a backend without endpoints"},
+			500: {
+				Reason:   "an invalid backend, filter or policy",
+				Policies: "securitypolicy,backendtrafficpolicy,clienttrafficpolicy,envoyextensionpolicy",
+			},
+			503: {Reason: "a backend without endpoints", MayBeMeant: true},
 		},
 		Namespace:    "envoy-gateway-system",
 		RouteKind:    "HTTPRoute",

@@ -247,7 +247,7 @@ func (o *createOptions) validation(cmd *cobra.Command, env *console.Process) (va
 func (o *createOptions) report(env *console.Process, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
 	failed := false
 	for _, f := range findings {
-		failed = failed || f.Severity == diag.Error
+		failed = failed || f.IsInvalid()
 		path := ""
 		if len(f.Path) > 0 {
 			path = cmp.Or(c.origins[rewrite.EndpointAt(assignment, f.Path)], f.Path.String()) + ": "

@@ -143,10 +143,12 @@ func (r *fetchRun) checkHeld(c *source.Client, s *source.Snapshot, needsVerdict,
 	}
 	v.Coverage = coverage.WithUnread(v.Coverage, s.UnreadTypes())
 
-	isOverruled := r.printsStatus(c) && v.Count(diag.Error) > 0
+	isOverruled := r.printsStatus(c) && slices.ContainsFunc(v.Findings, func(f diag.Finding) bool { return f.IsInvalid() })
 	if isOverruled { // the table has the client's own verdict, and not every client is grpc-go
 		for i := range v.Findings {
-			v.Findings[i].Severity = min(v.Findings[i].Severity, diag.Warning)
+			if f := &v.Findings[i]; f.IsInvalid() {
+				f.Severity = diag.Warning
+			}
 		}
 		r.say.Note("this client has accepted the assignments, so their errors count as warnings")
 	}

@@ -31,6 +31,7 @@ type Baseline struct {
 
 	dir     string // absolute directory of the file
 	anyFile bool   // the names of files are no part of the identity
+	isExact bool   // the severity is a part of it
 }
 
 // Entry identifies one finding. It has no line and no message, so that it survives edits and new releases of edsctl.
@@ -56,9 +57,9 @@ func New(name string, findings []diag.Finding, source Source) *Baseline {
 }
 
 // Covered reports, for each finding in the new version of an input, whether a baseline of the old version would cover it. The
-// files of the two versions may have different names.
+// files of the two versions may have different names. A warning that has become an error is not covered.
 func Covered(before, after []diag.Finding, oldSource, newSource Source) []bool {
-	b := &Baseline{anyFile: true}
+	b := &Baseline{anyFile: true, isExact: true}
 	b.Findings = b.entries(before, oldSource)
 	covered, _ := b.match(after, newSource)
 	return covered
@@ -148,14 +149,14 @@ func (b *Baseline) match(findings []diag.Finding, source Source) (covered []bool
 	entries := b.entries(findings, source)
 	covered = make([]bool, len(findings))
 	for i, e := range entries {
-		covered[i] = take(exact, e)
+		covered[i] = b.take(exact, e, &findings[i])
 	}
 	remaining = map[Entry]int{}
 	for e, n := range exact {
 		remaining[e.withoutIndexes()] += n
 	}
 	for i, e := range entries {
-		covered[i] = covered[i] || take(remaining, e.withoutIndexes())
+		covered[i] = covered[i] || b.take(remaining, e.withoutIndexes(), &findings[i])
 	}
 	return covered, remaining
 }
@@ -169,15 +170,31 @@ func uncovered(findings []diag.Finding, covered []bool) (fresh []diag.Finding) {
 	return fresh
 }
 
-func take(counts map[Entry]int, e Entry) bool {
-	if counts[e] == 0 {
-		e.Subject = ""
+// take uses up an entry that covers the finding f, whose own entry is e.
+func (b *Baseline) take(counts map[Entry]int, e Entry, f *diag.Finding) bool {
+	for _, severity := range b.severitiesFor(f) {
+		for _, subject := range []string{e.Subject, ""} {
+			candidate := e
+			candidate.Severity, candidate.Subject = severity.String(), subject
+			if counts[candidate] > 0 {
+				counts[candidate]--
+				return true
+			}
+		}
 	}
-	if counts[e] == 0 {
-		return false
+	return false
+}
+
+// severitiesFor returns those of the entries that can cover a finding, its own first. An info does not cover an outage: it
+// recorded what another client would do, and so must not hide the day on which the selected one fails.
+func (b *Baseline) severitiesFor(f *diag.Finding) []diag.Severity {
+	switch {
+	case b.isExact:
+		return []diag.Severity{f.Severity}
+	case f.FailsRequests:
+		return []diag.Severity{f.Severity, diag.Error, diag.Warning}
 	}
-	counts[e]--
-	return true
+	return []diag.Severity{f.Severity, diag.Error, diag.Warning, diag.Info}
 }
 
 func (b *Baseline) entries(findings []diag.Finding, source Source) []Entry {

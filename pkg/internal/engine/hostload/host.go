@@ -32,6 +32,11 @@ func HostsOf(r *eds.Resource) (hosts []Host) {
 	return hosts
 }
 
+// IsEmptyOrDrained reports whether an assignment has no host that is meant to serve.
+func IsEmptyOrDrained(r *eds.Resource) bool {
+	return !slices.ContainsFunc(HostsOf(r), func(h Host) bool { return h.GetHealthStatus() != corev3.HealthStatus_DRAINING })
+}
+
 // HostAt returns the host at the OldPath or NewPath of a change, or the zero value.
 func HostAt(r *eds.Resource, endpointPath string) Host {
 	var g, i int

@@ -232,7 +232,7 @@ func misfitsOf(f *File) (misfits []string) {
 	linkRoots([]*File{linked})
 	for _, finding := range linked.Report().Findings {
 		isMissing := finding.Rule == "config-path-not-found" || finding.Rule == "route-cluster-unknown"
-		if isMissing || finding.Severity == diag.Error {
+		if isMissing || finding.IsInvalid() {
 			misfits = append(misfits, finding.File+": "+finding.Message)
 		}
 	}

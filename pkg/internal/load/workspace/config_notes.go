@@ -30,7 +30,7 @@ func ConfigNotes(f *File) diag.Notes {
 	var notes diag.Notes
 	positions := map[string]int{} // of each file's note
 	for _, finding := range report.Findings {
-		isError := finding.Severity == diag.Error || forGRPC && obstacle.FailsCalls(&finding)
+		isError := finding.IsInvalid() || forGRPC && obstacle.FailsCalls(&finding)
 		if !isError || admindump.IsStateRule(finding.Rule) {
 			continue
 		}

@@ -43,7 +43,7 @@ func (w *Workspace) Findings(f *File) (findings []diag.Finding) {
 			levels = f.Profile.Validation.RuleLevels
 		}
 		if level, set := levels[finding.Rule]; set {
-			finding.Severity = level
+			finding.Severity = validate.AtLevel(&finding, level, f.Profile.Validation.Clients)
 		}
 		if finding.Severity != diag.Off {
 			findings = append(findings, finding)

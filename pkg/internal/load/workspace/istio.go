@@ -237,13 +237,13 @@ func (f *File) addMeshFindings(report *validate.Report, problems []istio.Problem
 	}
 }
 
-// checkGenerated validates what istiod generated. It keeps only the errors, which an EnvoyFilter can cause: the user cannot act on
-// the other findings.
+// checkGenerated validates what istiod generated. It keeps only what is invalid, which an EnvoyFilter can cause. Outages are
+// reported at the objects, and the user cannot act on the other findings.
 func (f *File) checkGenerated() validate.Report {
 	options := f.Profile.Validation
 	options.Deployments, options.MaxFindings = f.Deployments, 0
 	report := validate.RunFile(f.File, options)
-	report.Findings = slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity < diag.Error })
+	report.Findings = slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return !f.IsInvalid() })
 	for i := range report.Findings {
 		report.Findings[i].Span = diag.Span{}
 	}

@@ -83,9 +83,6 @@ type Subject struct {
 	OwnIsAboutCluster bool
 	Sibling           Sibling
 	IgnoredWeights    IgnoredWeights
-	// Outage is the rule whose finding says that the client can use none of the assignment's hosts, or "". It is not set for
-	// hosts that are out of service on purpose, nor for an idle cluster or a member of an aggregate cluster.
-	Outage string
 	// IsState is set if the entry only carries a fact about a running client.
 	IsState bool
 }

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 )
@@ -34,6 +35,13 @@ func (c *Chain) otherProxy() (kind string, clusters []string) {
 		}
 	}
 	return "", nil
+}
+
+// LeadsUpstream reports whether a filter, which may be nil, is one of otherProxies, and gives its clients' traffic to the cluster
+// that is named at a path.
+func LeadsUpstream(filter proto.Message, at diag.Path) bool {
+	isSideField := func(s diag.Step) bool { return slices.Contains(sideFields, s.Name) }
+	return otherProxies[string(proto.MessageName(filter).Name())] != "" && !slices.ContainsFunc(at, isSideField)
 }
 
 func upstreamsOf(proxy proto.Message) (clusters []string) {

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 )
 
@@ -29,22 +31,33 @@ func (d *Deployment) maySendRequests(cluster string) bool {
 	return d.otherRequests().toAnyCluster || d.otherRequests().clusters[cluster]
 }
 
-// MayBeIdle reports whether the input has the routes of a cluster's proxies, and no route or filter gives it requests. That is
-// enough to doubt an outage, but not to waive a limit, because a script may complete the routes. d may be nil.
-func (d *Deployment) MayBeIdle(cluster string) bool {
-	if d == nil {
-		return false
+// FilterNeeds reports whether a filter refuses requests unless a cluster answers its calls.
+func (d *Deployment) FilterNeeds(cluster string) bool {
+	d.routing.findNeeded.Do(func() { d.routing.needed = neededByFilters(d.Chains()) })
+	return d.routing.needed[cluster]
+}
+
+func neededByFilters(chains []*Chain) map[string]bool {
+	needed := map[string]bool{}
+	add := func(config *anypb.Any) {
+		if filter := envoyapi.Settings(config); clusterref.FailsClosed(filter) {
+			for _, reference := range clusterref.Within(filter) {
+				needed[reference.Cluster] = true
+			}
+		}
 	}
 
-	showsRoutes := func(user *Deployment) bool {
-		return len(user.Senders(cluster)) > 0 || user.Bootstrap != nil && user.HasAllSenders()
+	for _, c := range chains {
+		for _, f := range c.Filters.GetFilters() {
+			add(f.GetTypedConfig())
+		}
+		for _, f := range c.HTTP.GetHttpFilters() {
+			if !f.GetDisabled() {
+				add(f.GetTypedConfig())
+			}
+		}
 	}
-	mayUse := func(user *Deployment) bool {
-		isRouted := slices.ContainsFunc(user.Senders(cluster), Sender.MayHaveWeight)
-		return isRouted || user.HasUnknownRoutes() || user.otherRequests().clusters[cluster]
-	}
-	users := d.UsersOf(cluster)
-	return slices.ContainsFunc(users, showsRoutes) && !slices.ContainsFunc(users, mayUse)
+	return needed
 }
 
 func (d *Deployment) otherRequests() otherRequests {

@@ -81,6 +81,9 @@ type routing struct {
 	findCalls sync.Once
 	calls     calls
 
+	findNeeded sync.Once
+	needed     map[string]bool
+
 	identify   sync.Once
 	controller *controlplane.Plane
 }

@@ -117,9 +117,9 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return Warning
 	case admindump.IsStateRule(f.Rule), running && (effect >= diag.Reject || !d.asksAboutSetting(f)):
 		return ""
-	case f.Severity == diag.Error:
+	case f.IsInvalid():
 		return NotApplied
-	case f.Severity == diag.Warning && (effect >= diag.Rewrite || isAdviceOnFile):
+	case f.Severity >= diag.Warning && (effect >= diag.Rewrite || isAdviceOnFile):
 		return Warning
 	}
 	return ""
@@ -234,7 +234,7 @@ func (d *diagnosis) describeFinding(f *diag.Finding, effect Effect) Cause {
 	}
 
 	outcome := f.Clients[d.Client]
-	if f.Severity == diag.Error && (effect == NotApplied || plays(f.Rule, stopsGRPCCalls)) {
+	if f.IsInvalid() && (effect == NotApplied || plays(f.Rule, stopsGRPCCalls)) {
 		verb := cmp.Or(map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], "does not fully apply")
 		if len(d.proxies) > 0 && outcome.Effect == diag.Reject { // the file may never have been deployed
 			verb = "would reject"

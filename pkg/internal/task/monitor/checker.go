@@ -204,8 +204,7 @@ func (c *Checker) sibling(name string) coverage.Sibling {
 
 // hasErrors reports whether the latest report on an assignment has an error, which may be that of a sibling that is not shown.
 func (c *Checker) hasErrors(name string) bool {
-	r := c.reports[name]
-	return r.Count(diag.Error) > 0
+	return slices.ContainsFunc(c.reports[name].Findings, func(f diag.Finding) bool { return f.IsInvalid() })
 }
 
 func isRejection(v diag.Verdict) bool { return v.Kind == diag.Rejected || v.Kind == diag.Crashes }

@@ -31,7 +31,7 @@ func (p *Problems) Add(ev Event) {
 
 	if ev.Report != nil {
 		for _, f := range ev.Report.Findings {
-			if f.Severity == diag.Error { // warnings have events of their own
+			if f.IsInvalid() { // warnings and outages have events of their own
 				p.findings = append(p.findings, f)
 			}
 		}

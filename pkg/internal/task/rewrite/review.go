@@ -31,7 +31,7 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	default:
 		elsewhere := where(f.originalReport().Findings, func(x diag.Finding) bool { return f.isElsewhere(&x, after) })
 		// The effects name an error in the bootstrap's own settings, but not one in another cluster.
-		inOtherCluster := func(x diag.Finding) bool { return x.Severity == diag.Error && x.File == f.Name && !inBootstrap(&x) }
+		inOtherCluster := func(x diag.Finding) bool { return x.IsInvalid() && x.File == f.Name && !inBootstrap(&x) }
 		if i := slices.IndexFunc(elsewhere, inOtherCluster); i >= 0 {
 			findings = append(findings, elsewhere[i])
 		}
@@ -55,7 +55,7 @@ func (f *File) newWarnings(after *eds.File, report *validate.Report) []diag.Find
 
 	added := warnings.increasedSince(countWarnings(f.originalReport()))
 	return filter(report, func(x diag.Finding) bool {
-		if x.Severity != diag.Warning {
+		if !isWarning(&x) {
 			return false
 		}
 		// If the rule's total has not grown, the resource was only renamed.
@@ -72,7 +72,7 @@ func (f *File) Remaining(earlier []diag.Finding, after *eds.File) []diag.Finding
 
 	known := countWarnings(&validate.Report{Findings: earlier})
 	report := f.validate(after)
-	return filter(&report, func(x diag.Finding) bool { return x.Severity == diag.Warning && known[key{x.Resource, x.Rule}] > 0 })
+	return filter(&report, func(x diag.Finding) bool { return isWarning(&x) && known[key{x.Resource, x.Rule}] > 0 })
 }
 
 // isElsewhere reports whether an old finding is in a neighbour, or in a part of a bootstrap outside the edited clusters.
@@ -91,6 +91,9 @@ func (f *File) isElsewhere(x *diag.Finding, after *eds.File) bool {
 	was, now := slices.IndexFunc(f.Resources, isSubject), slices.IndexFunc(after.Resources, isSubject)
 	return was >= 0 && now >= 0 && proto.Equal(f.Resources[was].Assignment, after.Resources[now].Assignment)
 }
+
+// isWarning includes an outage, because a file that fails requests is valid, and may be repaired in steps.
+func isWarning(x *diag.Finding) bool { return x.Severity >= diag.Warning && !x.IsInvalid() }
 
 func inBootstrap(x *diag.Finding) bool { return len(x.Path) > 0 && x.Path[0].Name == "bootstrap" }
 
@@ -121,7 +124,7 @@ func (c counts) increasedSince(before counts) counts {
 func (f *File) countErrors(r *validate.Report) counts {
 	c := counts{}
 	for _, finding := range r.Findings {
-		if finding.Severity == diag.Error {
+		if finding.IsInvalid() {
 			c[key{finding.Resource, finding.Rule}]++
 		}
 	}
@@ -132,7 +135,7 @@ func (f *File) countErrors(r *validate.Report) counts {
 func countWarnings(r *validate.Report) counts {
 	c := counts{}
 	for _, finding := range r.Findings {
-		if finding.Severity == diag.Warning {
+		if isWarning(&finding) {
 			c[key{finding.Resource, finding.Rule}]++
 			c[key{rule: finding.Rule}]++
 		}

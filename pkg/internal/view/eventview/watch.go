@@ -205,7 +205,7 @@ func (l *WatchLine) text(p layout.Palette) string {
 
 func (l *WatchLine) errors(p layout.Palette) (texts []string) {
 	for _, f := range l.findings() {
-		if f.Severity != diag.Error {
+		if !f.IsInvalid() {
 			continue
 		}
 		text := p.Severity(f.Severity)

@@ -3,6 +3,7 @@ package rulesview
 import (
 	"cmp"
 	"io"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
@@ -133,8 +134,10 @@ func severityInWords(r *lint.Rule) string {
 		text = "not reported for Envoy"
 	}
 
-	switch effect := r.Effects[diag.GRPC].Strongest(); {
-	case effect >= diag.Reject && r.Severity < diag.Error:
+	effect := r.Effects[diag.GRPC].Strongest()
+	failsCalls := effect == diag.Drop && strings.HasPrefix(r.ID, "grpc-") // the rules for both clients lose only some hosts
+	switch {
+	case (effect >= diag.Reject || failsCalls) && r.Severity < diag.Error:
 		text += "; error with --client grpc"
 	case effect > diag.None && r.Severity < diag.Warning:
 		text += "; warning with --client grpc"

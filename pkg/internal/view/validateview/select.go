@@ -104,10 +104,10 @@ func (v *Validation) forPeople(o layout.Options) ([]*diag.Finding, omissions) {
 	return kept, omitted
 }
 
-// ShownWarnings returns the warnings that the text of a report has.
+// ShownWarnings returns the warnings and outages that the text of a report has.
 func ShownWarnings(v *Validation, o layout.Options) []*diag.Finding {
 	shown, _ := v.forPeople(o)
-	return slices.DeleteFunc(shown, func(f *diag.Finding) bool { return f.Severity != diag.Warning })
+	return slices.DeleteFunc(shown, func(f *diag.Finding) bool { return f.Severity < diag.Warning || f.IsInvalid() })
 }
 
 // minorRules are about what works as it was meant to, with their usual severity. A higher one means that the user asked for the

@@ -8,7 +8,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -79,38 +78,11 @@ func (v *Validation) summary(omitted omissions) layout.Spans {
 
 	text := layout.Plain(v.checked() + ": " + found + ".")
 	text = append(text, v.closingVerdicts()...)
-	for _, client := range v.Clients {
-		text = append(text, v.outage(client)...)
-	}
 
 	if n := v.countFixable(); n > 0 {
 		text = append(text, layout.Span{Text: " --fix can repair " + escape.Count(n, "finding") + "."})
 	}
 	return append(text, v.howToShow(omitted)...)
-}
-
-// outage names the assignments that a client accepts, although it can use none of their hosts. It follows the findings, so a
-// rule that is off or ignored stays silent.
-func (v *Validation) outage(client diag.Client) layout.Spans {
-	var names []string
-	for i := range v.Findings {
-		f := &v.Findings[i]
-		if f.ResourceIndex < 0 || f.ResourceIndex >= len(v.Resources) {
-			continue
-		}
-
-		r := &v.Resources[f.ResourceIndex]
-		isAccepted := r.Verdicts[client].Kind == diag.Accept && !r.Subjects[client].Unselected
-		if isAccepted && f.Rule == r.Subjects[client].Outage {
-			names = append(names, escape.Line(report.Shortened(r.Name, report.MaxName)))
-		}
-	}
-	if len(names) == 0 {
-		return nil
-	}
-
-	const format = " %s fails requests to %s, because it finds no usable endpoint."
-	return layout.Plain(fmt.Sprintf(format, report.ClientTitle(client.String()), phrase.Names(grouping.Distinct(names))))
 }
 
 // howToShow names the flags that show the omitted findings.

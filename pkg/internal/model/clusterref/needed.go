@@ -1,0 +1,29 @@
+package clusterref
+
+import (
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	authzv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ext_authz/v3"
+	procv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ext_proc/v3"
+	"google.golang.org/protobuf/proto"
+)
+
+// FailsClosed reports whether a filter, which may be nil, is known to refuse every request if its service does not answer.
+func FailsClosed(filter proto.Message) bool {
+	if f, ok := filter.(interface {
+		GetFilterEnabled() *corev3.RuntimeFractionalPercent
+	}); ok && f.GetFilterEnabled() != nil {
+		return false
+	}
+
+	switch f := filter.(type) {
+	case *authzv3.ExtAuthz:
+		return !f.GetFailureModeAllow() && !f.GetShadowMode() && f.GetFilterEnabledMetadata() == nil
+	case *procv3.ExternalProcessor:
+		return !f.GetFailureModeAllow() && !f.GetObservabilityMode()
+	case interface{ GetFailureModeAllow() bool }:
+		return !f.GetFailureModeAllow()
+	case interface{ GetFailureModeDeny() bool }:
+		return f.GetFailureModeDeny()
+	}
+	return false
+}
