@@ -17,6 +17,12 @@ import (
 //
 // Values that cannot be decoded are left out of m and returned as problems. The error is for text that cannot be parsed.
 func (l *Loader) Unmarshal(src []byte, m proto.Message) ([]diag.Problem, error) {
+	problems, err := l.UnmarshalStrictly(src, m)
+	return slices.DeleteFunc(problems, func(p diag.Problem) bool { return !decode.IsFatal(p.Rule) }), err
+}
+
+// UnmarshalStrictly is Unmarshal, but also returns unknown fields and enum names as problems.
+func (l *Loader) UnmarshalStrictly(src []byte, m proto.Message) ([]diag.Problem, error) {
 	doc, err := l.firstDocument(src)
 	if err != nil {
 		return nil, err
@@ -24,7 +30,7 @@ func (l *Loader) Unmarshal(src []byte, m proto.Message) ([]diag.Problem, error) 
 	d := (&reader{Loader: l}).newDecoder(decode.Location{Root: string(proto.MessageName(m))})
 	d.IsCustomType = nil // the caller needs to know of every value that is left out
 	d.Decode(doc.Root, m)
-	return slices.DeleteFunc(d.Problems, func(p diag.Problem) bool { return !decode.IsFatal(p.Rule) }), nil
+	return slices.DeleteFunc(d.Problems, func(p diag.Problem) bool { return !decode.RefusesBootstrap(p) }), nil
 }
 
 func (l *Loader) firstDocument(src []byte) (*document.Document, error) {

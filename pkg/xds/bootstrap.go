@@ -18,10 +18,12 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // Bootstrap is what an xDS client needs from a bootstrap file: its identity, the server and the credentials.
@@ -30,7 +32,7 @@ type Bootstrap struct {
 	NodeOnce  bool
 	Target    string // empty if the file names no server
 	Plaintext bool
-	CACert    string
+	CACert    string // of a gRPC client; that of an Envoy is in TLS
 	Cert, Key string
 	SNI       string
 	Authority string
@@ -49,9 +51,10 @@ type Bootstrap struct {
 	// HasListenerTemplate is set if a gRPC client asks for a listener under another name than that of its target.
 	HasListenerTemplate bool
 
-	// TLS and RawToken are the values for the Dial fields of the same names.
-	TLS      *tlsv3.CommonTlsContext
-	RawToken bool
+	// TLS, Unchecked and RawToken are the values for the Dial fields of the same names.
+	TLS       *tlsv3.CommonTlsContext
+	Unchecked string
+	RawToken  bool
 	// ServerCluster is the cluster of the management server. Envoy sends its name as the host unless Authority is set.
 	ServerCluster string
 	// Version is V2 if only an Envoy that speaks v2 can read the server's cluster, and otherwise empty.
@@ -77,7 +80,7 @@ func ReadBootstrap(data []byte) (*Bootstrap, error) {
 		return nil, errors.New("not a bootstrap: it is not a mapping")
 	}
 	config := &bootstrapv3.Bootstrap{}
-	problems, err := eds.NewLoader(eds.Options{}).Unmarshal(data, config)
+	problems, err := eds.NewLoader(eds.Options{}).UnmarshalStrictly(data, config)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +92,7 @@ func ReadBootstrap(data []byte) (*Bootstrap, error) {
 	case config.GetStaticResources() == nil && config.GetDynamicResources() == nil && b.Node == nil:
 		err = errors.New("not a bootstrap: expected node, static_resources, dynamic_resources or xds_servers")
 	default:
-		b.readEnvoy(config, root)
+		b.readEnvoy(config, root, problems)
 	}
 	if err != nil {
 		return nil, err
@@ -97,6 +100,7 @@ func ReadBootstrap(data []byte) (*Bootstrap, error) {
 	server := fmt.Sprintf("static_resources.clusters[%d].", slices.Index(b.StaticClusters, b.ServerCluster))
 	for _, p := range problems {
 		switch path := p.Path.String(); {
+		case !decode.IsFatal(p.Rule):
 		case strings.HasPrefix(path, "node"):
 			return nil, fmt.Errorf("line %d: node: %s", p.Span.Start.Line, p.Message)
 		case strings.HasPrefix(path, "dynamic_resources"), strings.HasPrefix(path, server):
@@ -108,7 +112,7 @@ func ReadBootstrap(data []byte) (*Bootstrap, error) {
 }
 
 // readEnvoy finds the main management server.
-func (b *Bootstrap) readEnvoy(config *bootstrapv3.Bootstrap, root map[string]any) {
+func (b *Bootstrap) readEnvoy(config *bootstrapv3.Bootstrap, root map[string]any, problems []diag.Problem) {
 	static, dynamic := config.GetStaticResources(), config.GetDynamicResources()
 	list := subs.FromBootstrap(config, static.GetClusters())
 	for _, c := range static.GetClusters() {
@@ -127,6 +131,7 @@ func (b *Bootstrap) readEnvoy(config *bootstrapv3.Bootstrap, root map[string]any
 		b.Service = ServiceADS
 	}
 	if b.readSource(source); b.Target != "" {
+		b.Unchecked = lostSetting(problems, ".channel_credentials.")
 		return
 	}
 	i := slices.Index(b.StaticClusters, b.ServerCluster)
@@ -134,7 +139,24 @@ func (b *Bootstrap) readEnvoy(config *bootstrapv3.Bootstrap, root map[string]any
 		b.notef("the management server's cluster %q is not among the static clusters", b.ServerCluster)
 		return
 	}
+
+	b.Unchecked = cmp.Or(
+		lostSetting(problems, fmt.Sprintf("static_resources.clusters[%d].transport_socket", i)),
+		lostSetting(problems, "static_resources.secrets", ".validation_context."),
+	)
 	b.readServerCluster(static.GetClusters()[i], untypedCluster(root, i), static.GetSecrets())
+}
+
+// lostSetting describes the first unknown or invalid field whose path has all the parts, or returns "". It may be a misspelt pin.
+func lostSetting(problems []diag.Problem, parts ...string) string {
+	for _, p := range problems {
+		path := p.Path.String()
+		isOldContext := p.Rule == "any-type-unknown" && !strings.Contains(path, "tls_context") // readServerCluster decodes it again
+		if !isOldContext && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(path, part) }) {
+			return "the unknown or invalid field " + path // the message may quote a key
+		}
+	}
+	return ""
 }
 
 func (b *Bootstrap) readSource(source *corev3.ApiConfigSource) {
@@ -214,7 +236,7 @@ func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]a
 	}
 	host := firstOf(subs.Hosts(c))
 	oldHosts, _ := untyped["hosts"].([]any)
-	if address := new(corev3.Address); host.Target == "" && decodeUntyped(firstOf(oldHosts), address) {
+	if address := new(corev3.Address); host.Target == "" && b.decodeOld(firstOf(oldHosts), address) {
 		host = subs.Host{Target: subs.Target(address), Socket: subs.Socket(c, nil, nil)}
 		b.Version = V2
 	}
@@ -225,16 +247,20 @@ func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]a
 
 	upstream, config := &tlsv3.UpstreamTlsContext{}, host.Socket.GetTypedConfig()
 	switch {
-	case config.UnmarshalTo(upstream) == nil, decodeUntyped(untyped["tls_context"], upstream):
+	case config.UnmarshalTo(upstream) == nil, b.decodeOld(untyped["tls_context"], upstream):
 	case host.Socket == nil:
 		b.Plaintext = true
 		return
 	case strings.HasSuffix(config.GetTypeUrl(), ".UpstreamTlsContext") || strings.HasSuffix(host.Socket.GetName(), "tls"):
 		// The decoder skips types of older API versions, whose fields have the same names.
 		fields, _ := untyped["transport_socket"].(map[string]any)
-		decodeUntyped(fields["typed_config"], upstream)
+		settings, _ := fields["typed_config"].(map[string]any)
+		delete(settings, "@type")
+		if config != nil && (settings == nil || !b.decodeOld(settings, upstream)) {
+			b.Unchecked = "the type " + config.GetTypeUrl()
+		}
 	default:
-		b.notef("edsctl does not support the management server's transport socket %q, and takes it for TLS", host.Socket.GetName())
+		b.Unchecked = fmt.Sprintf("the transport socket %q", host.Socket.GetName())
 	}
 	b.SNI = upstream.GetSni()
 	b.readTLS(upstream.GetCommonTlsContext(), secrets)
@@ -260,29 +286,40 @@ func sentSNI(upstream *tlsv3.UpstreamTlsContext, host subs.Host) string {
 
 // readTLS resolves references to static secrets. SDS files are read later, for every connection.
 func (b *Bootstrap) readTLS(common *tlsv3.CommonTlsContext, secrets []*tlsv3.Secret) {
-	static := func(ref *tlsv3.SdsSecretConfig, what, flags string) *tlsv3.Secret {
-		if ref == nil || sdsPath(ref) != "" {
-			return nil
-		}
+	static := func(ref *tlsv3.SdsSecretConfig) *tlsv3.Secret {
 		for _, s := range secrets {
-			if ref.GetSdsConfig() == nil && s.GetName() == ref.GetName() {
+			if ref != nil && ref.GetSdsConfig() == nil && s.GetName() == ref.GetName() {
 				return s
 			}
 		}
-		b.notef("the %s comes from an SDS server, which edsctl does not query: give it with %s", what, flags)
 		return nil
 	}
-	if s := static(firstOf(common.GetTlsCertificateSdsSecretConfigs()), "client certificate", "--cert and --key"); s != nil {
-		common.TlsCertificates = []*tlsv3.TlsCertificate{s.GetTlsCertificate()}
+
+	switch ref := firstOf(common.GetTlsCertificateSdsSecretConfigs()); {
+	case static(ref) != nil:
+		common.TlsCertificates = []*tlsv3.TlsCertificate{static(ref).GetTlsCertificate()}
+	case ref != nil && sdsPath(ref) == "":
+		b.notef("the client certificate comes from an SDS server, which edsctl does not query: give it with --cert and --key")
 	}
-	validation, ref := validationOf(common)
-	if s := static(ref, "CA certificate", "--cacert"); s != nil {
-		proto.Merge(validation, s.GetValidationContext())
+
+	if hasCAProvider(common) {
+		b.Unchecked = "a certificate provider"
+	}
+	if validation, ref := validationOf(common); static(ref).GetValidationContext() != nil {
+		proto.Merge(validation, static(ref).GetValidationContext())
 		common.ValidationContextType = &tlsv3.CommonTlsContext_ValidationContext{ValidationContext: validation}
 	}
-	b.TLS, b.CACert = common, validation.GetTrustedCa().GetFilename()
+
+	b.TLS = common
 	pair := firstOf(common.GetTlsCertificates())
 	b.Cert, b.Key = pair.GetCertificateChain().GetFilename(), pair.GetPrivateKey().GetFilename()
+}
+
+//nolint:staticcheck // the fields are deprecated, but a bootstrap can still have them
+func hasCAProvider(c *tlsv3.CommonTlsContext) bool {
+	combined := c.GetCombinedValidationContext()
+	return cmp.Or(c.GetValidationContextCertificateProvider(), combined.GetValidationContextCertificateProvider()) != nil ||
+		cmp.Or(c.GetValidationContextCertificateProviderInstance(), combined.GetValidationContextCertificateProviderInstance()) != nil
 }
 
 // untypedCluster returns the fields of the static cluster with index i as they are written, or nil.
@@ -296,13 +333,14 @@ func untypedCluster(root map[string]any, i int) map[string]any {
 	return cluster
 }
 
-// decodeUntyped decodes a value of eds.Untyped into m, and reports whether there was one.
-func decodeUntyped(value any, m proto.Message) bool {
+// decodeOld decodes a value of eds.Untyped that is written for an older API into m, and reports whether there was one.
+func (b *Bootstrap) decodeOld(value any, m proto.Message) bool {
 	data, err := json.Marshal(value)
 	if value == nil || err != nil {
 		return false
 	}
-	_, err = eds.NewLoader(eds.Options{}).Unmarshal(data, m)
+	problems, err := eds.NewLoader(eds.Options{}).UnmarshalStrictly(data, m)
+	b.Unchecked = cmp.Or(b.Unchecked, lostSetting(problems))
 	return err == nil
 }
 

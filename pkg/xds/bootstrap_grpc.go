@@ -20,6 +20,7 @@ type grpcCredentials struct {
 		Cert      string `json:"certificate_file"`
 		Key       string `json:"private_key_file"`
 		TokenFile string `json:"jwt_token_file"`
+		Bundles   string `json:"spiffe_trust_bundle_map_file"`
 	} `json:"config"`
 }
 
@@ -67,6 +68,9 @@ func (b *Bootstrap) readChannelCreds(creds []grpcCredentials) error {
 			b.notef("channel_creds google_default: give an access token with --bearer-token-file")
 		case "tls":
 			b.CACert, b.Cert, b.Key = c.Config.CACert, c.Config.Cert, c.Config.Key
+			if c.Config.Bundles != "" { // it takes the place of the CA
+				b.CACert, b.Unchecked = "", "spiffe_trust_bundle_map_file"
+			}
 		default:
 			continue
 		}

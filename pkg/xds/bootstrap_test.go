@@ -49,7 +49,7 @@ static_resources:
   - {name: fixed, type: EDS, eds_cluster_config: {service_name: svc, eds_config: {ads: {}}}}
 `,
 			want: Bootstrap{
-				Node: node, NodeOnce: true, Target: "cp.example:443", CACert: "ca.pem", Cert: "c.pem", Key: "k.pem", SNI: "sni.example", Authority: "cp.example",
+				Node: node, NodeOnce: true, Target: "cp.example:443", Cert: "c.pem", Key: "k.pem", SNI: "sni.example", Authority: "cp.example",
 				Headers: []Header{{"x-token", "s3cret"}}, Transport: Delta, Service: ServiceADS, ServerCluster: "cp", StaticClusters: []string{"cp", "fixed"}, StaticEDS: []string{"svc"}, HasCDS: true,
 			},
 		},
@@ -211,7 +211,7 @@ static_resources:
 		if err != nil || len(b.Notes) > 0 {
 			t.Fatalf("%s: %v, %v", name, err, b)
 		}
-		d := Dial{Target: addr, Plaintext: b.Plaintext, TLS: b.TLS, CACert: b.CACert, Cert: b.Cert, Key: b.Key, Authority: b.ServerCluster}
+		d := Dial{Target: addr, Plaintext: b.Plaintext, TLS: b.TLS, Unchecked: b.Unchecked, Cert: b.Cert, Key: b.Key, Authority: b.ServerCluster}
 		if _, err := fetchAll(t, Options{Dial: d}, "a"); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -33,7 +33,7 @@ type Dial struct {
 	Plaintext bool
 	// Insecure skips the verification of the server's certificate.
 	Insecure   bool
-	CACert     string // file; empty: the system's
+	CACert     string // file; empty: that of TLS, or else the system's
 	Cert, Key  string // files of the client's certificate
 	ServerName string // sent as SNI, and required in the certificate unless TLS pins names
 	Authority  string // :authority header
@@ -52,8 +52,10 @@ type Dial struct {
 	// TokenHeader, if set, is the header that carries the content of TokenFile instead of "authorization".
 	TokenHeader string
 	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files. If it pins
-	// subject alternative names, the server must have one of them.
+	// names, hashes or keys, the server must match. A validation setting that edsctl cannot check is an error without CACert.
 	TLS *tlsv3.CommonTlsContext
+	// Unchecked, if set, names such a setting that is not part of TLS, for example a misspelt one.
+	Unchecked string
 
 	ConnectTimeout time.Duration // of one attempt; 0: 10 s
 	Keepalive      time.Duration // time without traffic after which the connection is probed; 0: 5 min, negative: never

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -16,6 +14,7 @@ import (
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/certname"
@@ -33,78 +32,10 @@ func (d *Dial) tlsConfig(ctx context.Context) (*tls.Config, error) {
 	return cfg, nil
 }
 
-func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
-	validation, ref := validationOf(d.TLS)
-	if !d.Insecure {
-		secret, err := d.readSecret(ctx, ref)
-		if err != nil && d.CACert == "" { // CACert stands in for a file that only the proxy has
-			return err
-		}
-		proto.Merge(validation, secret.GetValidationContext())
-
-		// crypto/tls can check only a single host name.
-		names := d.acceptedNames(validation)
-		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verifyServer(s.PeerCertificates, cfg.RootCAs, names) }
-	}
-	for _, pin := range validation.GetMatchTypedSubjectAltNames() {
-		if pin.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
-			cfg.ServerName = cmp.Or(cfg.ServerName, pin.GetMatcher().GetExact())
-		}
-	}
-
-	if d.CACert == "" && validation.GetTrustedCa() == nil {
-		return nil
-	}
-	ca, err := d.readData(ctx, "the CA certificate", d.CACert, validation.GetTrustedCa())
-	if err != nil {
-		return err
-	}
-	cfg.RootCAs = x509.NewCertPool()
-	if !cfg.RootCAs.AppendCertsFromPEM(ca) {
-		return fmt.Errorf("read the CA certificate: %q contains no PEM certificate", cmp.Or(d.CACert, validation.GetTrustedCa().GetFilename(), "trusted_ca"))
-	}
-	return nil
-}
-
-// acceptedNames returns the names of which the server's certificate must have one.
-func (d *Dial) acceptedNames(validation *tlsv3.CertificateValidationContext) []*certname.Pin {
-	if pins := certname.Pins(validation); len(pins) > 0 {
-		return pins
-	}
-	if d.ServerName != "" {
-		return certname.ForHosts(certname.Host(d.ServerName))
-	}
-	return certname.ForHosts(d.targetHost(), certname.Host(d.Authority))
-}
-
-func (d *Dial) targetHost() string {
-	if d.Connect != nil || strings.HasPrefix(d.Target, "unix:") {
-		return "localhost"
-	}
-	return cmp.Or(certname.TargetHost(d.Target), "localhost")
-}
-
-// verifyServer verifies a server's certificate chain, which must be valid for at least one of the names.
-func verifyServer(chain []*x509.Certificate, roots *x509.CertPool, names []*certname.Pin) error {
-	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
-	for _, cert := range chain[1:] {
-		options.Intermediates.AddCert(cert)
-	}
-
-	_, err := chain[0].Verify(options)
-	if err == nil {
-		err = certname.Check(chain[0], names)
-	}
-	if err != nil {
-		return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
-	}
-	return nil
-}
-
 func (d *Dial) loadCertificate(ctx context.Context, cfg *tls.Config) error {
 	pair := firstOf(d.TLS.GetTlsCertificates())
 	if pair == nil && d.Cert == "" {
-		secret, err := d.readSecret(ctx, firstOf(d.TLS.GetTlsCertificateSdsSecretConfigs()))
+		secret, _, err := d.readSecret(ctx, firstOf(d.TLS.GetTlsCertificateSdsSecretConfigs()))
 		if err != nil {
 			return err
 		}
@@ -174,27 +105,28 @@ func (d *Dial) readData(ctx context.Context, what, file string, source *corev3.D
 	return source.GetInlineBytes(), nil
 }
 
-// readSecret reads a secret from its SDS file. It returns nil if ref does not name a file.
-func (d *Dial) readSecret(ctx context.Context, ref *tlsv3.SdsSecretConfig) (*tlsv3.Secret, error) {
+// readSecret reads a secret from its SDS file, with the problems of that file. It returns nil if ref does not name a file.
+func (d *Dial) readSecret(ctx context.Context, ref *tlsv3.SdsSecretConfig) (*tlsv3.Secret, []diag.Problem, error) {
 	path := sdsPath(ref)
 	if path == "" {
-		return nil, nil
+		return nil, nil, nil
 	}
 	data, err := d.read(ctx, "the SDS file", path)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	response := &discoveryv3.DiscoveryResponse{}
-	if _, err := eds.NewLoader(eds.Options{}).Unmarshal(data, response); err != nil {
-		return nil, fmt.Errorf("read the SDS file: %s: invalid YAML or JSON", path) // err may quote a key
+	problems, err := eds.NewLoader(eds.Options{}).UnmarshalStrictly(data, response)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the SDS file: %s: invalid YAML or JSON", path) // err may quote a key
 	}
 	for _, resource := range response.GetResources() {
 		secret := &tlsv3.Secret{}
 		if resource.UnmarshalTo(secret) == nil && secret.GetName() == ref.GetName() {
-			return secret, nil
+			return secret, problems, nil
 		}
 	}
-	return nil, fmt.Errorf("read the SDS file: %s: no secret named %q", path, ref.GetName())
+	return nil, nil, fmt.Errorf("read the SDS file: %s: no secret named %q", path, ref.GetName())
 }
 
 func sdsPath(ref *tlsv3.SdsSecretConfig) string {

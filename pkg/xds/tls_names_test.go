@@ -33,6 +33,8 @@ func TestAcceptedNames(t *testing.T) {
 		{Dial{Target: "dns:192.0.2.1:443"}, "", true},
 		{Dial{Target: "dns:other.example:443"}, "", false},
 		{Dial{Target: "dns:///a.cp.example"}, "", true},
+		{Dial{Target: "a.cp.example.:443"}, "", true},
+		{Dial{}, typed + `[{san_type: DNS, matcher: {exact: a.cp.example.}}]`, false},
 		{Dial{Target: "192.0.2.2:1", Authority: "other"}, "", false},
 		{Dial{Target: "192.0.2.1:1", ServerName: "other"}, "", false},
 		{Dial{ServerName: "other"}, typed + `[{san_type: DNS, matcher: {exact: other}}, {san_type: URI, matcher: {suffix: /xds}}]`, true},

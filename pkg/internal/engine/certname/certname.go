@@ -1,4 +1,4 @@
-// Package certname checks the names in a server's certificate, as Envoy's validation context does.
+// Package certname checks the names and digests of a server's certificate, as Envoy's validation context does.
 package certname
 
 import (
@@ -58,12 +58,12 @@ func ForHosts(hosts ...string) (pins []*Pin) {
 	return pins
 }
 
-// Host returns an address without its port, if it has one.
+// Host returns an address without its port and its final dot, which certificates lack.
 func Host(address string) string {
 	if host, _, err := net.SplitHostPort(address); err == nil {
-		return host
+		address = host
 	}
-	return strings.Trim(address, "[]")
+	return strings.TrimSuffix(strings.Trim(address, "[]"), ".")
 }
 
 // TargetHost returns the host of a gRPC target, whose scheme need not be followed by slashes.
@@ -83,7 +83,8 @@ func Check(cert *x509.Certificate, pins []*Pin) error {
 	for _, pin := range pins {
 		exact := pin.GetMatcher().GetExact()
 		isHostName := pin.GetSanType() == dns && exact != "" && net.ParseIP(exact) == nil
-		if isHostName && cert.VerifyHostname(exact) == nil { // which knows wildcards
+		// VerifyHostname knows wildcards, but ignores a final dot, which counts in Envoy.
+		if isHostName && !strings.HasSuffix(exact, ".") && cert.VerifyHostname(exact) == nil {
 			return nil
 		}
 		if pin.GetSanType() == other {

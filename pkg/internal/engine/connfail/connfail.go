@@ -35,6 +35,7 @@ const (
 const (
 	OnlyCommonName = "certificate has only a common name"
 	NoHostName     = "certificate names no host"
+	NotPinned      = "certificate matches no pin"
 )
 
 // ifSlow follows the advice for a silent server, whose TLS settings may well be right.
@@ -163,6 +164,8 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return NeedsPlaintext, "the server does not speak TLS", f.UsePlaintext()
 	case has("certificate has expired", "is not yet valid"):
 		return Other, "the server's certificate has expired or is not yet valid", "--insecure skips the verification"
+	case has(NotPinned):
+		return Other, "the server's certificate is not one that the bootstrap pins", "if this is the right server, update verify_certificate_hash or verify_certificate_spki"
 	case has(OnlyCommonName):
 		return Other, "the server's certificate has no subject alternative name", "reissue it with one, or skip the verification with --insecure"
 	case has(NoHostName):
