@@ -61,7 +61,7 @@ type securityCase struct {
 	want                                string
 }
 
-// run returns "exposed" if the token has arrived unencrypted, and otherwise "TLS", "plaintext" or "refused".
+// run returns "exposed" if the token has arrived unencrypted, and otherwise "TLS", "plaintext", "refused" or "no connection".
 func (c securityCase) run(t *testing.T, command string) (result, stderr string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -119,6 +119,8 @@ func (c securityCase) run(t *testing.T, command string) (result, stderr string) 
 		result = "plaintext"
 	case code == exit.Usage:
 		result = "refused"
+	default:
+		result = "no connection"
 	}
 	return result, errs.String()
 }
@@ -148,6 +150,7 @@ func TestWhatArrivesUnencrypted(t *testing.T) {
 		jwt        = `xds_servers: [{server_uri: "ADDR", channel_creds: [{type: insecure}], call_creds: [{type: jwt_token_file, config: {jwt_token_file: 'TOKEN'}}]}]`
 	)
 	secure := bootstrapWith("transport_socket: " + tls)
+	forwarded := strings.Replace(secure, "127.0.0.1", "xds.example", 1)
 	file := saveIn(t, t.TempDir(), "web.yaml", "cluster_name: web\nendpoints: []")
 	proxy := "admin://" + serveHandler(t, shopResources(socketListener).asAdmin(t))
 	readers := []string{"fetch", "watch", "validate", "simulate", "diff " + file, "why"}
@@ -184,15 +187,18 @@ func TestWhatArrivesUnencrypted(t *testing.T) {
 			{args: "xds://ADDR --insecure", variable: on, want: "TLS"},
 			{args: "xds://ADDR --plaintext", bootstrap: secure, want: "exposed"},
 			{args: "xds://ADDR", variable: on, bootstrap: secure, want: "TLS"},
+			{args: "xds://ADDR", variable: on, bootstrap: forwarded, want: "TLS"},
 			{args: "ADDR", userFile: inFile, bootstrap: secure, want: "TLS"},
 			{args: "xds://ADDR", bootstrap: jwt, want: "plaintext"},
 		}},
 		"bootstraps": {[]string{"fetch"}, []securityCase{
 			{bootstrap: bootstrapWith(""), want: "exposed"},
 			{bootstrap: secure, variable: "EDSCTL_SERVER=http://ADDR", want: "TLS"},
+			{bootstrap: forwarded, variable: "EDSCTL_SERVER=http://ADDR", want: "TLS"},
 			{bootstrap: bootstrapWith(wrapper + raw + "}}"), want: "exposed"},
 			{bootstrap: bootstrapWith(wrapper + tls + "}}"), variable: on, want: "TLS"},
-			{bootstrap: bootstrapWith("transport_socket: " + socket + "custom.v3.Cipher}}"), want: "TLS"},
+			{bootstrap: bootstrapWith("transport_socket: " + socket + "custom.v3.Cipher}}"), args: "--insecure", want: "TLS"},
+			{bootstrap: bootstrapWith("transport_socket: " + socket + "custom.v3.Cipher}}"), variable: on, want: "no connection"},
 			{bootstrap: bootstrapWith("transport_socket_matches: [{name: a, transport_socket: " + tls + "}]"), want: "TLS"},
 			{bootstrap: bootstrapWith("transport_socket_matches: [{name: a, match: {mtls: true}, transport_socket: " + tls + "}]"), want: "exposed"},
 		}},
@@ -201,7 +207,7 @@ func TestWhatArrivesUnencrypted(t *testing.T) {
 			t.Parallel()
 			for _, command := range group.commands {
 				for i, c := range group.cases {
-					if command == "why" && c.args == "ADDR" { // there it names a proxy; see TestWarningOfPlaintext
+					if command == "why" && c.args == "ADDR" { // there it names a proxy
 						continue
 					}
 					if got, stderr := c.run(t, command); got != c.want {

@@ -7,9 +7,6 @@ import (
 	"slices"
 	"time"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/proto"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -18,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -51,7 +47,7 @@ func (c Connector) Identify(ctx context.Context, env *console.Process, say *Rema
 		ref.Address = "https://" + ref.Address
 		same = append([]string{ref.Address}, ref.Names...)
 	case d.Plaintext, c.BesideControlPlane:
-	case hasCredentials(d):
+	case !sec.mayExpose(ref.Address, payload{fromFlags: hasHeaders(d)}):
 		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, keepsCredentials)
 	case sec.encryption == requireTLS:
 		return ProbedRef{Ref: ref}, c.plaintextError(ref.Address, sec.reason+" asks for TLS")
@@ -92,9 +88,8 @@ func (c Connector) probe(ctx context.Context, say *Remarks, d xds.Dial, sec secu
 }
 
 // mayFallBack reports whether the server has no TLS and plaintext is safe: nothing has asked for TLS, the server is on this
-// machine, and no credential would be sent. known is nil if the server was not probed yet.
-func (c Connector) mayFallBack(ctx context.Context, say *Remarks, o xds.Options, known *source.Found, sec security) (bool, error) {
-	d := o.Dial
+// machine, and no credential would be exposed. known is nil if the server was not probed yet.
+func (c Connector) mayFallBack(ctx context.Context, say *Remarks, d xds.Dial, known *source.Found, sec security, p payload) (bool, error) {
 	if d.Plaintext {
 		return false, nil
 	}
@@ -105,7 +100,7 @@ func (c Connector) mayFallBack(ctx context.Context, say *Remarks, o xds.Options,
 		obstacle = sec.reason + " asks for TLS"
 	case !source.IsLocal(d.Target):
 		obstacle = staysLocal
-	case hasCredentials(d) || hasSecretMetadata(o.Node):
+	case !sec.mayExpose(d.Target, p):
 		obstacle = keepsCredentials
 	}
 
@@ -127,12 +122,6 @@ func (c Connector) mayFallBack(ctx context.Context, say *Remarks, o xds.Options,
 		return false, c.plaintextError(d.Target, obstacle)
 	}
 	return found.LacksTLS, nil
-}
-
-func hasCredentials(d xds.Dial) bool { return len(d.Headers) > 0 || d.TokenFile != "" }
-
-func hasSecretMetadata(node *corev3.Node) bool {
-	return node != nil && !proto.Equal(redact.Message(node), node)
 }
 
 // The reasons for not falling back to plaintext.

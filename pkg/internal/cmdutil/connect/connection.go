@@ -68,12 +68,20 @@ func (c Connector) proxyDial(env *console.Process, p peer) (xds.Dial, security, 
 		asked = securityFlags{}
 	}
 
+	p.isTyped = c.isTyped(p.address)
 	sec, err := decideSecurity(p, asked)
 	if err != nil {
 		return xds.Dial{}, sec, err
 	}
 	d, err := flags.dial(p.address, sec, &xds.Bootstrap{}, env)
-	return d, sec, err
+	if err != nil {
+		return d, sec, err
+	}
+	if target, _, err := xds.ParseServer(p.address); err == nil { // the resolver reports a bad address, and looks up pods
+		d.Target = target
+		return d, sec, sec.checkExposure(d, payload{fromFlags: hasHeaders(d)})
+	}
+	return d, sec, nil
 }
 
 // Subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
@@ -148,10 +156,11 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		return nil, exit.UsageError(c.noServerError(b.Notes, names))
 	}
 
-	sec, err := decideSecurity(peer{
-		address: server.Address, isSetting: server.isSetting, isProxy: server.lacksAdminPages, isProbed: server.found != nil,
+	p := peer{
+		address: server.Address, isTyped: c.isTyped(server.Address), isProxy: server.lacksAdminPages, isProbed: server.found != nil,
 		bootstrap: securityInBootstrap(b, list, target),
-	}, c.securityFlags())
+	}
+	sec, err := decideSecurity(p, c.securityFlags())
 	if err != nil {
 		return nil, err
 	}
@@ -206,7 +215,11 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 			return nil, err
 		}
 	}
-	hasFallenBack, err := c.mayFallBack(ctx, say, o, server.found, sec)
+	sent := c.payload(b, p.bootstrap)
+	if err := sec.checkExposure(o.Dial, sent); err != nil {
+		return nil, err
+	}
+	hasFallenBack, err := c.mayFallBack(ctx, say, o.Dial, server.found, sec, sent)
 	if err != nil {
 		return nil, err
 	}
@@ -250,12 +263,7 @@ func (f *Flags) node(base *corev3.Node, preset *xds.Preset, env *console.Process
 	if base != nil {
 		n = proto.Clone(base).(*corev3.Node)
 	}
-	for _, field := range f.nodeMetadata {
-		if n.GetMetadata().GetFields() == nil {
-			n.Metadata = &structpb.Struct{Fields: map[string]*structpb.Value{}}
-		}
-		n.Metadata.Fields[field.key] = field.value
-	}
+	f.addMetadata(n)
 	if id != "" {
 		n.Id = id
 	}
@@ -286,12 +294,22 @@ func (f *Flags) node(base *corev3.Node, preset *xds.Preset, env *console.Process
 	return n, hasDefaultID, nil
 }
 
+// addMetadata applies --node-metadata.
+func (f *Flags) addMetadata(n *corev3.Node) {
+	for _, field := range f.nodeMetadata {
+		if n.GetMetadata().GetFields() == nil {
+			n.Metadata = &structpb.Struct{Fields: map[string]*structpb.Value{}}
+		}
+		n.Metadata.Fields[field.key] = field.value
+	}
+}
+
 func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console.Process) (xds.Dial, error) {
 	d := xds.Dial{
 		Target: target, Plaintext: sec.encryption == noTLS, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
-		ReadFile: f.credentialReader(b), TLS: b.TLS, RawToken: b.RawToken,
+		ReadFile: f.credentialReader(b), TLS: b.TLS, Unchecked: b.Unchecked, RawToken: b.RawToken,
 	}
 	if b.MaxMsgSize > 0 && !f.FlagSet.Changed("max-msg-size") {
 		d.MaxMsgSize = b.MaxMsgSize

@@ -49,7 +49,7 @@ func TestNoPlaintextToAnotherMachine(t *testing.T) {
 		}
 		for _, found := range []*source.Found{&found, nil} { // without and with a scheme
 			c := Connector{Flags: &Flags{FlagSet: pflag.NewFlagSet("", pflag.ContinueOnError)}}
-			isPlaintext, err := c.mayFallBack(t.Context(), &Remarks{Out: io.Discard}, o, found, security{})
+			isPlaintext, err := c.mayFallBack(t.Context(), &Remarks{Out: io.Discard}, o.Dial, found, security{}, payload{})
 			namesFlag := strings.Contains(strings.Join(hint.Of(err), " "), "--plaintext")
 			if isPlaintext != isLocal || namesFlag != (!isLocal && found != nil) {
 				t.Errorf("%s: plaintext is %t, with the error %v", target, isPlaintext, err)

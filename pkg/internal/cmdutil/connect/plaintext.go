@@ -1,32 +1,67 @@
 package connect
 
 import (
+	"cmp"
 	"fmt"
-	"io"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// WarnOfPlaintext warns if headers or a token go without TLS to addresses that have no scheme, unless the user has asked for that.
-// Scripts rely on their being sent.
-func (f *Flags) WarnOfPlaintext(w io.Writer, sources []*source.Source) {
-	var addresses []string
-	for _, s := range sources {
-		if !s.Bare || s.Err != nil || s.Client == nil {
-			continue
-		}
-		if dial := s.Client.Dial; dial.Plaintext && hasCredentials(dial) {
-			addresses = append(addresses, source.RedactURL(s.Arg))
-		}
+// payload says where the headers and tokens of a request come from.
+type payload struct {
+	fromFlags     bool
+	fromBootstrap bool
+	bootstrap     bootstrapSecurity // what that bootstrap says about the address
+}
+
+// mayExpose is the one place that decides whether a request may go unencrypted with its headers and tokens.
+func (s security) mayExpose(target string, p payload) bool {
+	switch {
+	case !p.fromFlags && (!p.fromBootstrap || p.bootstrap == plaintextHere):
+		return true
+	case s.encryption != noTLS: // a fallback, which nobody has asked for
+		return false
 	}
-	if f.plaintext || len(addresses) == 0 {
-		return
+	return s.isTyped || source.IsLocal(target) || source.IsKubernetes(target) // k8s:// goes through the API server
+}
+
+// checkExposure returns a usage error if a connection has no TLS and needs it.
+func (s security) checkExposure(d xds.Dial, p payload) error {
+	if !d.Plaintext || s.mayExpose(d.Target, p) {
+		return nil
 	}
 
-	slices.Sort(addresses)
-	fmt.Fprintf(w, "warning: the headers or token go to %s in plaintext; write https://HOST:PORT to use TLS, or add --plaintext if that is intended\n",
-		layout.OneLine(phrase.List(addresses, phrase.Few)))
+	err := fmt.Errorf("%s: the connection has no TLS, and %s", d.Target, keepsCredentials)
+	hints := []string{"to send it unencrypted, add --plaintext"}
+	if s.encryption == noTLS {
+		hints = append(hints, "to use TLS, "+cmp.Or(s.remedy, "add --plaintext=false"))
+	}
+	return source.ArgumentError{Err: hint.With(err, hints...)}
+}
+
+// payload describes the requests to a management server.
+func (f *Flags) payload(b *xds.Bootstrap, says bootstrapSecurity) payload {
+	given := &corev3.Node{}
+	f.addMetadata(given)
+	return payload{
+		fromFlags:     hasHeaders(xds.Dial{Headers: f.headers, TokenFile: f.tokenFile}) || hasSecretMetadata(given),
+		fromBootstrap: hasHeaders(xds.Dial{Headers: b.Headers}) || b.TokenFile != "" && !b.GRPC || hasSecretMetadata(b.Node), // see dial
+		bootstrap:     says,
+	}
+}
+
+// hasHeaders does not count Host, which only names the server.
+func hasHeaders(d xds.Dial) bool {
+	return d.TokenFile != "" || slices.ContainsFunc(d.Headers, func(h xds.Header) bool { return h.Name != "host" })
+}
+
+func hasSecretMetadata(node *corev3.Node) bool {
+	return node != nil && !proto.Equal(redact.Message(node), node)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -24,6 +25,7 @@ type security struct {
 	encryption encryption
 	reason     string // what has asked for it; empty for a default
 	remedy     string // how to ask for the opposite; empty if the usual hint fits
+	isTyped    bool   // the command line has asked for plaintext
 }
 
 // advice returns the remedy with its reason, or "".
@@ -40,7 +42,7 @@ func (s security) advice() string {
 // peer is the other end of a connection.
 type peer struct {
 	address   string // as it was given; empty if the bootstrap names it
-	isSetting bool   // the address comes from a variable or the user's file
+	isTyped   bool   // the address is on the command line
 	isProxy   bool   // it was given as an admin interface or a client status service
 	isProbed  bool   // it has no scheme, and edsctl finds out what it is
 	bootstrap bootstrapSecurity
@@ -64,7 +66,7 @@ func securityInBootstrap(b *xds.Bootstrap, list *subscription.List, target strin
 		return plaintextHere
 	case isMainServer, list.Encrypts(target):
 		return tlsHere
-	case b.Target != "" && !b.Plaintext:
+	case b.Target != "" && !b.Plaintext && list.Clone().SelectServer(target):
 		return tlsElsewhere
 	}
 	return saysNothing
@@ -98,6 +100,12 @@ func (f *Flags) hasTLSFlags() bool {
 	return f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
 }
 
+// isTyped reports whether the command line has an address, including its scheme.
+func (f *Flags) isTyped(address string) bool {
+	words := slices.Concat(f.FlagSet.Args(), flagset.TypedFlags(f.FlagSet, "server", "admin", "csds", "against", "caller-file"))
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(word, source.WithoutQuery(address)) })
+}
+
 // decideSecurity is the one place that chooses between TLS and plaintext. The first case that applies wins, so a setting
 // cannot turn off the TLS that the command line or the bootstrap asks for.
 func decideSecurity(p peer, f securityFlags) (security, error) {
@@ -107,7 +115,13 @@ func decideSecurity(p peer, f securityFlags) (security, error) {
 	isSecureURL := scheme == "https://" || scheme == "grpcs://"
 	isPlainURL := scheme == "http://" || scheme == "grpc://"
 	isPlainSocket := strings.HasPrefix(p.address, "unix:") && !p.isProbed
-	byPlainURL := security{noTLS, scheme, "begin the address with https://"}
+	byPlainURL := security{encryption: noTLS, reason: scheme, remedy: "begin the address with https://", isTyped: p.isTyped}
+	withTLS := func(reason, remedy string) security {
+		return security{encryption: requireTLS, reason: reason, remedy: remedy}
+	}
+	withoutTLS := func(reason string) security {
+		return security{encryption: noTLS, reason: reason, remedy: "add --plaintext=false"}
+	}
 
 	switch {
 	case f.hasTLSFlags && f.typed == noTLS, f.hasTLSFlags && !f.hasTypedTLS && f.setting == noTLS:
@@ -118,36 +132,36 @@ func decideSecurity(p peer, f securityFlags) (security, error) {
 		return security{}, exit.Usagef("%s cannot be combined with TLS flags; to use TLS, write https://", scheme)
 
 	case isSecureURL && p.isProxy:
-		return security{requireTLS, scheme, ""}, nil
+		return withTLS(scheme, ""), nil
 	case f.typed == noTLS:
-		return security{noTLS, "--plaintext", ""}, nil
+		return security{encryption: noTLS, reason: "--plaintext", isTyped: true}, nil
 	case f.hasTLSFlags:
-		return security{requireTLS, "a flag", "replace the TLS flags with --plaintext"}, nil
+		return withTLS("a flag", "replace the TLS flags with --plaintext"), nil
 	case f.typed == requireTLS:
-		return security{requireTLS, "--plaintext=false", "pass --plaintext instead"}, nil
+		return withTLS("--plaintext=false", "pass --plaintext instead"), nil
 	case isSecureURL:
-		return security{requireTLS, scheme, "add --plaintext"}, nil
+		return withTLS(scheme, "add --plaintext"), nil
 	case f.setting == requireTLS && !p.isProxy:
-		return security{requireTLS, setting, "add --plaintext"}, nil
-	case isPlainURL && !p.isSetting:
+		return withTLS(setting, "add --plaintext"), nil
+	case isPlainURL && p.isTyped:
 		return byPlainURL, nil
-	case p.bootstrap == tlsHere:
-		return security{requireTLS, "the bootstrap", "add --plaintext"}, nil
+	case isPlainSocket && p.isTyped && p.bootstrap == tlsElsewhere:
+		return withoutTLS("unix:"), nil
+	case p.bootstrap == tlsHere, p.bootstrap == tlsElsewhere:
+		return withTLS("the bootstrap", "add --plaintext"), nil
 
 	case isPlainURL:
 		return byPlainURL, nil
 	case p.isProxy:
 		return security{encryption: noTLS}, nil
 	case f.setting == noTLS:
-		return security{noTLS, setting, "add --plaintext=false"}, nil
+		return withoutTLS(setting), nil
 	case isPlainSocket:
-		return security{noTLS, "unix:", "add --plaintext=false"}, nil
+		return withoutTLS("unix:"), nil
 	case p.bootstrap == plaintextHere:
-		return security{noTLS, "the bootstrap", "add --plaintext=false"}, nil
-	case p.bootstrap == tlsElsewhere:
-		return security{requireTLS, "the bootstrap", "add --plaintext"}, nil
+		return withoutTLS("the bootstrap"), nil
 	case hasScheme:
-		return security{requireTLS, scheme, ""}, nil
+		return withTLS(scheme, ""), nil
 	}
 	return security{encryption: preferTLS}, nil
 }

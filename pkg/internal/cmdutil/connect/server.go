@@ -16,7 +16,6 @@ type Server struct {
 	Address   string // empty if the bootstrap is to name it
 	Bootstrap bootstrapFile
 	query     string // of a URL; see source.Query
-	isSetting bool   // Address comes from a variable or the user's file
 	discovery
 }
 
@@ -43,8 +42,7 @@ type bootstrapFile struct {
 
 // GivenServer returns the server of --server and --bootstrap.
 func (f *Flags) GivenServer() Server {
-	isSetting := len(flagset.TypedFlags(f.FlagSet, "server")) == 0
-	return Server{Address: f.server, Bootstrap: bootstrapFile{Name: f.bootstrap}, query: source.Query(f.server), isSetting: isSetting}
+	return Server{Address: f.server, Bootstrap: bootstrapFile{Name: f.bootstrap}, query: source.Query(f.server)}
 }
 
 // ServerOf returns the server that an xds:// source names. If it names none, --server or the bootstrap does.

@@ -104,7 +104,6 @@ func (o *statusOptions) resolveProxies(
 	resolver := connect.Connector{Flags: &o.Flags, BesideControlPlane: hasControlPlane}.Resolver(env)
 	resolver.BareAddresses = true
 	sources := resolver.Resolve(ctx, args...)
-	o.WarnOfPlaintext(env.Stderr, sources)
 
 	var paths []string
 	hasEnvoy := false

@@ -138,15 +138,12 @@ func (o *whyOptions) resolveRun(cmd *cobra.Command, env *console.Process, args [
 	q.Sources = sources
 	q.Unread = slices.Concat(refusedClusters(set), unreadRoutes(set))
 	q.Live = map[string]*source.Client{}
-	var read []*source.Source
 	for name, in := range set.Live {
 		if in.Bare && exit.CodeOf(in.Err) == exit.Usage {
 			return nil, in.Err
 		}
 		q.Live[name] = in.Client
-		read = append(read, in.Source)
 	}
-	o.Live.WarnOfPlaintext(env.Stderr, read)
 
 	q.Container = o.firstContainer(set.Names, q.Live)
 	for _, arg := range o.Live.Kube.KubectlArgs() {
