@@ -28,9 +28,15 @@ func envoyNode(id string, minorVersion int, metadata string) string {
 func envoyWithNode(t *testing.T, dumped, sent string) (address, dump string) {
 	t.Helper()
 	const bootstrap = `{"node": %s, "dynamic_resources": {"cds_config": {"ads": {}}, "ads_config": {"api_type": "GRPC"}}}`
+	return envoyWithBootstrap(t, fmt.Sprintf(bootstrap, dumped), sent)
+}
+
+// envoyWithBootstrap is envoyWithNode with the JSON of a whole bootstrap.
+func envoyWithBootstrap(t *testing.T, bootstrap, sent string) (address, dump string) {
+	t.Helper()
 	all := resourceSet(edsCluster("web", "192.0.2.1")).asJSON(t)
 	sections := []map[string]any{
-		{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": json.RawMessage(fmt.Sprintf(bootstrap, dumped))},
+		{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": json.RawMessage(bootstrap)},
 		dumpSection("ClustersConfigDump", "dynamic_active_clusters", "cluster", all["cds"]),
 		dumpSection("EndpointsConfigDump", "dynamic_endpoint_configs", "endpoint_config", all["eds"]),
 	}
@@ -114,7 +120,7 @@ func TestAsWhomAServerIsAsked(t *testing.T) {
 func TestProxyLendsNoSecretAndNoUserAgent(t *testing.T) {
 	t.Parallel()
 	node := envoyNode("edge-7", envoyapi.NewestEnvoy, `"team": "plain-1", "auth_token": "secret-1", "link": {"psk": "secret-2", "zone": "plain-2"}`+
-		`, "notes": {"applied": "{\"token\": \"secret-3\"}", "owner": "{\"team\": \"plain-3\"}"}`)
+		`, "notes": {"applied": "{\"token\": \"secret-3\"}", "owner": "plain-3"}`)
 	proxy, _ := envoyWithNode(t, node, node)
 	server, seen := serverForNodes(t, "edge-7")
 	diff := []string{"diff", "admin://" + proxy, server, "--plaintext"}

@@ -43,8 +43,9 @@ type connection struct {
 	server         Server
 	notes          []string // what the user should know
 	open           source.OpenChoices
-	envoyBootstrap []byte // see bootstrapFile
-	hasDefaultNode bool   // nothing has given it an id
+	envoyBootstrap []byte   // see bootstrapFile
+	servers        []string // those that the bootstrap names
+	hasDefaultNode bool     // nothing has given it an id
 	security       security
 	hasFallenBack  bool // to plaintext
 
@@ -164,6 +165,10 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if err != nil {
 		return nil, err
 	}
+	servers := list.Servers()
+	if b.GRPC {
+		servers = []string{subscription.Address(b.Target)}
+	}
 	b = withoutForeignSettings(b, file.EnvoyText, server.Address)
 
 	o := xds.Options{
@@ -185,7 +190,11 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		preset.Transport = b.Transport // older releases have no delta, and their bootstrap says so
 	}
 
-	node, hasDefaultNode, err := c.node(c.baseNode(say, b), &preset, env)
+	base, nodeNotes, err := c.baseNode(b, target)
+	if err != nil {
+		return nil, err
+	}
+	node, hasDefaultNode, err := c.node(base.node, &preset, env)
 	if err != nil {
 		return nil, err
 	}
@@ -216,6 +225,9 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		}
 	}
 	sent := c.payload(b, p.bootstrap)
+	if base.payload.fromBootstrap {
+		sent.fromBootstrap, sent.bootstrap = true, base.payload.bootstrap
+	}
 	if err := sec.checkExposure(o.Dial, sent); err != nil {
 		return nil, err
 	}
@@ -237,7 +249,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		b.Notes = append(b.Notes, fmt.Sprintf("Kuma allows one stream per node id: while edsctl is connected as %q, that proxy cannot reconnect", o.Node.GetId()))
 	}
 	return &connection{
-		Options: o, server: server, notes: b.Notes, open: open, envoyBootstrap: file.EnvoyText,
+		Options: o, server: server, notes: append(nodeNotes, b.Notes...), open: open, envoyBootstrap: file.EnvoyText, servers: servers,
 		hasDefaultNode: hasDefaultNode, security: sec, hasFallenBack: hasFallenBack, hasListenerTemplate: b.HasListenerTemplate,
 	}, nil
 }
@@ -330,6 +342,9 @@ func (f *Flags) dial(target string, sec security, b *xds.Bootstrap, env *console
 		if *value != "" {
 			*field = *value
 		}
+	}
+	if strings.HasPrefix(f.authority, "unix:") { // it declares a forwarded socket, and is no valid header
+		d.Authority = b.Authority
 	}
 	if (f.cert != "" || f.key != "") && (d.Cert == "" || d.Key == "") {
 		return d, exit.Usagef("--cert and --key must be given together")

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -51,8 +50,8 @@ func (f *Flags) payload(b *xds.Bootstrap, says bootstrapSecurity) payload {
 	given := &corev3.Node{}
 	f.addMetadata(given)
 	return payload{
-		fromFlags:     hasHeaders(xds.Dial{Headers: f.headers, TokenFile: f.tokenFile}) || hasSecretMetadata(given),
-		fromBootstrap: hasHeaders(xds.Dial{Headers: b.Headers}) || b.TokenFile != "" && !b.GRPC || hasSecretMetadata(b.Node), // see dial
+		fromFlags:     hasHeaders(xds.Dial{Headers: f.headers, TokenFile: f.tokenFile}) || redact.HasCredential(given),
+		fromBootstrap: hasHeaders(xds.Dial{Headers: b.Headers}) || b.TokenFile != "" && !b.GRPC || redact.HasCredential(b.Node), // see dial
 		bootstrap:     says,
 	}
 }
@@ -60,8 +59,4 @@ func (f *Flags) payload(b *xds.Bootstrap, says bootstrapSecurity) payload {
 // hasHeaders does not count Host, which only names the server.
 func hasHeaders(d xds.Dial) bool {
 	return d.TokenFile != "" || slices.ContainsFunc(d.Headers, func(h xds.Header) bool { return h.Name != "host" })
-}
-
-func hasSecretMetadata(node *corev3.Node) bool {
-	return node != nil && !proto.Equal(redact.Message(node), node)
 }

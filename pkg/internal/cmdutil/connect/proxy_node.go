@@ -6,17 +6,23 @@ import (
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// ProxyNode is the node of the Envoy that a run reads beside a server.
+// ProxyNode is the node of the proxy that a run reads beside a server.
 type ProxyNode struct {
 	*corev3.Node
-	Source string // the address or file that it comes from
+	Bootstrap []byte // the JSON in its config dump; nil for a gRPC client
+	Source    string // the address or file that it comes from
 }
 
 // NamesClient reports whether a flag says as whom a server is asked.
@@ -25,37 +31,95 @@ func (f *Flags) NamesClient() bool {
 	return id != "" || f.bootstrap != "" || f.as != ""
 }
 
-// baseNode returns the node to which the flags apply, which may be nil, and says so if a proxy has a part in that.
-func (c Connector) baseNode(say *Remarks, b *xds.Bootstrap) *corev3.Node {
+// loan is what a server gets of a proxy's node.
+type loan struct {
+	node    *corev3.Node
+	leftOut []string // the keys that it lacks, and that no flag supplies
+	payload payload
+}
+
+// lend is the one place that decides what the server at target gets of a proxy's node. given are the servers of --bootstrap,
+// which count only if the proxy shows none.
+func (f *Flags) lend(proxy ProxyNode, target string, given []string) (loan, error) {
+	public, private := redact.PublicNode(proxy.Node)
+	if len(private) == 0 { // which spares a fleet the decoding of its bootstraps
+		return loan{node: public}, nil
+	}
+
+	list := source.NewProxy(proxy.Node, proxy.Bootstrap).Subscriptions
+	own := list.Servers()
+	whole := loan{node: proto.CloneOf(proxy.Node), payload: payload{fromBootstrap: redact.HasCredential(proxy.Node)}}
+	if slices.Contains(own, subscription.Address(target)) && !list.Encrypts(target) {
+		whole.payload.bootstrap = plaintextHere
+	}
+	if len(own) == 0 {
+		own = given
+	}
+	if slices.Contains(own, subscription.Address(target)) || slices.Contains(own, subscription.Address(f.typedValue("authority"))) {
+		return whole, nil
+	}
+
+	var leftOut, doubtful []string
+	for _, key := range private {
+		switch name := strings.Join(key.Path, "."); {
+		case slices.ContainsFunc(f.nodeMetadata, func(given nodeField) bool { return given.key == key.Path[0] }):
+		case key.Privacy == redact.Doubtful:
+			doubtful = append(doubtful, name)
+		default:
+			leftOut = append(leftOut, name)
+		}
+	}
+	if len(doubtful) > 0 {
+		return loan{}, doubtfulMetadataError(proxy.Source, target, own, doubtful)
+	}
+	return loan{node: public, leftOut: leftOut}, nil
+}
+
+// typedValue returns the value that a flag has on the command line, or "". A variable is for many runs, and so for many servers.
+func (f *Flags) typedValue(name string) string {
+	if flag := f.FlagSet.Lookup(name); flag != nil && flagset.IsOnCommandLine(flag) {
+		return flag.Value.String()
+	}
+	return ""
+}
+
+// doubtfulMetadataError refuses to ask, because the answer without those keys could differ from the proxy's.
+func doubtfulMetadataError(proxy, target string, own, keys []string) error {
+	const format = "%s is not known to be the control plane of %s, whose metadata %s may be secret, but may also decide the answer"
+	err := fmt.Errorf(format, target, proxy, phrase.QuotedList(keys, phrase.Many))
+
+	declare := "if it is that control plane, pass the client's bootstrap with --bootstrap"
+	if len(own) > 0 {
+		declare = fmt.Sprintf("if it leads to %s, as a forwarded port does, add --authority %s", own[0], cmdline.Quote(own[0]))
+	}
+	const otherwise = "otherwise give the values with --node-metadata KEY=VALUE, or ask as another node with --node-id"
+	return source.ArgumentError{Err: hint.With(err, declare, otherwise)}
+}
+
+// withoutMetadata returns the clause that names the keys which were left out, or "".
+func (l loan) withoutMetadata() string {
+	if len(l.leftOut) == 0 {
+		return ""
+	}
+	return ", without its metadata " + phrase.QuotedList(l.leftOut, phrase.Many) + "; --node-metadata adds it"
+}
+
+// baseNode returns the node to which the flags apply, which may be nil, and a note if a proxy has a part in that.
+func (c Connector) baseNode(b *xds.Bootstrap, target string) (_ loan, notes []string, err error) {
 	proxy := c.Proxy
 	switch {
 	case proxy == nil, b.GRPC, b.Node != nil: // a variable can name a bootstrap too
-		return b.Node
+		return loan{node: b.Node}, nil, nil
 	case proxy.GetId() == "":
-		say.Note(fmt.Sprintf("the control plane is asked as %q, because %s has no node id; --node-id gives one", c.defaultNodeID(), proxy.Source))
-		return nil
+		return loan{}, []string{fmt.Sprintf("the control plane is asked as %q, because %s has no node id; --node-id gives one", c.defaultNodeID(), proxy.Source)}, nil
 	case source.IsKuma("", proxy.Node): // before secrets are left out, because its token may be the only sign
-		say.Note(fmt.Sprintf("the control plane is not asked as %q, because Kuma could lock that proxy out", proxy.GetId()))
-		return nil
+		return loan{}, []string{fmt.Sprintf("the control plane is not asked as %q, because Kuma could lock that proxy out", proxy.GetId())}, nil
 	}
 
-	// The server may not be the proxy's own, so it gets no secret. Its log can tell edsctl from the proxy by the user agent.
-	node, secrets := redact.WithoutSecretMetadata(proxy.Node)
-	node.UserAgentName, node.UserAgentVersionType = "", nil
-	say.Note(fmt.Sprintf("the control plane is asked as %q, the node of %s%s", node.GetId(), proxy.Source, c.withoutMetadata(secrets)))
-	return node
-}
-
-// withoutMetadata returns the clause that names the keys which were left out and which no flag supplies, or "".
-func (f *Flags) withoutMetadata(paths [][]string) string {
-	var keys []string
-	for _, path := range paths {
-		if !slices.ContainsFunc(f.nodeMetadata, func(given nodeField) bool { return given.key == path[0] }) {
-			keys = append(keys, strings.Join(path, "."))
-		}
+	lent, err := c.lend(*proxy, target, nil)
+	if err != nil {
+		return loan{}, nil, err
 	}
-	if len(keys) == 0 {
-		return ""
-	}
-	return ", without its metadata " + phrase.QuotedList(keys, phrase.Many) + "; --node-metadata adds it"
+	lent.node.UserAgentName, lent.node.UserAgentVersionType = "", nil // by this, the server's log can tell edsctl from the proxy
+	return lent, []string{fmt.Sprintf("the control plane is asked as %q, the node of %s%s", proxy.GetId(), proxy.Source, lent.withoutMetadata())}, nil
 }

@@ -2,7 +2,6 @@ package connect
 
 import (
 	"context"
-	"fmt"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
@@ -33,11 +32,17 @@ func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, say *Rem
 	cp := &drift.ControlPlane{Options: options, TLSAdvice: conn.security.advice(), Preset: f.as, AllowLockout: f.allowLockout, Overrides: f.overrides()}
 	cp.HasDefaultWait = f.hasDefaultWait()
 	cp.IsFromBootstrap = server.Address == ""
-	cp.CheckNode = func(node *corev3.Node) error {
-		if conn.hasFallenBack && hasSecretMetadata(node) {
-			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)
+	cp.NodeID = f.typedValue("node-id")
+	cp.Lend = func(proxy string, node *corev3.Node, bootstrap []byte) (_ *corev3.Node, notes []string, err error) {
+		lent, err := f.lend(ProxyNode{Node: node, Bootstrap: bootstrap, Source: proxy}, conn.Dial.Target, conn.servers)
+		if err != nil {
+			return nil, nil, err
 		}
-		return nil
+		if len(lent.leftOut) > 0 {
+			notes = []string{"the control plane was asked as the proxy" + lent.withoutMetadata()}
+		}
+		f.addMetadata(lent.node)
+		return lent.node, notes, conn.security.checkExposure(conn.Dial, lent.payload)
 	}
 	return cp, nil
 }

@@ -20,9 +20,15 @@ import (
 
 // proxy is the one Envoy that a run is about.
 type proxy struct {
-	name   string
-	dumped *corev3.Node   // the node in its config dump
-	client *source.Client // nil for a saved dump
+	name      string
+	bootstrap []byte         // the JSON in its config dump
+	dumped    *corev3.Node   // the node in that
+	client    *source.Client // nil for a saved dump
+}
+
+func newProxy(name string, bootstrap []byte, client *source.Client) *proxy {
+	node, _ := source.ParseNode(bootstrap) // an invalid one is as good as none
+	return &proxy{name: name, bootstrap: bootstrap, dumped: node, client: client}
 }
 
 // isFromEnvoy tells Envoy's own dump from a copy by fetch, whose node has the id without the metadata.
@@ -60,11 +66,11 @@ func envoysAmong(running []*Live) (envoys []*proxy) {
 		if in.Scheme == source.CSDS {
 			continue
 		}
-		p := &proxy{name: source.WithoutNames(in.Name, in.Names), client: in.Client}
+		var bootstrap []byte
 		if in.Client != nil {
-			p.dumped = in.Client.DumpedNode()
+			bootstrap = in.Client.DumpedBootstrap()
 		}
-		envoys = append(envoys, p)
+		envoys = append(envoys, newProxy(source.WithoutNames(in.Name, in.Names), bootstrap, in.Client))
 	}
 	return envoys
 }
@@ -81,7 +87,7 @@ func (set *Set) namedDumps() (dumps []*proxy) {
 		if !f.Named {
 			continue
 		}
-		if p := (&proxy{name: f.Name, dumped: drift.SavedNode(ctx, f)}); p.isFromEnvoy() {
+		if p := newProxy(f.Name, drift.SavedBootstrap(ctx, f), nil); p.isFromEnvoy() {
 			dumps = append(dumps, p)
 		}
 	}
@@ -124,7 +130,7 @@ func (set *Set) nodeToSend(p *proxy) *connect.ProxyNode {
 		defer cancel()
 		current = p.client.Node(ctx)
 	}
-	return &connect.ProxyNode{Node: cmp.Or(current, p.dumped), Source: p.name}
+	return &connect.ProxyNode{Node: cmp.Or(current, p.dumped), Bootstrap: p.bootstrap, Source: p.name}
 }
 
 // adoptVersion makes the proxy's version the default of --envoy-version in a set that is being built, if edsctl models it.

@@ -139,6 +139,12 @@ func runStatus(ctx context.Context, env *console.Process, r *statusRun) error {
 	if err != nil {
 		return err
 	}
+	for _, p := range report.Proxies {
+		if refusal := drift.Refusal(p.Err); refusal != nil {
+			return refusal
+		}
+	}
+
 	report.Notes = append(report.Notes, r.skipped...)
 	r.outcome.AddGaps(statusGaps(report))
 	r.outcome.Failure = statusFailure(report)
@@ -154,8 +160,6 @@ func statusGaps(report *drift.Report) error {
 	var errs []error
 	for _, p := range report.Proxies {
 		switch {
-		case drift.Refusal(p.Err) != nil:
-			return exit.UsageError(drift.Refusal(p.Err))
 		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
 			errs = append(errs, exit.UnansweredError(nil))
 		case p.Err != nil || p.State == drift.Unknown:

@@ -39,8 +39,10 @@ type ControlPlane struct {
 	OnSilence       func(text string) // see source.Server
 	HasDefaultWait  bool              // likewise
 	IsFromBootstrap bool              // likewise
-	// CheckNode, if set, can refuse a node before it is sent.
-	CheckNode func(*corev3.Node) error
+	// NodeID is the id that the user asks as. For a proxy with another, the node of Options is sent.
+	NodeID string
+	// Lend, if set, returns what the server may get of a proxy's node, or refuses to ask.
+	Lend func(proxy string, node *corev3.Node, bootstrap []byte) (_ *corev3.Node, notes []string, err error)
 
 	targets   memo[digest, *target]
 	clusters  memo[digest, *servedCluster]
@@ -48,12 +50,11 @@ type ControlPlane struct {
 	listeners memo[digest, *listener]
 }
 
-// Refusal returns the reason if a proxy's error is that asking as that proxy would disturb it, and otherwise nil.
+// Refusal returns a proxy's error if that is a refusal to ask as that proxy, which could disturb it or expose its secrets.
+// Otherwise it returns nil.
 func Refusal(err error) error {
-	for _, refusal := range []error{source.ErrKumaLockout, source.ErrAgentLockout, source.ErrTargetsOnAgent} {
-		if errors.Is(err, refusal) {
-			return refusal
-		}
+	if refusal, ok := errors.AsType[source.ArgumentError](err); ok {
+		return refusal
 	}
 	return nil
 }
@@ -63,7 +64,8 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		s.node = cmp.Or(s.liveNode(ctx), s.node)
 	}
 	o := cp.optionsFor(s)
-	if source.IsKuma("", o.Node) && !cp.AllowLockout {
+	isKuma := source.IsKuma("", o.Node) // its token may be the only sign, and may not be lent
+	if isKuma && !cp.AllowLockout {
 		return source.ErrKumaLockout
 	}
 	if len(s.targets) > 0 && source.IsIstioAgent(o) {
@@ -72,17 +74,14 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if source.IsIstioAgent(o) && !cp.AllowLockout { // only the proxy's node may show where the socket is
 		return source.ErrAgentLockout
 	}
-	o, notes := source.AsReader(cp.Preset, o)
-	for _, text := range notes {
-		s.note(text)
-	}
-	if cp.CheckNode != nil {
-		if err := cp.CheckNode(o.Node); err != nil {
-			return err
-		}
+	o.Dial.RawToken = o.Dial.RawToken || isKuma
+	o, err := cp.introduce(s, o)
+	if err != nil {
+		return err
 	}
 
 	s.offer.isServer = true
+	s.offer.askedAs = o.Node.GetId()
 	s.isDelta = o.Transport == xds.Delta
 	fetched, list, err := cp.fetch(ctx, s, o)
 	if fetched.Unconnected != nil {
@@ -121,6 +120,28 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		return cp.serverError(ctx, o, err)
 	}
 	return cp.expectAssignments(s, fetched, services)
+}
+
+// introduce returns options with the node that the server may get, and notes what that lacks.
+func (cp *ControlPlane) introduce(s *snapshot, o xds.Options) (_ xds.Options, err error) {
+	var lendNotes []string
+	if cp.Lend != nil && cp.asksAs(s) {
+		if o.Node, lendNotes, err = cp.Lend(s.source, s.node, s.bootstrapText); err != nil {
+			return o, err
+		}
+	}
+
+	o, notes := source.AsReader(cp.Preset, o)
+	for _, text := range slices.Concat(lendNotes, notes) {
+		s.note(text)
+	}
+	return o, nil
+}
+
+// asksAs reports whether the server is asked with a proxy's own node.
+func (cp *ControlPlane) asksAs(s *snapshot) bool {
+	id := s.node.GetId()
+	return id != "" && (cp.NodeID == "" || cp.NodeID == id)
 }
 
 // fetch asks for what the proxy subscribes to.
@@ -190,9 +211,9 @@ func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 		o.Service = xds.ServiceADS
 	}
 
-	if s.node.GetId() != "" {
+	if cp.asksAs(s) {
 		o.Node = s.node
-	} else {
+	} else if s.node.GetId() == "" {
 		s.note(fmt.Sprintf("the proxy's node is unknown, so the control plane was asked as %q (--node-id)", o.Node.GetId()))
 	}
 	return o

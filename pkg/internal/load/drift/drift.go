@@ -109,8 +109,9 @@ func (o *Options) compare(ctx context.Context, source Source, d *decoder) []*sna
 			s.compared = time.Now()
 		}
 		if keepsServed && s.unreadable && s.node != nil {
-			// Only what the server sent is used, and the proxy's own error stands.
-			_ = o.withTimeout(ctx, func(ctx context.Context) error { return cp.expect(ctx, s) })
+			// Only what the server sent is used, and the proxy's own error stands unless it was not asked.
+			err := o.withTimeout(ctx, func(ctx context.Context) error { return cp.expect(ctx, s) })
+			s.err = cmp.Or(Refusal(err), s.err)
 		}
 		s.bootstrapText = nil // it is large, and only the reference needs it
 	}

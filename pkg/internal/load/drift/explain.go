@@ -14,6 +14,7 @@ import (
 // offer is what a comparison has learned about the source of a proxy's resources.
 type offer struct {
 	isServer, isIstiod bool
+	askedAs            string // the node id that the server got
 	lacksCDS           bool
 	served             *source.Snapshot // see ControlPlane.KeepServed
 	assignmentVersions map[string]string

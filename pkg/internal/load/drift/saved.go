@@ -10,11 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/capture"
@@ -117,8 +115,8 @@ func SavedPages(pages *workspace.Pages) Source {
 	return v
 }
 
-// SavedNode returns the node in a saved config dump. It returns nil for any other file, and for one that cannot be read.
-func SavedNode(ctx context.Context, f *input.File) *corev3.Node {
+// SavedBootstrap returns the JSON of the bootstrap in a saved config dump. It returns nil for any other file, and for one that cannot be read.
+func SavedBootstrap(ctx context.Context, f *input.File) []byte {
 	data, err := f.Read(ctx)
 	if err != nil {
 		return nil
@@ -127,8 +125,7 @@ func SavedNode(ctx context.Context, f *input.File) *corev3.Node {
 	if err := addPage(p, data, false); err != nil || p.Dump == nil {
 		return nil
 	}
-	node, _ := source.ParseNode(p.Dump.Bootstrap) // nil after an error
-	return node
+	return p.Dump.Bootstrap
 }
 
 // splitDump also accepts YAML, as written by fetch --with-clusters.

@@ -112,7 +112,7 @@ func (cp *ControlPlane) expectServedListeners(s *snapshot, fetched *source.Fetch
 			s.note("listeners were not compared, because the control plane has none for this node")
 			return
 		}
-		s.offer.noListeners = delivery.NoListeners(s.node.GetId(), len(fetched.Served.Clusters) > 0 || !s.cds.IsRemote())
+		s.offer.noListeners = delivery.NoListeners(s.offer.askedAs, len(fetched.Served.Clusters) > 0 || !s.cds.IsRemote())
 	}
 
 	var all []*listener
@@ -147,7 +147,7 @@ func (s *snapshot) addMissing(m served.Missing) {
 		why.Code = delivery.CodeWithheld
 	case m.Silent && m.Type == served.Listeners:
 		why.Code = delivery.CodeUnknownNode
-		why.Message += fmt.Sprintf(", so it probably has nothing for node id %q", s.node.GetId())
+		why.Message += fmt.Sprintf(", so it probably has nothing for node id %q", s.offer.askedAs)
 		s.offer.unanswered = why
 	}
 	s.offer.absent[subject{kinds[m.Type], m.Name}] = why

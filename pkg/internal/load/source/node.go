@@ -31,11 +31,8 @@ func ParseNode(page []byte) (*corev3.Node, error) {
 	return node, nil
 }
 
-// DumpedNode returns the node in the config dump that was last read from an Envoy, or nil.
-func (c *Client) DumpedNode() *corev3.Node {
-	node, _ := ParseNode(c.bootstrap) // an invalid one is as good as none
-	return node
-}
+// DumpedBootstrap returns the JSON of the bootstrap in the config dump that was last read from an Envoy, or nil.
+func (c *Client) DumpedBootstrap() []byte { return c.bootstrap }
 
 // Node returns the node that an Envoy sends to its control plane, or nil if the admin interface does not show it. Unlike the
 // bootstrap in the config dump, it includes --service-node, --service-cluster and --service-zone.

@@ -130,5 +130,7 @@ func (l *List) Encrypts(target string) bool {
 	hasCredentials := func(s *corev3.GrpcService) bool {
 		return s.GetGoogleGrpc().GetChannelCredentials() != nil && Address(s.GetGoogleGrpc().GetTargetUri()) == target
 	}
-	return slices.ContainsFunc(l.entries(), func(e Entry) bool { return slices.ContainsFunc(e.API().GetGrpcServices(), hasCredentials) })
+	return slices.ContainsFunc(l.apis(), func(api *corev3.ApiConfigSource) bool {
+		return slices.ContainsFunc(api.GetGrpcServices(), hasCredentials)
+	})
 }

@@ -15,17 +15,43 @@ func (l *List) entries() []Entry {
 }
 
 // MainServer returns the server of ADS, or else the first that a subscription names, or nil.
-func (l *List) MainServer() *corev3.ApiConfigSource {
-	server := l.ads
-	for _, e := range l.entries() {
-		server = cmp.Or(server, e.API())
-	}
-	return server
-}
+func (l *List) MainServer() *corev3.ApiConfigSource { return cmp.Or(l.apis()...) }
 
 // HasServer reports whether ADS or any subscription names a cluster as its server.
 func (l *List) HasServer(cluster string) bool {
 	return ServerName(l.ads) == cluster || slices.ContainsFunc(l.entries(), func(e Entry) bool { return ServerName(e.API()) == cluster })
+}
+
+// Servers returns the addresses to which the client sends its node, beginning with those of the main server. If no subscription
+// names a server, a cluster in a CDS file may still name any static cluster, so it returns their hosts.
+func (l *List) Servers() (addresses []string) {
+	for _, api := range l.apis() {
+		for _, name := range api.GetClusterNames() {
+			addresses = append(addresses, hostsOf(l.static[name])...)
+		}
+		for _, service := range api.GetGrpcServices() {
+			addresses = append(addresses, hostsOf(l.static[service.GetEnvoyGrpc().GetClusterName()])...)
+			if target := service.GetGoogleGrpc().GetTargetUri(); target != "" {
+				addresses = append(addresses, Address(target))
+			}
+		}
+	}
+
+	if l.MainServer() == nil {
+		for _, name := range slices.Sorted(maps.Keys(l.static)) {
+			addresses = append(addresses, hostsOf(l.static[name])...)
+		}
+	}
+	return addresses
+}
+
+// apis returns the server of ADS and that of each subscription. Any of them may be nil.
+func (l *List) apis() []*corev3.ApiConfigSource {
+	apis := []*corev3.ApiConfigSource{l.ads}
+	for _, e := range l.entries() {
+		apis = append(apis, e.API())
+	}
+	return apis
 }
 
 // SelectServer records the gRPC target that edsctl asks, and reports whether that is the main server. An address that the

@@ -2,44 +2,122 @@ package redact
 
 import (
 	"maps"
+	"math"
+	"regexp"
 	"slices"
+	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// WithoutSecretMetadata returns a copy of a node that lacks the metadata which Message or Prose would hide, and the path of each
-// key that it lacks. The other keys of a nested mapping stay, because a server may choose its answer by them.
-func WithoutSecretMetadata(node *corev3.Node) (_ *corev3.Node, removed [][]string) {
-	node = proto.CloneOf(node)
-	return node, removeHidden(node.GetMetadata(), Message(node).GetMetadata(), nil)
+// Privacy says why a value in the metadata of a node is not public.
+type Privacy int
+
+// The reasons, by their precedence within a list.
+const (
+	isPublic    Privacy = iota
+	Dispensable         // it is redacted already, or istiod does not define it
+	Doubtful            // it may be a secret, and a server may as well choose its answer by it
+	Credential
+)
+
+// PrivateKey is a key of node metadata whose value is not public.
+type PrivateKey struct {
+	Path    []string
+	Privacy Privacy
 }
 
-// removeHidden deletes the fields that differ in a redacted copy, or that quote a secret.
-func removeHidden(plain, redacted *structpb.Struct, parent []string) (removed [][]string) {
-	for _, key := range slices.Sorted(maps.Keys(plain.GetFields())) {
-		value, shown := plain.Fields[key], redacted.GetFields()[key]
-		path := append(slices.Clip(parent), key)
-		switch {
-		case proto.Equal(value, shown) && !quotesSecret(value):
-		case value.GetStructValue() != nil && !IsSecretHeader(key) && !holdsSecrets(fold(key)):
-			removed = append(removed, removeHidden(value.GetStructValue(), shown.GetStructValue(), path)...)
-		default:
-			delete(plain.Fields, key)
-			removed = append(removed, path)
+// PublicNode returns a copy of a node that has only its public metadata, and the keys that it lacks. The other keys of a nested
+// mapping stay, because a server may choose its answer by them.
+func PublicNode(node *corev3.Node) (_ *corev3.Node, removed []PrivateKey) {
+	node = proto.CloneOf(node)
+	nodeJudge{isIstioNode(node)}.eachPrivate(node.GetMetadata(), nil, func(parent *structpb.Struct, key PrivateKey) {
+		delete(parent.Fields, key.Path[len(key.Path)-1])
+		removed = append(removed, key)
+	})
+	return node, removed
+}
+
+// HasCredential reports whether the metadata of a node, which may be nil, has a recognized credential.
+func HasCredential(node *corev3.Node) bool {
+	_, removed := PublicNode(node)
+	return slices.ContainsFunc(removed, func(key PrivateKey) bool { return key.Privacy == Credential })
+}
+
+// shownMetadata returns a copy of a node's metadata with a placeholder for each value that PublicNode removes.
+func shownMetadata(node *corev3.Node) *structpb.Struct {
+	metadata := proto.CloneOf(node.GetMetadata())
+	nodeJudge{isIstioNode(node)}.eachPrivate(metadata, nil, func(parent *structpb.Struct, key PrivateKey) {
+		parent.Fields[key.Path[len(key.Path)-1]] = structpb.NewStringValue(Placeholder)
+	})
+	return metadata
+}
+
+type nodeJudge struct{ isIstio bool }
+
+// eachPrivate visits the private keys of a mapping in order. visit may change the key that it gets.
+func (j nodeJudge) eachPrivate(mapping *structpb.Struct, parent []string, visit func(*structpb.Struct, PrivateKey)) {
+	for _, key := range slices.Sorted(maps.Keys(mapping.GetFields())) {
+		value, path := mapping.Fields[key], append(slices.Clip(parent), key)
+		if value.GetStructValue() != nil && !namesCredential(key) {
+			j.eachPrivate(value.GetStructValue(), path, visit)
+		} else if privacy := j.privacyOf(path, value); privacy != isPublic {
+			visit(mapping, PrivateKey{path, privacy})
 		}
 	}
-	return removed
 }
 
-// quotesSecret reports whether a value has a text with a secret field, as the JSON in an annotation may.
-func quotesSecret(value *structpb.Value) bool {
-	if text := value.GetStringValue(); text != "" {
-		return Prose(text) != text
+// privacyOf judges a value as a whole.
+func (j nodeJudge) privacyOf(path []string, value *structpb.Value) Privacy {
+	text := value.GetStringValue()
+	switch {
+	case isSwitch(value):
+		return isPublic
+	case strings.Contains(text, Placeholder):
+		return Dispensable
+	case hasForm(text), Prose(text) != text: // such as the JSON in an annotation
+		return Credential
+	case j.isIstio && text != "" && isIstioSetting(path):
+		return isPublic
+	case namesCredential(path[len(path)-1]):
+		return Credential
+	case value.GetListValue() != nil, value.GetStructValue() != nil:
+		return j.privacyOfParts(path, value)
+	case isKnownPath(path), isShortLabel(value):
+		return isPublic
+	case j.isIstio:
+		return Dispensable
 	}
+	return Doubtful
+}
 
-	children := slices.Collect(maps.Values(value.GetStructValue().GetFields()))
-	children = append(children, value.GetListValue().GetValues()...)
-	return slices.ContainsFunc(children, quotesSecret)
+// privacyOfParts judges a list, or a mapping in one, by its most private part.
+func (j nodeJudge) privacyOfParts(path []string, value *structpb.Value) (most Privacy) {
+	for _, item := range value.GetListValue().GetValues() {
+		most = max(most, j.privacyOf(path, item))
+	}
+	for key, field := range value.GetStructValue().GetFields() {
+		most = max(most, j.privacyOf(append(slices.Clip(path), key), field))
+	}
+	return most
+}
+
+func namesCredential(key string) bool { return IsSecretHeader(key) || holdsSecrets(fold(key)) }
+
+// isSwitch reports whether a value is a boolean or null, which is no secret under any key.
+func isSwitch(value *structpb.Value) bool {
+	switch value.GetKind().(type) {
+	case *structpb.Value_BoolValue, *structpb.Value_NullValue:
+		return true
+	}
+	return false
+}
+
+var shortWord = regexp.MustCompile(`^[\w.-]{0,12}$`)
+
+// isShortLabel reports whether a string or a number is too short to be a generated secret.
+func isShortLabel(value *structpb.Value) bool {
+	return shortWord.MatchString(value.GetStringValue()) && math.Abs(value.GetNumberValue()) < 1e6
 }

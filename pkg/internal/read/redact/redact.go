@@ -4,15 +4,19 @@ package redact
 import (
 	"bytes"
 	"encoding/hex"
+	"errors"
 	"regexp"
 	"slices"
 
 	udpa "github.com/cncf/xds/go/udpa/annotations"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/structpb"
 
@@ -43,17 +47,37 @@ func Dump[M proto.Message](m M) M {
 	return m
 }
 
-// Exchanged redacts a discovery request or response for a log or a recording.
+// Exchanged redacts a discovery request or response for a log or a recording. Of a node, it leaves the values that PublicNode
+// does. It drops the payloads of unknown types, in which it cannot find secrets.
 func Exchanged(m proto.Message) proto.Message {
-	type request interface{ GetErrorDetail() *status.Status }
-	if _, ok := m.(request); !ok {
-		return Dump(m)
+	type request interface {
+		GetNode() *corev3.Node
+		GetErrorDetail() *status.Status
 	}
-	// Dump would take xdstp names for URLs with tokens, and the reason of a NACK for a script.
-	m = Message(m)
+	sent, isRequest := m.(request)
+	if !isRequest {
+		m = proto.Clone(m)
+		w := walker{scope: &Scope{}, dropsUnknown: true}
+		w.walk(m.ProtoReflect(), public, 0)
+		return m
+	}
+
+	// A scope would take xdstp names for URLs with tokens, and the reason of a NACK for a script.
+	m = Recorded(m)
+	if node := m.(request).GetNode(); node != nil {
+		node.Metadata = shownMetadata(sent.GetNode())
+	}
 	if nack := m.(request).GetErrorDetail(); nack != nil {
 		nack.Message = Prose(nack.GetMessage())
 	}
+	return m
+}
+
+// Recorded is like Message, but also drops the payloads of unknown types. Unlike Exchanged, it keeps names, versions and nonces.
+func Recorded(m proto.Message) proto.Message {
+	m = proto.Clone(m)
+	w := walker{dropsUnknown: true}
+	w.walk(m.ProtoReflect(), public, 0)
 	return m
 }
 
@@ -82,9 +106,10 @@ const (
 
 // walker redacts a message in place, or only collects its secrets.
 type walker struct {
-	collect bool
-	values  []string
-	scope   *Scope // of the value that is visited; nil unless free text is searched there
+	collect      bool
+	dropsUnknown bool // the payload of an Any of an unknown type
+	values       []string
+	scope        *Scope // of the value that is visited; nil unless free text is searched there
 }
 
 // walk reports whether it changed m.
@@ -204,9 +229,9 @@ func selectsEndpoints(fd protoreflect.FieldDescriptor) bool {
 
 // walkAny keeps the original bytes unless there is something to redact.
 func (w *walker) walkAny(packed *anypb.Any, level secrecy, depth int) bool {
-	inner, err := envoyapi.Unpack(packed)
+	inner, err := unpack(packed)
 	if err != nil {
-		erase := level == sensitive && !w.collect
+		erase := level == sensitive && !w.collect || w.dropsUnknown && errors.Is(err, protoregistry.NotFound)
 		if erase {
 			packed.Value = nil
 		}
@@ -220,6 +245,26 @@ func (w *walker) walkAny(packed *anypb.Any, level secrecy, depth int) bool {
 		packed.Value = nil
 	}
 	return true
+}
+
+// unpack is envoyapi.Unpack, but also knows the old names of the types that a replay reads. They are compatible on the wire.
+func unpack(packed *anypb.Any) (proto.Message, error) {
+	m, err := envoyapi.Unpack(packed)
+	if !errors.Is(err, protoregistry.NotFound) {
+		return m, err
+	}
+
+	url := packed.GetTypeUrl()
+	if version, ok := envoyapi.VersionOfURL(url); ok {
+		m = envoyapi.NewAssignment(version)
+	} else if _, ok := envoyapi.ClusterVersionOfURL(url); ok {
+		m = &clusterv3.Cluster{}
+	} else if _, ok := envoyapi.WrapperVersionOfURL(url); ok {
+		m = &discoveryv3.Resource{}
+	} else {
+		return nil, err
+	}
+	return m, proto.Unmarshal(packed.GetValue(), m)
 }
 
 func (w *walker) secrecyOf(m protoreflect.Message, fd protoreflect.FieldDescriptor) secrecy {

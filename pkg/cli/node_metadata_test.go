@@ -1,0 +1,125 @@
+package cli
+
+import (
+	"encoding/base64"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+)
+
+// bootstrapAt returns the JSON of a bootstrap whose control plane is at server. It also has a static cluster at backend.
+func bootstrapAt(node, server, backend string) string {
+	cluster := func(name, address string) string {
+		host, port, _ := net.SplitHostPort(address)
+		const format = `{"name": %q, "http2_protocol_options": {}, "load_assignment": {"cluster_name": %[1]q,
+			"endpoints": [{"lb_endpoints": [{"endpoint": {"address": {"socket_address": {"address": %q, "port_value": %s}}}}]}]}}`
+		return fmt.Sprintf(format, name, host, port)
+	}
+	const format = `{"node": %s, "static_resources": {"clusters": [%s, %s]}, "dynamic_resources": {"cds_config": {"ads": {}},
+		"ads_config": {"api_type": "GRPC", "grpc_services": [{"envoy_grpc": {"cluster_name": "xds"}}]}}}`
+	return fmt.Sprintf(format, node, cluster("xds", server), cluster("backend", backend))
+}
+
+func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
+	t.Parallel()
+	const (
+		elsewhere = "xds.example:18000"
+		withToken = `"team": "label-1", "link": {"auth_token": "secret-1"}`
+		withOdd   = withToken + `, "license": "doubtful-value-1"`
+	)
+	commands := []string{
+		"diff PROXY SERVER", "diff DUMP SERVER", "validate PROXY SERVER", "simulate PROXY SERVER",
+		"why PROXY SERVER --observe=0", "why DUMP SERVER", "status PROXY --against SERVER", "status DUMP --against SERVER",
+	}
+
+	for name, c := range map[string]struct {
+		metadata, flags, variable string
+		isOwn                     bool
+		sent                      string // of the values label, secret, doubtful and given; empty if the run is refused
+		says                      string
+	}{
+		"its own server":             {metadata: withOdd, flags: "--plaintext", isOwn: true, sent: "label secret doubtful"},
+		"its own, after a fallback":  {metadata: withOdd, isOwn: true, sent: "label secret doubtful"},
+		"a declared forward":         {metadata: withOdd, flags: "--plaintext --authority=" + elsewhere, sent: "label secret doubtful"},
+		"a forward without TLS":      {metadata: withOdd, flags: "--authority=" + elsewhere, says: "--plaintext"},
+		"another server":             {metadata: withToken, sent: "label", says: `without its metadata "link.auth_token"`},
+		"doubtful metadata":          {metadata: withOdd, flags: "--plaintext", says: `metadata "license" may be secret.* add --authority ` + elsewhere},
+		"another authority":          {metadata: withOdd, flags: "--plaintext --authority=staging.example:18000", says: "may be secret"},
+		"an authority from settings": {metadata: withOdd, flags: "--plaintext", variable: elsewhere, says: "may be secret"},
+		"a value from a flag":        {metadata: withOdd, flags: "--plaintext --node-metadata=license=given-1", sent: "label given"},
+		"another node":               {metadata: withOdd, flags: "--plaintext --node-id=given-1", sent: "given"},
+		"an Istio node":              {metadata: withOdd + `, "ISTIO_VERSION": "1.31.0"`, flags: "--plaintext", sent: "label", says: `"license", "link.auth_token"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, command := range commands {
+				server, seen := serverForNodes(t, "edge-7", "given-1")
+				own, backend := elsewhere, strings.TrimPrefix(server, "xds://")
+				if c.isOwn {
+					own, backend = backend, own
+				}
+				node := envoyNode("edge-7", envoyapi.NewestEnvoy, c.metadata)
+				proxy, dump := envoyWithBootstrap(t, bootstrapAt(node, own, backend), node)
+				line := strings.NewReplacer("PROXY", "admin://"+proxy, "DUMP", dump, "SERVER", server).Replace(command + " " + c.flags)
+
+				stdout, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_AUTHORITY": c.variable}, strings.Fields(line)...)
+				output := stdout + stderr
+				for _, value := range []string{"label", "secret", "doubtful", "given"} {
+					if wasSent := seen.count(value+"-") > 0; wasSent != strings.Contains(c.sent, value) {
+						t.Errorf("%s: the value %q was sent: %v", command, value, wasSent)
+					}
+				}
+
+				isRefusedOnce := code == exit.Usage && seen.text() == "" && !strings.Contains(output, "asked as") && strings.Count(output, "may be secret") <= 1
+				isRight := c.sent == "" && isRefusedOnce || c.sent != "" && code <= exit.Findings
+				if !isRight || !matchesUnwrapped(c.says, output) || matchesUnwrapped("secret-1|doubtful-value", output) {
+					t.Errorf("%s: exit code %d, want %q in:\n%s", command, code, c.says, output)
+				}
+			}
+		})
+	}
+}
+
+func TestLogsShowOnlyPublicMetadata(t *testing.T) {
+	t.Parallel()
+	for _, command := range []string{"fetch", "watch --max-updates=1"} {
+		server, seen := serverForNodes(t, "edge-7")
+		node := `{"id": "edge-7", "cluster": "edge", "metadata": {"team": "label-1", "api_token": 918273, "license": "doubtful-value-1"}}`
+		dir := t.TempDir()
+		bootstrap := saveIn(t, dir, "envoy.json", bootstrapAt(node, strings.TrimPrefix(server, "xds://"), "192.0.2.1:80"))
+		recording := filepath.Join(dir, "run.rec")
+
+		_, log, code := runMain(t, append(strings.Fields(command), "--bootstrap", bootstrap, "-vv", "--record", recording)...)
+		if code != exit.OK || seen.count("doubtful-value-1") == 0 || seen.count("918273") == 0 {
+			t.Fatalf("%s: exit code %d, and the server got %s\n%s", command, code, seen.text(), log)
+		}
+		for _, text := range []string{log, recordedMessages(t, recording)} {
+			if !strings.Contains(text, "label-1") || strings.Contains(text, "doubtful-value") || strings.Count(text, "[redacted]") < 2*strings.Count(text, "label-1") {
+				t.Errorf("%s: got %q", command, text)
+			}
+		}
+	}
+}
+
+func recordedMessages(t *testing.T, recording string) (all string) {
+	t.Helper()
+	data, err := os.ReadFile(recording)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, match := range regexp.MustCompile(`"message":"([^"]*)"`).FindAllStringSubmatch(string(data), -1) {
+		message, err := base64.StdEncoding.DecodeString(match[1])
+		if err != nil {
+			t.Fatal(err)
+		}
+		all += string(message)
+	}
+	return all
+}
