@@ -30,7 +30,7 @@ func bootstrapAt(node, server, backend string) string {
 func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 	t.Parallel()
 	const (
-		elsewhere = "xds.example:18000"
+		elsewhere = "192.0.2.80:18000"
 		withToken = `"team": "label-1", "link": {"auth_token": "secret-1"}`
 		withOdd   = withToken + `, "license": "doubtful-value-1"`
 	)
@@ -42,17 +42,18 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 	for name, c := range map[string]struct {
 		metadata, flags, variable string
 		isOwn                     bool
-		sent                      string // of the values label, secret, doubtful and given; empty if the run is refused
+		sent                      string // of the values label, secret, doubtful and given
+		code                      int    // if nothing is sent
 		says                      string
 	}{
 		"its own server":             {metadata: withOdd, flags: "--plaintext", isOwn: true, sent: "label secret doubtful"},
 		"its own, after a fallback":  {metadata: withOdd, isOwn: true, sent: "label secret doubtful"},
 		"a declared forward":         {metadata: withOdd, flags: "--plaintext --authority=" + elsewhere, sent: "label secret doubtful"},
-		"a forward without TLS":      {metadata: withOdd, flags: "--authority=" + elsewhere, says: "--plaintext"},
+		"a forward without TLS":      {metadata: withOdd, flags: "--authority=" + elsewhere, code: exit.Failure, says: "does not speak TLS.*--plaintext"},
 		"another server":             {metadata: withToken, sent: "label", says: `without its metadata "link.auth_token"`},
-		"doubtful metadata":          {metadata: withOdd, flags: "--plaintext", says: `metadata "license" may be secret.* add --authority ` + elsewhere},
-		"another authority":          {metadata: withOdd, flags: "--plaintext --authority=staging.example:18000", says: "may be secret"},
-		"an authority from settings": {metadata: withOdd, flags: "--plaintext", variable: elsewhere, says: "may be secret"},
+		"doubtful metadata":          {metadata: withOdd, flags: "--plaintext", code: exit.Usage, says: `metadata "license" may be secret.* add --authority ` + elsewhere},
+		"another authority":          {metadata: withOdd, flags: "--plaintext --authority=192.0.2.81:18000", code: exit.Usage, says: "may be secret"},
+		"an authority from settings": {metadata: withOdd, flags: "--plaintext", variable: elsewhere, code: exit.Usage, says: "may be secret"},
 		"a value from a flag":        {metadata: withOdd, flags: "--plaintext --node-metadata=license=given-1", sent: "label given"},
 		"another node":               {metadata: withOdd, flags: "--plaintext --node-id=given-1", sent: "given"},
 		"an Istio node":              {metadata: withOdd + `, "ISTIO_VERSION": "1.31.0"`, flags: "--plaintext", sent: "label", says: `"license", "link.auth_token"`},
@@ -61,12 +62,12 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 			t.Parallel()
 			for _, command := range commands {
 				server, seen := serverForNodes(t, "edge-7", "given-1")
-				own, backend := elsewhere, strings.TrimPrefix(server, "xds://")
+				own := elsewhere
 				if c.isOwn {
-					own, backend = backend, own
+					own = strings.TrimPrefix(server, "xds://")
 				}
 				node := envoyNode("edge-7", envoyapi.NewestEnvoy, c.metadata)
-				proxy, dump := envoyWithBootstrap(t, bootstrapAt(node, own, backend), node)
+				proxy, dump := envoyWithBootstrap(t, bootstrapAt(node, own, "192.0.2.1:80"), node)
 				line := strings.NewReplacer("PROXY", "admin://"+proxy, "DUMP", dump, "SERVER", server).Replace(command + " " + c.flags)
 
 				stdout, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_AUTHORITY": c.variable}, strings.Fields(line)...)
@@ -77,13 +78,26 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 					}
 				}
 
-				isRefusedOnce := code == exit.Usage && seen.text() == "" && !strings.Contains(output, "asked as") && strings.Count(output, "may be secret") <= 1
+				isContradicted := code == exit.Usage && strings.Contains(output, "asked as")
+				isRefusedOnce := code == c.code && seen.text() == "" && !isContradicted && strings.Count(output, "--authority") <= 1
 				isRight := c.sent == "" && isRefusedOnce || c.sent != "" && code <= exit.Findings
 				if !isRight || !matchesUnwrapped(c.says, output) || matchesUnwrapped("secret-1|doubtful-value", output) {
 					t.Errorf("%s: exit code %d, want %q in:\n%s", command, code, c.says, output)
 				}
 			}
 		})
+	}
+}
+
+func TestAStaticBackendIsNotTheControlPlane(t *testing.T) {
+	t.Parallel()
+	server, seen := serverForNodes(t, "edge-7")
+	node := envoyNode("edge-7", envoyapi.NewestEnvoy, `"auth_token": "secret-1"`)
+	_, dump := envoyWithBootstrap(t, bootstrapAt(node, "192.0.2.80:18000", strings.TrimPrefix(server, "xds://")), node)
+
+	expectRun(t, exit.OK, `without its metadata "auth_token"`, "diff", dump, server, "--plaintext", "--name=web")
+	if seen.count("secret-1") > 0 {
+		t.Error("the token was sent")
 	}
 }
 

@@ -31,18 +31,18 @@ func (s security) mayExpose(target string, p payload) bool {
 	return s.isTyped || source.IsLocal(target) || source.IsKubernetes(target) // k8s:// goes through the API server
 }
 
-// checkExposure returns a usage error if a connection has no TLS and needs it.
+// checkExposure returns an error if a connection has no TLS and needs it.
 func (s security) checkExposure(d xds.Dial, p payload) error {
-	if !d.Plaintext || s.mayExpose(d.Target, p) {
+	switch {
+	case !d.Plaintext, s.mayExpose(d.Target, p):
 		return nil
+	case s.encryption != noTLS:
+		return fmt.Errorf("%s: the server does not speak TLS, and %s; to connect without TLS, add --plaintext", d.Target, keepsCredentials)
 	}
 
 	err := fmt.Errorf("%s: the connection has no TLS, and %s", d.Target, keepsCredentials)
-	hints := []string{"to send it unencrypted, add --plaintext"}
-	if s.encryption == noTLS {
-		hints = append(hints, "to use TLS, "+cmp.Or(s.remedy, "add --plaintext=false"))
-	}
-	return source.ArgumentError{Err: hint.With(err, hints...)}
+	useTLS := "to use TLS, " + cmp.Or(s.remedy, "add --plaintext=false")
+	return source.ArgumentError{Err: hint.With(err, "to send it unencrypted, add --plaintext", useTLS)}
 }
 
 // payload describes the requests to a management server.
