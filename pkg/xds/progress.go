@@ -60,11 +60,20 @@ type tracedCredentials struct {
 
 func (c tracedCredentials) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	c.progress.reach(connected)
+	keepAlive(conn)
 	secure, info, err := c.TransportCredentials.ClientHandshake(ctx, cmp.Or(c.serverName, authority), conn)
 	if err == nil {
 		c.progress.reach(secured)
 	}
 	return secure, info, err
+}
+
+// keepAlive has a quiet connection probed every 15 seconds, as net/http does. gRPC leaves the period to the system, which waits
+// two hours, and most servers refuse pings that are less than five minutes apart.
+func keepAlive(conn net.Conn) {
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		_ = tcp.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true}) // the pings remain if the system refuses
+	}
 }
 
 func (c tracedCredentials) Clone() credentials.TransportCredentials {
