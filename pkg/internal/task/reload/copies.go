@@ -2,6 +2,8 @@ package reload
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -10,7 +12,41 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
+
+// namedCopy is one version of an assignment, with the input that holds or loads it.
+type namedCopy struct {
+	assignment servedAssignment
+	file       string
+}
+
+// rivals reports whether only the order of the inputs would put another copy after this one. Two clusters that share one
+// assignment are no copies.
+func (c namedCopy) rivals(other namedCopy) bool {
+	a, b := c.assignment, other.assignment
+	hasOtherSettings := a.resource.File != b.resource.File && a.ClusterName() == b.ClusterName() && !proto.Equal(a.Cluster, b.Cluster)
+	differs := hasOtherSettings || !proto.Equal(a.Message, b.Message)
+	return differs && !isNamedAfter(other.file, c.file)
+}
+
+// checkCopies returns an error for each name of which no copy is evidently the original.
+func (r *round) checkCopies() error {
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(r.copies)) {
+		copies := r.copies[name]
+		if slices.ContainsFunc(copies, func(c namedCopy) bool { return !slices.ContainsFunc(copies, c.rivals) }) {
+			continue
+		}
+
+		files := grouping.Distinct(grouping.Map(copies, func(c namedCopy) string { return c.assignment.resource.File }))
+		err := fmt.Errorf("serve: there are different versions of %q in %s", name, phrase.List(files, phrase.Many))
+		errs = append(errs, hint.With(err, "keep one of them, give each its own cluster_name, or name only the files to serve"))
+	}
+	return errors.Join(errs...)
+}
 
 // findOwners decides which file has the first claim to each name. A file keeps its claim for as long as the name is served,
 // even from elsewhere, so that it gets the name back after "mv web.yaml web.old.yaml".

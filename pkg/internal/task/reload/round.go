@@ -24,8 +24,9 @@ import (
 type round struct {
 	source   *Source
 	offers   []offer
-	owners   map[string]string // the file with the first claim to each name
-	named    map[string]bool   // files that the user named
+	copies   map[string][]namedCopy // all that the files have under each name, valid or not
+	owners   map[string]string      // the file with the first claim to each name
+	named    map[string]bool        // files that the user named
 	infos    map[string]fs.FileInfo
 	texts    map[string][]byte
 	clusters map[string]string         // what is served with a cluster, and from where, by its name
@@ -56,7 +57,7 @@ func newRound(s *Source) *round {
 		source: s, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
 		kept: map[string]keptBack{}, broken: map[string]bool{},
 		owners: map[string]string{}, named: map[string]bool{}, infos: map[string]fs.FileInfo{}, unpaired: map[string][]*eds.Cluster{},
-		declared: map[string][]*eds.Cluster{}, texts: map[string][]byte{},
+		declared: map[string][]*eds.Cluster{}, texts: map[string][]byte{}, copies: map[string][]namedCopy{},
 		isStarting: s.config.Written != nil && s.config.Now().Sub(s.startedAt) < holdTime,
 	}
 }
@@ -166,6 +167,10 @@ func (r *round) take(loaded *eds.File) {
 		res = oldapi.AsV3(res) // each client gets the type that it asks for
 		name := res.Assignment.GetClusterName()
 		a := r.withCluster(res, file)
+		if res.Kind() == eds.KindAssignment && name != "" {
+			r.copies[name] = append(r.copies[name], namedCopy{a, file})
+		}
+
 		nameIsUnreadable := res.Unreadable && name == ""
 		switch {
 		case res.Kind() != eds.KindAssignment || nameIsUnreadable:

@@ -167,6 +167,11 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	s.clients = workspace.ClientsByFile(loaded)
 	round := newRound(s)
 	round.addFiles(loaded)
+	if !s.started { // later, the file that is being served keeps its names
+		if err := round.checkCopies(); err != nil {
+			return State{}, err
+		}
+	}
 	if missing != nil {
 		round.hidden(files, missing)
 	}

@@ -51,7 +51,8 @@ func TestSource(t *testing.T) {
 			{files: "h/b.yaml=b@2/a", serves: "a@1 b@1", log: []string{`skipped b in h/b.yaml (serving the last good version): cluster "a" is already served with a in h/a.yaml`}},
 		}},
 		{name: "two assignments of one name", args: []string{"h"}, steps: []step{
-			{files: "h/b.yaml=b@1 h/c.yaml=b@2", serves: "b@1", log: []string{already}},
+			{files: "h/b.yaml=b@1", serves: "b@1"},
+			{files: "h/c.yaml=b@2", serves: "b@1", log: []string{already}},
 			{files: "h/b.yaml=b@3", serves: "b@3", log: []string{"updated b"}},
 			{files: "h/b.yaml=bad-b", serves: "b@3", log: []string{"skipped b (serving the last good version): Envoy would reject it: [endpoint-not-ip]"}},
 			{files: "h/b.yaml=b@4", serves: "b@4", log: []string{"updated b", "no longer skipped: b"}},

@@ -193,7 +193,7 @@ func TestTyposRemoveNothing(t *testing.T) {
 func TestGaps(t *testing.T) {
 	for content, want := range map[string]serve.Gaps{
 		"b@1":             {},
-		"a@2":             {},
+		"a@1":             {},
 		"foo:1":           {},
 		maglevCluster:     {},
 		"cluster_name:[":  {Files: []string{"d/b.yaml"}},
