@@ -156,7 +156,7 @@ func TestStatusComparesPlacementByLocality(t *testing.T) {
 	east, west := meshDump("east", eastFirst...), meshDump("west", westFirst...)
 	oldWest := meshDump("west", placedHosts("west", 0, 3), placedHosts("east", 1, 1))
 
-	expectRun(t, 0, "only among proxies of the same locality.* 2 in sync", "status", east.save(t), west.save(t))
+	expectRun(t, 0, "only among proxies that state the same locality.* 2 in sync", "status", east.save(t), west.save(t))
 	expectRun(t, 1, "1 stale", "status", east.save(t), east.save(t), west.save(t), meshDump("east", westFirst...).save(t))
 	expectRun(t, 1, "1 stale", "status", east.save(t), west.save(t, "load_balancing_weight: 1}", "load_balancing_weight: 2}"))
 	expectRun(t, 1, "1 stale", "status", east.save(t, "outbound|", ""), west.save(t, "outbound|", ""), "--name=8080||"+cartService)
@@ -165,6 +165,37 @@ func TestStatusComparesPlacementByLocality(t *testing.T) {
 
 	// The stale majority of a locality does not make its current proxy stale.
 	expectRun(t, 1, "2 stale", "status", east.save(t), east.save(t), oldWest.save(t), oldWest.save(t), west.save(t))
+}
+
+func TestStatusComparesNoPlacementWithoutALocality(t *testing.T) {
+	t.Parallel()
+	save := func(localities ...string) string {
+		return meshDump("none", localities...).save(t, ", locality: {zone: none}", "")
+	}
+	east := save(placedHosts("east", 0, 1, 2), placedHosts("west", 1, 3))
+	expectRun(t, 0, "2 in sync", "status", east, save(placedHosts("west", 0, 3), placedHosts("east", 1, 1, 2)))
+	expectRun(t, 1, "missing 192.0.2.2:8080 .*1 stale", "status", east, save(placedHosts("west", 0, 3), placedHosts("east", 1, 1)))
+}
+
+func TestStatusComparesWithinANetwork(t *testing.T) {
+	t.Parallel()
+	save := func(network string, host int, replacements ...string) string {
+		inNetwork := []string{"cluster: web,", "cluster: web, metadata: {NETWORK: " + network + "},"}
+		return meshDump("east", placedHosts("east", 0, host)).save(t, append(inNetwork, replacements...)...)
+	}
+	expectRun(t, 0, "only within each network", "status", save("one", 1), save("one", 1), save("two", 2))
+	expectRun(t, 1, "1 stale", "status", save("one", 1), save("one", 1), save("one", 2), save("two", 2))
+
+	// The key means nothing to other control planes.
+	expectRun(t, 1, "1 stale", "status", save("one", 1, "outbound|", ""), save("two", 2, "outbound|", ""), "--name=8080||"+cartService)
+}
+
+func TestInboundPassthroughIsBuiltIn(t *testing.T) {
+	t.Parallel()
+	mesh := meshDump("east", placedHosts("east", 0, 1, 2))
+	for _, name := range []string{"InboundPassthroughCluster", "InboundPassthroughClusterIpv4"} {
+		expectRun(t, 0, "^2 endpoints share all requests", "simulate", mesh.save(t, "PassthroughCluster", name), "--max-failed=0")
+	}
 }
 
 func TestVendorTypeIsNotV2(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 const (
 	blackHoleCluster   = "BlackHoleCluster"
 	passthroughCluster = "PassthroughCluster"
+	inboundPassthrough = "InboundPassthroughCluster"
 	kumaClusterPrefix  = "self_transparentproxy_"
 
 	allowAnyHost = "allow_any"
@@ -37,7 +38,7 @@ func IsBuiltIn(name string, definition *clusterv3.Cluster, hosts *endpointv3.Clu
 	case blackHoleCluster:
 		isStatic := definition == nil || hasType(clusterv3.Cluster_STATIC)
 		return isStatic && isEmpty(hosts) && isEmpty(definition.GetLoadAssignment())
-	case passthroughCluster:
+	case passthroughCluster, inboundPassthrough, inboundPassthrough + "Ipv4", inboundPassthrough + "Ipv6": // older releases have the last two
 		if definition == nil {
 			return hasOnlyOriginalDestinations(name, hosts)
 		}

@@ -10,13 +10,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
-// expectConsensus expects of each proxy what most proxies hold.
+// expectConsensus expects of each proxy what most proxies of its network hold.
 func expectConsensus(snapshots []*snapshot) {
+	readable := slices.DeleteFunc(slices.Clone(snapshots), func(s *snapshot) bool { return s.unreadable })
+	for _, peers := range networkGroups(readable) {
+		expectMajority(peers)
+	}
+}
+
+func expectMajority(snapshots []*snapshot) {
 	holders, groups := map[string][]*snapshot{}, map[string][]*snapshot{}
 	for _, s := range snapshots {
-		if s.unreadable {
-			continue
-		}
 		groups[s.node.GetCluster()] = append(groups[s.node.GetCluster()], s)
 		for name, c := range s.clusters {
 			if s.selects(name, c.service) {

@@ -10,17 +10,50 @@ import (
 )
 
 // The placement of hosts is their priorities and localities, and the weights of those localities. istiod chooses it for each
-// proxy by that proxy's locality, whereas the hosts and their own weights are the same everywhere.
+// proxy by that proxy's locality, whereas the hosts and their own weights are the same throughout a network.
 
 const placementByLocality = "the priorities, localities and locality weights of Istio's outbound clusters were compared only " +
-	"among proxies of the same locality; use --against to be sure"
+	"among proxies that state the same locality; use --against to be sure"
+
+const comparedByNetwork = "Istio's proxies were compared only within each network; use --against to be sure"
+
+// networkGroups divides proxies by their network in Istio, because istiod replaces the hosts of other networks by their gateways.
+func networkGroups(proxies []*snapshot) [][]*snapshot {
+	groups := grouping.By(proxies, (*snapshot).istioNetwork)
+	if len(groups) > 1 {
+		for _, s := range proxies {
+			s.note(comparedByNetwork)
+		}
+	}
+	return groups
+}
+
+// istioNetwork returns "" for a proxy that states none, or is not Istio's.
+func (s *snapshot) istioNetwork() string {
+	for name := range s.clusters {
+		if controlplane.IsOutbound(name) {
+			return s.node.GetMetadata().GetFields()["NETWORK"].GetStringValue()
+		}
+	}
+	return ""
+}
 
 // placementGroups divides the holders of a cluster into those that should agree on the placement of its hosts.
 func placementGroups(name string, peers []*snapshot) [][]*snapshot {
 	if !controlplane.IsOutbound(name) {
 		return [][]*snapshot{peers}
 	}
-	return grouping.By(peers, func(s *snapshot) simulate.LocalityID { return simulate.LocalityOf(s.node.GetLocality()) })
+
+	type key struct {
+		locality simulate.LocalityID
+		alone    *snapshot
+	}
+	return grouping.By(peers, func(s *snapshot) key {
+		if locality := simulate.LocalityOf(s.node.GetLocality()); locality != (simulate.LocalityID{}) {
+			return key{locality: locality}
+		}
+		return key{alone: s} // istiod takes its locality from Kubernetes, so it may be any
+	})
 }
 
 // expectByLocality lets all peers vote on the hosts of a cluster, and each group on their placement. It returns the winner of the
