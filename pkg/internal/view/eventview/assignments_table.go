@@ -8,8 +8,10 @@ import (
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
@@ -155,10 +157,24 @@ func (a *Assignment) rows() []assignmentRow {
 			})
 		}
 	}
-	if len(rows) == 0 {
-		return []assignmentRow{{of: a, address: "no endpoints"}}
+
+	switch {
+	case len(rows) > 0:
+		return rows
+	case a.needsNoHosts():
+		return []assignmentRow{{of: a, address: "none needed"}}
 	}
-	return rows
+	return []assignmentRow{{of: a, address: "no endpoints"}}
+}
+
+// needsNoHosts reports whether the cluster is empty on purpose, or finds its hosts without an assignment.
+func (a *Assignment) needsNoHosts() bool {
+	if deployment.IsBuiltIn(a.Resource) {
+		return true
+	}
+
+	hostless := []string{eds.TypeOriginalDst, eds.TypeAggregate, "envoy.clusters.composite", "envoy.clusters.dynamic_forward_proxy"}
+	return a.Resource.Cluster != nil && slices.Contains(hostless, eds.ClusterType(a.Resource.Cluster.Message))
 }
 
 func optionalWeight(w *wrapperspb.UInt32Value) string {
