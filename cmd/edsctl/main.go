@@ -27,17 +27,14 @@ func run(stdout, stderr io.Writer) int {
 
 // interruptible ends the context with the first signal; a second one ends the process at once.
 func interruptible(ctx context.Context) context.Context {
-	ctx, cancel := context.WithCancelCause(ctx)
+	ctx, cancel := context.WithCancel(ctx)
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 
 	go func() {
-		cause := context.Canceled
-		if <-signals == syscall.SIGTERM {
-			cause = cli.ErrTerminated
-		}
+		<-signals
 		signal.Stop(signals)
-		cancel(cause)
+		cancel()
 	}()
 	return ctx
 }

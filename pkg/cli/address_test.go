@@ -319,7 +319,7 @@ func TestUnknownName(t *testing.T) {
 	expectRun(t, exit.Unanswered, `"we" for the node "edsctl"; did you mean "web"\?`, "fetch", address+"/we")
 	expectRun(t, exit.Unanswered, "add --as grpc", "fetch", address+"/shop:50051")
 	expectRun(t, exit.Unanswered, `did you mean "web"`, "fetch", address+"/wbe", "--transport=delta")
-	expectRun(t, exit.Failure, `discovery:endpoints: HTTP status 404.*did you mean "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe")
+	expectRun(t, exit.Unanswered, `discovery:endpoints: HTTP status 404.*did you mean "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe")
 }
 
 func TestServerIsAskedForTheServiceName(t *testing.T) {

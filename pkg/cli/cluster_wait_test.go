@@ -21,7 +21,7 @@ func TestDefaultWaitCoversALateCluster(t *testing.T) {
 		"validate":              {invalid, exit.Findings, "cluster-constraint"},
 		"fetch --fail-on=error": {invalid, exit.Findings, "cluster-constraint"},
 		"fetch --with-clusters": {weighted, exit.OK, "locality_weighted_lb_config"},
-		`watch --max-updates=1 --until=share("zone=a")==0.5`: {weighted, exit.OK, `--until was not met: .*false for "web"`},
+		`watch --max-updates=1 --until=share("zone=a")==0.5`: {weighted, exit.Unanswered, `--until was not met: .*false for "web"`},
 	} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()

@@ -258,20 +258,22 @@ func (cancel cancelAtUpdate) Write(line []byte) (int, error) {
 
 func TestWatchThatEndsBeforeItsCondition(t *testing.T) {
 	t.Parallel()
-	watch := []string{"watch", shopResources(socketListener).asServer(t, ordinaryADS), "--until=size(endpoints) > 7", "-o=ndjson"}
-	expectRun(t, exit.OK, "warning: .*--until", append(watch, "--max-updates=1")...)
-	expectRun(t, exit.OK, "warning: .*--until", append(watch, "--for=1ms")...)
-	expectRun(t, exit.Unanswered, `"event":"timeout"[^{]*$`, append(watch, "--timeout=1ms")...)
+	watch := []string{"watch", shopResources(socketListener).asServer(t, ordinaryADS), "-o=ndjson"}
+	const never = "--until=size(endpoints) > 7"
+	for _, limit := range []string{"--max-updates=1", "--for=1ms", "--timeout=1ms"} {
+		expectRun(t, exit.Unanswered, `"event":"timeout"[^{]* edsctl: watch: .*--until[^{]*$`, append(watch, never, limit)...)
+	}
 
-	for cause, want := range map[error]int{ErrTerminated: exit.Interrupted, context.Canceled: exit.OK} {
-		ctx, cancel := context.WithCancelCause(t.Context())
+	for condition, want := range map[string]int{never: exit.Interrupted, "--until=": exit.OK} {
+		ctx, cancel := context.WithCancel(t.Context())
 		var stderr strings.Builder
 		env := Env{
-			Stdout: cancelAtUpdate(func() { cancel(cause) }), Stderr: &stderr, Getenv: func(string) string { return "" },
+			Stdout: cancelAtUpdate(cancel), Stderr: &stderr, Getenv: func(string) string { return "" },
 			UserConfigDir: func() (string, error) { return "", errors.New("none") },
 		}
-		if code := Main(ctx, env, watch); code != want || !strings.Contains(stderr.String(), "--until") {
-			t.Errorf("%v: exit code %d, want %d and a line about --until:\n%s", cause, code, want, &stderr)
+		code := Main(ctx, env, append(watch, condition))
+		if isExplained := strings.Contains(stderr.String(), "--until"); code != want || isExplained != (want != exit.OK) {
+			t.Errorf("%s: exit code %d, want %d, and a line about --until unless that is 0:\n%s", condition, code, want, &stderr)
 		}
 	}
 }

@@ -2,11 +2,7 @@ package cli
 
 import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 )
-
-// ErrTerminated is the cause with which the context of Main should end for SIGTERM. Any other cause counts as Ctrl-C.
-var ErrTerminated = exit.ErrTerminated
 
 // Env is the world around a run: streams and environment. Set Stdin, Stdout, Stderr, Getenv and
 // UserConfigDir; Version, Interruptible and Exit are optional.

@@ -19,7 +19,7 @@ func TestUntilTestsTheClustersThatAssertDoes(t *testing.T) {
 	const inOne, inBoth = `share("192.0.2.1") == 0.5`, `share("192.0.2.1") >= 0.5`
 	for _, source := range []string{server, server + "/web", proxy, proxy + "/web"} {
 		expectRun(t, exit.Findings, "75", "simulate", source, "--assert", inOne)
-		expectRun(t, 0, `false for "web" in cluster "weighted"`, "watch", source, "--max-updates=1", "--until", inOne)
+		expectRun(t, exit.Unanswered, `false for "web" in cluster "weighted"`, "watch", source, "--max-updates=1", "--until", inOne)
 		expectRun(t, 0, "2 endpoints", "watch", source, "--timeout=50s", "--until", inBoth)
 	}
 
@@ -27,7 +27,7 @@ func TestUntilTestsTheClustersThatAssertDoes(t *testing.T) {
 		expectRun(t, 0, "50", "simulate", source, "--name=plain", "--assert", inOne)
 		expectRun(t, 0, "2 endpoints", "watch", source+"/plain", "--timeout=50s", "--until", inOne)
 		for _, names := range [][]string{{"weighted"}, {"plain", "weighted"}, {"plain", "web"}} {
-			expectRun(t, 0, `false for "web"`, append([]string{"watch", source, "--max-updates=1", "--until", inOne}, names...)...)
+			expectRun(t, exit.Unanswered, `false for "web"`, append([]string{"watch", source, "--max-updates=1", "--until", inOne}, names...)...)
 		}
 	}
 }

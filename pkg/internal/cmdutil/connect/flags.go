@@ -113,6 +113,11 @@ func (f *Flags) BindClusterWait(cmd *cobra.Command) {
 
 func (f *Flags) hasDefaultWait() bool { return !f.FlagSet.Changed("cluster-wait") }
 
+// HasTypedClusterWait reports whether the command line has --cluster-wait. A variable is for many runs, and vouches for no server.
+func (f *Flags) HasTypedClusterWait() bool {
+	return flagset.IsOnCommandLine(f.FlagSet.Lookup("cluster-wait"))
+}
+
 // leastClusterWait returns how long named assignments wait for their clusters in any case.
 func (f *Flags) leastClusterWait() time.Duration {
 	if f.hasDefaultWait() {

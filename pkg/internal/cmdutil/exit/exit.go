@@ -33,8 +33,8 @@ func Codes() []Description {
 		{Findings, "a check failed: findings at or above --fail-on, a false assertion, a rejected assignment, an overloaded host, too many failed requests, a difference or drift, or a refused edit or conversion"},
 		{Usage, "invalid command line, environment variable or configuration file"},
 		{Failure, "the command could not run: unreadable input, no assignment found or no connection"},
-		{Unanswered, "timed out; any partial result was printed"},
-		{Interrupted, "interrupted (watch and serve exit 0 on SIGINT)"},
+		{Unanswered, "something that was awaited did not come, or does not exist; any partial result was printed"},
+		{Interrupted, "interrupted (serve exits 0, and so does a watch that has seen what it waits for)"},
 	}
 }
 
@@ -144,6 +144,3 @@ func PrintError(w io.Writer, err error) {
 		}
 	}
 }
-
-// ErrTerminated is the cause with which the context of Main should end for SIGTERM. Any other cause counts as Ctrl-C.
-var ErrTerminated = fmt.Errorf("terminated: %w", context.Canceled)

@@ -158,6 +158,9 @@ func (r *diffRun) loadSides(ctx context.Context, env *console.Process) (before, 
 	if empty := [2]bool{r.isEmpty(sides[0]), r.isEmpty(sides[1])}; empty[0] && empty[1] || (empty[0] || empty[1]) && !r.reviews() {
 		err = inputs.NoneFound("diff", escape.Count(max(len(r.sides[0].Paths), len(r.sides[1].Paths)), "path"))
 	}
+
+	r.checkSilence(sides[0], sides[1])
+	r.checkSilence(sides[1], sides[0])
 	return sides[0], sides[1], err
 }
 

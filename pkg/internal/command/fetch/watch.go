@@ -47,10 +47,10 @@ follow the update. watch reconnects if the connection is lost.
 
 ` + sourceHelp + `
 
-Ctrl-C, --for, --max-updates and --until end the watch with exit code 0.
-To gate a rollout, watch the proxy's admin port with --until and --timeout,
-which exits 4. Begin the script with trap 'exit 130' INT, so Ctrl-C stops it.
-SIGTERM exits 130 if the condition of --until does not hold yet.`,
+Ctrl-C, --for, --max-updates and --until end the watch with exit code 0. If it
+ends before the condition of --until holds, or never got an answer, it exits 4,
+or 130 after a signal. To gate a rollout, watch the proxy's admin port with
+--until and --timeout.`,
 		Example: `  edsctl watch 127.0.0.1:18000 web --for 30s -o json
   edsctl watch 127.0.0.1:9901 web --until 'healthy("zone=a") > 0' --timeout 60s
   edsctl watch --bootstrap envoy.yaml --record incident.rec
@@ -105,7 +105,7 @@ func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []
 	switch {
 	case err != nil:
 	case from.client != nil:
-		err = o.watchClient(ctx, env, out.say, w, from.client)
+		err = o.watchClient(ctx, env, out, from.client)
 		if rest, ok := via.RESTFallback(from.url, from.client); ok {
 			err = o.watchServer(ctx, env, out, via, from.server.At(rest))
 		}
@@ -136,7 +136,8 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 	return context.WithCancel(ctx)
 }
 
-func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, say *connect.Remarks, w *monitor.Watcher, c *source.Client) error {
+func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, out *watchOutput, c *source.Client) error {
+	say, w := out.say, out.watcher
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.checker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	w.SparesClient = o.Refresh == 0 || !o.FlagSet.Changed("refresh-delay")
@@ -153,6 +154,7 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, sa
 	poll := func(pollCtx context.Context) (*source.Snapshot, error) {
 		snapshot, err := c.Read(pollCtx, source.ForWatch)
 		if err == nil {
+			out.hasListing = len(c.Names) == 0
 			say.NotesAbout("", notes.fresh(c, snapshot))
 		}
 		if isFirst && err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) { // the watch's own error names only its limit

@@ -2,6 +2,7 @@ package fetch
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,16 +27,16 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 	}
 
 	hasTimedOut := errors.Is(cause, errWatchTimeout)
+	var unseen error
 	switch {
 	case hasTimedOut && o.until == "":
-		return out.timeOut(fmt.Errorf("fewer than %s within %s", escape.Count(o.maxUpdates, "update"), o.timeout))
+		unseen = fmt.Errorf("fewer than %s within %s", escape.Count(o.maxUpdates, "update"), o.timeout)
 	case hasTimedOut && unmet != nil:
-		return out.timeOut(fmt.Errorf("--until did not hold within %s: %w", o.timeout, explainUnmet(unmet, out.watcher.KeptHosts())))
-	case unmet != nil && errors.Is(cause, exit.ErrTerminated):
-		console.PrintLine(env.Stderr, "edsctl: watch: terminated before the condition of --until was met: %v", unmet)
-		return exit.WithCode(exit.Interrupted, nil)
+		unseen = fmt.Errorf("--until did not hold within %s: %w", o.timeout, explainUnmet(unmet, out.watcher.KeptHosts()))
 	case unmet != nil:
-		console.PrintLine(env.Stderr, "warning: the condition of --until was not met: %v", unmet)
+		unseen = fmt.Errorf("the condition of --until was not met: %w", explainUnmet(unmet, out.watcher.KeptHosts()))
+	case !out.hasUpdate && !out.hasListing:
+		unseen = errors.New("no assignment was received")
 	case !out.hasUpdate:
 		console.PrintLine(env.Stderr, "warning: no assignment was received")
 	default:
@@ -43,7 +44,15 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 			whatif.WarnOfAssertion(env, "--until", o.until, warning)
 		}
 	}
-	return nil
+
+	switch {
+	case unseen == nil:
+		return nil
+	case errors.Is(cause, context.Canceled):
+		exit.PrintError(env.Stderr, fmt.Errorf("watch: interrupted: %w", unseen)) // Main prints no error after a signal
+		return exit.WithCode(exit.Interrupted, nil)
+	}
+	return out.timeOut(unseen)
 }
 
 // explainUnmet adds the values in a false condition and the removed hosts that Envoy keeps, in lines of their own.

@@ -35,6 +35,7 @@ type watchOutput struct {
 	explained    map[delivery.Cause]bool
 	hasWrongType bool // a warning has said so
 	hasUpdate    bool
+	hasListing   bool // the source has answered a watch without names, so it may rightly have no assignment
 	blindSpots   blindSpotWarnings
 
 	unusableTarget error // why --until is not tested yet

@@ -54,6 +54,9 @@ func (o *watchOptions) watchServer(
 		return err
 	}
 	err = followServer(ctx, out, recorder)
+	if sub.HasAnswered() && len(w.Names) == 0 { // the watcher does not see an empty list of assignments
+		out.hasListing = true
+	}
 	return errors.Join(err, recorder.Close())
 }
 
@@ -105,6 +108,9 @@ func followSubscription(ctx context.Context, out *watchOutput, recorder *serverR
 		recordErr = cmp.Or(recordErr, recorder.Record(ev))
 		if ev.Kind == xds.Sent {
 			w.Transport = sub.Transport
+		}
+		if ev.Kind == xds.Received && len(w.Names) == 0 {
+			out.hasListing = true
 		}
 		say.Event(ev)
 		sub.Attach(ev)

@@ -7,6 +7,7 @@ import (
 
 	xdstypev3 "github.com/cncf/xds/go/xds/type/v3"
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protopath"
@@ -18,12 +19,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // fullDumpVersion tells the result of FullDump from a dump of Envoy, which hides less.
 const fullDumpVersion = "saved by edsctl"
+
+// staticVersion marks the listeners of a bootstrap in the result of FullDump, which lists all listeners as dynamic.
+const staticVersion = "static"
 
 // FullDump is ConfigDump with the listeners, the routes and all settings of the clusters, redacted. It also returns the types
 // whose content it left out because edsctl does not know them.
@@ -33,9 +38,12 @@ func (s *Snapshot) FullDump() (_ *adminv3.ConfigDump, unknownTypes []string, _ e
 	out := d.build(s, routedStaticClusters(f))
 	listeners := adminv3.ListenersConfigDump{VersionInfo: fullDumpVersion}
 	for _, l := range f.Listeners() {
+		state := &adminv3.ListenersConfigDump_DynamicListenerState{Listener: d.packRedacted(l.Message)}
+		if l.Bootstrap != nil && slices.Contains(l.Bootstrap.Message.GetStaticResources().GetListeners(), l.Message) {
+			state.VersionInfo = staticVersion
+		}
 		listeners.DynamicListeners = append(listeners.DynamicListeners, &adminv3.ListenersConfigDump_DynamicListener{
-			Name: l.Message.GetName(), ClientStatus: d.status,
-			ActiveState: &adminv3.ListenersConfigDump_DynamicListenerState{Listener: d.packRedacted(l.Message)},
+			Name: l.Message.GetName(), ClientStatus: d.status, ActiveState: state,
 		})
 	}
 	var routes adminv3.RoutesConfigDump
@@ -72,6 +80,31 @@ func routedStaticClusters(f *eds.File) (names []string) {
 // IsInFullDump reports whether a resource was read from the result of FullDump.
 func IsInFullDump(r *eds.Resource) bool {
 	return slices.ContainsFunc(dumpSections(r), func(n document.Node) bool { return envoyjson.TextOf(n, "version_info") == fullDumpVersion })
+}
+
+// HasServedListeners reports whether a file has a listener that came from a control plane. isServed says that the file stands for
+// a control plane or a gRPC client. Otherwise only a config dump can have one.
+func HasServedListeners(f *eds.File, isServed bool) bool {
+	i := slices.IndexFunc(f.Configs, func(c *eds.Config) bool {
+		_, isListener := c.Message.(*listenerv3.Listener)
+		return isListener && !c.Inactive
+	})
+	if i < 0 {
+		return false
+	}
+
+	entry := f.Configs[i].Entry
+	if IsInFullDump(entry) {
+		return slices.ContainsFunc(dumpSections(entry), hasSavedDynamicListener)
+	}
+	bootstrap := cmp.Or(entry.Surroundings(), &eds.Bootstrap{}).Message
+	return isServed || subscription.Entry{Source: bootstrap.GetDynamicResources().GetLdsConfig()}.IsRemote()
+}
+
+func hasSavedDynamicListener(section document.Node) bool {
+	return slices.ContainsFunc(envoyjson.Items(envoyjson.Child(section, "dynamic_listeners")), func(l document.Node) bool {
+		return envoyjson.TextOf(envoyjson.Child(l, "active_state"), "version_info") != staticVersion
+	})
 }
 
 // AsInFullDump returns a message without what FullDump hides, so that it can be compared with one that was saved.

@@ -24,6 +24,7 @@ func (f *fetch) everything(ctx context.Context) error {
 	start := sync.OnceFunc(func() {
 		hasStarted = true
 		reader := routingReader{list: f.list.Clone(), shared: f.newRequester(), awaited: &f.awaited, polls: f.polls}
+		reader.sparesListeners = f.isNacos()
 		go func() { result <- reader.read(ctx) }()
 	})
 	if !IsKuma(f.server.Preset, f.server.Node) {

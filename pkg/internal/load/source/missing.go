@@ -88,6 +88,13 @@ func (r *requests) pending() (names []string, progress int) {
 	return slices.Sorted(maps.Keys(r.waiting)), r.responses + len(r.waiting) + len(r.arrived)
 }
 
+// names returns the assignments that have come or are awaited.
+func (r *requests) names() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.AppendSeq(slices.Collect(maps.Keys(r.arrived)), maps.Keys(r.waiting))
+}
+
 // awaitStall returns the pending names once nothing has happened for some time, or nil when ctx ends. Assignments that wait
 // for their clusters have not stalled.
 func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string {

@@ -18,6 +18,7 @@ import (
 // routing is what a server has sent of an Envoy's listeners and routes.
 type routing struct {
 	listeners *reply            // nil if they were not requested
+	whyNot    string            // the reason for that, if the client requests them
 	unwanted  []served.Resource // the listeners that the server has for a proxy which does not ask for any
 	routes    []routeRequest
 }
@@ -37,6 +38,8 @@ type routingReader struct {
 	shared  *requester
 	awaited *atomic.Value // see fetch
 	polls   *slowPolls
+
+	sparesListeners bool // a request for them would harm the server's other clients
 }
 
 // read asks as Envoy does.
@@ -44,7 +47,12 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 	l, shared := rr.list, rr.shared
 	defer shared.close()
 
-	if l.Asks(l.Listeners) && ctx.Err() == nil {
+	switch {
+	case rr.sparesListeners:
+		out.whyNot = sparesNacos
+	case ctx.Err() != nil:
+		out.whyNot = outOfTime
+	case l.Asks(l.Listeners):
 		rr.awaited.Store("listeners")
 		q := rr.requesterFor(l.Listeners)
 		out.listeners = rr.requestListeners(ctx, q)
@@ -52,8 +60,7 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 			q.close()
 		}
 		l.AddListeners(served.Messages[*listenerv3.Listener](out.listeners.resources)...)
-	}
-	if l.LacksListeners && l.MainServer() != nil {
+	case l.LacksListeners && l.MainServer() != nil:
 		out.unwanted = rr.requestListeners(ctx, shared).resources
 	}
 
@@ -128,7 +135,7 @@ func (f *fetch) recordListeners(read routing) {
 	f.noteNotAsked(served.Listeners, l.Listeners)
 	if r == nil {
 		if l.Asks(l.Listeners) {
-			f.Unread[served.Listeners] = outOfTime
+			f.Unread[served.Listeners] = read.whyNot
 		}
 		return
 	}

@@ -182,10 +182,12 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 		}
 	}
 
+	denied := s.deniedNames(f)
 	for _, name := range t.Names() {
 		switch a := t.Answer(name); {
 		case a == nil, isShown[name]:
 		case coversClusters: // it is a finding
+		case slices.Contains(denied, name): // it is an error
 		case a.Error != nil && a.Error.Code == codes.NotFound:
 			add("name-not-found", "%q does not exist: the server returned %s: %s%s", name, a.Error.Code, a.Error.Message, f.insteadOf(name))
 		case a.Removed:
@@ -231,10 +233,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return noListeners
 	case errors.As(err, &failed):
-		if len(s.Names) > 0 && f.insteadOf(s.Names[0]) != "" {
-			return hint.With(s.Explain(failed), fmt.Sprintf("the server has no %q%s", s.Names[0], f.insteadOf(s.Names[0])))
-		}
-		return s.Explain(failed)
+		return s.streamError(f, failed)
 	case errors.Is(err, context.DeadlineExceeded):
 		hasFailed := errors.As(t.LastClose, &failed) && t.Responses == 0
 		isOnlySlow := hasFailed && failed.Code == codes.DeadlineExceeded && s.HasAnswered() // on an earlier connection
@@ -245,10 +244,43 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		return err
 	}
 
-	if silences := s.silences(f); len(silences) > 0 {
-		return s.silenceError(what, f, silences, timeout)
+	var denial error
+	if names := s.deniedNames(f); len(names) > 0 {
+		denial = s.unknownNameError(what, f, names)
 	}
-	return errors.Join(failedNames(what, f, s.Names), noListeners)
+	if silences := s.silences(f); len(silences) > 0 {
+		return errors.Join(denial, s.silenceError(what, f, silences, timeout))
+	}
+	return errors.Join(denial, failedNames(what, f, s.Names), noListeners)
+}
+
+// streamError explains a failed request. Unary calls and REST have no other way to say that a name does not exist.
+func (s *Server) streamError(f *Fetched, failed *xds.StreamError) error {
+	err := s.Explain(failed)
+	unknown := slices.IndexFunc(s.Names, func(name string) bool { return f.insteadOf(name) != "" })
+	if unknown >= 0 {
+		err = hint.With(err, fmt.Sprintf("the server has no %q%s", s.Names[unknown], f.insteadOf(s.Names[unknown])))
+	}
+
+	// The status 404 alone may be about the path or the node.
+	if f.isNamed && (isNotFound(failed) || lacksPath(failed) && unknown >= 0) {
+		return UnansweredError{err}
+	}
+	return err
+}
+
+// deniedNames returns the assignments that the user or the bootstrap has named, and of which the server says that they do not
+// exist. It leaves out those for which the command has a finding.
+func (s *Server) deniedNames(f *Fetched) []string {
+	if f.HasTargets || s.ReportsMissing && !f.isNamed {
+		return nil
+	}
+
+	return slices.DeleteFunc(slices.Clone(s.FixedNames()), func(name string) bool {
+		a := f.Tracker.Answer(name)
+		isDenied := a != nil && (a.Removed || a.Error != nil && a.Error.Code == codes.NotFound)
+		return !isDenied || f.Absent[name].Why == nil
+	})
 }
 
 // failedNames is the error for names that the server answered with an error other than NotFound, and for unsupported names.

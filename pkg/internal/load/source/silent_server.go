@@ -107,7 +107,7 @@ func (s *Server) silenceError(what string, f *Fetched, silences []xds.Silence, t
 	var errs []error
 	for _, same := range grouping.By(silences, func(x xds.Silence) key { return key{x.Causes[0].Kind, f.serviceNames[x.Name]} }) {
 		if same[0].Causes[0].Kind == delivery.LacksName {
-			errs = append(errs, s.unknownNameError(what, f, same))
+			errs = append(errs, s.unknownNameError(what, f, silentNames(same)))
 			continue
 		}
 		causes := slices.Concat(grouping.Map(same, func(x xds.Silence) []delivery.Cause { return x.Causes })...)
@@ -142,7 +142,11 @@ func silentSubjects(silences []xds.Silence) string {
 	if silences[0].Name == "" {
 		return "clusters"
 	}
-	return phrase.QuotedList(grouping.Map(silences, func(x xds.Silence) string { return x.Name }), phrase.Many)
+	return phrase.QuotedList(silentNames(silences), phrase.Many)
+}
+
+func silentNames(silences []xds.Silence) []string {
+	return grouping.Map(silences, func(x xds.Silence) string { return x.Name })
 }
 
 func (s *Server) silenceHints(causes []delivery.Cause, asker delivery.Asker) []string {
@@ -150,9 +154,9 @@ func (s *Server) silenceHints(causes []delivery.Cause, asker delivery.Asker) []s
 }
 
 // unknownNameError is for names that the server evidently lacks.
-func (s *Server) unknownNameError(what string, f *Fetched, silences []xds.Silence) error {
-	name := silences[0].Name
-	err := Unanswered("%s: the server has no assignment named %s for the node %q%s", what, silentSubjects(silences), s.Node.GetId(), f.insteadOf(name))
+func (s *Server) unknownNameError(what string, f *Fetched, names []string) error {
+	name := names[0]
+	err := Unanswered("%s: the server has no assignment named %s for the node %q%s", what, phrase.QuotedList(names, phrase.Many), s.Node.GetId(), f.insteadOf(name))
 	switch {
 	case !f.isNamed:
 		return hint.With(err, fmt.Sprintf("a cluster asks for %q; %s", name, f.Absent[name].Why.Fix))
