@@ -236,7 +236,7 @@ type watchJSON struct {
 	FormatVersion string `json:"format_version"`
 	// Event is update, removed, error, expired, stalled, warning, clusters, connecting, connected, disconnected or timeout. An
 	// assignment that does not arrive in time is stalled, and so is one whose cluster is left empty.
-	// If --timeout passes, the last event is timeout.
+	// If the watch exits 4, the last event is timeout.
 	Event   string    `json:"event"`
 	Code    string    `json:"code,omitempty"` // set for a fault of the server
 	Time    time.Time `json:"time"`
