@@ -82,6 +82,10 @@ func TestParseErrors(t *testing.T) {
 		{"a value missing", "flags: {client: }", "c.yaml:1:16: must be a string, a number or a boolean"},
 		{"two mistakes", "a: 1\nb: 2", "c.yaml:1:1: unknown key \"a\": must be one of exclude, flags, overrides, rules\nc.yaml:2:1: unknown key \"b\": must be one of exclude, flags, overrides, rules"},
 		{"two documents", "rules: {}\n---\nrules: {}", "c.yaml:2:1: a configuration file must contain only one document"},
+		{"tab", "# a\tb\nrules:\n\tport-zero: error", "c.yaml:3:1: a tab is not allowed here"},
+		{"no-break space in the indentation", "rules:\n\u00a0\u00a0port-zero: error", "c.yaml:2:1: a no-break space (U+00A0) is not allowed here"},
+		{"no-break space before the line of the error", "rules:\u00a0{}\nflags: {}", "c.yaml:1:7: a no-break space (U+00A0) is not allowed here"},
+		{"harmless tab and no-break space", "# a\u00a0b\nexclude:\ta", "c.yaml:2:10: must be a list"},
 		{"not YAML", "rules: {", "c.yaml:1:9: "},
 	}
 	for _, tt := range tests {

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -24,6 +25,14 @@ type Known struct {
 // Parse reads the text of a configuration file; name stands in messages. The error joins everything that is wrong
 // with it, each with its place.
 func Parse(name string, data []byte, known Known) (*File, error) {
+	file, err := parse(name, data, known)
+	if err != nil {
+		err = cmp.Or(blankError(name, data, known), err)
+	}
+	return file, err
+}
+
+func parse(name string, data []byte, known Known) (*File, error) {
 	root, err := parseDocument(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", name, err)
