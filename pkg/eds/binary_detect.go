@@ -18,8 +18,15 @@ var plausibleURL = regexp.MustCompile(`^[\x21-\x7e]*/[A-Za-z_][\w.]*$`)
 
 // recogniseBinary guesses what bytes are.
 func (r *reader) recogniseBinary() Shape {
+	mayBeBare := r.opts.Source != FromFile
+	if mayBeBare && isResourceURL(anyURL(r.src)) { // a name such as "shop/web" would make it look like a response
+		return ShapeAny
+	}
 	if looksLikeResponse(r.src) {
 		return ShapeResponse
+	}
+	if mayBeBare && looksLikeCluster(r.src) {
+		return ShapeCluster
 	}
 	if looksLikeBootstrap(r.src) {
 		return ShapeBootstrap
@@ -35,6 +42,18 @@ func (r *reader) recogniseBinary() Shape {
 		return ShapeAny
 	}
 	return ShapeAssignment
+}
+
+func isResourceURL(url string) bool {
+	_, isCluster := ClusterVersionOfURL(url)
+	return isCluster || VersionKnown(url)
+}
+
+// looksLikeCluster tells whether bytes are a Cluster with a name and an assignment.
+func looksLikeCluster(src []byte) bool {
+	own, assignment := splitAssignment(src)
+	m := newCluster()
+	return assignment != nil && proto.Unmarshal(own, m) == nil && !hasWrongWireType(m) && isPrintable(m.GetName())
 }
 
 // isWire tells whether bytes are those of some message, or at least begin like a response. What is neither is damaged
