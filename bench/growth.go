@@ -29,6 +29,9 @@ func growth(ctx context.Context, w io.Writer, o options, p programs) (missed int
 		{name: "growth: the gate on 200 filter chains that share their routes, against 20", size: 200, files: chainsWithSharedRoutes, args: gate, checksMemory: true},
 		{name: "growth: the gate on 200 gRPC targets that share their routes, against 20", size: 200, files: targetsWithSharedRoutes, args: gate, checksMemory: true},
 		{name: "growth: the gate on 500 routed subsets in one cluster, against 50", size: 500, files: routedSubsets, args: gate, checksMemory: true},
+		{name: "growth: the gate on 5,000 routed subsets in one cluster, against 500", size: 5000, files: routedSubsets, args: gate},
+		{name: "growth: validate on 5,000 routed subsets in one cluster, against 500", size: 5000, files: routedSubsets, args: command{"validate", "."}},
+		{name: "growth: the gate on 400 reordered routes, against 40", size: 400, files: reorderedRoutes, args: gate},
 		{name: "growth: edit --all that drains a zone in 500 files, against 50", size: 500, files: clustersWithEDSFiles, args: drain},
 		{name: "growth: why on a bootstrap with 1,500 routes, against 150", size: 1500, files: staticRoutes, args: command{"why", "."}},
 	} {

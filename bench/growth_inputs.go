@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -72,6 +73,22 @@ func proxyWithRoutes(routes string, hosts int) map[string]string {
 
 func staticRoutes(n, hosts int) map[string]string {
 	return proxyWithRoutes(numberedList(n, "{match: {prefix: /page-#/}, route: {cluster: service-0}}"), hosts)
+}
+
+// reorderedRoutes returns routes by path and routes by header, so that each overlaps half of the others. A cluster that does not
+// have its usual size reverses their order.
+func reorderedRoutes(n, hosts int) map[string]string {
+	const byPath = `{match: {safe_regex: {regex: "/page-%d/[0-9]+"}}, route: {cluster: service-0}}`
+	const byHeader = "{match: {prefix: /, headers: [{name: x-tenant, string_match: {exact: tenant-%d}}]}, route: {cluster: service-0}}"
+
+	var routes []string
+	for i := range n / 2 {
+		routes = append(routes, fmt.Sprintf(byPath, i), fmt.Sprintf(byHeader, i))
+	}
+	if hosts != usualHosts {
+		slices.Reverse(routes)
+	}
+	return proxyWithRoutes("[\n    "+strings.Join(routes, ",\n    ")+"]", hosts)
 }
 
 // sharedRoutes returns a route configuration with a virtual host for each of n sites.
