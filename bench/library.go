@@ -201,8 +201,15 @@ func mechanismRows() ([]libraryRow, error) {
 		entries[i] = uint32(table.Pick(uint64(i), 0))
 	}
 	size := uint64(len(entries))
+	buildRing := func() error {
+		ring, err := lb.NewRing(onRing, config)
+		if err == nil {
+			ring.Pick(0, 0) // a ring is hashed on first use
+		}
+		return err
+	}
 	return []libraryRow{
-		{"ring of a million entries, against hashing and slices.Sort", func() error { _, err := lb.NewRing(onRing, config); return err },
+		{"ring of a million entries, against hashing and slices.Sort", buildRing,
 			func() error { ringHashes(onRing); return nil }, 1.5},
 		{"five million picks on it, against sort.Search", pickAll(func(hash uint64) int { return ring.Pick(hash, 0) }),
 			pickAll(func(hash uint64) int { return sort.Search(len(sorted), func(i int) bool { return sorted[i] >= hash }) }), 2},

@@ -5,6 +5,12 @@ import "slices"
 // LeastOfN draws choices indices below n with replacement and keeps the one with the fewest active requests; the earlier
 // of two equal ones stays (least_request_lb.cc, unweightedHostPickNChoices). draw returns random 64-bit numbers.
 func LeastOfN(n, choices int, active func(index int) uint32, draw func() uint64) int {
+	// So many draws miss an index with a probability below e^-32, and choice_count may be four billion.
+	const fewDraws, drawsPerIndex = 1024, 32
+	if choices > max(fewDraws, drawsPerIndex*n) {
+		return LeastOfAll(n, active, draw)
+	}
+
 	best := -1
 	for range choices {
 		i := int(draw() % uint64(n))

@@ -4,28 +4,30 @@ import (
 	"cmp"
 	"container/heap"
 	"errors"
+	"fmt"
 	"math"
 	"math/big"
 	"slices"
+	"sync"
 )
 
 // DefaultTableSize is Envoy's (maglev_lb.h).
 const DefaultTableSize = 65537
 
-// maxTableSize bounds what is built: the API's limit is 5000011, which the extension form does not enforce.
-const maxTableSize = 1 << 28
-
 // Errors of NewTable. A size of 1 passes Envoy's check for primes and then ends the process with a division by zero.
 var (
 	ErrTableNotPrime = errors.New("The table size of maglev must be prime number")
 	ErrTableOne      = errors.New("a maglev table of size 1 crashes Envoy")
-	ErrTableTooLarge = errors.New("maglev tables of more than 268435456 entries are not supported")
 )
 
-// Table is a Maglev table: each entry names a host.
+// Table is a Maglev table: each entry names a host. It is filled when a method first needs the entries, and is safe for
+// concurrent use.
 type Table struct {
+	hosts []Weighted
+	size  uint64
+
+	filled   sync.Once
 	entries  []uint32
-	n        int
 	min, max uint64
 }
 
@@ -37,25 +39,20 @@ type Table struct {
 // due at target 2/3 and has its next in round 2 (2 * 1/3 >= 2/3), then round 4, 6 and so on: half as many.
 //
 // A single host has a table of one entry (1.38 and later); older versions filled it with the same host.
+//
+// Errors: ErrTableOne, ErrTableNotPrime or ErrLimit.
 func NewTable(hosts []Weighted, size uint64) (*Table, error) {
 	switch {
 	case size == 1:
 		return nil, ErrTableOne
-	case size > maxTableSize:
-		return nil, ErrTableTooLarge
 	case !new(big.Int).SetUint64(size).ProbablyPrime(0): // exact below 2^64
 		return nil, ErrTableNotPrime
+	case len(hosts) < 2:
+		size = uint64(len(hosts))
+	case size > maxTableSize:
+		return nil, fmt.Errorf("%w: the Maglev table has %d entries, and edsctl builds at most %d", ErrLimit, size, maxTableSize)
 	}
-	t := &Table{n: len(hosts)}
-	switch len(hosts) {
-	case 0:
-		return t, nil
-	case 1:
-		t.entries, t.min, t.max = []uint32{0}, 1, 1
-		return t, nil
-	}
-	t.fill(hosts, size)
-	return t, nil
+	return &Table{hosts: slices.Clone(hosts), size: size}, nil
 }
 
 // turn is a host's place in the building of a table.
@@ -68,7 +65,13 @@ type turn struct {
 	count  uint64
 }
 
-func (t *Table) fill(hosts []Weighted, size uint64) {
+func (t *Table) fill() {
+	hosts, size := t.hosts, t.size
+	if len(hosts) < 2 {
+		t.entries, t.min, t.max = make([]uint32, size), size, size
+		return
+	}
+
 	order := make([]uint32, len(hosts))
 	for i := range order {
 		order[i] = uint32(i)
@@ -187,9 +190,10 @@ func (w *waiting) due(round uint64, place int) bool {
 
 // Pick returns the host of a hash, or -1 when there is none. Attempt counts the re-selections of one request.
 func (t *Table) Pick(hash uint64, attempt uint32) int {
-	if len(t.entries) == 0 {
+	if t.size == 0 {
 		return -1
 	}
+	t.filled.Do(t.fill)
 	if attempt > 0 {
 		hash ^= math.MaxUint64 - uint64(attempt) + 1
 	}
@@ -198,16 +202,17 @@ func (t *Table) Pick(hash uint64, attempt uint32) int {
 
 // Shares is the part of the table that each host has.
 func (t *Table) Shares() []float64 {
-	shares := make([]float64, t.n)
+	shares := make([]float64, len(t.hosts))
 	for i, count := range t.Counts() {
-		shares[i] = float64(count) / float64(max(1, len(t.entries)))
+		shares[i] = float64(count) / float64(max(1, t.size))
 	}
 	return shares
 }
 
 // Counts is the number of entries of each host.
 func (t *Table) Counts() []int {
-	counts := make([]int, t.n)
+	t.filled.Do(t.fill)
+	counts := make([]int, len(t.hosts))
 	for _, h := range t.entries {
 		counts[h]++
 	}
@@ -215,10 +220,16 @@ func (t *Table) Counts() []int {
 }
 
 // Range is the fewest and most entries of a host: the gauges min_entries_per_host and max_entries_per_host.
-func (t *Table) Range() (least, most uint64) { return t.min, t.max }
+func (t *Table) Range() (least, most uint64) {
+	t.filled.Do(t.fill)
+	return t.min, t.max
+}
 
 // Len is the number of entries.
-func (t *Table) Len() int { return len(t.entries) }
+func (t *Table) Len() int { return int(t.size) }
 
 // Entry is the host of the i-th entry.
-func (t *Table) Entry(i int) int { return int(t.entries[i]) }
+func (t *Table) Entry(i int) int {
+	t.filled.Do(t.fill)
+	return int(t.entries[i])
+}

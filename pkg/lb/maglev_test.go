@@ -107,9 +107,11 @@ func BenchmarkMaglevBuild(b *testing.B) {
 		for _, size := range []uint64{DefaultTableSize, 5000011} {
 			b.Run(fmt.Sprintf("hosts=%d/size=%d", n, size), func(b *testing.B) {
 				for b.Loop() {
-					if _, err := NewTable(hosts, size); err != nil {
+					built, err := NewTable(hosts, size)
+					if err != nil {
 						b.Fatal(err)
 					}
+					built.Pick(0, 0)
 				}
 			})
 			// The least that a table needs: hash its hosts and write every entry.
@@ -132,9 +134,11 @@ func BenchmarkMaglevBuild(b *testing.B) {
 	hosts[0].Weight = 1e6
 	b.Run("lopsided", func(b *testing.B) {
 		for b.Loop() {
-			if _, err := NewTable(hosts, 5000011); err != nil {
+			built, err := NewTable(hosts, 5000011)
+			if err != nil {
 				b.Fatal(err)
 			}
+			built.Pick(0, 0)
 		}
 	})
 }
@@ -144,6 +148,7 @@ func BenchmarkMaglevPick(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+	table.Pick(0, 0) // the first use builds it
 	b.Run("pick", func(b *testing.B) {
 		hash, total := uint64(1), 0
 		for b.Loop() {

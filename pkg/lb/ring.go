@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 	"strconv"
+	"sync"
 )
 
 // Ring sizes that apply where the configuration is silent (ring_hash_lb.h).
@@ -20,21 +21,22 @@ type RingConfig struct {
 	Function                 HashFunction
 }
 
-// maxRingEntries bounds what is built; Envoy's own limit on maximum_ring_size is 8388608.
-const maxRingEntries = 1 << 26
-
 // Ring is a ketama ring: hosts have entries in proportion to their weights, and a hash belongs to the first entry at or
-// after it.
+// after it. The entries are hashed when a method first needs their places. It is safe for concurrent use.
 type Ring struct {
+	members  []Weighted
+	function HashFunction
+	counts   []uint64 // of each member's entries
+	length   int
+	size     uint64
+	min, max uint64
+
+	hashed sync.Once
 	hashes []uint64 // ascending
 	hosts  []uint32 // of each entry, an index into the hosts given to NewRing
 	// start[b] is the first entry whose hash has at least b in its leading bits; picks begin there instead of searching.
 	start []uint32
 	shift uint
-
-	n        int
-	size     uint64
-	min, max uint64
 }
 
 // NewRing builds the ring that Envoy and gRPC use (gRFC A42). The order of hosts decides who gets the entries
@@ -43,12 +45,12 @@ type Ring struct {
 // Worked example: weights 1/6, 2/6, 3/6 and sizes 12 to 8388608: scale = min(ceil(12/6)/(1/6), 8388608) = 12, so the
 // hosts have 2, 4 and 6 entries. With a maximum of 10 the scale is 10: targets 1.67, 5 and 10, that is 2, 3 and 5 entries.
 //
-// Errors: minimum above maximum, or a ring above 67108864 entries.
+// Errors: minimum above maximum, or ErrLimit.
 func NewRing(hosts []Weighted, cfg RingConfig) (*Ring, error) {
 	if cfg.MinimumSize > cfg.MaximumSize {
 		return nil, fmt.Errorf("ring hash: minimum_ring_size (%d) > maximum_ring_size (%d)", cfg.MinimumSize, cfg.MaximumSize)
 	}
-	r := &Ring{n: len(hosts)}
+	r := &Ring{members: slices.Clone(hosts), function: cfg.Function}
 	if len(hosts) == 0 {
 		return r, nil
 	}
@@ -59,22 +61,30 @@ func NewRing(hosts []Weighted, cfg RingConfig) (*Ring, error) {
 	scale := math.Min(math.Ceil(least*float64(cfg.MinimumSize))/least, float64(cfg.MaximumSize))
 	r.size = uint64(math.Ceil(scale))
 	if r.size > maxRingEntries {
-		return nil, fmt.Errorf("ring hash: a ring of %d entries is above the limit of %d", r.size, maxRingEntries)
+		return nil, fmt.Errorf("%w: the ring has %d entries, and edsctl builds at most %d", ErrLimit, r.size, maxRingEntries)
 	}
 
-	hashes := make([]uint64, 0, r.size+1)
-	owners := make([]uint32, 0, r.size+1)
+	r.counts = entryCounts(hosts, scale)
 	r.min = r.size
-	for host, count := range entryCounts(hosts, scale) {
+	for _, count := range r.counts {
 		r.min, r.max = min(r.min, count), max(r.max, count)
-		prefix := slices.Grow([]byte(hosts[host].Key+"_"), len("67108864"))
+		r.length += int(count)
+	}
+	return r, nil
+}
+
+// hash places the entries.
+func (r *Ring) hash() {
+	hashes := make([]uint64, 0, r.length)
+	owners := make([]uint32, 0, r.length)
+	for host, count := range r.counts {
+		prefix := slices.Grow([]byte(r.members[host].Key+"_"), len("67108864"))
 		for replica := range count {
-			hashes = append(hashes, cfg.Function.Sum(strconv.AppendUint(prefix, replica, 10)))
+			hashes = append(hashes, r.function.Sum(strconv.AppendUint(prefix, replica, 10)))
 			owners = append(owners, uint32(host))
 		}
 	}
 	r.sort(hashes, owners)
-	return r, nil
 }
 
 // entryCounts lays the hosts end to end on a line, each scale * weight long, and counts the integers that each one covers.
@@ -158,10 +168,11 @@ func sortBucket(hashes []uint64, hosts []uint32) {
 // Pick returns the host that owns a hash, or -1 when the ring is empty. Attempt counts the re-selections of one request:
 // each moves one entry on.
 func (r *Ring) Pick(hash uint64, attempt uint32) int {
-	n := len(r.hashes)
+	n := r.length
 	if n == 0 {
 		return -1
 	}
+	r.hashed.Do(r.hash)
 	i := int(r.start[hash>>r.shift])
 	for i < n && r.hashes[i] < hash {
 		i++
@@ -176,7 +187,10 @@ func (r *Ring) Pick(hash uint64, attempt uint32) int {
 }
 
 // Shares is the exact part of all 2^64 hashes that each host owns: the arcs that end at its entries.
-func (r *Ring) Shares() []float64 { return ArcShares(r.hashes, r.hosts, r.n) }
+func (r *Ring) Shares() []float64 {
+	r.hashed.Do(r.hash)
+	return ArcShares(r.hashes, r.hosts, len(r.members))
+}
 
 // ArcShares is the part of all 2^64 hashes that each of n owners has whose entries stand at the hashes, in ascending order.
 // Arcs are added up as integers, so that no rounding makes a share of more than 1. An owner of all 2^64 has 0 in 64 bits,
@@ -204,7 +218,7 @@ func ArcShares[T int32 | uint32](hashes []uint64, owners []T, n int) []float64 {
 }
 
 // Len is the number of entries, which rounding can make differ from Size.
-func (r *Ring) Len() int { return len(r.hashes) }
+func (r *Ring) Len() int { return r.length }
 
 // Size is Envoy's gauge ring_hash_lb.size.
 func (r *Ring) Size() uint64 { return r.size }
@@ -213,13 +227,16 @@ func (r *Ring) Size() uint64 { return r.size }
 func (r *Ring) Range() (least, most uint64) { return r.min, r.max }
 
 // Entry is the i-th entry in ascending order of hashes.
-func (r *Ring) Entry(i int) (hash uint64, host int) { return r.hashes[i], int(r.hosts[i]) }
+func (r *Ring) Entry(i int) (hash uint64, host int) {
+	r.hashed.Do(r.hash)
+	return r.hashes[i], int(r.hosts[i])
+}
 
 // Counts is the number of entries of each host.
 func (r *Ring) Counts() []int {
-	counts := make([]int, r.n)
-	for _, h := range r.hosts {
-		counts[h]++
+	counts := make([]int, len(r.counts))
+	for i, count := range r.counts {
+		counts[i] = int(count)
 	}
 	return counts
 }

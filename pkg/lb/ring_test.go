@@ -1,6 +1,7 @@
 package lb
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -147,8 +148,22 @@ func TestRingEmpty(t *testing.T) {
 			t.Errorf("ring %+v is not empty", ring)
 		}
 	}
-	if _, err := NewRing([]Weighted{{"a", 1e-12}, {"b", 1}}, RingConfig{MinimumSize: 1 << 40, MaximumSize: 1 << 41}); err == nil {
+	if _, err := NewRing([]Weighted{{"a", 1e-12}, {"b", 1}}, RingConfig{MinimumSize: 1 << 40, MaximumSize: 1 << 41}); !errors.Is(err, ErrLimit) {
 		t.Error("a ring of a trillion entries is built")
+	}
+}
+
+func TestRingIsHashedOnFirstUse(t *testing.T) {
+	t.Parallel()
+	ring, err := NewRing([]Weighted{{"a", 0.25}, {"b", 0.75}}, RingConfig{MinimumSize: 8, MaximumSize: 8})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if ring.Len() != 8 || !slices.Equal(ring.Counts(), []int{2, 6}) || ring.hashes != nil {
+		t.Errorf("got %d entries as %v, of which %d are hashed", ring.Len(), ring.Counts(), len(ring.hashes))
+	}
+	if ring.Pick(0, 0) < 0 || len(ring.hashes) != 8 {
+		t.Errorf("a pick hashed %d entries", len(ring.hashes))
 	}
 }
 
@@ -166,9 +181,11 @@ func BenchmarkRingBuild(b *testing.B) {
 		for _, size := range []uint64{1024, 1_000_000} {
 			b.Run(fmt.Sprintf("hosts=%d/minimum=%d", n, size), func(b *testing.B) {
 				for b.Loop() {
-					if _, err := NewRing(hosts, RingConfig{MinimumSize: size, MaximumSize: DefaultMaximumRingSize}); err != nil {
+					built, err := NewRing(hosts, RingConfig{MinimumSize: size, MaximumSize: DefaultMaximumRingSize})
+					if err != nil {
 						b.Fatal(err)
 					}
+					built.Pick(0, 0)
 				}
 			})
 			// The least that a ring needs: hash all entries and sort them.
@@ -195,6 +212,7 @@ func BenchmarkRingPick(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+	r.Pick(0, 0) // the first use builds it
 	b.Run("pick", func(b *testing.B) {
 		hash, total := uint64(1), 0
 		for b.Loop() {

@@ -144,7 +144,7 @@ func rings(c *Context, p *eds.PolicyConfig, report func(diag.Problem)) {
 	}
 	for _, table := range model.Tables() {
 		if keys := model.RingKeys(table.Priority); len(keys) > 1 { // a single endpoint gets everything
-			ringSize(p, table, keys, model.RingShares(table.Priority), report)
+			ringSize(p, table, keys, model, report)
 		}
 	}
 }
@@ -255,8 +255,8 @@ func crowdedRing(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.R
 		table.Priority, table.Entries, len(keys), excess)})
 }
 
-// ringSize compares a ring with what was configured.
-func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.RingKey, shares []float64, report func(diag.Problem)) {
+// ringSize compares a ring with what was configured. It hashes only a ring that is small for its hosts.
+func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.RingKey, model *lbenvoy.Model, report func(diag.Problem)) {
 	minimum, _ := p.Hash.RingSizes()
 	field := "minimum_ring_size"
 	if p.Hash.MinimumRingSize == nil {
@@ -264,6 +264,7 @@ func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.Ring
 	}
 	at := p.ConfigPath.Field(field)
 	if table.Entries < eds.DefaultMinimumRingSize {
+		shares := model.RingShares(table.Priority)
 		largest := 0
 		for i := range shares {
 			if shares[i]-keys[i].Weight > shares[largest]-keys[largest].Weight {
@@ -277,7 +278,7 @@ func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.Ring
 				table.Priority, table.Entries, table.Least, table.Most, phrase.Percent(shares[largest]), phrase.Percent(keys[largest].Weight))})
 		}
 	} else if isCrowded(table.Entries, len(keys)) {
-		crowdedRing(p, table, keys, shares, report)
+		crowdedRing(p, table, keys, model.RingShares(table.Priority), report)
 	}
 	if p.Hash.MinimumRingSize == nil {
 		return

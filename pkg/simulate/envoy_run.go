@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"errors"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
+	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -56,11 +58,15 @@ func (s *run) envoy() error {
 	s.applyAges(&in, names)
 	s.noteIneffectiveInEnvoy(&in, &config)
 	in.Tables = s.o.tables
-	model, err := envoy.Build(in)
+	model, err := s.buildModel(in)
+	if errors.Is(err, lb.ErrLimit) {
+		return err
+	}
 	if err != nil {
 		s.refuse(err.Error())
 		return nil
 	}
+	s.result.tableEntries = model.TableEntries()
 	busy := model.Busy()
 	if s.o.Busy && busy != nil {
 		model, busy = busy, nil

@@ -81,6 +81,11 @@ type Options struct {
 
 	// Cache, if set, is shared by the simulations of routes with these options or copies of them.
 	Cache *Cache
+	// Budget, if set, is shared by all simulations of a run.
+	Budget *Budget
+	// SmallTables makes a large hash ring or Maglev table as small as Maglev's default. It is for callers that ask only whether
+	// requests are served, and not for the exact shares of hosts.
+	SmallTables bool
 	// OnlySubset, if set, lets Envoy's result leave out the hosts that the metadata match does not select. Its shares, verdict and
 	// notes stay the same, but it has no hash table, and its priorities and localities do not count every host. It saves edsctl's
 	// own simulations the work for a cluster's other subsets; other programs leave it nil.

@@ -89,6 +89,8 @@ type Result struct {
 	ring *lb.Ring // set if this ring alone determines pick
 	// hashNames has, if pick is set, the text that is hashed for each endpoint in place of its address, or "".
 	hashNames []string
+
+	tableEntries int64
 }
 
 // Missed is a change that selects no endpoint of the assignment, and why. A list has one for each member that selects none.

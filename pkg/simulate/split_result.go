@@ -157,6 +157,7 @@ func (r *Result) noteFallback(subset *Subset, subject string) {
 func (c *composite) addDetails(u *upstream, a *arrival) {
 	r, part := c.result, a.result
 	c.addDrops(u.name, part.Drops, a.Share)
+	r.tableEntries += part.tableEntries
 	if part.Sample != nil {
 		r.Sample.Dropped += part.Sample.Dropped
 		r.Sample.Unavailable += part.Sample.Unavailable

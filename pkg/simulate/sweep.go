@@ -96,6 +96,10 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 	if err != nil {
 		return nil, first, err
 	}
+	counts := sweepCounts(len(refs))
+	if err := o.Budget.Check(int64(len(counts)) * charged(first.tableEntries)); err != nil {
+		return nil, nil, err
+	}
 	selection := map[selector.Ref]bool{}
 	for _, ref := range refs {
 		selection[ref] = true
@@ -109,7 +113,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 	}
 	out.AddNotes(first.AdvisedNotes()...)
 	seen := first.TypedNotes()
-	for _, n := range sweepCounts(len(refs)) {
+	for _, n := range counts {
 		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: hostselect.Checked(s), Count: &n})
 		result, err := simulate(&options)
 		if err != nil {

@@ -163,11 +163,27 @@ func (t *table) shares() []float64 {
 }
 
 // empty: no hash leads to a host.
-func (t *table) empty() bool {
+func (t *table) empty() bool { return t.entries() == 0 }
+
+func (t *table) entries() int {
 	if t.maglev != nil {
-		return t.maglev.Len() == 0
+		return t.maglev.Len()
 	}
-	return t.ring.Len() == 0
+	return t.ring.Len()
+}
+
+// TableEntries counts the entries of all rings and tables that requests can use. None of them is built before its first use, so
+// a caller can still decline the work.
+func (m *Model) TableEntries() (entries int64) {
+	for _, b := range m.balancers {
+		for _, t := range b.tables {
+			entries += int64(t.entries())
+		}
+		for _, local := range b.inside {
+			entries += local.model.TableEntries()
+		}
+	}
+	return entries
 }
 
 // bounded passes a pick on when the host has too many active requests; active is by endpoint, nil for idle.

@@ -50,7 +50,7 @@ var ErrNoPriority = errors.New("priority above 128")
 
 // Build resolves an input, which must not change afterwards.
 //
-// Errors: a priority above MaxPriority, or a hash policy that Envoy refuses (the message is Envoy's).
+// Errors: a priority above MaxPriority, a hash policy that Envoy refuses (the message is Envoy's), or lb.ErrLimit.
 func Build(in Input) (*Model, error) {
 	for i := range in.Groups {
 		if p := in.Groups[i].Priority; p > MaxPriority {

@@ -136,7 +136,10 @@ func (m *Model) everySubset() []attempt {
 	return all
 }
 
-// subsetNames has a distinct text for each set of criteria over the keys that metadata satisfies.
+// maxSubsetNames bounds the subsets of one host and selector. Under list_as_any, they are the product of the lengths of its lists.
+const maxSubsetNames = 10_000
+
+// subsetNames has a distinct text for each set of criteria over the keys that metadata satisfies, up to maxSubsetNames.
 func (s *Subset) subsetNames(keys []string, metadata map[string]any) (names []string) {
 	if len(keys) == 0 {
 		return nil
@@ -148,6 +151,9 @@ func (s *Subset) subsetNames(keys []string, metadata map[string]any) (names []st
 	for _, value := range s.offers(metadata[keys[0]]) {
 		head := keys[0] + "=" + spell(value) + "\x00"
 		for _, tail := range tails {
+			if len(names) == maxSubsetNames {
+				return names
+			}
 			names = append(names, head+tail)
 		}
 	}

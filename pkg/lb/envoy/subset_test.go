@@ -73,3 +73,16 @@ func TestRedundantKeys(t *testing.T) {
 		})
 	}
 }
+
+func TestSubsetNamesOfAHostAreBounded(t *testing.T) {
+	t.Parallel()
+	keys, metadata := strings.Split("abcdefghijkl", ""), map[string]any{}
+	for _, key := range keys {
+		metadata[key] = []any{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9"}
+	}
+
+	s := &Subset{ListAsAny: true}
+	if few, many := len(s.subsetNames(keys[:3], metadata)), len(s.subsetNames(keys, metadata)); few != 1000 || many != maxSubsetNames {
+		t.Errorf("got %d names for 3 keys and %d for 12", few, many)
+	}
+}
