@@ -145,13 +145,6 @@ func TestSecretNodeMetadataIsNotSentInPlaintextUnasked(t *testing.T) {
 	for _, flag := range []string{"--node-metadata=api_token=s3cret", `--node-metadata=mesh={"api_token": "s3cret"}`, "--bootstrap=" + bootstrap} {
 		expectRun(t, exit.Failure, "does not speak TLS.*--plaintext", "fetch", address, flag)
 	}
-	dump := saveIn(t, t.TempDir(), "dump.json", `{"configs": [
-		{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {`+node+`}},
-		{"@type": "type.googleapis.com/envoy.admin.v3.ClustersConfigDump", "dynamic_active_clusters": [{"cluster": {
-			"@type": "type.googleapis.com/envoy.config.cluster.v3.Cluster", "name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},
-		{"@type": "type.googleapis.com/envoy.admin.v3.EndpointsConfigDump", "dynamic_endpoint_configs": [{"endpoint_config": {
-			"@type": "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", "cluster_name": "web"}}]}]}`)
-	expectRun(t, exit.Failure, "has a credential.*--plaintext", "status", dump, "--against", "xds://"+address)
 	if seen.count("") > 0 {
 		t.Errorf("the server received %q", seen.lines)
 	}

@@ -89,6 +89,25 @@ func TestStatusNotFoundIsAMissingName(t *testing.T) {
 	expectRun(t, exit.Unanswered, "no such cluster", "fetch", "xds://"+server, "typo", "--plaintext", "--transport=unary", "--cluster-wait=0")
 }
 
+func TestBorrowedNodeGetsListenersOnlyWithLDS(t *testing.T) {
+	t.Parallel()
+	for config, want := range map[string]bool{
+		"":                        false,
+		"lds_config: {ads: {}}, ": true,
+		"lds_config: {path_config_source: {path: lds.yaml}}, ": false,
+	} {
+		seen := new(traffic)
+		server := serveSnapshot(t, shopResources(socketListener).asSnapshot(t), ordinaryADS, seen.ofMessages())
+		bootstrap := "{node: {id: edsctl, cluster: edge, user_agent_build_version: {}}, dynamic_resources: {" + config + "cds_config: {ads: {}}}}"
+		dump := dumpOf(t, bootstrap, strings.TrimPrefix(inlineCluster("local", "STATIC", "192.0.2.50"), "cds "), socketListener, "EndpointsConfigDump")
+
+		expectRun(t, exit.Findings, "the node of", "diff", dump, server, "--plaintext")
+		if got := seen.count(string(served.Listeners)) > 0; got != want {
+			t.Errorf("%q: listeners were requested: got %t, want %t", config, got, want)
+		}
+	}
+}
+
 func TestNacosIsNotAskedForListeners(t *testing.T) {
 	t.Parallel()
 	nacos := resourceSet(edsCluster("cart.DEFAULT-GROUP.public.nacos", "192.0.2.1")).plus("lds name: shop, "+socketListener,

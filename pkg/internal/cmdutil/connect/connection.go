@@ -50,6 +50,7 @@ type connection struct {
 	hasFallenBack  bool // to plaintext
 
 	hasListenerTemplate bool
+	lacksLDS            bool // see loan
 }
 
 // Resolver returns the resolver for a command's arguments.
@@ -122,6 +123,9 @@ func (c Connector) Subscription(
 	s.Proxy.IsKuma = source.IsKuma(c.as, conn.Node)
 	s.Proxy.Subscriptions.Overrides = c.overrides()
 	s.Proxy.Subscriptions.SelectServer(conn.Dial.Target)
+	if conn.lacksLDS {
+		s.Proxy.Subscriptions.Listeners = subscription.Entry{}
+	}
 	say.notes(s.Prepare())
 	return s, nil
 }
@@ -251,6 +255,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	return &connection{
 		Options: o, server: server, notes: append(nodeNotes, b.Notes...), open: open, envoyBootstrap: file.EnvoyText, servers: servers,
 		hasDefaultNode: hasDefaultNode, security: sec, hasFallenBack: hasFallenBack, hasListenerTemplate: b.HasListenerTemplate,
+		lacksLDS: base.lacksLDS,
 	}, nil
 }
 

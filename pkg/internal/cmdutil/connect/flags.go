@@ -75,7 +75,7 @@ func (f *Flags) Bind(cmd *cobra.Command) {
 	fs.StringVar(&f.cert, "cert", "", "file with the client certificate")
 	fs.StringVar(&f.key, "key", "", "file with the key of the client certificate")
 	fs.StringVar(&f.serverName, "servername", "", "name that the server's certificate must have")
-	fs.StringVar(&f.authority, "authority", "", "value of the :authority header")
+	fs.StringVar(&f.authority, "authority", "", "value of the :authority header; for a forwarded port, the server's address in the proxy's bootstrap")
 	fs.VarP(&flagset.List[xds.Header]{Items: &f.headers, Parse: parseHeader, Kind: "'NAME: VALUE'"}, "header", "H", "header to send with every request (repeatable); its value is never printed")
 	flagset.HasCommas(fs, "node-metadata")
 	fs.StringVar(&f.tokenFile, "bearer-token-file", "", "file with a token, read for every stream and sent as authorization: Bearer")

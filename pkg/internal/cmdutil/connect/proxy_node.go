@@ -36,6 +36,8 @@ type loan struct {
 	node    *corev3.Node
 	leftOut []string // the keys that it lacks, and that no flag supplies
 	payload payload
+	// lacksLDS is set if the proxy requests no listeners, so that the server does not expect that of its node.
+	lacksLDS bool
 }
 
 // lend is the one place that decides what the server at target gets of a proxy's node. given are the servers of --bootstrap,
@@ -121,5 +123,6 @@ func (c Connector) baseNode(b *xds.Bootstrap, target string) (_ loan, notes []st
 		return loan{}, nil, err
 	}
 	lent.node.UserAgentName, lent.node.UserAgentVersionType = "", nil // by this, the server's log can tell edsctl from the proxy
+	lent.lacksLDS = !source.NewProxy(proxy.Node, proxy.Bootstrap).Subscriptions.Listeners.IsRemote()
 	return lent, []string{fmt.Sprintf("the control plane is asked as %q, the node of %s%s", proxy.GetId(), proxy.Source, lent.withoutMetadata())}, nil
 }
