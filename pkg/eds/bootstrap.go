@@ -65,12 +65,22 @@ func (r *reader) addBootstrap(m *bootstrapv3.Bootstrap, root document.Node, prob
 	}
 	b := newBootstrap(m)
 	b.File, b.Node, b.text = r.name, root, r.text
+	b.nodeIsUnread = slices.ContainsFunc(r.around, hidesNodeName)
 	c := r.addConfig(m, root, own)
 	entry := c.Entry
 	entry.Shape, entry.Source, entry.Origin = ShapeBootstrap, FromBootstrap, OriginBootstrap
 	entry.Bootstrap, entry.text, entry.Around = b, r.text, r.around
 	entry.Unreadable = entry.Unreadable || decode.HasFatal(r.around)
 	return c
+}
+
+func hidesNodeName(p diag.Problem) bool {
+	return decode.IsFatal(p.Rule) && slices.Contains([]string{"bootstrap.node", "bootstrap.node.id", "bootstrap.node.cluster"}, p.Path.String())
+}
+
+// LacksNode reports whether the bootstrap has no node.id or no node.cluster. A value that cannot be read has its own error. b may be nil.
+func (b *Bootstrap) LacksNode() bool {
+	return b != nil && !b.nodeIsUnread && (b.NodeID == "" || b.NodeCluster == "")
 }
 
 // concernsClusters reports whether a problem of a bootstrap counts for the verdicts of its clusters: it is in the top

@@ -178,6 +178,7 @@ type Bootstrap struct {
 
 	File                string // that it stands in, as shown; not always that of the assignment
 	NodeID, NodeCluster string
+	nodeIsUnread        bool                       // the text has a value for either that could not be decoded
 	NodeLocality        *corev3.Locality           // nil when absent
 	LocalClusterName    string                     // cluster_manager.local_cluster_name
 	HasADS              bool                       // dynamic_resources.ads_config is present

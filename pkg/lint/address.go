@@ -21,6 +21,7 @@ const (
 	ipAddress
 	pipeAddress
 	internalAddress
+	hostName // which only a DNS cluster resolves
 )
 
 // address is one that Envoy has resolved, or the reason why it cannot (resolver_impl.cc, resolveProtoAddress). One that
@@ -28,7 +29,7 @@ const (
 type address struct {
 	kind addressKind
 	ip   netip.AddrPort // of an IP address
-	name string         // of a pipe or an internal address, as Envoy prints it
+	name string         // of a pipe, an internal address or a host, as Envoy prints it
 
 	rule, field string // the rule that refuses it, and the field of it below the address
 	says        string // Envoy's text

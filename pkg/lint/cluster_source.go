@@ -22,7 +22,7 @@ func (b *build) bySource() {
 	}
 	at := inCluster("eds_cluster_config.eds_config")
 	config := b.m.GetEdsClusterConfig().GetEdsConfig()
-	if boot := b.c.Bootstrap; boot != nil && (boot.NodeID == "" || boot.NodeCluster == "") {
+	if boot := b.c.Bootstrap; boot.LacksNode() {
 		p := missingNode()
 		b.envoy(stageSource, p.Rule, p.Path, p.Message, nodeUser(boot, config)+nodeRequired)
 		b.problem(p.Rule, p.Path, p.Message).Hint = p.Hint

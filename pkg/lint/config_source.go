@@ -70,7 +70,7 @@ func adsConfig(c *Context, ads *corev3.ApiConfigSource) *refusal {
 // needsNode reports a bootstrap without the node that a subscriber needs. The message is the same for all subscribers,
 // so that it is shown once.
 func (k configCheck) needsNode(subscriber string) {
-	if boot := k.c.Bootstrap; boot != nil && (boot.NodeID == "" || boot.NodeCluster == "") {
+	if k.c.Bootstrap.LacksNode() {
 		k.reject(missingNode(), subscriber+nodeRequired)
 	}
 }

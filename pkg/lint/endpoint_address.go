@@ -133,14 +133,33 @@ func (w *walk) socketFields(s *corev3.SocketAddress, path func() diag.Path) {
 			Message: "the protocol of an endpoint's address is ignored: the listener and its filters determine the protocol",
 		})
 	}
-	if s.GetIpv4Compat() && !isIPv4Mapped(s.GetAddress()) {
+	if isIPv4Mapped(s.GetAddress()) {
+		w.mappedAddress(s, path)
+	} else if s.GetIpv4Compat() {
 		w.report(diag.Problem{
 			Rule: "ipv4-compat", Path: path().Field("socket_address.ipv4_compat"), Message: "ipv4_compat has no effect on the address of an endpoint",
 		})
 	}
 }
 
-// isIPv4Mapped reports whether an address has the form ::ffff:A.B.C.D, which Envoy reaches only with ipv4_compat.
+// mappedAddress reports an IPv4-mapped address that Envoy cannot connect to. A DNS cluster loses ipv4_compat when it resolves
+// the address, and a running proxy does not show the field.
+func (w *walk) mappedAddress(s *corev3.SocketAddress, path func() diag.Path) {
+	if s.GetIpv4Compat() && !w.dns || w.c.onlyGRPC() || w.c.Resource.Reported() {
+		return
+	}
+
+	ip := netip.MustParseAddr(s.GetAddress())
+	p := problemf("address-unroutable", path().Field("socket_address.address"), "Envoy cannot connect to the IPv4-mapped address %s without ipv4_compat", ip)
+	p.Hint = fmt.Sprintf("write %q, or set ipv4_compat: true", ip.Unmap())
+	if w.dns {
+		p.Message = fmt.Sprintf("Envoy cannot connect to the IPv4-mapped address %s in a DNS cluster, even with ipv4_compat", ip)
+		p.Hint = fmt.Sprintf("write %q", ip.Unmap())
+	}
+	w.report(p)
+}
+
+// isIPv4Mapped reports whether an address has the form ::ffff:A.B.C.D.
 func isIPv4Mapped(address string) bool {
 	ip, err := netip.ParseAddr(address)
 	return err == nil && ip.Is4In6()

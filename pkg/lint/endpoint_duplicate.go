@@ -53,7 +53,7 @@ func (t textAddress) String() string { return net.JoinHostPort(t.host, strconv.I
 type seenAddresses struct {
 	v4        map[uint64]seenPlaces
 	ips       map[netip.AddrPort]place
-	names     map[string]place // pipes and internal addresses
+	names     map[string]place // pipes, internal addresses and host names
 	texts     map[textAddress]place
 	grpcTakes bool // grpc-go reads the locality that is looked at
 	onlyFirst bool // grpc-go does not read additional addresses
@@ -126,7 +126,7 @@ func (s *seenAddresses) envoy(a address, at place) sighting {
 	switch a.kind {
 	case ipAddress:
 		return see(&s.ips, a.ip, at)
-	case pipeAddress, internalAddress:
+	case pipeAddress, internalAddress, hostName:
 		return see(&s.names, a.name, at)
 	}
 	return sighting{}
@@ -172,6 +172,9 @@ func textOf(a *corev3.Address) textAddress {
 func (w *walk) duplicates(main address) bool {
 	at := place{int32(w.group), int32(w.index)}
 	e := w.end.GetEndpoint()
+	if socket := e.GetAddress().GetSocketAddress(); w.strictDNS && main.kind != ipAddress && socket.GetAddress() != "" {
+		main = address{kind: hostName, name: textAddress{strings.ToLower(socket.GetAddress()), socket.GetPortValue()}.String()}
+	}
 	envoy, grpc := w.seen.primary(main, e.GetAddress(), at)
 	if shape := w.c.Resource.Shape; w.eds && (shape == eds.ShapeConfigDump || shape.ListsHosts()) {
 		envoy = sighting{} // a running Envoy uses every host that it lists
@@ -219,6 +222,9 @@ func (w *walk) duplicate(path diag.Path, a address, first place, envoy bool, tex
 	case envoy && w.static:
 		p.Rule = "duplicate-endpoint-static"
 		p.Message += ": in a STATIC cluster it counts twice"
+	case envoy && w.strictDNS:
+		p.Rule = "duplicate-endpoint-static"
+		p.Message += ": in a STRICT_DNS cluster it counts twice"
 	}
 	if grpc {
 		p.GRPC = GRPCSays("duplicate endpoint with the same address " + text.String())

@@ -23,7 +23,7 @@ type walk struct {
 	c      *Context
 	report func(diag.Problem)
 
-	eds, static, dns bool // the type of the cluster
+	eds, static, dns, strictDNS bool // the type of the cluster
 
 	group int // index into endpoints
 	index int // index into lb_endpoints
@@ -48,6 +48,7 @@ func endpointChecks(c *Context, report func(diag.Problem)) {
 	w := walk{
 		c: c, report: report,
 		eds: kind == eds.TypeEDS, static: kind == eds.TypeStatic, dns: kind == eds.TypeStrictDNS || kind == eds.TypeLogicalDNS,
+		strictDNS: kind == eds.TypeStrictDNS,
 	}
 	w.seen.init(c)
 	w.hashKeys.init(c)

@@ -104,7 +104,7 @@ func (c *Context) Facts(client diag.Client) *Facts {
 	}
 	policy := c.Policy(client)
 	words = append(words, policy.Chain()...)
-	if policy.LocalityWeights() {
+	if policy.FollowsLocalityWeights() {
 		words = append(words, "locality_weighted")
 	}
 	if c.Cluster != nil && c.Cluster.Message.GetLoadBalancingPolicy() != nil {

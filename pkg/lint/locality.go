@@ -142,7 +142,7 @@ func missingWeights(c *Context, report func(diag.Problem)) {
 	switch {
 	case first < 0:
 		p.Envoy.Effect = new(diag.None) // each is merged with an entry that has a weight
-	case !isOutweighed && policy.LocalityWeights() && policy.Find("ring_hash", "maglev") == nil:
+	case !isOutweighed && policy.FollowsLocalityWeights() && policy.Find("ring_hash", "maglev") == nil:
 		p.Envoy.Effect = new(diag.Ignore) // with no weight in a priority, there is no locality to choose
 		p.Message = fmt.Sprintf("no locality of priority %d has a load_balancing_weight", groups[missing[first]].GetPriority())
 	}

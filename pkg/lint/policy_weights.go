@@ -44,7 +44,9 @@ func ignoredWeights(c *Context, at diag.Path, report func(diag.Problem)) {
 		report(problemf(rule, at, "the localities of a priority have different weights, but the policy is not locality-weighted: %s",
 			remedy.Join(remedy.LocalityWeights(policy))))
 	case grpcPicker != "": // otherwise gRPC rejects the policy
-		report(problemf(rule, at, "gRPC's %s ignores locality weights outside wrr_locality", grpcPicker))
+		p := problemf(rule, at, "gRPC's %s ignores locality weights outside wrr_locality", grpcPicker)
+		p.Envoy.Effect = new(diag.None) // subsets that ignore them have a rule of their own
+		report(p)
 	}
 }
 

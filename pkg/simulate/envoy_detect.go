@@ -25,7 +25,7 @@ func (s *run) detect(in *envoy.Input, names resolved) {
 
 	switch {
 	case len(dead) == 0:
-	case s.cluster().GetOutlierDetection() != nil:
+	case s.detectsOutliers():
 		s.eject(in, dead)
 	default:
 		d.Why = s.whyUnmonitored()
@@ -61,13 +61,19 @@ func (s *run) applyHealthChecks(in *envoy.Input, names resolved) map[selector.Re
 	return dead
 }
 
-// whyUnmonitored says why a cluster without outlier detection does not notice a dead host.
+func (s *run) detectsOutliers() bool {
+	return s.cluster().GetOutlierDetection() != nil && !s.usage().OnlyUDP()
+}
+
+// whyUnmonitored says why a cluster without working outlier detection does not notice a dead host.
 func (s *run) whyUnmonitored() string {
 	switch {
 	case !s.knowsCluster():
 		return "the cluster's health checks and outlier detection are not in the input"
 	case len(s.cluster().GetHealthChecks()) > 0:
 		return "health_check_config turns the health check off or sends it to another host"
+	case s.cluster().GetOutlierDetection() != nil:
+		return failover.UDPNeverEjects
 	}
 	return "the cluster has no health checks or outlier detection"
 }

@@ -179,7 +179,7 @@ func (x *envoyExplainer) unhashed(s *envoy.EndpointShare, p *envoy.Priority) (wh
 	if x.in.Policy.Name == envoy.Maglev {
 		what, idle = "entry in the table", "not in the table"
 	}
-	if x.in.Policy.LocalityWeighted {
+	if followsLocalityWeights(x.in) {
 		for i := range p.Localities {
 			if l := &p.Localities[i]; l.Locality == s.Locality && l.Weight == 0 {
 				return "no " + what + ": its locality has no weight", "no locality weight"

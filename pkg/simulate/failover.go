@@ -54,7 +54,7 @@ func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
 	switch limit := failover.MaxEjections(c, hosts, runtime); {
 	case unchecked == 0:
 	case s.arrival.aggregate != nil && failover.Unmonitored(c): // the aggregate cluster has its own note
-	case c.GetOutlierDetection() == nil:
+	case !s.detectsOutliers():
 		r.note("unmonitored", "%s%s", s.whyUnmonitored(), outcome)
 	case !ejects:
 		r.note("unmonitored", "%s%s", neverEjects, outcome)

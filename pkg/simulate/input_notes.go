@@ -19,7 +19,7 @@ func (s *run) noteShape(resource *eds.Resource) {
 		r.note("third-party-policy", "the policy %s is not modelled, so the shares are those of the next policy in the list", name)
 	}
 	if resource.Reported() && s.client == diag.Envoy && len(resource.Assignment.GetPolicy().GetDropOverloads()) > 0 {
-		r.note(admindump.DropsMayDiffer, admindump.DropRateUnconfirmed)
+		r.note(admindump.DropRateShown, admindump.DropRateUnconfirmed)
 	}
 
 	switch {
@@ -51,7 +51,7 @@ func (s *run) noteShape(resource *eds.Resource) {
 // would leave every locality without traffic.
 func (s *run) ignoresLocalityWeights() bool {
 	config := eds.EnvoyPolicy(s.cluster(), s.version())
-	return s.client == diag.Envoy && !s.resource.Shows().Has(eds.ShowsPolicy) && config.LocalityWeights()
+	return s.client == diag.Envoy && !s.resource.Shows().Has(eds.ShowsPolicy) && config.FollowsLocalityWeights()
 }
 
 // policyUnknown reports whether a cluster has a third-party policy and none that the stock Envoy knows.

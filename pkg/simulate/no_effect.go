@@ -2,7 +2,6 @@ package simulate
 
 import (
 	"cmp"
-	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
@@ -53,7 +52,7 @@ func (s *run) noteIneffectiveInEnvoy(in *envoy.Input, config *eds.PolicyConfig) 
 	}
 	if s.o.setsAge() && in.Policy.SlowStart.WindowMillis > 0 && agedHostIsAlone(in) {
 		scope := "priority"
-		if in.Policy.LocalityWeighted {
+		if followsLocalityWeights(in) {
 			scope = "locality"
 		}
 		s.result.note("no-effect", "slow start has no effect on a host that is alone in its %s", scope)
@@ -157,14 +156,10 @@ func (s *run) ignoresHashPolicy() bool {
 
 // agedHostIsAlone reports whether a host that was given an age has no other to leave requests to.
 func agedHostIsAlone(in *envoy.Input) bool {
-	hosts := map[int]int{}
-	for _, g := range in.Groups {
-		hosts[int(g.Priority)] += len(g.Endpoints)
+	for group := range loneHosts(in) {
+		if in.Groups[group].Endpoints[0].HealthyMillis != nil {
+			return true
+		}
 	}
-
-	return slices.ContainsFunc(in.Groups, func(g envoy.Group) bool {
-		hasOnlyAgedHost := len(g.Endpoints) == 1 && g.Endpoints[0].HealthyMillis != nil
-		hasFixedShare := in.Policy.LocalityWeighted || hosts[int(g.Priority)] == 1
-		return hasOnlyAgedHost && hasFixedShare
-	})
+	return false
 }

@@ -44,7 +44,7 @@ func (s *run) applyAges(in *envoy.Input, names resolved) {
 		s.result.note("slow-start", "slow start is not modelled for %s: these shares apply once every endpoint has been healthy for %s", in.Policy.Name, window)
 	case aged:
 		s.result.note("slow-start", "slow start lasts %s; endpoints without --age are assumed to be older than that", window)
-	default:
+	case len(loneHosts(in)) < countHosts(in):
 		s.result.ask(diag.NeedsAges, "slow-start", "slow start: these shares apply once every endpoint has been healthy for %s (slow_start_window); newer endpoints get less", window)
 	}
 }
@@ -66,6 +66,43 @@ func (s *run) applyAge(c Change, in *envoy.Input, names resolved) (selected bool
 	return selected
 }
 
+// loneHosts returns the groups whose only host has no other to leave requests to, so that slow start cannot lower its share.
+func loneHosts(in *envoy.Input) map[int]bool {
+	type list struct {
+		priority uint32
+		locality envoy.Locality
+	}
+	listOf := func(g *envoy.Group) list {
+		if followsLocalityWeights(in) && g.Locality != nil {
+			return list{g.Priority, *g.Locality}
+		}
+		return list{priority: g.Priority}
+	}
+
+	hosts := map[list]int{}
+	for i := range in.Groups {
+		hosts[listOf(&in.Groups[i])] += len(in.Groups[i].Endpoints)
+	}
+	lone := map[int]bool{}
+	for i := range in.Groups {
+		if g := &in.Groups[i]; len(g.Endpoints) == 1 && hosts[listOf(g)] == 1 {
+			lone[i] = true
+		}
+	}
+	return lone
+}
+
+func followsLocalityWeights(in *envoy.Input) bool {
+	return in.Policy.LocalityWeighted && (in.Policy.Subset == nil || in.Policy.Subset.LocalityWeightAware)
+}
+
+func countHosts(in *envoy.Input) (n int) {
+	for _, g := range in.Groups {
+		n += len(g.Endpoints)
+	}
+	return n
+}
+
 // explainAges adds the slow start factor to the explanation of each endpoint that is still warming up.
 func (s *run) explainAges(in *envoy.Input) {
 	supportsSlowStart := in.Policy.Name == envoy.RoundRobin || in.Policy.Name == envoy.LeastRequest
@@ -73,10 +110,11 @@ func (s *run) explainAges(in *envoy.Input) {
 		return
 	}
 
+	isAlone := loneHosts(in)
 	for i := range s.result.Endpoints {
 		e := &s.result.Endpoints[i]
 		age := in.Groups[e.Group].Endpoints[e.Index].HealthyMillis
-		if age == nil || e.Class != ClassHealthy {
+		if age == nil || e.Class != ClassHealthy || isAlone[e.Group] {
 			continue
 		}
 		if factor := in.Policy.SlowStart.Factor(*age); factor < 1 {

@@ -30,12 +30,16 @@ func (s *run) noteUnmodelled(config *eds.PolicyConfig) {
 	}
 }
 
-func (s *run) noteOtherProxy() {
-	listeners, known := s.o.Clusters.(interface{ Usage(string) deployment.Usage })
-	if !known {
-		return
+// usage is zero if the listeners are not known.
+func (s *run) usage() deployment.Usage {
+	if listeners, known := s.o.Clusters.(interface{ Usage(string) deployment.Usage }); known {
+		return listeners.Usage(s.cluster().GetName())
 	}
-	if kind := listeners.Usage(s.cluster().GetName()).OtherProxy; kind != "" {
+	return deployment.Usage{}
+}
+
+func (s *run) noteOtherProxy() {
+	if kind := s.usage().OtherProxy; kind != "" {
 		s.result.note("unmodelled", "a %s proxy uses this cluster and is not modelled; it may hash keys differently and ignore drops", kind)
 	}
 }

@@ -200,6 +200,12 @@ func (p *Config) LocalityWeights() bool {
 	return false
 }
 
+// FollowsLocalityWeights tells whether they divide the requests. Envoy's subsets ignore them without locality_weight_aware.
+func (p *Config) FollowsLocalityWeights() bool {
+	subsets := p.Find("subset")
+	return p.LocalityWeights() && (subsets == nil || subsets.Subset.LocalityWeightAware)
+}
+
 // SumsWeights tells whether Envoy adds up weights before it makes the cluster (thread_aware_lb_impl.cc,
 // TypedHashLbConfigBase::validateEndpoints): subset and load_aware_locality pass the question on to the policy inside,
 // override_host does not.

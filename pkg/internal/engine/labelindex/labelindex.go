@@ -38,6 +38,7 @@ func (c *Cache) Of(cla *endpointv3.ClusterLoadAssignment) *Index {
 // Index describes the hosts of one assignment. Its lists are in document order.
 type Index struct {
 	byLabel   map[label][]selector.Ref
+	inLists   map[label]bool            // the items of the labels that are lists
 	templated map[string][]selector.Ref // by the key of a label that has a placeholder
 	samples   []selector.Ref
 	survey    func() survey // it takes much longer than the rest, and only simulations need it
@@ -61,7 +62,7 @@ func labelOf(key string, value any) label {
 const samplesPerKind = 2
 
 func newIndex(cla *endpointv3.ClusterLoadAssignment) *Index {
-	x := &Index{byLabel: map[label][]selector.Ref{}, templated: map[string][]selector.Ref{}}
+	x := &Index{byLabel: map[label][]selector.Ref{}, inLists: map[label]bool{}, templated: map[string][]selector.Ref{}}
 	x.survey = sync.OnceValue(func() survey { return newSurvey(cla) })
 	for g, group := range cla.GetEndpoints() {
 		counts := map[corev3.HealthStatus]int{}
@@ -82,6 +83,9 @@ func (x *Index) add(at selector.Ref, e *endpointv3.LbEndpoint) {
 	for key, value := range labelsOf(e) {
 		l := labelOf(key, value.AsInterface())
 		x.byLabel[l] = append(x.byLabel[l], at)
+		for _, item := range value.GetListValue().GetValues() {
+			x.inLists[labelOf(key, item.AsInterface())] = true
+		}
 		if eds.HasPlaceholder(value.GetStringValue()) {
 			x.templated[key] = append(x.templated[key], at)
 		}

@@ -133,7 +133,7 @@ func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Re
 
 func usesLocalityWeights(c *eds.Cluster, envoyVersion int) bool {
 	policy := eds.EnvoyPolicy(c.Message, cmp.Or(envoyVersion, eds.NewestEnvoy))
-	return policy.LocalityWeights()
+	return policy.FollowsLocalityWeights()
 }
 
 func (c *cluster) resource() *eds.Resource {

@@ -147,11 +147,29 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 
 	attached := w.clusters.attachTo(resources, fallback, p, w.config.ClusterFile == "")
 	for _, r := range attached {
-		if w.config.ClusterFile == "" && w.clusters[r.Name] != nil { // from WithClustersFor, so as if the files were read together
+		if w.clusters[r.Name] != nil { // as if the files were read together
 			r.Source = deployment.SourceOf(r)
 		}
 	}
+	if w.config.ClusterFile != "" {
+		shareStream(attached)
+	}
 	return attached
+}
+
+// shareStream gives the assignments without a cluster the stream over which another one in their file arrives.
+func shareStream(resources []*eds.Resource) {
+	i := slices.IndexFunc(resources, func(r *eds.Resource) bool {
+		return r.Cluster != nil && (r.Source == eds.FromSotW || r.Source == eds.FromDelta)
+	})
+	if i < 0 {
+		return
+	}
+	for _, r := range resources {
+		if r.Cluster == nil && r.Source == eds.FromFile && !r.SourceGiven && !r.Unreadable {
+			r.Source = resources[i].Source
+		}
+	}
 }
 
 // attachTo pairs resources and clusters by name. If all the clusters are known to use the file, each gets its only assignment,

@@ -313,9 +313,13 @@ func (p *Proxy) isCatchAll(flow *route.Flow) bool {
 		return true
 	}
 
-	// A patch can send a service's own route to a built-in cluster. A TCP proxy has no virtual host.
-	isForAnyHost := host == nil || slices.Contains(host.GetDomains(), "*")
-	return isForAnyHost && p.HasBuiltIn(flow.OnlyCluster())
+	// A patch can send a service's own route or TCP proxy to a built-in cluster.
+	cluster, chain := flow.OnlyCluster(), flow.Chain()
+	isForAnyHost := slices.Contains(host.GetDomains(), "*")
+	if host == nil {
+		isForAnyHost = !controlplane.IsBlockedService(cluster, chain.Listener, chain.Filters)
+	}
+	return isForAnyHost && p.HasBuiltIn(cluster)
 }
 
 // IsTranslation reports whether istiod generated the proxy's configuration.

@@ -38,6 +38,9 @@ func (u Usage) OnlyTCP() bool { return u.TCP && !u.HTTP }
 // OnlyOtherProxy reports whether a proxy such as Redis leads to the cluster, and no HTTP route or TCP proxy does.
 func (u Usage) OnlyOtherProxy() bool { return u.OtherProxy != "" && !u.HTTP && !u.TCP }
 
+// OnlyUDP reports whether that proxy is one for UDP, which reports no errors to outlier detection.
+func (u Usage) OnlyUDP() bool { return u.OnlyOtherProxy() && u.OtherProxy == "UDP" }
+
 // Usage says how the routes use a cluster, directly or through an aggregate cluster. d may be nil.
 func (d *Deployment) Usage(cluster string) Usage {
 	if d == nil {

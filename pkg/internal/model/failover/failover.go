@@ -14,6 +14,9 @@ import (
 // OpenConnections qualifies the share of a host that is taken out of service behind a TCP proxy.
 const OpenConnections = "open connections of a TCP proxy stay on a drained or removed host until they close; only new connections move"
 
+// UDPNeverEjects is why only health checks find a dead host behind a UDP proxy.
+const UDPNeverEjects = "a UDP proxy reports no errors to outlier detection"
+
 // Unmonitored reports whether nothing can mark the hosts of a cluster unhealthy. The control plane can in an EDS cluster.
 func Unmonitored(c *clusterv3.Cluster) bool {
 	switch eds.ClusterType(c) {

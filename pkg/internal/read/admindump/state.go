@@ -24,6 +24,7 @@ const (
 // The codes of notes about a proxy's state that are not rules, because validation has nothing to say about them.
 const (
 	DropsMayDiffer  = "drop-maybe-pending"
+	DropRateShown   = "drop-rate-unconfirmed"
 	FaultBesideName = "other-fault"
 	ListenersAbsent = "listeners-absent"
 	SomeDrained     = "listeners-stopped"
@@ -36,7 +37,7 @@ func IsStateRule(rule string) bool {
 	return slices.Contains([]string{
 		AssignmentNotHeld, ClusterWarming, DumpWithoutEndpoints, ListenerWarming, PagesDisagree, RejectionsCounted, ResourceNotReceived,
 		ClusterNotHeld, ControlPlaneDisconnected, UpdateRejected, UpdateWarming, ListenersAbsent, SomeDrained, RuntimeChanged, SecretMissing,
-		DropsMayDiffer,
+		DropsMayDiffer, DropRateShown,
 	}, rule)
 }
 

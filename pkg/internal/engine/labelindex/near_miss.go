@@ -1,0 +1,41 @@
+package labelindex
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
+)
+
+// NearMiss advises on a label that a route wants and no host has, if a host has it with another type or in a list. Otherwise it
+// returns "". r must be the resource of the index, and have subsets.
+func (x *Index) NearMiss(r *eds.Resource, match map[string]any) string {
+	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
+	subsets := policy.Find("subset")
+
+	for _, key := range slices.Sorted(maps.Keys(match)) {
+		wanted := labelOf(key, match[key])
+		retyped := label{key, wanted.value, !wanted.isString}
+		switch {
+		case len(x.byLabel[wanted]) > 0:
+		case x.inLists[wanted]:
+			if !subsets.Subset.ListAsAny {
+				return fmt.Sprintf("a host has %s=%s only in a list; to match that, set %s", key, wanted.value, remedy.Field(subsets, "list_as_any: true"))
+			}
+		case len(x.byLabel[retyped]) > 0:
+			return fmt.Sprintf("the route wants %s: %s, but a host has %s: %s, and Envoy compares the types too; quote the value in both places",
+				key, wanted.asWritten(), key, retyped.asWritten())
+		}
+	}
+	return ""
+}
+
+func (l label) asWritten() string {
+	if !l.isString {
+		return l.value
+	}
+	return strconv.Quote(l.value)
+}
