@@ -64,9 +64,9 @@ func (h heldCluster) isNamed(name string) bool {
 	return h.name == name
 }
 
-func (h heldCluster) isBlamedBy(c *Cause) bool {
+func (h heldCluster) isConcernedBy(c *Cause) bool {
 	appliesToProxy := c.proxy == "" || c.proxy == h.proxy.Name
-	return c.kind == admindump.OfCluster && appliesToProxy && h.isNamed(c.Subject)
+	return c.kind == admindump.OfCluster && appliesToProxy
 }
 
 // examinedClusters returns the clusters of running Envoys that the question leads to.
@@ -91,7 +91,11 @@ func (d *diagnosis) clusterToDescribe() (heldCluster, bool) {
 	}
 
 	for _, c := range d.Causes {
-		if i := slices.IndexFunc(held, func(h heldCluster) bool { return h.isBlamedBy(c) }); i >= 0 {
+		subject := c.Subject
+		if p := d.proxies[c.proxy]; p != nil {
+			subject = p.clusterAtFault(c)
+		}
+		if i := slices.IndexFunc(held, func(h heldCluster) bool { return h.isConcernedBy(c) && h.isNamed(subject) }); i >= 0 {
 			return held[i], true
 		}
 	}
@@ -141,7 +145,7 @@ func showsShares(r *eds.Resource) bool {
 	}
 
 	needed := eds.ShowsPlacement
-	if policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy); policy.LocalityWeights() {
+	if policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy); policy.FollowsLocalityWeights() {
 		needed |= eds.ShowsPolicy
 	}
 	return r.Shows().Has(needed)

@@ -10,6 +10,10 @@ import (
 
 func TestWhichClusterIsDescribed(t *testing.T) {
 	otherFails := refused.times(30).ofOther()
+	response := subscriber(`{"ads": {}}`, "cluster.web.update_rejected: 1", "cluster.db.update_rejected: 1")
+	withReason := response.beside("web.yaml", "web", "web.example").beside("db.yaml", "db", "192.0.2.2").withLog(
+		"[2026-01-05 10:00:00.000][1][warning][config] [source/grpc_subscription_impl.cc:138] gRPC config for " +
+			"type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment rejected: malformed IP address: web.example\n")
 	for _, tt := range []struct {
 		scenario
 		want string
@@ -20,6 +24,8 @@ func TestWhichClusterIsDescribed(t *testing.T) {
 		{withOther.lifetime("the one that is named", otherFails).about("", "web"), "web"},
 		{withOther.lifetime("that of the route", good).about("shop/o", ""), "other"},
 		{statsOnly("statistics alone", erring), "web"},
+		{scenario{name: "the invalid one of a response", files: withReason}, "web"},
+		{scenario{name: "none of a response without a reason", files: response}, ""},
 		{scenario{name: "none of a file", files: toWeb(clusterOf("web", host(1)))}, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

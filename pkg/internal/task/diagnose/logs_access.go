@@ -24,7 +24,7 @@ type loggedRequests struct {
 	*envoylog.Requests
 	file    string
 	cluster string // from the log, or else from the configuration; may be empty
-	// presumed is the only cluster behind their virtual host. It is set only if cluster is empty and the question is narrowed.
+	// presumed is the only cluster behind their virtual host. It is set only if cluster is empty.
 	presumed string
 
 	flag   string // the main response flag
@@ -39,6 +39,9 @@ func judgeLogged(file string, r *envoylog.Requests) loggedRequests {
 	}
 	judged := loggedRequests{Requests: r, file: file, cluster: r.Cluster, flag: o.mainFlag()}
 	judged.fate, judged.reason = o.judge()
+	if judged.isFailedProbe() { // a route may have matched, so the log may name its cluster
+		judged.cluster = ""
+	}
 	return judged
 }
 
@@ -53,6 +56,12 @@ func (r loggedRequests) tookNoRoute() bool {
 	reachedNothing := r.cluster == "" && r.Host == ""
 	return reachedNothing && (r.flag == "NR" || r.flag == "DPE")
 }
+
+// isFailedProbe reports whether the health check filter has answered that the proxy is not healthy.
+func (r loggedRequests) isFailedProbe() bool { return r.flag == "LH" }
+
+// wasLocal reports whether the proxy has answered by itself. Counting such a success for a cluster would dilute its outage.
+func (r loggedRequests) wasLocal() bool { return r.isFailedProbe() || r.NoHost && r.succeeded() }
 
 // countedCluster returns the cluster among whose requests they count, or "".
 func (r loggedRequests) countedCluster() string { return cmp.Or(r.cluster, r.presumed) }
@@ -100,22 +109,32 @@ func (d *diagnosis) attributeRequests(all []loggedRequests, clusters map[string]
 	byDestination := map[string][]loggedRequests{}
 	var unattributed []loggedRequests
 	for _, r := range all {
-		if r.cluster == "" && clusters[r.Extra] != nil {
+		if r.cluster == "" && clusters[r.Extra] != nil && !r.isFailedProbe() {
 			r.cluster = r.Extra
 		}
 		if r.cluster == "" && len(owners[r.Host]) == 1 {
 			r.cluster = owners[r.Host][0]
 		}
 
+		var candidates []string
+		if r.cluster == "" {
+			candidates = routes.candidates(r)
+			r.presumed = routes.sole(candidates)
+		}
+
 		needsCluster := r.cluster == "" && len(clusters) > 0 && d.narrowed()
 		var inQuestion bool
 		switch {
+		case r.isFailedProbe() && d.narrowed():
+			continue
 		case !needsCluster:
 			inQuestion = d.asksAboutLogged(r)
-		case len(owners[r.Host]) > 0:
+		case r.wasLocal():
+			continue
+		case len(owners[r.Host]) > 0 && r.presumed == "":
 			inQuestion = every(owners[r.Host], isAsked)
 		default:
-			r.presumed, inQuestion = routes.follow(r)
+			inQuestion = len(candidates) > 0 && every(candidates, routes.isInQuestion)
 		}
 
 		if inQuestion {
@@ -258,6 +277,13 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 		if _, known := shares[address]; !known && address != "" {
 			return nil, fmt.Sprintf("the configuration does not have the logged host %s, so the two are from different times or proxies", address)
 		}
+	}
+	isUsedStandby := func(e simulate.Endpoint) bool {
+		_, isLogged := slices.BinarySearch(logged, e.Address)
+		return isLogged && e.Priority > 0
+	}
+	if slices.ContainsFunc(result.Endpoints, isUsedStandby) && a.Deployment.RetriesOtherPriorities(a.ClusterName()) {
+		return shares, retriesReachStandby
 	}
 	if assumption != "" {
 		d.addNotes(diag.Note{Text: assumption})

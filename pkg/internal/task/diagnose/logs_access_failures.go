@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -76,18 +77,25 @@ func isRefusal(r loggedRequests) bool { return r.reason != nil && r.reason.delib
 
 // judgeLog returns the causes for some requests. further is the number of samples of other proxies.
 func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspace.Assignment, further int) []Cause {
-	byDestination := groupBy(all, loggedRequests.destination)
+	withCluster := only(all, func(r loggedRequests) bool { return r.countedCluster() != "" })
+	without := only(all, func(r loggedRequests) bool { return r.countedCluster() == "" })
+	groups := slices.Concat(sortedByDestination(withCluster), sortedByDestination(without))
+	byAuthority := groupBy(all, func(r loggedRequests) string { return r.Authority })
+
 	unrouted := destination{end: endOf(all, endRequests)}
 	var destinations []destination
 	var samples []sample
-	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
-		requests := byDestination[name]
-		if len(byDestination) > 1 && every(requests, loggedRequests.tookNoRoute) {
+	for _, requests := range groups {
+		name, among := requests[0].destination(), requests
+		if requests[0].countedCluster() == "" { // they are often only the failures, because those had no host
+			among = byAuthority[name]
+		}
+		if len(groups) > 1 && every(among, loggedRequests.tookNoRoute) {
 			unrouted.requests = append(unrouted.requests, requests...)
 			continue
 		}
-		to := destination{name: name, requests: requests, end: endOf(requests, endRequests)}
-		to.stalled = to.end.isStalled(requests)
+		to := destination{name: name, requests: requests, end: endOf(among, endRequests)}
+		to.stalled = to.end.isStalled(among)
 		now, _ := to.end.samples(only(requests, to.isFault))
 		destinations = append(destinations, to)
 		samples = append(samples, now)
@@ -100,6 +108,11 @@ func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspac
 		causes = append(causes, j.causesOf(to)...)
 	}
 	return causes
+}
+
+func sortedByDestination(requests []loggedRequests) [][]loggedRequests {
+	groups := groupBy(requests, loggedRequests.destination)
+	return grouping.Map(slices.Sorted(maps.Keys(groups)), func(name string) []loggedRequests { return groups[name] })
 }
 
 func (j *logJudge) causesOf(to destination) (causes []Cause) {
@@ -157,7 +170,7 @@ func (j *logJudge) weighRefusals(now, earlier sample) weight {
 // faultCause returns the cause for the failures of one reason, with what their hosts and their cluster add.
 func (j *logJudge) faultCause(to destination, failed []loggedRequests, w weight) Cause {
 	r, blamed := failed[0].reason, byHost(failed)
-	q := &inquiry{diagnosis: j.diagnosis, rule: j.rule, reason: r, assignment: j.clusters[failed[0].cluster]}
+	q := &inquiry{diagnosis: j.diagnosis, rule: j.rule, reason: r, assignment: j.clusters[failed[0].countedCluster()]}
 	q.failure = failureOf(r, failed[0].Status >= 502 && failed[0].Status <= 504)
 	hosts := byHost(to.requests)
 	for _, address := range slices.Sorted(maps.Keys(hosts)) {

@@ -7,7 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
-// loggedRoutes relates the logged requests without a known host to a narrowed question, by their virtual hosts.
+// loggedRoutes finds the clusters of the logged requests whose host does not show one, by their virtual hosts.
 type loggedRoutes struct {
 	authorities *route.Authorities
 	clusters    map[string]*workspace.Assignment
@@ -27,23 +27,20 @@ func (d *diagnosis) newLoggedRoutes(clusters map[string]*workspace.Assignment, a
 	return &loggedRoutes{route.IndexAuthorities(chains), clusters, isAsked}
 }
 
-// follow reports whether some requests can only have gone to clusters in the question. sole is set if that is one cluster, and
-// no aggregate, whose requests are counted under its members.
-func (l *loggedRoutes) follow(r loggedRequests) (sole string, inQuestion bool) {
-	if r.tookNoRoute() {
-		return "", false
+// candidates returns the clusters to which some requests may have gone, or nil if they are unknown or there may be none.
+func (l *loggedRoutes) candidates(r loggedRequests) []string {
+	if r.tookNoRoute() || r.wasLocal() {
+		return nil
 	}
+	return l.authorities.Clusters(route.Logged{Authority: r.Authority, NoHost: r.NoHost, Forwarded: r.Host != "" || r.flag != ""})
+}
 
-	request := route.Logged{Authority: r.Authority, NoHost: r.NoHost, Forwarded: r.Host != "" || r.flag != ""}
-	candidates := l.authorities.Clusters(request)
-	if len(candidates) == 0 || !every(candidates, l.isInQuestion) {
-		return "", false
+// sole returns the only candidate, or "". That is never an aggregate cluster, whose requests are counted under its members.
+func (l *loggedRoutes) sole(candidates []string) string {
+	if len(candidates) != 1 || len(l.membersOf(candidates[0])) > 0 {
+		return ""
 	}
-
-	if len(candidates) == 1 && len(l.membersOf(candidates[0])) == 0 {
-		return candidates[0], true
-	}
-	return "", true
+	return candidates[0]
 }
 
 func (l *loggedRoutes) isInQuestion(cluster string) bool {

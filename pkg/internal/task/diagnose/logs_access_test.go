@@ -20,13 +20,24 @@ func (f files) withLog(lines ...string) files {
 	return out
 }
 
+func toAPIAndWeb(clusters ...string) files {
+	return proxy(routes(routeTo("/api", "api"), routeTo("/", "web")), clusters...)
+}
+
+const otherPriorities = "retry_priority: {name: p, typed_config: {update_frequency: 1, " +
+	"'@type': type.googleapis.com/envoy.extensions.retry.priority.previous_priorities.v3.PreviousPrioritiesConfig}}"
+
 func TestLoggedShares(t *testing.T) {
 	heavy := host(1, "load_balancing_weight: 3")
 	web := toWeb(clusterOf("web", heavy, host(2)))
 	balanced := func(policy string) files {
 		return toWeb(cluster("web", "lb_policy: "+policy, object(hosts(heavy, host(2)))))
 	}
-	shared := toWeb(clusterOf("web", heavy, host(2)), clusterOf("api", host(1), host(2)))
+	shared := toAPIAndWeb(clusterOf("web", heavy, host(2)), clusterOf("api", host(1), host(2)))
+	retrying := func(policy string) files {
+		standby := cluster("web", "outlier_detection: {max_ejection_percent: 100}", object(hosts(host(1))), object("priority: 1", hosts(host(2))))
+		return proxy(routes(routeTo("/", "web", "retry_policy: "+object("retry_on: 5xx", policy))), standby)
+	}
 	even, weighted := sentTo(1, 200, "")+sentTo(2, 200, ""), sentTo(1, 300, "")+sentTo(2, 100, "")
 	runScenarios(t, []scenario{
 		{name: "equal", files: logOf(even), notes: []string{"!sampling"}},
@@ -41,6 +52,8 @@ func TestLoggedShares(t *testing.T) {
 		{name: "hashed", files: balanced("MAGLEV").withLog(even), notes: []string{"depend on the hash keys"}},
 		{name: "subsets", files: subsets("v1").withLog(even), notes: []string{"depend on the metadata"}},
 		{name: "least request", files: balanced("LEAST_REQUEST").withLog(weighted), notes: []string{"equally fast"}},
+		{name: "a standby after retries", files: retrying(otherPriorities).withLog(weighted), notes: []string{"sends retries to the standby"}},
+		{name: "a standby without them", files: retrying("num_retries: 1").withLog(weighted), causes: []string{"warning uneven-load web"}},
 		{name: "hosts of two clusters", files: shared.withLog(weighted), notes: []string{"no single cluster"}},
 		{name: "the same, narrowed", files: shared.withLog(weighted), cluster: "web", gaps: []string{"400 logged requests whose cluster is not known"}},
 		{
@@ -185,12 +198,39 @@ func TestOnlySuccessesShowARecovery(t *testing.T) {
 }
 
 func TestLoggedRequestsToSharedHosts(t *testing.T) {
-	shared := toWeb(clusterOf("web", host(1)), clusterOf("api", host(1))).withLog(endedAt("192.0.2.1:80", 9, "503 UF"))
+	web, api, failures := clusterOf("web", host(1)), clusterOf("api", host(1)), endedAt("192.0.2.1:80", 9, "503 UF")
+	shared := toAPIAndWeb(web, api).withLog(failures)
 	runScenarios(t, []scenario{
 		{
 			name: "both clusters are asked about", files: shared, endpoint: "192.0.2.1",
-			causes: []string{"requests_fail response-flag shop | 9 of 9", "share cluster-unused api", "share even-share web", "share even-share api"},
+			causes: []string{"requests_fail response-flag shop | 9 of 9", "share even-share api", "share even-share web"},
 		},
 		{name: "only one is", files: shared, cluster: "web", gaps: []string{"9 logged requests whose cluster is not known"}},
+		{name: "the virtual host has only one", files: toWeb(web, api).withLog(failures), cluster: "web", causes: []string{"requests_fail response-flag web"}},
 	})
+}
+
+func TestLoggedRequestsWithoutHost(t *testing.T) {
+	web, api := clusterOf("web", host(1)), clusterOf("api", host(2))
+	few := endedAt("-", 3, "503 UH") + sentTo(1, 400, "")
+	outage := endedAt("-", 10, "503 UH") + endedAt("-", 400, "200 -")
+	probes := sentTo(1, 100, "") + endedAt("-", 30, "503 LH")
+	runScenarios(t, []scenario{
+		{name: "the log alone", files: logOf(few), causes: []string{"warning response-flag shop | 3 of 403"}},
+		{name: "one cluster", files: toWeb(web).withLog(few), causes: []string{"warning response-flag web | 3 of 403"}},
+		{name: "one cluster by name", files: toWeb(web).withLog(few), cluster: "web", causes: []string{"warning response-flag web | 3 of 403"}},
+		{name: "two clusters", files: toAPIAndWeb(web, api).withLog(few), causes: []string{"warning response-flag shop | 3 of 403"}},
+		{name: "local replies dilute nothing", files: toWeb(web).withLog(outage), causes: []string{"requests_fail response-flag web | 10 of 10"}},
+		{name: "nor by name", files: toWeb(web).withLog(outage), cluster: "web", causes: []string{"requests_fail response-flag web | 10 of 10"}},
+		{name: "failed probes", files: toWeb(web).withLog(probes), causes: []string{"requests_fail response-flag shop | 30 of 130"}},
+		{name: "failed probes by name", files: toWeb(web).withLog(probes), cluster: "web"},
+	})
+}
+
+func TestRetriesReachStandby(t *testing.T) {
+	standby := cluster("web", "", object(hosts(host(1))), object("priority: 1", hosts(host(2))))
+	runScenarios(t, []scenario{{
+		name: "other priorities", endpoint: "192.0.2.2", causes: []string{"share standby-priority web | sends retries to the standby"},
+		files: proxy(routes(routeTo("/", "web", "retry_policy: "+object("retry_on: 5xx", otherPriorities))), standby),
+	}})
 }

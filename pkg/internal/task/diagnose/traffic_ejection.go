@@ -92,6 +92,10 @@ func (q *inquiry) countedObstacle() (because string, steps []string) {
 
 // configuredObstacle returns the first thing that keeps the hosts from being ejected, and all the changes that it takes.
 func (q *inquiry) configuredObstacle(failing int) (because string, steps []string) {
+	if q.assignment.Deployment.Usage(q.assignment.ClusterName()).OnlyUDP() {
+		return failover.UDPNeverEjects, []string{"use a health check that reaches the service"}
+	}
+
 	var obstacles []string
 	add := func(obstacle, step string) {
 		obstacles = append(obstacles, obstacle)

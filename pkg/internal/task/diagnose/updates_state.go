@@ -45,6 +45,21 @@ func (p *proxy) isInSharedResponse(f *admindump.Fact) bool {
 	return rejectsAssignment && !p.readsFile(f.Name) && !p.isHistory(f)
 }
 
+// clusterAtFault returns the cluster that a cause about one blames. For a rejected response with several assignments, that is the one
+// that the source shows to be invalid, or "" if that is not known.
+func (p *proxy) clusterAtFault(c *Cause) string {
+	if c.Code != rejected || len(p.shared.rejected) < 2 || !slices.Contains(p.shared.rejected, c.Subject) {
+		return c.Subject
+	}
+	for _, name := range p.shared.rejected {
+		f := p.Find(admindump.Subject{Kind: admindump.OfCluster, Name: name}, admindump.RejectionCounted)
+		if r := p.reasonFor(f); r != nil && r.Detail != "" {
+			return name
+		}
+	}
+	return ""
+}
+
 func ruleEvidence(rule string) Evidence { return Evidence{Name: "rule", Value: rule} }
 
 func nameClusters(names []string) string {

@@ -229,6 +229,8 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 		p.earlierMembers = earlierMembers(share, o.Clusters)
 		asksAboutAggregate := share.Aggregate != "" && w.named[share.Aggregate]
 		if asksAboutAggregate || w.asksAbout(share.Name, p.resource) {
+			d, _ := o.Clusters.(*deployment.Deployment)
+			p.retriesOtherPriorities = w.Endpoints != nil && d.RetriesOtherPriorities(share.Name)
 			p.collect(split)
 			w.examine(p)
 			w.noteSessions(p, o)
@@ -307,7 +309,7 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 		case n.Code == "untraced":
 			w.gap("the way of the request: "+n.Text, "")
 		case n.Code == "filters" && w.Endpoints == nil: // a gap, unless the question is about shares
-		case n.Code == admindump.DropsMayDiffer: // the fix of the cause says so too
+		case n.Code == admindump.DropsMayDiffer, n.Code == admindump.DropRateShown: // the fix of the cause says so too
 			n.Routine = true
 			w.addNotes(n)
 		case !admindump.IsStateRule(n.Code) && !slices.Contains(covered, n.Code):

@@ -33,7 +33,8 @@ type part struct {
 	match      map[string]any // of a route to the cluster
 	targets    int            // how many of the route's targets lead to it
 
-	earlierMembers []string // of its aggregate cluster
+	earlierMembers         []string // of its aggregate cluster
+	retriesOtherPriorities bool     // a route to it does
 }
 
 // collect takes the cluster's priorities and hosts from the result.
@@ -330,6 +331,7 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 	c := p.cause(outsideSubset, Failing, atCluster,
 		fmt.Sprintf("%s of the requests to cluster %q with %s find no host in a subset", share, p.Name, describeMatch(p.match)),
 		"make the route's metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy", p.evidence()...)
+	c.Fix = cmp.Or(w.labels.Of(p.resource.Assignment).NearMiss(p.resource, p.match), c.Fix)
 	if p.flow.FilterMayChooseSubset() {
 		c.Effect, c.Message = Warning, c.Message+", unless a filter sets other metadata"
 	}

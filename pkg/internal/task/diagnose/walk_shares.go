@@ -37,6 +37,7 @@ func (w *walk) explainShares(p *part) {
 			continue
 		}
 		x, evidence := w.explainShare(p, h, weighted)
+		x = p.withRetries(x)
 		if failover := p.withFailover(h, x); failover != x {
 			x, evidence = failover, p.failoverEvidence
 		}
@@ -181,8 +182,7 @@ func (p *part) followsLocalityWeights(priority *simulate.Priority) bool {
 	}
 
 	policy := eds.EnvoyPolicy(p.resource.Cluster.Message, eds.NewestEnvoy)
-	subsetsIgnoreThem := policy.Subset != nil && !policy.Subset.LocalityWeightAware
-	if !policy.LocalityWeights() || subsetsIgnoreThem {
+	if !policy.FollowsLocalityWeights() {
 		return false
 	}
 

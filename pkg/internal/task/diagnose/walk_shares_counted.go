@@ -106,6 +106,10 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		return x
 	}
 
+	if x.code == standbyPriority && c.retriesOtherPriorities {
+		x.fix = "find out why first attempts fail on the hosts ahead of it, if it should be idle"
+		return x
+	}
 	if h.Share == 0 {
 		x.because += "; the count includes earlier traffic and that of any other route"
 		if isTCP {
@@ -135,6 +139,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		}
 	}
 
+	add(c.retriesOtherPriorities && len(c.priorities) > 1, retriesReachStandby, "find out why first attempts fail on the hosts of the highest priority")
 	add(c.resource.HasSubsets(), "other routes select other subsets", "compare the host with others of the same subset")
 	add(isTCP, connectionsStay,
 		"have clients reconnect, or set max_downstream_connection_duration in the TCP proxy")
@@ -145,7 +150,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		"pass the proxy's config dump too")
 	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time", countPresent)
 	add(len(reasons) == 0, "hosts, their health or their weights changed meanwhile, or requests were retried", "count again")
-	if c.hasSlowStart() { // it comes last, because the ages of the hosts are not known
+	if c.slowStartAffects(h) { // it comes last, because the ages of the hosts are not known
 		reasons = append(reasons, culprit+" was in slow start")
 	}
 
@@ -154,13 +159,20 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	return x
 }
 
-func (p *part) hasSlowStart() bool {
+// slowStartAffects reports whether slow start can change the share of a host. It only divides requests among the hosts of one
+// priority, or of one weighted locality.
+func (p *part) slowStartAffects(h host) bool {
 	if p.resource.Cluster == nil {
 		return false
 	}
+
 	policy := eds.EnvoyPolicy(p.resource.Cluster.Message, eds.NewestEnvoy)
 	slow := policy.Picker().SlowStart
-	return slow != nil && slow.WindowMillis > 0
+	isPeer := func(other host) bool {
+		sharesList := other.Priority == h.Priority && (other.Locality == h.Locality || !policy.FollowsLocalityWeights())
+		return sharesList && other.ref != h.ref
+	}
+	return slow != nil && slow.WindowMillis > 0 && slices.ContainsFunc(p.hosts, isPeer)
 }
 
 // isDueToRefusals reports whether failed connections explain at least half of the gap between a count and its prediction.

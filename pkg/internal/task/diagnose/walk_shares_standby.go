@@ -9,6 +9,16 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+const retriesReachStandby = "a route's retry_priority sends retries to the standby"
+
+// withRetries adds to the explanation of an idle standby that retries may reach it.
+func (p *part) withRetries(x explanation) explanation {
+	if x.code == standbyPriority && p.retriesOtherPriorities {
+		x.because += "; however, " + retriesReachStandby
+	}
+	return x
+}
+
 // withFailover explains the share of a standby by the failover first, and then by x, which says what divides that traffic.
 func (p *part) withFailover(h host, x explanation) explanation {
 	if h.Share == 0 || x.code == panicMode || x.code == spillover {
