@@ -119,6 +119,9 @@ func TestClaimsAreShortAndTablesFit(t *testing.T) {
 			[]string{"", "--rps 1234567", "--rps 1234567 --capacity 500000", "--max-failed 20%", "--assert dropped==0"},
 			[]string{"", "--client all"},
 		)
+		if i := slices.Index(flags, "--assert"); i >= 0 && slices.Contains(flags, "--failures") {
+			flags[i+1] += "&&size(failures)>0"
+		}
 		_, text := simulateInAllFormats(t, drawCluster(rnd), flags)
 
 		if claim := names.ReplaceAllString(claimIn(text), ""); len(claim) > 80 || strings.Contains(claim, ";") {

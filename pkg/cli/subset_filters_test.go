@@ -78,18 +78,22 @@ func TestSubsetsThatAFilterChooses(t *testing.T) {
 		code        int
 		want        string
 	}{
-		"untraced":         {toWeb, "simulate old --assert untraced==1 --assert unavailable==0", exit.OK, note},
-		"partly untraced":  {partlyToV1, "simulate old --max-failed 0% --assert untraced==0.25", exit.OK, note},
-		"sampled":          {toWeb, "simulate old --requests 50 -o json", exit.OK, `"unavailable": 0,\s+"untraced": 50`},
-		"nothing to check": {toWeb, "simulate old --max-failed 0% --failures endpoint", exit.Usage, "no request can be traced"},
-		"drops":            {toWeb, "simulate old --max-failed 0% --set-drop a=5%", exit.Findings, `\b5% of requests fail`},
-		"no host is up":    {toWeb, "simulate old --max-failed 0% --fail all", exit.Findings, "100% of requests fail"},
-		"named subset":     {toWeb, "simulate new --max-failed 0% --metadata-match version=v2", exit.Findings, "100% of requests fail"},
-		"one request":      {toWeb, "simulate old --route a.example/ --assert unavailable==1", exit.OK, note},
-		"sound split":      {toBoth, "simulate old --max-failed 0%", exit.OK, note},
-		"broken split":     {toBoth, "simulate new --max-failed 0%", exit.Findings, "25% of requests fail"},
-		"gate":             {toV1, "diff old new --gate strict", exit.OK, "^PASS.*not checked: the subsets of web.*" + note},
-		"gate on a subset": {toV1, "diff old new --gate harm --name web --metadata-match version=v2", exit.Findings, "^FAIL: 1 harmful edit[^;]"},
+		"untraced":            {toWeb, "simulate old --assert untraced==1 --assert unavailable==0", exit.OK, note},
+		"partly untraced":     {partlyToV1, "simulate old --max-failed 0% --assert untraced==0.25", exit.OK, note},
+		"sampled":             {toWeb, "simulate old --requests 50 -o json", exit.OK, `"unavailable": 0,\s+"untraced": 50`},
+		"nothing to check":    {toWeb, "simulate old --max-failed 0% --failures endpoint", exit.Usage, "no request can be traced"},
+		"drops":               {toWeb, "simulate old --max-failed 0% --set-drop a=5%", exit.Findings, `\b5% of requests fail`},
+		"no host is up":       {toWeb, "simulate old --max-failed 0% --fail all", exit.Findings, "100% of requests fail"},
+		"named subset":        {toWeb, "simulate new --max-failed 0% --metadata-match version=v2", exit.Findings, "100% of requests fail"},
+		"one request":         {toWeb, "simulate old --route a.example/ --assert untraced==1 --assert unavailable==0", exit.OK, note},
+		"no route traced":     {toWeb, "simulate old --routes --max-failed 0%", exit.Usage, "no request can be traced"},
+		"part of a route":     {partlyToV1, "simulate old --routes --max-failed 0% --assert untraced==0.25", exit.OK, note},
+		"drops of a route":    {toWeb, "simulate old --routes --max-failed 0% --set-drop a=5%", exit.Findings, `\b5% of requests fail`},
+		"route without hosts": {toWeb, "simulate old --routes --max-failed 0% --fail all", exit.Findings, "100% of requests fail"},
+		"sound split":         {toBoth, "simulate old --max-failed 0%", exit.OK, note},
+		"broken split":        {toBoth, "simulate new --max-failed 0%", exit.Findings, "25% of requests fail"},
+		"gate":                {toV1, "diff old new --gate strict", exit.OK, "^PASS.*not checked: the subsets of web.*" + note},
+		"gate on a subset":    {toV1, "diff old new --gate harm --name web --metadata-match version=v2", exit.Findings, "^FAIL: 1 harmful edit[^;]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			site := subsetSite{route: tt.route, cluster: noFallback, filter: headerToNamespace("envoy.lb")}

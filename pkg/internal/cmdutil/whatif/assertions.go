@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -13,8 +14,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// CompileAssertions compiles the expressions of a flag, and warns of their likely mistakes.
-func CompileAssertions(env *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
+// CompileAssertions compiles the expressions of a flag, and refuses those with a mistake, which could hold by accident.
+func CompileAssertions(_ *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
 		hints := append(slices.Clip(hint.Of(err)),
@@ -23,12 +24,13 @@ func CompileAssertions(env *console.Process, flag string, texts []string) ([]*as
 		return nil, hint.With(exit.Usagef("%s: %w", flag, err), hints...)
 	}
 
+	var errs []error
 	for _, text := range texts {
-		for _, warning := range expression.Warnings(text) {
-			WarnOfAssertion(env, flag, text, warning)
+		for _, mistake := range expression.Mistakes(text) {
+			errs = append(errs, exit.Usagef("%s %s: %s", flag, escape.Line(cmdline.Quote(text)), mistake))
 		}
 	}
-	return assertions, nil
+	return assertions, errors.Join(errs...)
 }
 
 func WarnOfAssertion(env *console.Process, flag, text, warning string) {

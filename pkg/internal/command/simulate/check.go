@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/engine/expression"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -63,6 +63,11 @@ func (o *simulateOptions) examinesOneState() bool {
 	return hasChecks || hasTraffic || wantsDetails
 }
 
+// hasLimits reports whether the exit code answers a question about the traffic.
+func (o *simulateOptions) hasLimits() bool {
+	return len(o.assertions) > 0 || o.capacity > 0 || o.maxFailed.IsSet
+}
+
 func (o *simulateOptions) hasHashKeys() bool { return len(o.hashKeys) > 0 || o.hashKeysFile != "" }
 
 func (o *simulateOptions) onlyCSV() bool {
@@ -110,12 +115,14 @@ func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *console.Proce
 // assertFailuresExample is an assertion about the state after each of --failures.
 const assertFailuresExample = `'failures.all(f, f.hottest != null && f.hottest.share <= 0.4)'`
 
-// warnOfUncheckedFailures names the assertions that --failures has no effect on.
-func warnOfUncheckedFailures(env *console.Process, texts []string) {
-	const warning = "this covers only the state before --failures; to check each failure, use a form such as " + assertFailuresExample
-	for _, text := range texts {
-		if !expression.Uses(text, "failures") {
-			whatif.WarnOfAssertion(env, "--assert", text, warning)
+// checkAssertionsReadFailures refuses an assertion that would seem to hold after --failures, although it sees only the state before.
+func (o *simulateOptions) checkAssertionsReadFailures() error {
+	for _, text := range o.assertions {
+		if o.failures != "" && !expression.Uses(text, "failures") {
+			return hint.With(exit.Usagef("--assert %s: covers only the state before --failures", cmdline.Quote(text)),
+				"to check each failure, use a form such as "+assertFailuresExample,
+				"to check the state before them, run the assertion without --failures")
 		}
 	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -51,6 +52,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 	l.gaps.AddNotes(inv.UnusedInputs()...)
 
 	match := l.MatchForAll(inv.Assignments)
+	rejections, withoutFile := l.rejectionsIn(inv), inv.WithoutEDSFile()
 	var subjects []scenario.Subject
 	var listeners []string
 	for _, p := range inv.Proxies() {
@@ -58,6 +60,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 		if err != nil {
 			return nil, nil, err
 		}
+		l.unsimulated = cmp.Or(l.unsimulated, l.missedByFlows(withoutFile, p, flows))
 		listeners = append(listeners, p.Routes().Listeners()...)
 		options := withDocumentedOverride(p.SimulationOptions(l.shared))
 		options.MetadataMatch = match
@@ -65,7 +68,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 			for _, client := range p.Validation.Clients {
 				subjects = append(subjects, scenario.Subject{
 					Name: flow.Name, Client: client, Resource: &eds.Resource{File: p.File, Bootstrap: p.Bootstrap}, Options: options,
-					Obstacle: p.Obstacle(),
+					Obstacle: cmp.Or(p.Obstacle(), rejections[p.Deployment]),
 					Simulate: func(o *simulate.Options) (*simulate.Result, error) { return simulateFlow(p, flow, client, o) },
 				})
 			}
@@ -84,7 +87,7 @@ func (l *subjectLoader) routeSubjects(inv *workspace.Inventory) ([]scenario.Subj
 		"pass a bootstrap with listeners, its LDS and RDS files, a config dump, or the output of 'edsctl fetch --with-listeners'")
 }
 
-// simulateFlow simulates a flow without the labels that a filter may set, and says so if they could matter.
+// simulateFlow simulates a flow without the labels that a filter may set. The requests that depend on them are untraced.
 func simulateFlow(p *workspace.Proxy, flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
 	result, err := p.Simulate(flow, client, o)
 	filterMatters := client == diag.Envoy && o.MetadataMatch == nil && flow.FilterMayChooseSubset()
@@ -92,9 +95,11 @@ func simulateFlow(p *workspace.Proxy, flow *route.Flow, client diag.Client, o *s
 		return result, err
 	}
 
+	split := flow.Split(client, route.Runtime(p.Bootstrap, o), o)
 	for _, cluster := range result.Clusters {
-		if p.Assignment(cluster.Name).HasSubsets() {
+		if r := p.Assignment(cluster.Name); r.HasSubsets() {
 			result.AddNotes(route.NoteFilterChooses(cluster.Name))
+			scenario.LeaveClusterToFilter(result, cluster.Name, route.ShareWithoutSubset(split, r, cluster.Aggregate))
 		}
 	}
 	return result, nil

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -58,6 +59,9 @@ func runSimulate(cmd *cobra.Command, env *console.Process, o *simulateOptions, a
 		return r.finish(loaded.gaps, loaded.result, err)
 	}
 	outcome, err := r.runPlan(loaded.subjects)
+	if err == nil && outcome.Failure == "" { // a run that fails anyway has its answer
+		err = loaded.unsimulated
+	}
 	if err != nil {
 		return r.finish(loaded.gaps, loaded.result, err)
 	}
@@ -93,8 +97,8 @@ func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions
 	if err != nil {
 		return nil, err
 	}
-	if o.failures != "" {
-		warnOfUncheckedFailures(env, o.assertions)
+	if err := o.checkAssertionsReadFailures(); err != nil {
+		return nil, err
 	}
 
 	settings, err := o.simulationSettings(cmd, env)
@@ -140,6 +144,10 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 	plan.Progress = progress.Set
 
 	outcome, err := plan.Run(r.cmd.Context(), subjects)
+	if open, ok := errors.AsType[*scenario.WeightingError](err); ok {
+		const advice = "pass --cluster, or say which case applies with --locality-weighted or --locality-weighted=false"
+		return nil, hint.With(exit.UsageError(open), advice)
+	}
 	if scenario.IsMistake(err) {
 		return nil, exit.UsageError(err)
 	}

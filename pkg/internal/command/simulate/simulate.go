@@ -68,12 +68,12 @@ of all its clusters. --routes shows every route and TCP proxy.
 the sidecar of that Pod or Deployment. It needs the program edsctl-istio.
 
 --fleet sums the traffic of all callers. --failures fails each zone, region,
-priority or endpoint in turn and ranks the outcomes. An assertion covers only the
-state before those failures, unless it uses the list of them:
+priority or endpoint in turn and ranks the outcomes. An assertion must then use
+the list of those failures:
   --assert ` + assertFailuresExample + `
 
-Exits 1 if the client rejects an assignment, an assertion is false, or --capacity
-or --max-failed is exceeded.`,
+Exits 1 if the client rejects an assignment, or a limit or assertion does not
+hold. Exits 2 if the input does not show whether it holds.`,
 		Example: `  edsctl simulate eds.yaml
   edsctl simulate eds.yaml --fail zone=a=50% --assert 'share("zone=b") < 0.7'
   edsctl simulate eds.yaml --failures zone --rps 900 --capacity 900

@@ -1,16 +1,14 @@
 package simulate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
-	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -25,6 +23,8 @@ type loadedSubjects struct {
 	edits    editEffects
 	gaps     inputs.Gaps
 	result   *output.Outcome // has the inputs that were not read
+	// unsimulated says which traffic the limits would miss, so that they cannot pass. It is nil if they see all of it.
+	unsimulated error
 }
 
 // subjectLoader collects the gaps during one call of load.
@@ -35,6 +35,8 @@ type subjectLoader struct {
 	all    []workspace.Assignment
 	gaps   inputs.Gaps
 	result *output.Outcome
+
+	unsimulated error
 }
 
 // load reads a set of inputs. It returns their gaps even with an error, which they may explain.
@@ -52,7 +54,7 @@ func (r *simulateRun) load(set *inputs.Set) (loadedSubjects, error) {
 		load = l.loadFleets
 	}
 	subjects, involved, err := load(set.Names)
-	return loadedSubjects{subjects: subjects, involved: involved, all: l.all, gaps: l.gaps, result: l.result}, err
+	return loadedSubjects{subjects: subjects, involved: involved, all: l.all, gaps: l.gaps, result: l.result, unsimulated: l.unsimulated}, err
 }
 
 // checkAgainstFiles fails if --resolve or --output does not fit the files that the subjects come from.
@@ -82,8 +84,9 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 		return l.routeSubjects(inv)
 	}
 	in, err := inputs.Named(l.cmd, inv.Assignments, l.name, paths)
+	l.unsimulated = cmp.Or(l.unsimulated, l.missedByClusters(inv, in))
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, cmp.Or(l.unsimulated, err)
 	}
 	if err := whatif.ResolveNodeLocality(l.shared, in); err != nil {
 		return nil, nil, err
@@ -102,40 +105,16 @@ func (l *subjectLoader) subjectsIn(inv *workspace.Inventory, paths []string) ([]
 		l.gaps.AddNotes(diag.Note{Code: "rps-per-cluster", Text: text})
 	}
 
-	if l.maxFailed.IsSet && l.name == "" {
-		l.gaps.AddNotes(undefinedClusterNotes(inv, shared)...)
-	}
-
+	rejections := l.rejectionsIn(inv)
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
 			s := scenario.FromResource(in[i].Resource, client, withDocumentedOverride(l.OptionsFor(&in[i], shared)))
-			s.Obstacle = in[i].Obstacle()
+			s.Obstacle = cmp.Or(in[i].Obstacle(), rejections[in[i].Deployment])
 			subjects = append(subjects, s)
 		}
 	}
 	return subjects, in, nil
-}
-
-// undefinedClusterNotes names the clusters that get traffic but do not exist, so that no result shows its loss.
-func undefinedClusterNotes(inv *workspace.Inventory, shared *simulate.Options) diag.Notes {
-	var names []string
-	for _, p := range inv.Proxies() {
-		o := p.SimulationOptions(shared)
-		for _, split := range p.Routes().Splits(route.Runtime(p.Bootstrap, o), o) {
-			for _, t := range split.Targets {
-				if t.Share > 0 && p.Lacks(t.Cluster) {
-					names = append(names, t.Cluster)
-				}
-			}
-		}
-	}
-	if len(names) == 0 {
-		return nil
-	}
-
-	const text = "--max-failed does not count the traffic to clusters that the input does not define (%s); add --routes to check it"
-	return diag.Notes{diag.Notef("cluster-missing", text, phrase.List(grouping.Distinct(names), phrase.Few))}
 }
 
 // withoutRouteAdvice returns the options for files on which --route and --routes fail.

@@ -42,7 +42,7 @@ func TestOtherComparisonsAreUnchanged(t *testing.T) {
 	}
 }
 
-func TestWarnings(t *testing.T) {
+func TestMistakes(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]int{
 		`share("a") <= 30`:                  1,
@@ -57,7 +57,7 @@ func TestWarnings(t *testing.T) {
 		`failures.all(f, f.failed < 3)`:     0,
 		`size(endpoints) >= 3`:              0,
 	} {
-		if got := Warnings(text); len(got) != want {
+		if got := Mistakes(text); len(got) != want {
 			t.Errorf("%s: got %q, want %d", text, got, want)
 		}
 	}
@@ -80,7 +80,7 @@ func FuzzMistakes(f *testing.F) {
 	f.Add(`endpoints.all(e, e.share + dropped < 20)`)
 	f.Add(`share("a") < 30%`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if slices.Contains(slices.Concat(Warnings(text), PercentHints(text)), "") {
+		if slices.Contains(slices.Concat(Mistakes(text), PercentHints(text)), "") {
 			t.Errorf("%q gets an empty message", text)
 		}
 	})

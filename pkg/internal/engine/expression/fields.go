@@ -25,7 +25,7 @@ const (
 	objectKind  kind = "an object"
 )
 
-// role is what a value stands for, where that matters to comparisons or warnings.
+// role is what a value stands for, where that matters to comparisons or to finding mistakes.
 type role uint8
 
 const (

@@ -34,21 +34,21 @@ func adviseFraction(percent float64) string {
 	return fmt.Sprintf("%s, so write %.12g for %g%%", rule, percent/100, percent)
 }
 
-// Warnings describes each field that no result can have, each comparison whose result is always the same, and each value that
+// Mistakes describes each field that no result can have, each comparison whose result is always the same, and each value that
 // is used as a condition but is never true or false.
-func Warnings(text string) (warnings []string) {
+func Mistakes(text string) (mistakes []string) {
 	a := analyzeText(text)
 	for _, e := range a.parts {
-		for _, warning := range append(a.mistakesIn(e), a.nonBooleansIn(e)...) {
-			if !slices.Contains(warnings, warning) {
-				warnings = append(warnings, warning)
+		for _, mistake := range append(a.mistakesIn(e), a.nonBooleansIn(e)...) {
+			if !slices.Contains(mistakes, mistake) {
+				mistakes = append(mistakes, mistake)
 			}
 		}
 	}
-	return warnings
+	return mistakes
 }
 
-// operand is a value with the words by which a warning refers to it.
+// operand is a value with the words by which a message refers to it.
 type operand struct {
 	description
 	text string
@@ -91,17 +91,17 @@ func (a *Analysis) mistakesIn(e ast.Expr) []string {
 }
 
 // nonBooleansIn finds mistakes such as !healthy(X), which the compiler accepts because values are dynamically typed.
-func (a *Analysis) nonBooleansIn(e ast.Expr) (warnings []string) {
+func (a *Analysis) nonBooleansIn(e ast.Expr) (mistakes []string) {
 	for _, condition := range a.conditionsIn(e) {
 		switch o := a.operand(condition); o.kind {
 		case boolKind, unknownKind:
 		case numberKind:
-			warnings = append(warnings, fmt.Sprintf("%s is a number, not true or false; compare it, as in %[1]s > 0", o.text))
+			mistakes = append(mistakes, fmt.Sprintf("%s is a number, not true or false; compare it, as in %[1]s > 0", o.text))
 		default:
-			warnings = append(warnings, fmt.Sprintf("%s is %s, not true or false", o.text, o.kind))
+			mistakes = append(mistakes, fmt.Sprintf("%s is %s, not true or false", o.text, o.kind))
 		}
 	}
-	return warnings
+	return mistakes
 }
 
 // conditionsIn returns what must be true or false: the operands of a logical operator, or the whole expression.
@@ -118,7 +118,7 @@ func (a *Analysis) conditionsIn(e ast.Expr) []ast.Expr {
 	return nil
 }
 
-func unknownFields(o operand, names ...string) (warnings []string) {
+func unknownFields(o operand, names ...string) (mistakes []string) {
 	isOpenObject := o.kind == objectKind && o.fields == nil
 	if o.kind == unknownKind || isOpenObject {
 		return nil
@@ -126,10 +126,10 @@ func unknownFields(o operand, names ...string) (warnings []string) {
 
 	for _, name := range names {
 		if _, exists := o.fields[name]; !exists {
-			warnings = append(warnings, fmt.Sprintf("%s never has a field %q; it is %s", o.text, name, o.forms()))
+			mistakes = append(mistakes, fmt.Sprintf("%s never has a field %q; it is %s", o.text, name, o.forms()))
 		}
 	}
-	return warnings
+	return mistakes
 }
 
 func neverEqual(left, right operand) []string {
@@ -152,17 +152,17 @@ func differentKinds(left, right operand) []string {
 	return []string{fmt.Sprintf("the two sides can never match: %s is %s, but %s is %s", left.text, left.forms(), right.text, right.forms())}
 }
 
-func impossibleNames(field operand, names []string) (warnings []string) {
+func impossibleNames(field operand, names []string) (mistakes []string) {
 	for _, name := range names {
 		switch {
 		case field.role == localityRole && !isLocalityName(name):
 			const format = `%q is compared with the whole name of a locality, such as "eu/b"; for a part of it, use locality.zone or locality.region`
-			warnings = append(warnings, fmt.Sprintf(format, name))
+			mistakes = append(mistakes, fmt.Sprintf(format, name))
 		case !field.canBe(name):
-			warnings = append(warnings, fmt.Sprintf("%s is never %q; it is %s", field.text, name, field.forms()))
+			mistakes = append(mistakes, fmt.Sprintf("%s is never %q; it is %s", field.text, name, field.forms()))
 		}
 	}
-	return warnings
+	return mistakes
 }
 
 func (d description) canBe(name string) bool {
@@ -177,15 +177,18 @@ func (d description) canBe(name string) bool {
 	return d.words == nil || slices.Contains(d.words, name)
 }
 
+// boundTolerance lets a bound such as 1.01 allow for rounding, which is no mistake.
+const boundTolerance = 1.1
+
 // unreachableNumbers describes a comparison of a share with a constant that no share can reach.
-func (a *Analysis) unreachableNumbers(sides []ast.Expr) (warnings []string) {
+func (a *Analysis) unreachableNumbers(sides []ast.Expr) (mistakes []string) {
 	for i, side := range sides {
 		constant, isConstant := number(side.AsLiteral())
-		if isConstant && constant > a.upperBound(sides[1-i]) {
-			warnings = append(warnings, fmt.Sprintf("the comparison with %g always has the same result; %s", constant, adviseFraction(constant)))
+		if isConstant && constant > boundTolerance*a.upperBound(sides[1-i]) {
+			mistakes = append(mistakes, fmt.Sprintf("the comparison with %g always has the same result; %s", constant, adviseFraction(constant)))
 		}
 	}
-	return warnings
+	return mistakes
 }
 
 // upperBound limits the value of a share, or of a sum or difference of shares. It is infinite for anything else.

@@ -36,7 +36,7 @@ func TestWarningsNameTheValidForms(t *testing.T) {
 		`priorities.all(p, p.localities.all(l, "name" in l))`:       "sub_zone",
 		`failures.all(f, f.hottest.load < 1)`:                       "relative_to_mean",
 	} {
-		if got := Warnings(text); len(got) != 1 || !strings.Contains(got[0], want) {
+		if got := Mistakes(text); len(got) != 1 || !strings.Contains(got[0], want) {
 			t.Errorf("%s: got %q, want one warning with %q", text, got, want)
 		}
 	}
@@ -58,7 +58,7 @@ func TestRightExpressionsGetNoWarning(t *testing.T) {
 		if len(analyzeText(text).parts) == 0 {
 			t.Errorf("%s is not an expression", text)
 		}
-		if got := Warnings(text); got != nil {
+		if got := Mistakes(text); got != nil {
 			t.Errorf("%s: got %q", text, got)
 		}
 	}

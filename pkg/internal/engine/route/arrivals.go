@@ -25,6 +25,8 @@ type Arrivals struct {
 	FirstIsArbitrary bool
 	// Unfollowed names the routes that select subsets, if the result ignores them because other requests may select none.
 	Unfollowed []string
+	// HaveRoutes is set if the cluster has subsets, and a known route says which of them its requests select.
+	HaveRoutes bool
 
 	unchecked     diag.Notes // about the subsets that no known route selects
 	leftToFilters bool       // requests without metadata would fail, but each passes a filter that may set it
@@ -40,6 +42,7 @@ func ArrivalsAt(r *eds.Resource, client diag.Client, o *simulate.Options) Arriva
 	routes := withoutShadowed(all.Routes)
 	hasFallback := !lacksFallback(r)
 	arrivals := all.arrivalsOf(routes, hasFallback)
+	arrivals.HaveRoutes = len(routes) > 0
 
 	senders := slices.Concat(routes, all.allMirrors())
 	followsRoutes := len(arrivals.List[0]) > 0
@@ -67,6 +70,25 @@ func (all Arrivals) ShareLeftToFilters(arrival Arrival) float64 {
 		return followed[0].unlabelledShare()
 	}
 	return 1
+}
+
+// ShareWithoutSubset returns the part of a split's requests to a cluster that lack the metadata without which they fail. They may
+// reach it through an aggregate cluster, or else that is "".
+func ShareWithoutSubset(split *simulate.Split, r *eds.Resource, aggregate string) float64 {
+	var all, unlabelled float64
+	for _, t := range split.Targets {
+		if t.Cluster != r.ClusterName() && t.Cluster != aggregate {
+			continue
+		}
+		all += t.Share
+		if len(t.MetadataMatch) == 0 {
+			unlabelled += t.Share
+		}
+	}
+	if unlabelled == 0 || !lacksFallback(r) {
+		return 0
+	}
+	return unlabelled / all
 }
 
 // arrivalsOf groups the reachable routes. Unknown requests are assumed to lack metadata only if a fallback would serve them.

@@ -42,6 +42,8 @@ type ResultContext struct {
 
 	InBootstrap bool // the assignment is, or the error for which it is rejected
 	FailsHosts  bool // a what-if does
+	// LacksMetadataMatch is set for a cluster if neither a known route nor an option says which subset its requests select.
+	LacksMetadataMatch bool
 	// IsUnselected is set if all what-ifs select hosts, and none of this result.
 	IsUnselected bool
 	// HasEditedAssignment is set if an edit changes the assignment, even if no traffic moves.
@@ -65,12 +67,10 @@ type ResultContext struct {
 	ExceedsMaxFailed bool
 	// ExceedsAsSimulated is set if MaxFailed is exceeded even without any of the ranked failures.
 	ExceedsAsSimulated bool
-	// BreaksIfWeighted is set if the cluster is unknown, and a limit or assertion holds only without locality weights.
-	BreaksIfWeighted bool
 
 	usual *simulate.Result // see Subject.usual
-	// route names the route of the result, and limitedRoute the one that the capacity and the assertions are about. Both are empty
-	// unless the routes to the cluster differ.
+	// route names the route of the result, and limitedRoute the one that the capacity is about. Both are empty unless
+	// the routes to the cluster differ.
 	route, limitedRoute string
 }
 
@@ -142,6 +142,7 @@ func contextOf(s *Subject) (c ResultContext) {
 	c.FailsHosts = slices.ContainsFunc(s.Options.Changes, func(change simulate.Change) bool { return change.Kind == simulate.Fail })
 	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
 	c.SetsLocalityMode = s.Options.LocalityWeighted != nil
+	c.LacksMetadataMatch = len(s.Arrivals.List) > 0 && !s.Arrivals.HaveRoutes && s.Options.MetadataMatch == nil
 	c.usual = s.usual
 	if len(s.Arrivals.List) > 1 {
 		c.route = s.followed.Route()

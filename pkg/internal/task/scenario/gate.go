@@ -60,15 +60,18 @@ func orDropped(r *simulate.Result) string {
 
 // check applies the assertions and limits to one result, and records in its context which of them it breaks.
 func (p *Plan) check(scope *assertion.Scope, r *simulate.Result, c *ResultContext) ([]Violation, error) {
-	violations, err := falseAssertions(scope, p.Assertions, cmp.Or(c.usual, r))
+	asserted := r
+	if c.usual != nil { // assertions may read the capacity
+		asserted = new(*r)
+		asserted.Capacity = c.usual.Capacity
+	}
+	violations, err := falseAssertions(scope, p.Assertions, asserted)
 	if err != nil {
 		return nil, err
 	}
-	if c.usual == nil { // or else they are false for another result than the one that is shown
-		c.FalseAssertions = grouping.Map(violations, func(v Violation) string { return v.assertion })
-	}
+	c.FalseAssertions = grouping.Map(violations, func(v Violation) string { return v.assertion })
 
-	return append(onRoute(c.limitedRoute, violations...), p.checkLimits(r, c)...), nil
+	return append(onRoute(c.route, violations...), p.checkLimits(r, c)...), nil
 }
 
 // checkLimits is check without the assertions.

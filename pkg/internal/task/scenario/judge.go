@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,8 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	o.noteCheckedMode(subjects) // first, because assertions may read the notes
 
 	scope := o.scope()
+	var open error // the first answer that depends on the weighting
+	isFailureCertain := o.firstFailure() != ""
 	for i, r := range o.Results {
 		if !hasShares(r) {
 			continue
@@ -25,19 +28,25 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 		}
 		o.Violations = append(o.Violations, violations...)
 
-		warnings, err := o.weightedViolations(ctx, scope, subjects[i], r, violations)
-		if err != nil {
+		disagreement, err := o.compareWeightings(ctx, scope, subjects[i], r, violations)
+		switch {
+		case err != nil:
 			return recheckError{err}
+		case disagreement != nil:
+			open = cmp.Or(open, error(disagreement))
+		case len(violations) > 0:
+			isFailureCertain = true
 		}
-		o.Warnings = append(o.Warnings, warnings...)
-		o.contexts[i].BreaksIfWeighted = len(warnings) > 0
+	}
+	if open != nil && !isFailureCertain {
+		return open
 	}
 
 	warnings, err := o.busyViolations(ctx, subjects)
 	if err != nil {
 		return recheckError{err}
 	}
-	o.Warnings = append(o.Warnings, warnings...)
+	o.Warnings = warnings
 	o.Failure = o.firstFailure()
 	if o.Failure == "" {
 		o.Unmatched = o.unmatchedIn(scope)
@@ -48,10 +57,10 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	return nil
 }
 
-// confirmAssertions sets ResultContext.AssertionsHold in a run that passes. Assertions do not see the ranked failures.
+// confirmAssertions sets ResultContext.AssertionsHold in a run that passes.
 func (o *Outcome) confirmAssertions() {
 	isUnmatched := func(a *assertion.Assertion) bool { return len(o.Unmatched[a]) > 0 }
-	if len(o.Warnings) > 0 || o.plan.Failures != "" || slices.ContainsFunc(o.plan.Assertions, isUnmatched) {
+	if len(o.Warnings) > 0 || slices.ContainsFunc(o.plan.Assertions, isUnmatched) {
 		return
 	}
 	for i, r := range o.Results {

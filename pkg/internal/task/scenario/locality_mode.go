@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -10,72 +11,64 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// noteCheckedMode says which of the two locality modes of a result the failures and the checks apply to.
+// noteCheckedMode says which of the two locality modes of a result the ranked failures apply to.
 func (o *Outcome) noteCheckedMode(subjects []Subject) {
 	hasSeveralLocalities := func(p simulate.Priority) bool { return len(p.Localities) > 1 }
 	for i, r := range o.Results {
-		s := subjects[i]
 		// Even equal weights make a difference once an endpoint fails.
 		mayDiffer := r.LocalityWeighted != nil || slices.ContainsFunc(r.Priorities, hasSeveralLocalities)
-
-		switch {
-		case !s.lacksLocalityMode(r, s.Options):
-		case o.plan.Failures != "" && mayDiffer:
-			r.AddNotes(unweightedFailuresNote())
-		case o.plan.hasLimits() && r.LocalityWeighted != nil:
-			r.AddNotes(exitCodeNote())
+		if s := subjects[i]; o.plan.Failures != "" && mayDiffer && s.lacksLocalityMode(r, s.Options) {
+			r.AddNotes(diag.Note{Code: "checked-mode", Text: "Envoy's figures ignore locality weights; add --locality-weighted to use them"})
 		}
 	}
 }
 
-func unweightedFailuresNote() diag.Note {
-	return diag.Note{Code: "checked-mode", Text: "Envoy's figures ignore locality weights; add --locality-weighted to use them"}
+// WeightingError means that the limits cannot be decided, because they depend on whether an unknown cluster uses locality weights.
+type WeightingError struct {
+	name     string
+	weighted bool // the problem occurs with the weights, and not without them
+	problem  string
 }
 
-func exitCodeNote() diag.Note {
-	return diag.Note{Code: "checked-mode", Text: "locality weights do not decide the exit code; for that, add --locality-weighted"}
+func (e *WeightingError) Error() string {
+	mode := "without"
+	if e.weighted {
+		mode = "with"
+	}
+	return fmt.Sprintf("%s: the answer depends on whether the cluster uses locality weights; only %s them, %s", e.name, mode, e.problem)
 }
 
-func uncheckedFailuresNote() diag.Note {
-	return diag.Note{Code: "checked-mode", Text: "a locality-weighted cluster is not checked by --failures; to check it, add --locality-weighted"}
-}
-
-// weightedViolations returns the limits and assertions that a result without a cluster breaks only with locality weights.
-// known are those that it breaks by default. Equal shares prove nothing, because a failure can make them differ.
-func (o *Outcome) weightedViolations(ctx context.Context, scope *assertion.Scope, s Subject, r *simulate.Result, known []Violation) ([]Violation, error) {
+// compareWeightings checks the limits of a result without a cluster again, with locality weights. It returns nil if both weightings
+// pass or both fail. Equal shares prove nothing, because a failure can make them differ.
+func (o *Outcome) compareWeightings(ctx context.Context, scope *assertion.Scope, s Subject, r *simulate.Result, unweighted []Violation) (*WeightingError, error) {
 	if !o.plan.hasLimits() || !s.lacksLocalityMode(r, s.Options) {
 		return nil, nil
 	}
 
-	weighted, resultContext, err := o.plan.rerun(ctx, s, *s.Options.WithLocalityWeights())
-	if errors.Is(err, ErrLimit) { // fewer failures are alike with the weights, which must not change the exit code
-		r.AddNotes(uncheckedFailuresNote())
-		return nil, nil
+	result, resultContext, err := o.plan.rerun(ctx, s, *s.Options.WithLocalityWeights())
+	if errors.Is(err, ErrLimit) { // fewer failures are alike with the weights
+		return &WeightingError{name: r.Name, weighted: true, problem: "there are too many failures to check"}, nil
 	}
-	if err != nil || !hasShares(weighted) {
+	if err != nil || !hasShares(result) {
 		return nil, err
 	}
-	weighted.LocalityWeighted, weighted.Notes = r.LocalityWeighted, r.Notes // assertions may read the fields
+	result.LocalityWeighted, result.Notes = r.LocalityWeighted, r.Notes // assertions may read the fields
 
-	var found []Violation
-	for one := range slices.Chunk(o.plan.Assertions, 1) {
-		// An expression may fail to evaluate only with the weights, which must not change the exit code either.
-		if violations, err := falseAssertions(scope, one, weighted); err == nil {
-			found = append(found, violations...)
-		}
+	weighted, err := o.plan.check(scope, result, resultContext)
+	switch {
+	case err != nil && len(unweighted) == 0:
+		return &WeightingError{name: r.Name, weighted: true, problem: "an assertion cannot be evaluated"}, nil
+	case len(weighted) > 0 && len(unweighted) == 0:
+		return &WeightingError{name: r.Name, weighted: true, problem: weighted[0].withFirstDetail()}, nil
+	case err == nil && len(weighted) == 0 && len(unweighted) > 0:
+		return &WeightingError{name: r.Name, problem: unweighted[0].withFirstDetail()}, nil
 	}
-	found = append(found, o.plan.checkLimits(weighted, resultContext)...)
-	found = slices.DeleteFunc(found, func(v Violation) bool { return slices.ContainsFunc(known, v.breaksSameLimit) })
-
-	for i := range found {
-		found[i].Message = "with locality weights, " + found[i].Message
-	}
-	if len(found) > 0 {
-		r.AddNotes(exitCodeNote())
-	}
-	return found, nil
+	return nil, nil
 }
 
-func (v Violation) breaksSameLimit(other Violation) bool {
-	return v.kind == other.kind && v.assertion == other.assertion
+func (v Violation) withFirstDetail() string {
+	if len(v.Details) == 0 {
+		return v.Message
+	}
+	return v.Message + " (" + v.Details[0] + ")"
 }

@@ -45,7 +45,7 @@ type Outcome struct {
 	NotSwept []*simulate.Result
 
 	Violations []Violation
-	Warnings   []Violation // they occur only under load or with locality weights, and do not fail the run
+	Warnings   []Violation // they occur only under load, and do not fail the run
 	Failure    string      // names the first rejection or violation; empty if the run passes
 	// Unmatched has the warnings of a run that passes, about assertions that may hold only because they found no endpoint.
 	Unmatched map[*assertion.Assertion][]string

@@ -27,10 +27,9 @@ func (p *Plan) limitsForEach(s Subject) *Plan {
 		return &Plan{}
 	}
 
-	limits := &Plan{Failures: p.Failures, MaxFailed: p.MaxFailed, WhatIfs: p.WhatIfs}
-	if s.Arrivals.FirstIsArbitrary {
+	limits := &Plan{Failures: p.Failures, MaxFailed: p.MaxFailed, Assertions: p.Assertions, WhatIfs: p.WhatIfs}
+	if s.Arrivals.FirstIsArbitrary { // otherwise the rate is that of the default route
 		limits.Capacity = p.Capacity
-		limits.Assertions = p.Assertions
 	}
 	limits.onlyLimits = len(limits.Assertions) == 0
 	return limits
@@ -75,6 +74,10 @@ func (p *Plan) chooseArrival(ctx context.Context, scope *assertion.Scope, s Subj
 		options.OnlySubset = &labelindex.Cache{}
 	}
 
+	if !s.Arrivals.FirstIsArbitrary {
+		s.usual = r
+	}
+
 	var keepers []int
 	resultContext := &c
 	for i, arrival := range s.Arrivals.List {
@@ -105,13 +108,17 @@ func (p *Plan) chooseArrival(ctx context.Context, scope *assertion.Scope, s Subj
 // noteOtherArrivals says which limits of a run that passes also hold for the requests that it does not show.
 func (o *Outcome) noteOtherArrivals(subjects []Subject) {
 	for i, r := range o.Results {
-		if !o.plan.limitsForEach(subjects[i]).hasLimits() || !hasShares(r) {
+		checked := o.plan.limitsForEach(subjects[i])
+		if !checked.hasLimits() || !hasShares(r) {
 			continue
 		}
 
-		limits := "--max-failed"
-		if subjects[i].Arrivals.FirstIsArbitrary {
-			limits = "every limit and assertion"
+		limits := "every limit and assertion"
+		switch {
+		case checked.onlyLimits && checked.Capacity == 0:
+			limits = "--max-failed"
+		case checked.Capacity < o.plan.Capacity:
+			limits = "every check except --capacity"
 		}
 		r.AddNotes(diag.Notef("subsets-checked", "%s also holds for the routes that these shares leave out", limits))
 	}

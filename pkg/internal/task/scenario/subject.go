@@ -37,7 +37,7 @@ type Subject struct {
 	SimulatorFor func(route.Arrival) Simulator
 
 	followed route.Arrival
-	// usual is the result that the capacity and the assertions are about, if another one is shown for Plan.MaxFailed.
+	// usual is the result that the capacity is about, if that of another route is shown.
 	usual *simulate.Result
 }
 

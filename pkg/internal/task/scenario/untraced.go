@@ -26,19 +26,38 @@ func followArrival(all route.Arrivals, arrival route.Arrival) route.ClusterSimul
 // leaveToFilter counts a share of a cluster's requests as untraced instead of lost, because a filter may give them the labels
 // that they lack. No label helps a dropped request, or any request if all hosts are down.
 func leaveToFilter(r *simulate.Result, share float64) {
-	isUp := func(e simulate.Endpoint) bool { return !IsDead(&e) && !hostload.IsDown(e.Health) }
-	untraced := min(share*(1-r.Dropped), r.Unavailable)
-	if untraced == 0 || r.Subset == nil || !slices.ContainsFunc(r.Endpoints, isUp) {
-		return
+	if r.Subset != nil {
+		untrace(r, "", min(share*(1-r.Dropped), r.Unavailable), r.Unavailable)
+	}
+}
+
+// LeaveClusterToFilter is leaveToFilter for one cluster in the result of a route. The share is one of that cluster's requests.
+func LeaveClusterToFilter(r *simulate.Result, cluster string, share float64) {
+	c := &r.Clusters[slices.IndexFunc(r.Clusters, func(c simulate.ClusterShare) bool { return c.Name == cluster })]
+	untraced := untrace(r, cluster, min(share*(c.Share-c.Dropped), c.Unavailable), c.Unavailable)
+	c.Untraced += untraced
+	c.Unavailable = significant(c.Unavailable - untraced)
+}
+
+// untrace moves a share of all requests out of those that a cluster has lost, unless all its hosts are down. It returns what it
+// has moved. The cluster is "" in its own result.
+func untrace(r *simulate.Result, cluster string, untraced, lost float64) float64 {
+	isUp := func(e simulate.Endpoint) bool {
+		return e.Cluster == cluster && !IsDead(&e) && !hostload.IsDown(e.Health)
+	}
+	if untraced == 0 || !slices.ContainsFunc(r.Endpoints, isUp) {
+		return 0
+	}
+
+	for i := range r.Priorities {
+		if p := &r.Priorities[i]; p.Cluster == cluster {
+			p.Unavailable *= significant(1 - untraced/lost)
+		}
 	}
 
 	stillLost := significant(1 - untraced/r.Unavailable)
 	r.Untraced += untraced
 	r.Unavailable *= stillLost
-	for i := range r.Priorities {
-		r.Priorities[i].Unavailable *= stillLost
-	}
-
 	if r.Outcome != nil {
 		r.Outcome.Failed = significant(r.Outcome.Failed - untraced)
 	}
@@ -47,4 +66,5 @@ func leaveToFilter(r *simulate.Result, share float64) {
 		r.Sample.Untraced += r.Sample.Unavailable - lost
 		r.Sample.Unavailable = lost
 	}
+	return untraced
 }

@@ -119,9 +119,6 @@ func (a *answer) exceedsCapacity() bool {
 	return a.Capacity.Overloaded > 0 || slices.ContainsFunc(a.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 })
 }
 
-// mayClaimCapacity reports whether there is a capacity, and keeping it would not read as a false all-clear.
-func (a *answer) mayClaimCapacity() bool { return a.Capacity != nil && !a.context.BreaksIfWeighted }
-
 // firstFailure returns the claim about the first of the ranked failures. Its share is 0 if there is nothing to say of one.
 func (a *answer) firstFailure() claim {
 	if len(a.Failures) == 0 {
@@ -133,7 +130,7 @@ func (a *answer) firstFailure() claim {
 		return lost[0]
 	}
 	kind := busiestLoad
-	if a.mayClaimCapacity() {
+	if a.Capacity != nil {
 		kind = withinCapacity
 	}
 	return claim{kind: kind, share: measureFailure(first, kind), failure: first.Name}
@@ -155,7 +152,7 @@ func (a *answer) tryClaim(kind claimKind) (c claim, applies bool) {
 func (a *answer) isAskedFor(c claim) bool {
 	switch c.kind {
 	case withinCapacity:
-		return a.mayClaimCapacity()
+		return a.Capacity != nil
 	case weightedShare:
 		return c.name != ""
 	case stayInZone:

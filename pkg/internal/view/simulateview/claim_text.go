@@ -83,7 +83,7 @@ func ifFails(failure string) string {
 
 func (a *answer) statement(withRate bool) string {
 	c := a.claim
-	requests := a.atLeast(c) + a.shareText(c) + " of " + unitOf(a.Result)
+	requests := a.atLeast(c) + a.shareText(c) + " of " + a.subjectOfClaim()
 	if withRate {
 		requests += " (" + phrase.Rate(c.share*a.RPS) + ")"
 	}
@@ -111,7 +111,7 @@ func (a *answer) statement(withRate bool) string {
 		return fate + ", " + c.name
 	case busiestLoad:
 		if a.RPS == 0 {
-			return busiest + " of " + unitOf(a.Result)
+			return busiest + " of " + a.subjectOfClaim()
 		}
 		return busiest
 	case dependsOnClient:
@@ -119,9 +119,17 @@ func (a *answer) statement(withRate bool) string {
 	case dependsOnWeighting:
 		return "the split depends on whether the cluster uses locality weights"
 	case endpointsShare:
-		return destinations(a.Result)
+		return destinations(a.Result, a.subjectOfClaim())
 	}
 	return fate
+}
+
+// subjectOfClaim names what the shares count. If no route to a cluster with subsets is known, that may be none of its real requests.
+func (a *answer) subjectOfClaim() string {
+	if a.Subset != nil && a.context.LacksMetadataMatch {
+		return unitOf(a.Result) + " without a metadata match"
+	}
+	return unitOf(a.Result)
 }
 
 // startsWithName reports whether the first word of a claim must keep its case.
@@ -199,7 +207,7 @@ func (a *answer) was(c claim, before float64) string {
 }
 
 // destinations says how many endpoints share the requests.
-func destinations(r *simulate.Result) string {
+func destinations(r *simulate.Result, requests string) string {
 	serving, used := servingEndpoints(r), usedClusters(r)
 	where := ""
 	if len(used) == 1 {
@@ -209,13 +217,13 @@ func destinations(r *simulate.Result) string {
 	idle := len(r.Endpoints) - len(serving)
 	switch {
 	case len(serving) == 1:
-		return fmt.Sprintf("%s%s gets 100%% of %s", serving[0].Address, where, unitOf(r))
+		return fmt.Sprintf("%s%s gets 100%% of %s", serving[0].Address, where, requests)
 	case idle > 0 && countStandbys(r) == idle:
-		return fmt.Sprintf("%d endpoints%s share all %s, with %d on standby", len(serving), where, unitOf(r), idle)
+		return fmt.Sprintf("%d endpoints%s share all %s, with %d on standby", len(serving), where, requests, idle)
 	case idle > 0 && len(used) == len(r.Clusters):
-		return fmt.Sprintf("%d of %d endpoints%s share all %s", len(serving), len(r.Endpoints), where, unitOf(r))
+		return fmt.Sprintf("%d of %d endpoints%s share all %s", len(serving), len(r.Endpoints), where, requests)
 	}
-	return fmt.Sprintf("%d endpoints%s share all %s", len(serving), where, unitOf(r))
+	return fmt.Sprintf("%d endpoints%s share all %s", len(serving), where, requests)
 }
 
 // status is the claim in a few words, for a row of an overview. It is empty if the other columns say as much.

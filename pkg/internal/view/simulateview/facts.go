@@ -66,8 +66,7 @@ func (a *answer) contrastWithWeights() (figure string, mayDiffer bool) {
 		return a.differingFigure(max(*weighted, failedShare(cmp.Or(a.LocalityWeighted, a.Result))))
 	}
 
-	weightsMatter := a.LocalityWeighted != nil || a.context.BreaksIfWeighted
-	if !weightsMatter || a.claim.kind > busiestLoad {
+	if a.LocalityWeighted == nil || a.claim.kind > busiestLoad {
 		return "", false
 	}
 

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
@@ -23,6 +24,9 @@ var objections = map[string]objection{
 	},
 	"static-cluster-wins": {
 		kind: sharesDoNotApply, statement: "Envoy ignores this cluster", status: "ignored by Envoy", premise: "if Envoy used it",
+	},
+	admindump.DropsMayDiffer: {
+		kind: sharesDoNotApply, statement: "the proxy may still drop requests", status: "may still drop", premise: "without drops",
 	},
 	"leds": {
 		kind: sharesDoNotApply, statement: "the input lacks the endpoints from LEDS", status: "endpoints are missing", premise: "without them",
@@ -93,6 +97,8 @@ func (a *answer) takeAsFact(n diag.Note) bool {
 	}
 
 	switch f, isObjection := objections[n.Code]; {
+	case n.Code == admindump.DropsMayDiffer && a.claim.kind < f.kind: // a certain loss says more
+		return false
 	case isObjection:
 		a.object(f, n.Format(nil))
 	case slices.Contains(caveatCodes, n.Code):
