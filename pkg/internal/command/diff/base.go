@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -18,7 +19,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/load/revision"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact/gate"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 )
 
@@ -49,8 +49,17 @@ func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *
 		},
 		revision:   base,
 		submodules: sides.Submodules,
-		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), KeepTemplates: o.gateMode() == gate.LimitOnly},
+		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},
 	}, nil
+}
+
+// lentClusters returns --cluster if it is a glob that only the working tree uses. A plain file that the base lacks is just new.
+func lentClusters(sides *revision.Sides) string {
+	pattern := sides.New.Config.ClusterFile
+	if sides.Old.Config.ClusterFile != "" || !strings.ContainsAny(pattern, "*?[{") {
+		return ""
+	}
+	return pattern
 }
 
 // openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or

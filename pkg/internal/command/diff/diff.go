@@ -64,15 +64,16 @@ Otherwise a side can be a file, a directory, "-", a recording from fetch or
 watch, a management server (xds://HOST:PORT/NAME), a running Envoy
 (admin://HOST:PORT/NAME) or a gRPC client (csds://HOST:PORT/NAME).
 
-Exits 1 if there is a change of the first two groups. With --gate it gives a
-verdict instead: FAIL for known harm, REVIEW for a change that could matter and
-that edsctl cannot judge, and otherwise PASS. --gate harm exits 1 only for FAIL.
+Exits 1 if there is a change of the first two groups. With --max-load,
+--max-shift or --gate it gives a verdict instead: FAIL for known harm, REVIEW
+for a change that a person should look at, and otherwise PASS. FAIL and REVIEW
+exit 1. Once the change has been reviewed, add --gate harm, and only FAIL does.
 
-With --max-load 2, drains and replacements pass. The gate fails a change that
-loses requests or more than doubles a host's usual share of its cluster's
-traffic. A move between clusters needs review; --max-shift limits it.`,
-		Example: `  edsctl diff old.yaml new.yaml --max-shift 10%
-  edsctl diff --base origin/main --gate harm --max-load 2
+Use --max-load 2 for pull requests. Drains, rolling updates and scaling then
+pass, unless they lose requests or more than double a host's usual share. A move
+to another cluster or subset needs review, unless --max-shift allows it.`,
+		Example: `  edsctl diff --base origin/main --max-load 2
+  edsctl diff old.yaml new.yaml --max-shift 10%
   edsctl diff eds.yaml xds://127.0.0.1:18000/web --plaintext
   edsctl diff --base HEAD --output markdown deploy
   edsctl diff admin://127.0.0.1:9901/web xds://127.0.0.1:18000/web --plaintext`,

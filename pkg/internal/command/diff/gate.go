@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -25,22 +26,14 @@ type gateOptions struct {
 
 func (o *gateOptions) bind(cmd *cobra.Command) {
 	modes := []string{string(gate.Harm), string(gate.Strict)}
-	flagset.EnumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; harm exits 1 only for FAIL, and strict for REVIEW too")
-	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves; new hosts do not count")
+	flagset.EnumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; strict, which a limit implies, exits 1 for FAIL and REVIEW, and harm only for FAIL")
+	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves, even to new hosts")
 	cmd.Flags().Var(&o.maxLoad, "max-load", "give a verdict, which is FAIL if a host gets more than this many times its usual load")
 	flagset.ListVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", gate.ParseAcceptance)
 }
 
 // gated reports whether a verdict is asked for.
 func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.IsSet || o.maxLoad.IsSet }
-
-// gateMode returns the value of --gate, or what the limits imply.
-func (o *gateOptions) gateMode() gate.Mode {
-	if o.mode == "" && o.maxLoad.IsSet && !o.maxShift.IsSet {
-		return gate.Harm
-	}
-	return gate.Mode(o.mode)
-}
 
 // acceptances are the approved reasons of a run.
 type acceptances struct {
@@ -75,25 +68,21 @@ func (o *gateOptions) resolveAcceptances(cmd *cobra.Command, env *console.Proces
 
 // policy returns what the flags ask of the gate, and the notes about the parts of a report that the gate does not cover.
 func (r *diffRun) policy(report *result.Report) (p gate.Policy, notes diag.Notes) {
-	p = gate.Policy{Mode: r.gateMode(), Accepted: r.acceptances.all, Incomplete: !r.outcome.IsComplete(), Unchecked: r.inputs.UnreadTypes()}
-	skip := func(unchecked []string, why diag.Notes) {
-		p.Unchecked = slices.Concat(p.Unchecked, unchecked)
-		notes = append(notes, why...)
-	}
-
-	skip(report.UncheckedProxies())
-	if r.gated() {
-		skip(report.UncheckedSubsets())
-		skip(report.UncheckedSiblings(r.inputs.UnreadSiblings(r.sides[1].name)))
-	}
+	p = gate.Policy{Mode: cmp.Or(gate.Mode(r.mode), gate.Strict), Accepted: r.acceptances.all, Incomplete: !r.outcome.IsComplete(), Unchecked: r.inputs.UnreadTypes()}
+	notes = report.LeftOutNotes()
 	if r.maxLoad.IsSet {
 		p.MaxLoad = &r.maxLoad.Factor
-		skip(report.UncheckedLoads())
 	}
 	if r.maxShift.IsSet {
-		shifts, why := report.UncheckedShifts(r.maxShift.Fraction)
-		p.MaxShift, p.UncheckedShifts = &r.maxShift.Fraction, shifts
-		notes = append(notes, why...)
+		p.MaxShift = &r.maxShift.Fraction
+	}
+
+	siblings := r.inputs.UnreadSiblings(r.sides[1].name)
+	if r.gated() && len(siblings) > 0 && slices.ContainsFunc(report.Results, (*result.Result).MayAffectRequests) {
+		const format = "an error in another assignment, such as %q, can keep Envoy from applying this change; " +
+			"to check that, give only the server's address, and pass --name"
+		p.Unchecked = append(p.Unchecked, "the server's other assignments")
+		notes = append(notes, diag.Notef("siblings-unchecked", format, siblings[0]))
 	}
 	return p, notes
 }

@@ -6,20 +6,23 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-// listener is shared by the proxies that dump the same text. Only its destinations are compared, because Envoy rewrites and
-// redacts the settings of filters in its dump.
+// listener is shared by the proxies that dump the same text. Only its destinations, its port and the names of its filters
+// are compared, because Envoy rewrites and redacts the settings of filters in its dump.
 type listener struct {
 	name    string
 	isAPI   bool
@@ -28,6 +31,7 @@ type listener struct {
 }
 
 func newListener(name string, decode func() *listenerv3.Listener) *listener {
+	decode = sync.OnceValue(decode)
 	summary := sync.OnceValues(func() (map[string]string, []subscription.Entry) {
 		m := decode()
 		if m == nil {
@@ -153,8 +157,37 @@ func (s *snapshot) listenerChanges(name string) []Change {
 		s.note("not compared, because the listener cannot be read", name)
 	default:
 		changes = destinationChanges(held.destinations(), expected.destinations())
+		if !s.followsPeers { // replicas on one machine need different ports
+			changes = append(changes, structureChanges(held.decode(), expected.decode())...)
+		}
 	}
 	return s.standing(listenerNamed(name), changes)
+}
+
+// structureChanges compares the ports of two listeners, and the names of their filters. A variable port is read as 0.
+func structureChanges(held, expected *listenerv3.Listener) []Change {
+	portOf := func(l *listenerv3.Listener) uint32 { return l.GetAddress().GetSocketAddress().GetPortValue() }
+	if expected.GetAddress().GetSocketAddress() != nil && portOf(expected) == 0 {
+		return nil
+	}
+
+	describe := func(l *listenerv3.Listener) map[string]string {
+		return map[string]string{"port": fmt.Sprint(portOf(l)), "filters": filterNames(l)}
+	}
+	return destinationChanges(describe(held), describe(expected))
+}
+
+// filterNames lists the filters of a listener in their order. The order of its filter chains has no effect.
+func filterNames(l *listenerv3.Listener) string {
+	noRoutes := func(string) *eds.RouteConfig { return nil }
+	chains := grouping.Map(deployment.Chains([]eds.Listener{{Message: l}}, nil, noRoutes), func(c *deployment.Chain) string {
+		return strings.Join(slices.Concat(
+			grouping.Map(l.GetListenerFilters(), (*listenerv3.ListenerFilter).GetName),
+			grouping.Map(c.Filters.GetFilters(), (*listenerv3.Filter).GetName),
+			grouping.Map(c.HTTP.GetHttpFilters(), (*hcmv3.HttpFilter).GetName)), ", ")
+	})
+	slices.Sort(chains)
+	return strings.Join(slices.Compact(chains), " or ")
 }
 
 func destinationChanges(held, expected map[string]string) []Change {

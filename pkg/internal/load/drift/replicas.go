@@ -62,7 +62,7 @@ func expectSameListeners(group []*snapshot) {
 				s.note("only some proxies have this listener; use --against xds://HOST:PORT to see which should", name)
 			}
 			if len(holders) > 1 {
-				s.expectedListeners[name] = winner
+				s.expectedListeners[name], s.followsPeers = winner, true
 			}
 		}
 	}

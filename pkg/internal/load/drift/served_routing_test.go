@@ -108,7 +108,7 @@ func TestServedRouting(t *testing.T) {
 		{"listener for gRPC", held, lds, []string{servedIn, `"name": "shop", "api_listener": {}`}, "in_sync", ""},
 		{"all listeners removed", held.edit("active_state", "draining_state"), lds, []string{}, "stale no_listeners:LDS=not_served", "no listeners"},
 		{"an earlier listener was rejected", rejectedListener, lds, edited(servedIn), "in_sync", ""},
-		{"invalid listener", rejectedListener, lds, invalid, "rejected rejected:in", "[config-constraint]"},
+		{"invalid listener", rejectedListener, lds, invalid, "rejected rejected:in differs:in", "[config-constraint]"},
 		{"listeners from a file", rejectedListener.edit(`"lds_config": {"ads": {}}`, `"lds_config": {"path": "x"}`), lds, invalid, "in_sync rejected_earlier:LDS", ""},
 		{"no answer for listeners", rejectedListener, lds, nil, "in_sync rejected_earlier:LDS", "listeners were not compared"},
 		{"a new stream gets the listeners", noListeners, lds, edited(servedIn), "stale not_received:LDS=request_ignored", ""},
@@ -144,6 +144,9 @@ func TestListenersInFiles(t *testing.T) {
 		return `{"resources": [` + typed + strings.Join(listeners, "}, "+typed) + "}]}"
 	}
 	second := strings.ReplaceAll(servedIn, `"in"`, `"new"`)
+	onPort := func(port int) string {
+		return strings.Replace(servedIn, `"pipe": {"path": "in"}`, fmt.Sprintf(`"socket_address": {"address": "::", "port_value": %d}`, port), 1)
+	}
 	fromFile := healthyPages.edit(`"lds_config": {"ads": {}}`, `"lds_config": {"path": "x"}`)
 	for _, tt := range []struct {
 		name       string
@@ -152,6 +155,9 @@ func TestListenersInFiles(t *testing.T) {
 	}{
 		{"equal", fromFile, file(servedIn), "in_sync"},
 		{"other routes", healthyPages, file(strings.ReplaceAll(servedIn, "main", "next")), "stale differs:in=not_deployed"},
+		{"another filter", fromFile, file(strings.Replace(servedIn, `"name": "http"`, `"name": "web"`, 1)), "stale differs:in=not_deployed"},
+		{"another port", fromFile, file(onPort(81)), "stale differs:in=not_deployed"},
+		{"a variable port", fromFile, file(onPort(0)), "in_sync"},
 		{"one more in its LDS file", fromFile, file(servedIn, second), "stale differs:new=not_deployed"},
 		{"one that may be for another node", healthyPages, file(servedIn, second), "in_sync"},
 	} {

@@ -232,7 +232,7 @@ func rejectionCount(r *Reason) uint64 {
 func (s *snapshot) expectLike(earlier *snapshot) {
 	s.expected = earlier.expected
 	s.surplus = earlier.surplus
-	s.expectedListeners = earlier.expectedListeners
+	s.expectedListeners, s.followsPeers = earlier.expectedListeners, earlier.followsPeers
 	for name, served := range earlier.served {
 		if c := s.config(name); c != nil && c.definition != nil {
 			s.served[name] = served

@@ -68,6 +68,7 @@ type expectation struct {
 	expectedRoutes map[string]*routeConfig
 	// expectedListeners has a nil entry for a listener that should not exist.
 	expectedListeners map[string]*listener
+	followsPeers      bool // those are the listeners of other replicas, and not of a source
 	// current holds the clusters whose expected endpoints are a valid update that their source offers now.
 	current        map[string]bool
 	offer          offer

@@ -17,20 +17,25 @@ func (d *Deployment) IsIdle(r *eds.Resource, clients []diag.Client) bool {
 
 	cluster := r.ClusterName()
 	users := d.UsersOf(cluster)
-	var senders []Sender
-	for _, user := range users {
-		senders = append(senders, user.Senders(cluster)...)
+	hasWeight := func(p *Deployment) bool { return slices.ContainsFunc(p.Senders(cluster), Sender.MayHaveWeight) }
+	if slices.ContainsFunc(users, hasWeight) {
+		return false
+	}
+	if !haveSameHosts(d.Assignment(cluster), r) { // the routes are linked with another version of the hosts
+		return false
 	}
 
-	switch {
-	case len(senders) == 0, slices.ContainsFunc(senders, Sender.MayHaveWeight):
-		return false
-	case slices.Contains(clients, diag.GRPC) && !slices.ContainsFunc(senders, Sender.mayServeGRPC):
-		return false
-	case !haveSameHosts(d.Assignment(cluster), r): // the routes are linked with another version of the hosts
+	var senders []Sender
+	all := slices.Concat(users, d.set.Deployments)
+	for i, p := range all {
+		if i < len(users) || haveSameHosts(p.Assignment(cluster), r) {
+			senders = append(senders, p.Senders(cluster)...)
+		}
+	}
+	if slices.Contains(clients, diag.GRPC) && !slices.ContainsFunc(senders, Sender.mayServeGRPC) {
 		return false
 	}
-	return !slices.ContainsFunc(slices.Concat(users, d.set.Deployments), func(p *Deployment) bool { return p.maySendTo(r) })
+	return len(senders) > 0 && !slices.ContainsFunc(all, func(p *Deployment) bool { return p.maySendTo(r) })
 }
 
 // mayServeGRPC is false for the routes of an Envoy's listener, which say nothing about gRPC clients.

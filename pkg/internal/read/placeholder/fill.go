@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -170,3 +171,17 @@ func (m Mark) Candidates() []string {
 
 // IsDistinct reports whether a sample is unlikely to occur in the rest of a text.
 func (r *Replacement) IsDistinct() bool { return r.Value != "1" && r.Value != "true" }
+
+// AsDuration returns a sample as reports print it in a duration, such as 17h0m5s for 61205, and the text that stands for that.
+// Both are empty if the sample is no number of seconds.
+func (r *Replacement) AsDuration() (shown, source string) {
+	seconds, hasUnit := strings.CutSuffix(r.Value, "s")
+	d, err := time.ParseDuration(seconds + "s")
+	switch {
+	case err != nil || !r.IsDistinct():
+		return "", ""
+	case hasUnit:
+		return d.String(), r.Text
+	}
+	return d.String(), r.Text + "s"
+}

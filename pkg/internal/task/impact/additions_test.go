@@ -54,14 +54,17 @@ func TestShiftsBetweenSubsets(t *testing.T) {
 	toV1, toV2 := to("/", "cluster: web, "+matching("v1")), to("/", "cluster: web, "+matching("v2"))
 	v1, v2 := hostAt("1", "v1"), hostAt("2", "v2")
 
+	checkLoadVerdicts(t, []verdictCase{
+		{"next canary", with(canaryAt(25, "v2"), v1, v2), with(canaryAt(25, "v3"), v1, hostAt("3", "v3")), "pass x1"},
+		{"replaced hosts", with(toV1, v1), with(toV2, v2), "pass x1"},
+		{"new label and more hosts", with(toV1, v1), with(toV2, hostAt("1", "v2"), v2), "pass x0.5"},
+	})
 	checkVerdicts(t, []verdictCase{
 		{"small canary", with(toV1, v1), with(canaryAt(5, "v2"), v1, v2), "pass 5%"},
 		{"swapped weights", with(toV1, v1), with(canaryAt(95, "v2"), v1, v2), "fail shift 95%"},
-		{"next canary", with(canaryAt(25, "v2"), v1, v2), with(canaryAt(25, "v3"), v1, hostAt("3", "v3")), "pass"},
-		{"replaced hosts", with(toV1, v1), with(toV2, v2), "pass"},
-		{"new label and more hosts", with(toV1, v1), with(toV2, hostAt("1", "v2"), v2), "pass"},
+		{"next canary", with(canaryAt(25, "v2"), v1, v2), with(canaryAt(25, "v3"), v1, hostAt("3", "v3")), "fail shift 25%"},
 		{"unknown hosts", unknown(toV1), unknown(canaryAt(25, "v2")), "fail shift 25%"},
-		{"narrower route to unknown hosts", unknown(toV1), unknown(to("/a", "cluster: web, "+matching("v2")) + toV1), "review! shift 100%"},
+		{"narrower route to unknown hosts", unknown(toV1), unknown(to("/a", "cluster: web, "+matching("v2")) + toV1), "review shift 100%"},
 		{"variable label", unknown(toV1), unknown(to("/", "cluster: web, "+matching(`"${VERSION}"`))), "pass"},
 		{"other keys for unknown hosts", unknown(to("/", "cluster: web")), unknown(toV1), "pass"},
 		{"cluster without subsets", unknown(toV1).edited(versionSelector, ""), unknown(toV2).edited(versionSelector, ""), "pass"},
@@ -98,7 +101,7 @@ func TestTrafficToEmptyFile(t *testing.T) {
 		move("file with hosts", web, hostsFile("cart", "2"), "pass 5%"),
 		move("empty response", web, empty, "fail rejected 5%"),
 		move("empty mapping", web, "{}", "fail rejected 5%"),
-		move("one more stub", empty, empty, "review! rejected 5%"),
+		move("one more stub", empty, empty, "review rejected 5%"),
 	})
 
 	refusing := proxyWithEDS("{match: {prefix: /}, direct_response: {status: 503}}", fileSet{"web": web})
@@ -121,16 +124,16 @@ func TestMovedDomains(t *testing.T) {
 	onlyA := to("/a", "cluster: web")
 
 	checkVerdicts(t, []verdictCase{
-		{"all paths", listed, moved(to("/", "cluster: web")), "review! domains"},
+		{"all paths", listed, moved(to("/", "cluster: web")), "review domains"},
 		{"lost path", listed, moved(onlyA), "fail failures domains 100%"},
 		{"lost path before a 404", listed, moved(onlyA + notFound), "fail failures domains 100%"},
-		{"path of the wildcard", wildcard, moved(onlyA + notFound), "review! domains"},
+		{"path of the wildcard", wildcard, moved(onlyA + notFound), "review domains"},
 		{"refused path", listed, moved(onlyA + forbidden), "fail failures+shift+direct_response domains 100%"},
-		{"refused path of the wildcard", wildcard, moved(onlyA + forbidden), "review! domains"},
-		{"path of another domain", listed.edited(pathB, pathB+onlyShop), moved(onlyA).edited(pathB, pathB+onlyShop), "review! domains"},
-		{"variable cluster", listed, moved(to("/", `cluster: "${CART}"`)), "review! domains unknown-cluster"},
+		{"refused path of the wildcard", wildcard, moved(onlyA + forbidden), "review domains"},
+		{"path of another domain", listed.edited(pathB, pathB+onlyShop), moved(onlyA).edited(pathB, pathB+onlyShop), "review domains"},
+		{"variable cluster", listed, moved(to("/", `cluster: "${CART}"`)), "review unknown-cluster domains"},
 		{"cluster without hosts", wildcard, moved(to("/a", "cluster: blackhole")), "fail failures domains 100%"},
-		{"redirect to TLS", listed, moved(onlyA).edited("name: cart,", "name: cart, require_tls: ALL,"), "review! domains"},
+		{"redirect to TLS", listed, moved(onlyA).edited("name: cart,", "name: cart, require_tls: ALL,"), "review domains"},
 	})
 
 	got := reasonOf(t, compareFiles(t, listed, moved(to("/", "cluster: blackhole"))), result.ReasonFailures).Display.Text
@@ -226,4 +229,16 @@ func TestDeadRouteOfGRPC(t *testing.T) {
 	for health, want := range map[string]string{"HEALTHY": "pass", "DEGRADED": "review dead-route"} {
 		checkVerdict(t, health, compareFiles(t, with("", health), with(to("/shop.Cart/", "cluster: cart"), health), asGRPC), want)
 	}
+}
+
+func TestNewRouteToAClusterOutsideTheInput(t *testing.T) {
+	t.Parallel()
+	site := func(routes string) fileSet {
+		return fileSet{"rds.yaml": response("route.v3.RouteConfiguration", `{name: r, virtual_hosts: [{name: all, domains: ["*"], routes: [`+routes+"]}]}")}
+	}
+	shop := to("/shop", "cluster: web")
+	checkVerdicts(t, []verdictCase{
+		{"known from another route", site(shop), site(shop + to("/cart", "cluster: web")), "pass"},
+		{"misspelt", site(shop), site(shop + to("/cart", "cluster: wbe")), "review unknown-cluster"},
+	})
 }

@@ -25,7 +25,7 @@ func TestVerdictsOnRuntime(t *testing.T) {
 		{"layer renamed", before, before.edited("name: base", "name: defaults"), "pass"},
 		{"small shift", before, before.edited("web: 50", "web: 45", "next: 50", "next: 55"), "pass 5%"},
 		{"large shift", before, before.edited("web: 50", "web: 20", "next: 50", "next: 80"), "fail shift 30%"},
-		{"layer on disk", withLayers(even, admin), withLayers(even, admin, "{name: disk, disk_layer: {symlink_root: /srv}}"), "review! layered_runtime.layers"},
+		{"layer on disk", withLayers(even, admin), withLayers(even, admin, "{name: disk, disk_layer: {symlink_root: /srv}}"), "review layered_runtime.layers"},
 	})
 }
 

@@ -81,7 +81,7 @@ func comparePart(before, after side.Side, o match.Options) (*result.Report, erro
 		}
 	}
 
-	foldCharts(report, o.Checkout)
+	foldCharts(report)
 	return report, nil
 }
 
@@ -269,11 +269,10 @@ func contentOf(r *result.Result) string {
 }
 
 // foldCharts gives the unevaluated templates of a chart one reason. If the chart has a reason to be rendered, that is enough.
-func foldCharts(report *result.Report, checkout *match.Checkout) {
-	foldsTemplates := checkout != nil && !checkout.KeepTemplates
+func foldCharts(report *result.Report) {
 	unrendered := map[string]bool{}
 	for _, r := range report.Results {
-		if foldsTemplates && !r.Same() && r.Changes[0].Field == result.ReasonUnrendered {
+		if !r.Same() && r.Changes[0].Field == result.ReasonUnrendered {
 			unrendered[r.Name] = true
 		}
 	}

@@ -101,7 +101,7 @@ func TestCallers(t *testing.T) {
 	}{
 		{name: "gateway-shift", after: fileSet{"m.yaml": gatewayShift}, want: "fail shift m.yaml:50", callers: "shop/gateway/edge"},
 		{name: "small-shift", after: fileSet{"m.yaml": smallShift}, callers: "batch shop"},
-		{name: "release", after: fileSet{"m.yaml": edit("1.4.0", "1.4.1", "replicas: 2", "replicas: 3")}},
+		{name: "release", after: fileSet{"m.yaml": edit("1.4.0", "1.4.1", "replicas: 2", "replicas: 3")}, want: "fail shift m.yaml:4", callers: "batch shop shop/gateway/edge"},
 		{name: "new-services", after: fileSet{"m.yaml": base, "n.yaml": services}},
 		{name: "inbound-filter", after: fileSet{"m.yaml": smallShift, "n.yaml": inbound}, want: "review mesh-object n.yaml:1"},
 		{name: "unknown-caller", after: fileSet{"m.yaml": strings.Replace(smallShift, "9s", "1s", 1)}, want: "review mesh-object m.yaml:32"},

@@ -32,8 +32,8 @@ func TestClustersOfSingleFiles(t *testing.T) {
 	web := remoteCluster("web", "connect_timeout: 2s")
 	before := cdsFile(web, remoteCluster("api", ""))
 	for _, c := range []verdictCase{
-		{"shorter timeout", before, before.edited("2s", "1s"), "review! connect_timeout"},
-		{"cluster removed", before, cdsFile(web), "review! removed"},
+		{"shorter timeout", before, before.edited("2s", "1s"), "review connect_timeout"},
+		{"cluster removed", before, cdsFile(web), "review removed"},
 		{"other side has no clusters", before, edsFile(), "pass"},
 	} {
 		checkVerdict(t, c.name, compareFiles(t, c.before, c.after, asSingleFiles), c.want)
@@ -60,6 +60,6 @@ func TestHashPolicyOfCluster(t *testing.T) {
 	}
 	checkVerdicts(t, []verdictCase{
 		{"removed", with(hashKey), with(""), "fail typed_extension_protocol_options"},
-		{"added", with(""), with(hashKey), "review! typed_extension_protocol_options"},
+		{"added", with(""), with(hashKey), "review typed_extension_protocol_options"},
 	})
 }

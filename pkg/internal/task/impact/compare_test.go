@@ -34,7 +34,7 @@ func directoryWith(t *testing.T, profile workspace.Profile, content fileSet) sid
 	ws, err := workspace.Open(t.Context(), workspace.Config{Profile: profile, Root: dir, Compared: true, Sample: func(string) bool { return true }})
 	must(t, err)
 	inv, _ := ws.Inventory(t.Context(), []string{dir}) // a broken file is a finding
-	return side.Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true}
+	return side.Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Path: dir, Whole: true}
 }
 
 // invocation is what the arguments and flags of diff decide besides the files.

@@ -38,13 +38,13 @@ static_resources:
 	}{
 		{"ADS over HTTP/1", sound, http1("ads"), "fail cluster-needs-http2 http2_protocol_options"},
 		{"LDS over HTTP/1", sound, http1("lds"), "fail cluster-needs-http2 http2_protocol_options"},
-		{"another service over HTTP/1", sound, http1("lrs"), "review! http2_protocol_options cluster-needs-http2"},
-		{"repair", http1("ads"), sound, "review! http2_protocol_options"},
+		{"another service over HTTP/1", sound, http1("lrs"), "review cluster-needs-http2 http2_protocol_options"},
+		{"repair", http1("ads"), sound, "review http2_protocol_options"},
 		{"no ads_config", sound, sound.edited("ads_config", "# ads_config"), "fail config-source-invalid dynamic_resources.ads_config"},
 		{"unknown server of CDS", sound, misspelt(sound, "cds"), "fail unknown-cluster+" + serverOf("cds")},
 		{"removed server of CDS", sound, sound.edited("- {name: cds", "# {name: cds"), "fail removed"},
 		{"unknown server of LDS", withoutCDS, misspelt(withoutCDS, "lds"), "fail unknown-cluster+" + serverOf("lds")},
-		{"CDS may supply the server of LDS", sound, misspelt(sound, "lds"), "review! " + serverOf("lds")},
+		{"CDS may supply the server of LDS", sound, misspelt(sound, "lds"), "review " + serverOf("lds")},
 	} {
 		checkVerdict(t, c.name, compareFiles(t, c.before, c.after), c.want)
 	}

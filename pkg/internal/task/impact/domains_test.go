@@ -19,8 +19,8 @@ func TestLostRequests(t *testing.T) {
 	checkVerdicts(t, []verdictCase{
 		misspelt("catch-all error", notFound, "fail failures"),
 		misspelt("catch-all with a health page", "{match: {path: /up}, direct_response: {status: 200}}, "+notFound, "fail failures domains"),
-		misspelt("catch-all that forwards", to("/", "cluster: web"), "review! domains+domains"),
+		misspelt("catch-all that forwards", to("/", "cluster: web"), "review domains+domains"),
 		{"service_name without its assignment", web, renamed, "fail failures assignment-unused"},
-		{"service_name with its assignment", web, renamed.edited("cluster_name: web", "cluster_name: next"), "review! name eds_cluster_config"},
+		{"service_name with its assignment", web, renamed.edited("cluster_name: web", "cluster_name: next"), "review name eds_cluster_config"},
 	})
 }

@@ -32,7 +32,7 @@ func TestEditOfListenerThatEnvoyMayReject(t *testing.T) {
 		{"two new routes", before, site(retired+shop+added+to("/more", "cluster: web"), shop), "review unknown-cluster"},
 		{"another listener", before, site(retired+shop, shop+added), "pass"},
 		{"no effect on requests", before, before.edited("stat_prefix: front", "stat_prefix: edge"), "pass"},
-		{"only the hosts", before, before.edited("192.0.2.1", "192.0.2.2"), "pass"},
+		{"only the hosts", before, before.edited("192.0.2.1", "192.0.2.2"), "fail shift 100%"},
 		{"repaired", before, site(shop, shop), "pass"},
 	})
 
@@ -40,4 +40,13 @@ func TestEditOfListenerThatEnvoyMayReject(t *testing.T) {
 	if !strings.Contains(reason.Message, `"retired"`) {
 		t.Errorf("the reason does not name the missing cluster: %s", reason.Message)
 	}
+}
+
+func TestEditOfListenerThatEnvoyRejects(t *testing.T) {
+	t.Parallel()
+	site := func(routes string) fileSet {
+		return proxyWith(to("/old", "cluster: gone")+routes, cluster("web", "", group("", "1"))).edited("validate_clusters: false, ", "")
+	}
+	shop := to("/shop", "cluster: web")
+	checkVerdicts(t, []verdictCase{{"new route", site(shop), site(shop + to("/cart", "cluster: web")), "review unknown-cluster"}})
 }

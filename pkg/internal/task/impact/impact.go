@@ -20,6 +20,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 	if err != nil {
 		return nil, err
 	}
+	reviewLentClusters(report, o.Checkout)
 	files.AddWarnings(report, after, withoutShownErrors(report, warnings))
 	report.Restorer = placeholderRestorer(before, after)
 
@@ -109,4 +110,17 @@ func withoutShownErrors(report *result.Report, warnings []result.Warning) []resu
 			return slices.ContainsFunc(r.Reasons, isOutage) || slices.ContainsFunc(r.Traffic, result.FailsMore)
 		})
 	})
+}
+
+// reviewLentClusters reports that both sides were judged under the new clusters, so that a change in those went unseen. c may be nil.
+func reviewLentClusters(report *result.Report, c *match.Checkout) {
+	if c == nil || c.LentClusters == "" {
+		return
+	}
+
+	const text = "cannot be applied to the base, so changes to its clusters were not compared"
+	u := result.Uncompared{Field: result.ReasonNotCompared, Text: text}
+	advice := "to compare them, name the directory of the clusters as a path"
+	r := u.ReviewWith(c.LentClusters, "--cluster "+c.LentClusters+" "+text, "the changes to the clusters are harmless", advice)
+	report.Results = append(report.Results, r)
 }

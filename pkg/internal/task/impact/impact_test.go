@@ -101,12 +101,12 @@ func TestGate(t *testing.T) {
 		{"modelled runtime key", "threshold: 50", "threshold: 40", "passes", ""},
 		{"weights at the limit", "weight: 80}, {name: canary, weight: 20", "weight: 70}, {name: canary, weight: 30", "moves 10%", ""},
 		{"weights above the limit", "weight: 80}, {name: canary, weight: 20", "weight: 69}, {name: canary, weight: 31", "shift:web/shop/api, moves 11%", ""},
-		{"replaced host", "192.0.2.2", "192.0.2.22", "passes", ""},
-		{"replaced host on a ring", "192.0.2.8", "192.0.2.88", "passes", ""},
-		{"replaced host in a subset", "192.0.2.6", "192.0.2.66", "passes", ""},
-		{"port of one host", "192.0.2.2, port_value: 80", "192.0.2.2, port_value: 81", "new-host:stable", ""},
-		{"port of all hosts", "192.0.2.4, port_value: 80", "192.0.2.4, port_value: 81", "port_value:canary", ""},
-		{"replaced host with another port", "192.0.2.4, port_value: 80", "192.0.2.44, port_value: 81", "new-host:canary", ""},
+		{"replaced host", "192.0.2.2", "192.0.2.22", "shift:stable, moves 37.5%", ""},
+		{"replaced host on a ring", "192.0.2.8", "192.0.2.88", "shift:sticky, moves 50.96%", ""},
+		{"replaced host in a subset", "192.0.2.6", "192.0.2.66", "shift:web/shop/v2, moves 100%", ""},
+		{"port of one host", "192.0.2.2, port_value: 80", "192.0.2.2, port_value: 81", "shift:stable, new-host:stable, moves 37.5%", ""},
+		{"port of all hosts", "192.0.2.4, port_value: 80", "192.0.2.4, port_value: 81", "port_value:canary, shift:canary, moves 100%", ""},
+		{"replaced host with another port", "192.0.2.4, port_value: 80", "192.0.2.44, port_value: 81", "shift:canary, new-host:canary, moves 100%", ""},
 		{"last host draining", "health_status: HEALTHY", "health_status: DRAINING", "failures:canary", "passes"},
 		{"invalid regular expression", "# last", `- {match: {safe_regex: {regex: "/x(?!y)"}}, route: {cluster: canary}}`, "rejected:envoy.yaml", ""},
 		{"valid regular expression", "# last", `- {match: {safe_regex: {regex: '/x(\d|\C)'}}, route: {cluster: canary}}`, "passes", ""},
@@ -385,5 +385,5 @@ func FuzzAcceptance(f *testing.F) {
 }
 
 func limitedTo(maxShift float64, accepted ...gate.Acceptance) gate.Policy {
-	return gate.Policy{MaxShift: &maxShift, Accepted: accepted}
+	return gate.Policy{Mode: gate.Strict, MaxShift: &maxShift, Accepted: accepted}
 }

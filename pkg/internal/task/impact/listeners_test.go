@@ -48,7 +48,7 @@ func TestListenersOfSingleFiles(t *testing.T) {
 		{"one of two removed", ldsFile(a, b), ldsFile(a), "listener_removed", "fail removed"},
 		{"response emptied", ldsFile(a), ldsFile(), "listener_removed", "fail removed"},
 		{"one added", ldsFile(a), ldsFile(a, b), "listener_added", "pass"},
-		{"route configuration removed", rdsFile("east", "west"), rdsFile("east"), "route_removed", "review! removed"},
+		{"route configuration removed", rdsFile("east", "west"), rdsFile("east"), "route_removed", "review removed"},
 		{"listeners against routes", ldsFile(a), rdsFile("east"), "", "pass"},
 	} {
 		report := compareFiles(t, c.before, c.after, asSingleFiles)
@@ -100,8 +100,8 @@ func TestVerdictsOnFilterChains(t *testing.T) {
 	const port = "destination_port: 5432"
 	checkVerdicts(t, []verdictCase{
 		{"another port", with(port), with(port, "destination_port: 6379"), "pass"},
-		{"some clients of the port", with(port), with(port, port+", source_type: EXTERNAL"), "review! filter_chains"},
-		{"one port of all", with(""), with("", port), "review! filter_chains"},
+		{"some clients of the port", with(port), with(port, port+", source_type: EXTERNAL"), "review filter_chains"},
+		{"one port of all", with(""), with("", port), "review filter_chains"},
 		{"renamed", named("a"), named("b"), "pass"},
 	})
 }

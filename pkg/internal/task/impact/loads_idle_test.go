@@ -38,6 +38,9 @@ func TestIdleClusterHasNoLoadFactors(t *testing.T) {
 		shrinks("mirror", to("/a", "cluster: green, request_mirror_policies: [{cluster: blue}]")+zero, overloads),
 	})
 
+	emptied := compareFiles(t, blueGreen(zero, "1", "2"), blueGreen(zero))
+	checkVerdict(t, "emptied", emptied, "pass")
+
 	const note = "its hosts have no load factors"
 	checkNote(t, "idle", compareFiles(t, blueGreen(zero, "1", "2", "3"), blueGreen(zero, "1")), note, true)
 
@@ -132,7 +135,7 @@ func TestClusterIsIdleOnlyIfEveryProxyIsKnown(t *testing.T) {
 		shrinks("idle too", withEDS(idle, "")["e.yaml"], "pass"),
 		shrinks("busy", withEDS(to("/", "cluster: web"), "")["e.yaml"], "fail load x3"),
 		shrinks("clusters and routes from a server", unread, "fail load x3"),
-		shrinks("template", "{{ if .edge }}\n"+withEDS(idle, "")["e.yaml"]+"{{ range .more }}\n{{ . }}\n{{ end }}{{ end }}\n", "fail load x3"),
+		shrinks("template", "{{ if .edge }}\n"+withEDS(idle, "")["e.yaml"]+"{{ range .more }}\n{{ . }}\n{{ end }}{{ end }}\n", "fail load not-compared x3"),
 	})
 }
 

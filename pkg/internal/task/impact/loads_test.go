@@ -66,6 +66,9 @@ func TestMaxLoad(t *testing.T) {
 	regions := func(far ...string) fileSet {
 		return withEDS(all, "", group(zoneA, "1", "2"), group("locality: {region: far}", far...))
 	}
+	standby := func(hosts ...string) fileSet {
+		return withEDS(all, "", group(zoneA, hosts...), group("locality: {region: far}, priority: 1", "8", "9"))
+	}
 	hashed := func(hosts ...string) fileSet {
 		return withEDS(to("/", "cluster: web"+hashKey), "lb_policy: MAGLEV", group(zoneA, hosts...))
 	}
@@ -92,8 +95,16 @@ func TestMaxLoad(t *testing.T) {
 			withEDS(all, "", group(zoneA+", priority: 1", "1", "2", "3"), group(zoneB, "4")),
 			"fail load+shift x3",
 		},
-		{"hash keys move", hashed("1", "2", "3", "4"), hashed("1", "2"), "review shift x2"},
-		{"DNS names", dns("a.example", "b.example", "c.example"), dns("a.example"), "review shift"},
+		{"hosts leave a hash table", hashed("1", "2", "3", "4"), hashed("1", "2"), "pass x2"},
+		{"DNS names", dns("a.example", "b.example", "c.example"), dns("a.example"), "review load"},
+		{"DNS name added", dns("a.example"), dns("a.example", "b.example"), "pass"},
+		{"keys follow a weight", hashed("1", "2"), hashed("1", "2 load_balancing_weight: 2"), "review shift x1.3"},
+		{"marked healthy", web("1", "2", "3", "4"+unhealthy), web("1", "2", "3", "4 health_status: HEALTHY"), "pass x0.75"},
+		{"region restored", regions("3" + drained), regions("3"), "review shift x0.67"},
+		{"rolling update across regions", regions("3", "4"), regions("5", "6", "7"), "pass x0.8"},
+		{"failover", standby("1", "2"), standby("1"+unhealthy, "2"), "review shift x1.4"},
+		{"return from the standby", standby("1"+drained, "2"+drained), standby("1", "2"), "pass x1"},
+		{"subsets dissolved", subsets, subsets.edited(bySubset, ""), "review shift x0.6"},
 		{"served nothing", web(), web("1"), "pass"},
 		{"within a subset", subsets, bySubsets("", "1"+a, "2"+a, "3"+a, "4"+b), "pass x2"},
 		{"a subset shrinks", subsets, bySubsets("", "1"+a, "4"+b, "5"+b), "fail load x3"},
@@ -121,8 +132,8 @@ func TestLoadUnderOtherPolicies(t *testing.T) {
 	}{
 		{"small shift", typo, limitedTo(0.1), "review load 6.146%"},
 		{"higher limit", typo, gate.Policy{Mode: gate.Harm, MaxLoad: new(5.0)}, "pass 6.146%"},
-		{"one reason", shrunk, gate.Policy{Mode: gate.Harm}, "review shift 66.67%"},
-		{"released approval", shrunk, gate.Policy{Mode: gate.Strict, Accepted: []gate.Acceptance{acceptShift}}, "pass 66.67%"},
+		{"one edit", shrunk, gate.Policy{Mode: gate.Harm}, "review load+shift 66.67%"},
+		{"approved shift", shrunk, gate.Policy{Mode: gate.Strict, Accepted: []gate.Acceptance{acceptShift}}, "review load 66.67%"},
 		{"a shift is not the load", shrunk, gate.Policy{Mode: gate.Harm, MaxLoad: new(2.0), Accepted: []gate.Acceptance{acceptShift}}, "fail load 66.67%"},
 		{"both limits", drain, gate.Policy{MaxLoad: new(2.0), MaxShift: new(0.1)}, "fail shift 50%"},
 	} {

@@ -19,7 +19,7 @@ func TestBookkeepingOfMeshObjects(t *testing.T) {
 	knative := meshObjectFile("serving.knative.dev/v1", "Service", "",
 		"template: {spec: {containers: [{image: web-1}]}}, traffic: [{revisionName: a, percent: 90}]")
 	plugin := meshObjectFile("networking.istio.io/v1alpha3", "EnvoyFilter", "", "configPatches: [{patch: {value: {image: web-1}}}]")
-	const review = "review! mesh-object"
+	const review = "review mesh-object"
 	const version = "labels: {app.kubernetes.io/version: "
 	checkVerdicts(t, []verdictCase{
 		{"version label", route(version + "a}"), route(version + "b}"), "pass"},

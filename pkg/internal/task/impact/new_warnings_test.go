@@ -85,7 +85,6 @@ func TestBreakerOfZero(t *testing.T) {
 		closed = "circuit_breakers: {thresholds: [{max_pending_requests: 0}]}"
 		fails  = "fail circuit-breaker-zero+circuit_breakers x1"
 		review = "review circuit-breaker-zero+circuit_breakers x1"
-		idle   = "review circuit-breaker-zero+circuit_breakers"
 	)
 	with := func(action, settings string) fileSet {
 		aggregate := func(name, members string) string {
@@ -104,8 +103,8 @@ func TestBreakerOfZero(t *testing.T) {
 		closing("mirrored", "cluster: next, request_mirror_policies: [{cluster: web}]", fails),
 		closing("first member", "cluster: first", fails),
 		closing("standby member", "cluster: last", review),
-		closing("unused", "cluster: next", idle),
-		closing("weight of zero", "weighted_clusters: {clusters: [{name: web, weight: 0}, {name: next, weight: 1}]}", idle),
+		closing("unused", "cluster: next", review),
+		closing("weight of zero", "weighted_clusters: {clusters: [{name: web, weight: 0}, {name: next, weight: 1}]}", review),
 		closing("another priority", "cluster: web, priority: HIGH", review),
 		{"connections of HTTP", with("cluster: web", ""), web.edited("max_pending_requests", "max_connections"), "review circuit_breakers x1"},
 		{"ignore comment", with("cluster: web", ""), web.edited("\n  clusters:", "\n  # edsctl:ignore circuit-breaker-zero\n  clusters:"), fails},
@@ -116,4 +115,14 @@ func TestBreakerOfZero(t *testing.T) {
 		{"opened", web, with("cluster: web", ""), "pass x1"},
 	})
 	checkNote(t, "opened", compareFiles(t, web, with("cluster: web", "")), "overflows", false)
+}
+
+func TestOldWarningFollowsItsFile(t *testing.T) {
+	t.Parallel()
+	route, web := to("/", "cluster: web"), hostsFile("web", "1")
+	before := proxyWithEDS(route, map[string]string{"web": web, "old": hostsFile("old")})
+	after := proxyWithEDS(route, map[string]string{"web": web})
+	after["eds/old.yaml"] = before["eds/old.yaml"]
+
+	checkVerdict(t, "cluster removed", compareFiles(t, before, after), "pass")
 }

@@ -45,6 +45,9 @@ func placeholderRestorer(sides ...side.Side) *strings.Replacer {
 					if sample.IsDistinct() {
 						pairs = append(pairs, sample.Value, sample.Text)
 					}
+					if shown, source := sample.AsDuration(); shown != "" {
+						pairs = append(pairs, shown, source)
+					}
 				}
 			}
 		}

@@ -57,10 +57,12 @@ func TestVerdictsOnUnequalHosts(t *testing.T) {
 		return f.edited(" endpoints:", "policy: {drop_overloads: [{category: load, drop_percentage: {numerator: 50}}]}, endpoints:")
 	}
 	const heavy = " load_balancing_weight: 9"
+	checkLoadVerdicts(t, []verdictCase{
+		{"replaced, heavy host first", web("1"+heavy, "2"), web("3"+heavy, "4"), "pass x1.8"},
+		{"replaced, heavy host last", web("1"+heavy, "2"), web("3", "4"+heavy), "pass x1.8"},
+	})
 	checkVerdicts(t, []verdictCase{
-		{"replaced, heavy host first", web("1"+heavy, "2"), web("3"+heavy, "4"), "pass"},
-		{"replaced, heavy host last", web("1"+heavy, "2"), web("3", "4"+heavy), "pass"},
-		{"only host of a port removed", web("1", "2:81"), web("3"), "fail shift 50%"},
+		{"only host of a port removed", web("1", "2:81"), web("3"), "fail shift 100%"},
 		{"shift while half is dropped", dropping(web("1", "2")), dropping(web("1"+heavy, "2")), "fail shift 20%"},
 	})
 }

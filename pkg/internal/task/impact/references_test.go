@@ -42,12 +42,12 @@ func TestVerdictsOnReferencedFiles(t *testing.T) {
 		", common_tls_context: {validation_context: {trusted_ca: {filename: /etc/envoy/ca.pem}}}}}", group("", "1")))
 	secure["ca.pem"] = "first authority"
 	checkVerdicts(t, []verdictCase{
-		{"certificate of a cluster", secure, secure.edited("first", "second"), "review! referenced-file"},
+		{"certificate of a cluster", secure, secure.edited("first", "second"), "review referenced-file"},
 		{
 			"script that was not in use",
 			fileSet{"e.yaml": withScript("f.lua", web), "f.lua": "a", "g.lua": "draft"},
 			fileSet{"e.yaml": withScript("g.lua", web), "f.lua": "a", "g.lua": "final"},
-			"review! http_filters.default_source_code.filename",
+			"review http_filters.default_source_code.filename",
 		},
 	})
 }
@@ -68,8 +68,8 @@ func TestReferencesBetweenKeysOfAConfigMap(t *testing.T) {
 		after      fileSet
 		want, text string
 	}{
-		{"scale up", with("local a = 1", "1", "2"), "pass", ""},
-		{"script edited", with("local a = 2", "1"), "review! referenced-file", "the key f.lua changed"},
+		{"scale up", with("local a = 1", "1", "2"), "fail shift 50%", ""},
+		{"script edited", with("local a = 2", "1"), "review referenced-file", "the key f.lua changed"},
 		{"script removed", with("", "1"), "fail missing-file", "missing the key f.lua"},
 	} {
 		report := compareFiles(t, before, c.after)

@@ -50,7 +50,7 @@ func narrowed(s side.Side, part *workspace.Inventory) side.Side {
 // rejections are true.
 func baseFailure(name string, failure *rendering.Error, results []*result.Result) []*result.Result {
 	u := result.Uncompared{Field: result.ReasonBaseUnrendered, Text: "the old version cannot be rendered: " + failure.Err.Error(), File: name}
-	r := u.Advisory(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
+	r := u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
 	return append(slices.DeleteFunc(results, func(r *result.Result) bool {
 		rejected := slices.ContainsFunc(r.Reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonRejected })
 		return !rejected && !r.IsRejected()

@@ -69,7 +69,7 @@ func TestTemplateIsComparedUnlessAPlaceholderMatters(t *testing.T) {
 		placeholder    string // that the review names
 	}{
 		{"comment", "static_resources:", "# The edge.\nstatic_resources:", result.Pass, ""},
-		{"host added", host, host + strings.Replace(host, ".2,", ".3,", 1), result.Pass, ""},
+		{"host added, above the limit", host, host + strings.Replace(host, ".2,", ".3,", 1), result.Fail, ""},
 		{"catch-all removed", "              - {match: {prefix: /}, route: {cluster: web}}\n", "", result.Fail, ""},
 		{"destination beside a prefix", "/old}, route: {cluster: api}", "/old}, route: {cluster: web}", result.Fail, ""},
 		{"another variable", "${NODE_ID}", "${POD}", result.Review, "${POD}"},
@@ -96,8 +96,8 @@ func TestSampleWeightGivesNoShares(t *testing.T) {
 	t.Parallel()
 	before := fileSet{"envoy.yaml.tmpl": shopTemplate}
 	checkVerdicts(t, []verdictCase{
-		{"route", before, before.edited("weight: 90", "weight: 0"), "review! template"},
-		{"host", before, before.edited("192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2"), "review! template"},
+		{"route", before, before.edited("weight: 90", "weight: 0"), "review template"},
+		{"host", before, before.edited("192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2"), "review template"},
 	})
 }
 
@@ -122,5 +122,22 @@ func TestChangedVariableOfATemplateNeedsReview(t *testing.T) {
 		before := fileSet{"envoy.yaml.tmpl": tt.template, tt.file: tt.text}
 		after := fileSet{"envoy.yaml.tmpl": tt.template, tt.file: strings.Replace(tt.text, "old", "new", 1)}
 		checkVerdict(t, tt.name, compareFiles(t, before, after), tt.want)
+	}
+}
+
+func TestSampleThatIsReplacedDecidesNothing(t *testing.T) {
+	t.Parallel()
+	const drop = "      cluster_name: web\n      policy: {drop_overloads: [{category: a, drop_percentage: {numerator: ${RATE}, denominator: MILLION}}]}\n"
+	before := fileSet{"envoy.yaml.tmpl": shopTemplate}.edited("      cluster_name: web\n", drop)
+	for placeholder, value := range map[string]string{"${RATE}": "500000", "${WEIGHT}": "3", "${TIMEOUT}": "1"} {
+		report := compareFiles(t, before, before.edited(placeholder, value))
+		if v := gate.Judge(report, limitedTo(0.1)); v.Level != result.Review || v.LargestShift > 0 {
+			t.Errorf("%s: got %q, want a review without a shift", placeholder, summarized(v))
+		}
+		for _, c := range changesOf(report.Results) {
+			if c.Limit != "" || c.Field == "drop_overloads" {
+				t.Errorf("%s: %+v rests on the sample", placeholder, c)
+			}
+		}
 	}
 }

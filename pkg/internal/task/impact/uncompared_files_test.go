@@ -15,7 +15,7 @@ func TestUnparsedFiles(t *testing.T) {
 		{"broken and untouched", broken, broken, "pass"},
 		{"broken and changed", broken, broken.edited("192.0.2.1,", "192.0.2.2,"), "review unparsed"},
 		{"a value that is not decoded", undecodable, undecodable.edited("[80]", "[81]"), "review unparsed"},
-		{"a change below an unknown field", misspelt, misspelt.edited("web", "api"), "review! rejected"},
+		{"a change below an unknown field", misspelt, misspelt.edited("web", "api"), "review rejected"},
 		{"a comment beside an unknown field", misspelt, misspelt.edited("]}", "]} # web"), "pass"},
 	})
 }

@@ -10,15 +10,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
-// judged summarizes the verdict at a limit of 10%. Related reasons follow a plus sign, and an exclamation mark means that a
-// review stops the change with --max-shift alone.
+// judged summarizes the verdict at a limit of 10%. Related reasons follow a plus sign.
 func judged(report *result.Report) string { return summarized(gate.Judge(report, limitedTo(0.1))) }
 
 func summarized(v *gate.Verdict) string {
 	words := []string{string(v.Level)}
-	if v.Level == result.Review && !v.Passed {
-		words[0] += "!"
-	}
 	for _, r := range v.Reasons {
 		kinds := r.Kind
 		for _, other := range r.Related {
@@ -120,36 +116,36 @@ func TestVerdictsOnHosts(t *testing.T) {
 	)
 	four := web("1", "2", "3", "4")
 	standby := with("", group(zoneA, "1"), group("priority: 1", "2"))
-	checkVerdicts(t, []verdictCase{
-		{"scale up", four, web("1", "2", "3", "4", "5", "6"), "pass"},
-		{"replace and scale up", web("1"), web("5", "6", "7"), "pass"},
-		{"new zone", web("1"), with("", group(zoneA, "1"), group(zoneB, "2")), "pass"},
-		{"new region", web("1"), with("", group(zoneA, "1"), group("locality: {region: far}", "2")), "fail shift 50%"},
-		{"heavy new host", web("1"), web("1", "2 load_balancing_weight: 9"), "fail shift 90%"},
-		{"scale up a weighted zone", zones(1, 1, "3", "4"), zones(1, 1, "3", "4", "5", "6"), "pass"},
-		{"weights that count hosts", zones(2, 2, "3", "4"), zones(2, 4, "3", "4", "5", "6"), "pass"},
-		{"new hosts do not hide weights", zones(1, 1, "3", "4"), zones(1, 6, "3", "4", "5", "6"), "fail shift 25%"},
-		{"a new host in place of a drained one", four, web("1"+draining, "2", "3", "4", "5"), "pass"},
-		{"new hosts do not hide draining", four, web("1"+draining, "2"+draining, "3", "4", "5"), "fail shift 50%"},
-		{"four to one", four, web("1"), "fail shift 75%"},
-		{"four to a new one", four, web("5"), "fail shift 75%"},
-		{"another zone", web("1"), with("", group(zoneB, "2")), "pass"},
-		{"another region", web("1"), with("", group("locality: {region: far}", "2")), "fail shift 100%"},
-		{"dead host replaced", web("1", "2 health_status: UNHEALTHY", "3", "4"), web("1", "5", "3", "4"), "pass"},
-		{"one port", four, web("1", "2", "3", "4:81"), "review new-host"},
-		{"loopback host", four, web("1", "2", "3", "4", "127.0.0.1"), "review new-host"},
+	checkLoadVerdicts(t, []verdictCase{
+		{"scale up", four, web("1", "2", "3", "4", "5", "6"), "pass x0.67"},
+		{"replace and scale up", web("1"), web("5", "6", "7"), "pass x0.33"},
+		{"new zone", web("1"), with("", group(zoneA, "1"), group(zoneB, "2")), "pass x0.5"},
+		{"new region", web("1"), with("", group(zoneA, "1"), group("locality: {region: far}", "2")), "review shift x0.5"},
+		{"heavy new host", web("1"), web("1", "2 load_balancing_weight: 9"), "pass x0.9"},
+		{"scale up a weighted zone", zones(1, 1, "3", "4"), zones(1, 1, "3", "4", "5", "6"), "pass x1"},
+		{"weights that count hosts", zones(2, 2, "3", "4"), zones(2, 4, "3", "4", "5", "6"), "pass x0.67"},
+		{"new hosts with a higher weight", zones(1, 1, "3", "4"), zones(1, 6, "3", "4", "5", "6"), "pass x0.86"},
+		{"a new host in place of a drained one", four, web("1"+draining, "2", "3", "4", "5"), "pass x1"},
+		{"one new host for two drained ones", four, web("1"+draining, "2"+draining, "3", "4", "5"), "pass x1.3"},
+		{"four to one", four, web("1"), "fail load x4"},
+		{"four to a new one", four, web("5"), "fail load x4"},
+		{"another zone", web("1"), with("", group(zoneB, "2")), "pass x1"},
+		{"another region", web("1"), with("", group("locality: {region: far}", "2")), "review shift x1"},
+		{"dead host replaced", web("1", "2 health_status: UNHEALTHY", "3", "4"), web("1", "5", "3", "4"), "pass x0.75"},
+		{"one port", four, web("1", "2", "3", "4:81"), "review new-host x1"},
+		{"loopback host", four, web("1", "2", "3", "4", "127.0.0.1"), "review new-host x0.8"},
 		{"default type spelled out", web("1"), with("type: STATIC", group(zoneA, "1")), "pass"},
-		{"all ports", web("1", "2"), web("1:81", "2:81"), "fail port_value+new-host"},
-		{"one of the usual ports", web("1", "2:81"), web("1", "2:81", "3:81"), "pass"},
-		{"health-check port", web("1"), web("2 health_check_config: {port_value: 90}"), "review new-host+health-check-config-unused"},
-		{"label kept", web("1"+label, "2"), web("3"+label, "2"), "pass"},
-		{"label lost among mixed hosts", web("1"+label, "2"), web("3", "2"), "review new-host"},
+		{"all ports", web("1", "2"), web("1:81", "2:81"), "fail port_value+new-host x1"},
+		{"one of the usual ports", web("1", "2:81"), web("1", "2:81", "3:81"), "pass x0.67"},
+		{"health-check port", web("1"), web("2 health_check_config: {port_value: 90}"), "review new-host+health-check-config-unused x1"},
+		{"label kept", web("1"+label, "2"), web("3"+label, "2"), "pass x1"},
+		{"label lost among mixed hosts", web("1"+label, "2"), web("3", "2"), "review new-host x1"},
 		{"DNS name changed", dns("a.example"), dns("b.example"), "review dns-name"},
 		{"DNS name added", dns("a.example"), dns("a.example", "b.example"), "pass"},
-		{"host of another cluster", web("1"), web("99"), "review taken-host"},
-		{"standby added", web("1"), standby, "pass"},
-		{"standby removed", standby, web("1"), "review standby"},
-		{"standby drained", standby, with("", group(zoneA, "1"), group("priority: 1", "2"+draining)), "review standby"},
+		{"host of another cluster", web("1"), web("99"), "review taken-host x1"},
+		{"standby added", web("1"), standby, "pass x1"},
+		{"standby removed", standby, web("1"), "review standby x1"},
+		{"standby drained", standby, with("", group(zoneA, "1"), group("priority: 1", "2"+draining)), "review standby x1"},
 	})
 }
 
@@ -182,11 +178,11 @@ func TestVerdictsOnAffinity(t *testing.T) {
 		{"key", with(hashKey, ringHash, "1"), with("", ringHash, "1"), "fail hash_policy"},
 		{"both", with(hashKey, ringHash, "1"), with("", "", "1"), "fail lb_policy+hash_policy"},
 		{"policy that had no key", with("", ringHash, "1"), with("", "", "1"), "pass"},
-		{"key that had no policy", with(hashKey, "", "1"), with("", "", "1"), "review! hash_policy"},
+		{"key that had no policy", with(hashKey, "", "1"), with("", "", "1"), "review hash_policy"},
 		{"unknown routes", alone(ringHash), alone(""), "review lb_policy"},
 		{"new host takes keys", with(hashKey, maglev, "1"), with(hashKey, maglev, "1", "2"), "fail shift 50.06%"},
 		{"new host takes keys of a subset", subset("1"), subset("1", "2"), "fail shift 50%"},
-		{"new host without keys", with("", maglev, "1"), with("", maglev, "1", "2"), "pass"},
+		{"new host without keys", with("", maglev, "1"), with("", maglev, "1", "2"), "fail shift 50%"},
 	})
 }
 
@@ -210,10 +206,10 @@ func TestVerdictsOnRoutes(t *testing.T) {
 	}
 	mirror := to("/", "cluster: web, request_mirror_policies: [{cluster: next}]")
 	checkVerdicts(t, []verdictCase{
-		{"narrower route", with(rest), with(to("/a", "cluster: next") + rest), "review! shift 100%"},
+		{"narrower route", with(rest), with(to("/a", "cluster: next") + rest), "review shift 100%"},
 		{"with the same action", with(rest), with(to("/a", "cluster: web") + rest), "pass"},
 		{"with a longer timeout", with(rest), with(to("/a", "cluster: web, timeout: 60s") + rest), "pass"},
-		{"with other settings", with(rest), with(to("/a", "cluster: secure, timeout: 1s") + rest), "review! shift+upstream-settings+route.timeout 100%"},
+		{"with other settings", with(rest), with(to("/a", "cluster: secure, timeout: 1s") + rest), "review shift+upstream-settings+route.timeout 100%"},
 		{"with a small shift", with(split("next", 5)), with(to("/a", "cluster: web") + split("next", 5)), "review shift 5%"},
 		{"wider route", with(to("/ab", "cluster: web")), with(to("/a", "cluster: next") + to("/ab", "cluster: web")), "fail shift+route-shadowed 100%"},
 		{"canary", with(rest), with(split("next", 5)), "pass 5%"},
@@ -221,18 +217,18 @@ func TestVerdictsOnRoutes(t *testing.T) {
 		{"canary with TLS grows", with(split("secure", 5)), with(split("secure", 10)), "pass 5%"},
 		{
 			"new hosts do not hide a cutover", with(split("next", 25)),
-			proxyWith(split("next", 75), web, cluster("next", "", group("", "2", "4", "5")), secure), "fail shift 50%",
+			proxyWith(split("next", 75), web, cluster("next", "", group("", "2", "4", "5")), secure), "fail shift shift 66.67%",
 		},
 		{"refusal removed", with(answer("/a", 403) + rest), with(rest), "review unblocked"},
-		{"refusal replaced", with(answer("/", 503)), with(rest), "review! shift+direct_response 100%"},
+		{"refusal replaced", with(answer("/", 503)), with(rest), "review shift+direct_response 100%"},
 		{"exception to a refusal", with(answer("/", 403)), with(to("/a", "cluster: web") + answer("/", 403)), "review unblocked"},
 		{"route before a not-found page", with(answer("/", 404)), with(to("/a", "cluster: web") + answer("/", 404)), "pass"},
 		{"unknown cluster", with(to("/a", "cluster: web")), with(to("/a", "cluster: web") + to("/b", "cluster: typo")), "review unknown-cluster"},
 		{"rename with a raised limit", with(rest), renamed("connect_timeout: 9s"), "pass"},
 		{"only cluster renamed", proxyWith(rest, web), proxyWith(to("/", "cluster: main"), cluster("main", "", group("", "1"))), "pass"},
-		{"rename with a new host", with(rest), proxyWith(to("/", "cluster: main"), cluster("main", "", group("", "1", "4")), next, secure), "review! shift 100%"},
+		{"rename with a new host", with(rest), proxyWith(to("/", "cluster: main"), cluster("main", "", group("", "1", "4")), next, secure), "fail shift 100%"},
 		{"rename with other hosts", with(rest), proxyWith(to("/", "cluster: main"), cluster("main", "", group("", "4")), next, secure), "fail shift 100%"},
-		{"rename with TLS", with(rest), renamed(withTLS), "review! shift+upstream-settings 100%"},
+		{"rename with TLS", with(rest), renamed(withTLS), "review shift+upstream-settings 100%"},
 		{"cluster in use removed", with(rest), proxyWith(rest, next, secure), "fail removed+failures 100%"},
 		{"expression widened", with(matching("/(a|b)/.*")), with(matching("/(a|b|c)/.*")), "pass"},
 		{"expression narrowed", with(matching("/(a|b|c)/.*")), with(matching("/(a|b)/.*")), "fail failures 100%"},

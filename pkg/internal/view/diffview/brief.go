@@ -91,14 +91,11 @@ func (b brief) verdictText() string {
 		return "PASS: " + b.whyItPasses() + idleCaveat(b.Subjects)
 	}
 
-	var harmful, blocking int
+	harmful := 0
 	open := slices.Concat(b.consequences.list, b.unjudged.list)
 	for _, e := range open {
 		if e.reasons[0].Level == result.Fail {
 			harmful++
-		}
-		if e.blocks() {
-			blocking++
 		}
 	}
 
@@ -123,10 +120,8 @@ func (b brief) verdictText() string {
 		text += ", and the comparison is incomplete (blocking)"
 	case b.Passed:
 		text += " (not blocking)"
-	case blocking == len(open):
-		text += " (blocking)"
 	default:
-		text += fmt.Sprintf(" (%d blocking)", blocking)
+		text += " (blocking)"
 	}
 
 	if b.UnreadFiles > 0 {
@@ -154,8 +149,7 @@ func (b brief) whyItPasses() string {
 		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.Share(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
 	case !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
 		return text + ", and no existing traffic moves"
-	case gate.MayLackLoads(b.Verdict):
-	case len(b.Unchecked) > 0 && b.MaxLoad == nil: // a load that nobody asked about would play down what was skipped
+	case len(b.Unchecked) > 0: // what was skipped may have a higher load
 	case load != nil && !load.Exceeds(1):
 		return text + ", and no endpoint gets more than its usual load"
 	case load != nil && b.MaxLoad != nil:

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -44,7 +42,8 @@ func (c *Comparer) CompareAssignments() (match.ClusterEffects, error) {
 // collectEffects says what the compared updates mean for the proxies that use them.
 func (c *Comparer) collectEffects() match.ClusterEffects {
 	effects := match.ClusterEffects{
-		Changed: map[*side.Proxy]bool{}, LacksFactors: map[match.ProxyCluster]bool{}, Running: map[match.ProxyCluster]*eds.Resource{},
+		Changed: map[*side.Proxy]bool{}, Regrouped: map[match.ProxyCluster]map[string]bool{},
+		Running: map[match.ProxyCluster]*eds.Resource{},
 	}
 	for _, u := range c.updates {
 		if !u.result.Same() {
@@ -53,7 +52,7 @@ func (c *Comparer) collectEffects() match.ClusterEffects {
 			}
 		}
 		for _, cluster := range u.judgedIn {
-			effects.LacksFactors[cluster] = !u.result.HasFactors
+			effects.Regrouped[cluster] = u.regrouped
 			if u.running != nil {
 				effects.Running[cluster] = u.running
 			}
@@ -90,6 +89,7 @@ func (c *Comparer) compareAssignment(u *update) (*result.Result, error) {
 	case u.Old != nil && r.MayAffectRequests():
 		u.proxies = match.ProxyPair{Old: c.Old.ProxyOf[u.OldUse.Deployment], New: c.New.ProxyOf[u.NewUse.Deployment]}
 		c.setOldSiblingsAside(u)
+		r.IsIdle = c.staysIdle(u)
 		c.checkChanges(r, u)
 		err = c.simulateUpdate(r, u)
 	}
@@ -115,6 +115,7 @@ func (c *Comparer) listChanges(u *update) (*result.Result, error) {
 		r.Changes = append(r.Changes, c.Located(change, side.Place{}, side.ClusterPlace(u.New)))
 	}
 	describeExistence(r, u.Pair)
+	c.reviewLostCDS(r, u)
 	return r, err
 }
 
@@ -195,18 +196,4 @@ func linkTwins(updates []*update) {
 			u.result.Cluster = cmp.Or(side.ClusterOf(u.New).GetName(), u.Old.ClusterName())
 		}
 	}
-}
-
-// FindLeftOut records the proxies that ask for a changed assignment, but were not linked with it.
-func (c *Comparer) FindLeftOut() error {
-	for _, u := range c.updates {
-		switch {
-		case u.result.Same():
-		case u.New == nil:
-			u.result.LeftOut = c.Old.LeftOut(u.Old)
-		case u.Old == nil || !proto.Equal(u.Old.Assignment, u.New.Assignment):
-			u.result.LeftOut = c.New.LeftOut(u.New)
-		}
-	}
-	return nil
 }

@@ -84,7 +84,7 @@ func checkAffinity(r *result.Result, p diff.Pair, before, after *deployment.Depl
 	if !measure.HashesItself(was) && !before.Usage(was.GetName()).Hashed {
 		reason.Message = result.TheSubject + " no longer keeps a session on one host, " +
 			"and the input does not show whether its routes have a hash_policy"
-		reason = reason.AsAdvice("no client depends on session affinity")
+		reason = reason.ForReview("no client depends on session affinity")
 	}
 	r.AddReason(reason)
 }

@@ -5,5 +5,5 @@
 //     the stages routes and files take.
 //   - [Comparer.CompareClusters] compares the clusters that have no assignment in the input.
 //   - [Comparer.CheckSubsets] runs after the routes were compared, and judges the requests to subsets that none of them has shown.
-//   - [Comparer.FindLeftOut] records the proxies that ask for a changed assignment, but were not checked.
+//   - [Comparer.FindLeftOut] records the proxies that ask for a changed assignment, but were not checked, and asks for a review.
 package clusters

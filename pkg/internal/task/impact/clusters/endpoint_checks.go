@@ -58,7 +58,7 @@ func labelsOf(r *eds.Resource) map[[2]string]bool {
 }
 
 // reviewUnmarked reports the hosts that lose the mark UNHEALTHY. The mark is often lost by accident, and its loss lowers the
-// load of all other hosts.
+// load of all other hosts. A host that is marked HEALTHY has been restored on purpose.
 func reviewUnmarked(r *result.Result, p diff.Pair) {
 	var addresses []string
 	var first diff.Change
@@ -67,7 +67,7 @@ func reviewUnmarked(r *result.Result, p diff.Pair) {
 			continue
 		}
 		was, now := hostload.HostAt(p.Old, change.OldPath).GetHealthStatus(), hostload.HostAt(p.New, change.NewPath).GetHealthStatus()
-		if was == corev3.HealthStatus_DRAINING || !hostload.IsDown(was.String()) || hostload.IsDown(now.String()) {
+		if was == corev3.HealthStatus_DRAINING || !hostload.IsDown(was.String()) || now != corev3.HealthStatus_UNKNOWN {
 			continue
 		}
 		if len(addresses) == 0 {
@@ -77,6 +77,6 @@ func reviewUnmarked(r *result.Result, p diff.Pair) {
 	}
 	if len(addresses) > 0 {
 		message := fmt.Sprintf("%s no longer marks %s as unhealthy", result.TheSubject, phrase.List(addresses, phrase.Few))
-		r.Advise(result.ReasonUnhealthyMark, first, message, "each of these hosts has recovered")
+		r.AskReview(result.ReasonUnhealthyMark, first, message, "each of these hosts has recovered; to show that, mark it HEALTHY")
 	}
 }

@@ -64,5 +64,5 @@ func reviewSubsetOrder(r *result.Result, u *update) {
 
 	message := "requests of " + result.TheSubject + " fail if a proxy gets this change before the routes that select its subsets"
 	reason := result.NewReason(result.ReasonFailures, r.Name, r.FirstComputedChange(), message)
-	r.AddReason(reason.AsAdvice("the labels and the routes arrive first, or the proxies restart").WithCheckShown())
+	r.AddReason(reason.ForReview("the labels and the routes arrive first, or the proxies restart").WithCheckShown())
 }

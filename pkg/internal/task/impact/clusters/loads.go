@@ -1,10 +1,12 @@
 package clusters
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
@@ -20,22 +22,21 @@ func (c *Comparer) judgeHosts(r *result.Result, u *update) error {
 	if err != nil {
 		return err
 	}
-	if u.subsets == subsetsUnknown || u.subsets == routesNearby { // the cluster's shares may be those of no real request
-		groups = slices.DeleteFunc(groups, func(g measure.HostGroup) bool { return g.Subset == "" })
+	if r.IsIdle {
+		r.AddNotes(diag.Notef("cluster-idle",
+			"no route gives it requests before or after the change, so its hosts have no load factors").About(r.Name))
+		return nil
 	}
 
-	if c.staysIdle(u) {
-		r.IsIdle = true
-		noteIdle(r, groups)
-		r.HasFactors = true // no move among the hosts needs one
-	} else {
-		if len(r.Changes) > 0 && c.skipsSubsets(u, groups) {
-			r.LoadGap = result.GapSubsets
-		}
-		r.HasFactors = measure.AddLoads(c.Comparison, r, groups)
+	early, err := u.earlyGroups(r)
+	if err != nil {
+		return err
 	}
+	reviewEarlyFailures(r, early, groups)
+	measure.AddLoads(c.Comparison, r, slices.Concat(groups, early))
+	c.recordSubsets(r, u, groups)
 
-	groups = slices.DeleteFunc(groups, func(g measure.HostGroup) bool { return g.IsLent })
+	groups = slices.DeleteFunc(groups, func(g measure.HostGroup) bool { return g.Origin != measure.BothSides })
 	reviewReplacements(r, groups)
 	name := side.ClusterOf(u.Routed.New).GetName()
 	for _, p := range proxiesUsing(c.New, u.NewUse, name) {
@@ -57,12 +58,14 @@ func (c *Comparer) judgeHosts(r *result.Result, u *update) error {
 	return err
 }
 
-// hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
-// select.
+// hostGroups returns the cluster, if requests reach it without metadata, and the subsets that requests may select.
 func (c *Comparer) hostGroups(r *result.Result, u *update) ([]measure.HostGroup, error) {
 	var groups []measure.HostGroup
 	for i := range r.Traffic {
 		g := measure.HostGroup{Traffic: &r.Traffic[i], Options: u.after}
+		if u.subsets == subsetsUnknown || u.subsets == routesNearby { // the cluster's shares may be those of no real request
+			g.Origin = measure.Labels
+		}
 		if len(g.Traffic.After.Clusters) > 0 {
 			aggregate := []simulate.Target{{Cluster: u.New.ClusterName(), Share: 1}}
 			g.Old = &measure.Dispatch{Side: c.Old, Proxy: u.OldUse.Deployment, Targets: aggregate}
@@ -71,16 +74,36 @@ func (c *Comparer) hostGroups(r *result.Result, u *update) ([]measure.HostGroup,
 		groups = append(groups, g)
 	}
 
-	subsets, err := c.subsetGroups(u)
+	subsets, err := c.subsetGroups(r, u)
 	return append(groups, subsets...), err
 }
 
-// skipsSubsets reports whether a cluster has subsets whose load the groups do not describe.
-func (c *Comparer) skipsSubsets(u *update, groups []measure.HostGroup) bool {
-	if u.routes == nil || len(u.before.MetadataMatch) > 0 {
-		return false
+// recordSubsets keeps the traffic of the subsets that no compared route shows, and tells the routes which subsets are regrouped.
+func (c *Comparer) recordSubsets(r *result.Result, u *update, groups []measure.HostGroup) {
+	if !u.selectsSubsets() {
+		return
 	}
-	return len(groups) == 0 || !c.ComparesAll() || !u.routes.now.HasAllRoutes()
+	if !u.showsPolicy() && !keepsCapacity(r, u.Sent) {
+		r.LoadGap = cmp.Or(r.LoadGap, result.GapLabels)
+	}
+
+	comparesRoutes := c.ComparesAll() && !isOverlay(c.New, u.NewUse)
+	filterChooses := slices.ContainsFunc(u.routes.now.Routes, route.Selection.FilterMayChooseSubset)
+	u.regrouped = map[string]bool{}
+	for _, g := range groups {
+		if g.Subset == "" {
+			continue
+		}
+		u.regrouped[g.Subset] = result.ChangesFallback(g.Traffic)
+
+		isUnshown := !comparesRoutes || g.Origin == measure.LentRoutes || g.Traffic.KeysMoved != nil
+		if g.Origin == measure.Labels { // it may get no requests at all, so only its load and its loss count
+			isUnshown = filterChooses && u.regrouped[g.Subset]
+		}
+		if isUnshown && u.subsets != routesNearby { // with such routes, every change has a review already
+			r.Subsets = append(r.Subsets, result.SubsetTraffic{Name: g.Subset, Traffic: g.Traffic})
+		}
+	}
 }
 
 // staysIdle reports whether the hosts of an update get no requests in either version. The new version alone is not enough,
@@ -109,13 +132,4 @@ func (c *Comparer) readsOutsidePaths() bool {
 		}
 	}
 	return false
-}
-
-// noteIdle says why hosts whose shares change have no load factors.
-func noteIdle(r *result.Result, groups []measure.HostGroup) {
-	if slices.ContainsFunc(groups, func(g measure.HostGroup) bool { return slices.ContainsFunc(g.Traffic.Modes(), measure.ChangesShares) }) {
-		r.LoadGap = result.GapIdle
-		r.AddNotes(diag.Notef("cluster-idle",
-			"no route gives it requests before or after the change, so its hosts have no load factors").About(r.Name))
-	}
 }

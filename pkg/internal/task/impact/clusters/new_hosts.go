@@ -16,7 +16,8 @@ func (c *Comparer) reviewHosts(r *result.Result, u *update) {
 	allPortsChange := slices.ContainsFunc(r.Reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonPort })
 	for _, doubt := range hostload.ReviewHosts(u.Sent, r.Changes, u.after) {
 		isAboutEnvoy := doubt.Kind == hostload.LostSessions || doubt.Kind == hostload.NotReady
-		if isAboutEnvoy && !match.IncludesEnvoy(u.Clients()) {
+		needsRequests := doubt.Kind == hostload.LostSessions || doubt.Kind == hostload.NoStandby
+		if isAboutEnvoy && !match.IncludesEnvoy(u.Clients()) || needsRequests && r.IsIdle {
 			continue
 		}
 		reason := reasonForDoubt(r, doubt)
@@ -27,21 +28,21 @@ func (c *Comparer) reviewHosts(r *result.Result, u *update) {
 }
 
 func reasonForDoubt(r *result.Result, d hostload.Doubt) result.Reason {
-	advice := func(kind string) result.Reason {
-		return result.NewReason(kind, r.Name, d.Change, d.Describe(result.TheSubject)).AsAdvice(d.Check())
+	review := func(kind string) result.Reason {
+		return result.NewReason(kind, r.Name, d.Change, d.Describe(result.TheSubject)).ForReview(d.Check())
 	}
 
 	switch d.Kind {
 	case hostload.NoStandby:
-		return advice(result.ReasonStandby)
+		return review(result.ReasonStandby)
 	case hostload.NotReady:
-		return advice(result.ReasonNotReady)
+		return review(result.ReasonNotReady)
 	case hostload.LostSessions:
-		return advice(result.ReasonSessions).CausedBy(r.HostsEdit())
+		return review(result.ReasonSessions).CausedBy(r.HostsEdit())
 	case hostload.NewDNSName:
-		return advice(result.ReasonDNSName).CausedBy(r.HostsEdit())
+		return review(result.ReasonDNSName).CausedBy(r.HostsEdit())
 	default:
-		return advice(result.ReasonNewHost).CausedBy(r.HostsEdit())
+		return review(result.ReasonNewHost).CausedBy(r.HostsEdit())
 	}
 }
 
@@ -54,7 +55,7 @@ func (c *Comparer) reviewTakenHosts(r *result.Result, p diff.Pair) {
 		}
 		if owner := c.otherOwner(change.Address, p); owner != "" {
 			message := fmt.Sprintf("%s gets the host %s, which belonged to %s", result.TheSubject, change.Address, owner)
-			r.AddReason(result.NewReason(result.ReasonTakenHost, r.Name, change, message).AsAdvice(check).CausedBy(r.HostsEdit()))
+			r.AddReason(result.NewReason(result.ReasonTakenHost, r.Name, change, message).ForReview(check).CausedBy(r.HostsEdit()))
 			return
 		}
 	}
@@ -90,7 +91,7 @@ func reviewReplacements(r *result.Result, groups []measure.HostGroup) {
 	for _, g := range groups {
 		if found := hostload.UnderusedReplacement(g.Traffic.Before, g.Traffic.After, inSubset); found != nil {
 			message := "in " + result.DescribeSubset(result.TheSubject, g.Subset) + ", " + found.Describe()
-			r.Advise(result.ReasonReplacement, r.ChangeOfHost(found.New.Address), message,
+			r.AskReview(result.ReasonReplacement, r.ChangeOfHost(found.New.Address), message,
 				"the new hosts have the weights and labels of the old ones")
 			return
 		}

@@ -97,7 +97,7 @@ func (c *Comparer) reviewOpenConnections(r *result.Result, at diff.Change, remov
 		if p.Old.IsFromLDS(ch) && routesInline(ch, name) {
 			message := fmt.Sprintf("open connections of listener %s keep their route to %s, and get 503 once that cluster is gone",
 				ch.ListenerName(), name)
-			reason := result.NewReason(result.ReasonOpenConnections, r.Name, at, message).AsAdvice("the proxies restart for this change")
+			reason := result.NewReason(result.ReasonOpenConnections, r.Name, at, message).ForReview("the proxies restart for this change")
 			reason.Display.Advice = "add any new cluster first, then switch the routes, and remove " + name + " in a later change"
 			r.AddReason(reason)
 			return

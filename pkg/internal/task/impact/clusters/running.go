@@ -41,7 +41,7 @@ func reviewUpdate(r *result.Result, u *hostload.Update) {
 		if len(findings) > 1 {
 			message += fmt.Sprintf(" (and %d more)", len(findings)-1)
 		}
-		r.Advise(review.kind, changeAt(r, findings[0].Path), message, review.check)
+		r.AskReview(review.kind, changeAt(r, findings[0].Path), message, review.check)
 	}
 }
 
@@ -58,14 +58,14 @@ func reviewLeftovers(r *result.Result, u *hostload.Update) {
 		advice := "mark it DRAINING in this change and remove it in the next, or set ignore_health_on_host_removal"
 		reason := result.NewReason(result.ReasonHostKept, r.Name, r.ChangeOfHost(u.Kept[0]), message)
 		reason.Display.Advice = advice
-		r.AddReason(reason.AsAdvice("no removed host is stopped while it serves: " + advice))
+		r.AddReason(reason.ForReview("no removed host is stopped while it serves: " + advice))
 	}
 
 	if len(u.Doubled) > 0 {
 		message := fmt.Sprintf("a running Envoy keeps a second copy of %s in %s, which ignores a drain while it passes its health checks",
 			phrase.List(u.Doubled, phrase.Few), result.TheSubject)
 		reason := result.NewReason(result.ReasonHostKept, r.Name, r.ChangeOfHost(u.Doubled[0]), message)
-		r.AddReason(reason.AsAdvice("Envoy restarts after this change, or set ignore_health_on_host_removal").WithCheckShown())
+		r.AddReason(reason.ForReview("Envoy restarts after this change, or set ignore_health_on_host_removal").WithCheckShown())
 	}
 }
 
@@ -94,7 +94,7 @@ func (c *Comparer) reviewWarmUp(r *result.Result, u *hostload.Update, groups []m
 			hostsKnown := !measure.HasAssumedPods(c.Comparison, t.Before) && !measure.HasAssumedPods(c.Comparison, state.Traffic)
 			if harm := state.Harm(hostsKnown); harm != "" {
 				at := r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Added }))]
-				r.Advise(result.ReasonWarmUp, at, where+harm,
+				r.AskReview(result.ReasonWarmUp, at, where+harm,
 					"the cluster can bear that; otherwise add the new hosts first, and take the old ones out in a later change")
 				return nil
 			}

@@ -11,25 +11,28 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// subsetGroups returns a group for each subset that the routes of both sides select. Where it makes no difference, their traffic
-// lists only their own hosts.
-func (c *Comparer) subsetGroups(u *update) ([]measure.HostGroup, error) {
+// subsetGroups returns a group for each subset that the routes of both sides select, and for each other one that requests may
+// select. Where it makes no difference, their traffic lists only their own hosts.
+func (c *Comparer) subsetGroups(r *result.Result, u *update) ([]measure.HostGroup, error) {
+	if !u.selectsSubsets() || !u.Routed.Old.HasSubsets() || !u.showsPolicy() {
+		return nil, nil
+	}
+
 	var labels *labelindex.Cache
 	if u.isApplied {
 		labels = c.LabelsIfSeparable()
 	}
 
-	var groups []measure.HostGroup
-	subsets := u.lastingSubsets()
-	for _, name := range slices.Sorted(maps.Keys(subsets)) {
-		g := measure.HostGroup{Subset: name, Options: withMatch(*u.after, subsets[name]), IsLent: u.routes.areLent}
-		if err := simulateGroup(&g, u, labels); err != nil {
+	groups := u.plannedGroups()
+	countsKeys := !r.Unhashed && !r.ChangesOnlyMembers()
+	for i := range groups {
+		if err := simulateGroup(&groups[i], u, labels, countsKeys); err != nil {
 			return nil, err
 		}
-		groups = append(groups, g)
 	}
 	if labels == nil || len(groups) == 0 {
 		return groups, nil
@@ -41,7 +44,7 @@ func (c *Comparer) subsetGroups(u *update) ([]measure.HostGroup, error) {
 		before, after := g.Traffic.Before, g.Traffic.After
 		mayBeReplaced := hasIdleSuccessor && hostload.LosesHost(before, after)
 		if mayBeReplaced || measure.OmitsHost(before, after, was, labels) || measure.OmitsHost(after, before, now, labels) {
-			if err := simulateGroup(&groups[i], u, nil); err != nil {
+			if err := simulateGroup(&groups[i], u, nil, countsKeys); err != nil {
 				return nil, err
 			}
 		}
@@ -49,13 +52,51 @@ func (c *Comparer) subsetGroups(u *update) ([]measure.HostGroup, error) {
 	return groups, nil
 }
 
+// plannedGroups returns the groups of subsetGroups without their traffic.
+func (u *update) plannedGroups() (groups []measure.HostGroup) {
+	add := func(subsets hostload.Subsets, origin measure.GroupOrigin) {
+		delete(subsets, "")
+		for _, name := range slices.Sorted(maps.Keys(subsets)) {
+			groups = append(groups, measure.HostGroup{Subset: name, Options: withMatch(*u.after, subsets[name]), Origin: origin})
+		}
+	}
+
+	before, lasting := subsetsIn(u.routes.was), subsetsIn(u.routes.now)
+	maps.DeleteFunc(lasting, func(name string, _ map[string]any) bool { return before[name] == nil })
+	if u.routes.areLent {
+		add(lasting, measure.LentRoutes)
+	} else {
+		add(lasting, measure.BothSides)
+	}
+
+	if u.mayHaveOtherRequests() {
+		labelled := u.labelledSubsets(u.Routed.Old)
+		maps.DeleteFunc(labelled, func(name string, _ map[string]any) bool { return lasting[name] != nil })
+		add(labelled, measure.Labels)
+	}
+	return groups
+}
+
+func trafficOf(client diag.Client, was, now *simulate.Result) *diff.Traffic {
+	between := func(before, after float64) diff.Shift {
+		return diff.Shift{Before: before, After: after, Delta: after - before}
+	}
+	return &diff.Traffic{
+		Client: client.String(), NewVerdict: now.Verdict, Before: was, After: now,
+		Dropped: between(was.Dropped, now.Dropped), Unavailable: between(was.Unavailable, now.Unavailable),
+	}
+}
+
 // simulateGroup sets the traffic of a subset. labels may be nil.
-func simulateGroup(g *measure.HostGroup, u *update, labels *labelindex.Cache) error {
+func simulateGroup(g *measure.HostGroup, u *update, labels *labelindex.Cache, countsKeys bool) error {
 	was, now, err := u.simulateSubset(u.Routed, g.Options.MetadataMatch, labels)
 	if err != nil {
 		return err
 	}
-	g.Traffic = &diff.Traffic{Client: diag.Envoy.String(), NewVerdict: now.Verdict, Before: was, After: now}
+	g.Traffic = trafficOf(diag.Envoy, was, now)
+	if countsKeys && was.HasPick() && now.HasPick() {
+		g.Traffic.KeysMoved = new(was.KeysMoved(now))
+	}
 	return nil
 }
 
@@ -91,7 +132,7 @@ func servingInSubsets(groups []measure.HostGroup) map[string]bool {
 	serving := map[string]bool{}
 	for _, g := range groups {
 		for _, e := range g.Traffic.After.Endpoints {
-			if g.Subset != "" && e.Share > 0 {
+			if g.Subset != "" && g.Origin != measure.Labels && e.Share > 0 {
 				serving[e.Address] = true
 			}
 		}

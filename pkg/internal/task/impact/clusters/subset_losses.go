@@ -26,14 +26,13 @@ import (
 // shares are only those of requests without metadata. It must run after the routes were compared.
 func (c *Comparer) CheckSubsets() error {
 	for _, u := range c.updates {
-		if u.routes == nil || !u.isApplied {
-			continue
-		}
-		if len(u.after.MetadataMatch) > 0 { // the user has said which requests to judge
+		if !u.selectsSubsets() || !u.isApplied || u.result.IsIdle {
 			continue
 		}
 
-		u.result.FilterChooses = u.Routed.New.HasSubsets() && slices.ContainsFunc(u.routes.now.Routes, route.Selection.FilterMayChooseSubset)
+		if c.AssignmentsOnly {
+			u.dropShownSubsets(c.ComparedFlows)
+		}
 
 		var err error
 		u.result.SubsetHarm, err = c.worstSubsetHarm(u)
@@ -44,11 +43,17 @@ func (c *Comparer) CheckSubsets() error {
 	return nil
 }
 
+// dropShownSubsets leaves the shift of a subset to an edited route that selects it.
+func (u *update) dropShownSubsets(compared map[route.FlowID]bool) {
+	isUncompared := func(s route.Selection) bool { return !compared[s.ID()] }
+	shown := subsetsIn(route.Selections{Routes: slices.DeleteFunc(slices.Clone(u.routes.now.Routes), isUncompared)})
+	u.result.Subsets = slices.DeleteFunc(u.result.Subsets, func(s result.SubsetTraffic) bool { return shown[s.Name] != nil })
+}
+
 // worstSubsetHarm returns the first harm of the most serious kind, or nil.
 func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 	routes := u.routes.now
-	hasUnreadUser := routes.HasUnreadProxy()
-	if routes.IsIdle() && !hasUnreadUser {
+	if routes.IsIdle() && !routes.HasUnreadProxy() {
 		return nil, nil
 	}
 
@@ -72,7 +77,7 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 
 	knowsSelections := u.routes.showAllRequests() && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
 	skipsRoutes := !c.ComparesAll() && !knowsSelections
-	if skipsRoutes || hasUnreadUser {
+	if skipsRoutes || u.mayHaveOtherRequests() {
 		emptied, err := u.emptiedSubsetHarms()
 		if err != nil {
 			return nil, err
@@ -86,9 +91,7 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 	return new(slices.MinFunc(harms, bySeriousness)), nil
 }
 
-func bySeriousness(a, b result.SubsetHarm) int {
-	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(b.Moved, a.Moved))
-}
+func bySeriousness(a, b result.SubsetHarm) int { return cmp.Compare(a.Kind, b.Kind) }
 
 // routeHarms judges the requests of the routes and mirrors that were not compared. It stops at the first that certainly fail.
 func (u *update) routeHarms(compared map[route.FlowID]bool, labels *labelindex.Cache) (harms []result.SubsetHarm, _ error) {
@@ -150,56 +153,14 @@ func simulateArrival(a route.Arrival, r *eds.Resource, routes route.Selections, 
 
 // harmTo compares the results for the requests of one route.
 func (u *update) harmTo(s route.Selection, before, after *simulate.Result) (_ result.SubsetHarm, found bool) {
-	if failures := hostload.CompareFailures(before, after); failures.Rise() {
-		if s.FilterMayChooseSubset() && measure.OnlyLacksHosts(before, after) && measure.LacksOnlySubset(u.New) {
-			return result.SubsetHarm{Kind: result.RouteMayFail, Failures: failures}, true
-		}
-		return result.SubsetHarm{Kind: result.RouteFails, Failures: failures}, true
+	failures := hostload.CompareFailures(before, after)
+	if s.FilterMayChooseSubset() && measure.OnlyLacksHosts(before, after) && measure.LacksOnlySubset(u.New) {
+		return result.SubsetHarm{Kind: result.RouteMayFail, Failures: failures}, true
 	}
-
-	reviewsEveryChange := u.subsets == routesNearby
-	recovers := after.Unavailable < before.Unavailable-result.Negligible
-	if !u.routes.areLent || reviewsEveryChange || recovers {
-		return result.SubsetHarm{}, false
-	}
-	return changedFallback(s.Subsets, before.Subset, after.Subset)
-}
-
-// changedFallback finds the selected subsets whose own hosts serve their requests in only one of the versions.
-func changedFallback(selected []route.Subset, before, after *simulate.Subset) (harm result.SubsetHarm, found bool) {
-	was, now := subsetParts(before), subsetParts(after)
-	if len(was) != len(selected) || len(now) != len(selected) {
-		return harm, false
-	}
-
-	for i, subset := range selected {
-		if measure.SubsetKeysUsed(was[i]) == measure.SubsetKeysUsed(now[i]) {
-			continue
-		}
-
-		harm.Kind = result.StartsFallingBack
-		if measure.SubsetKeysUsed(now[i]) > measure.SubsetKeysUsed(was[i]) {
-			harm.Kind = result.StopsFallingBack
-		}
-		harm.Subset = route.SubsetName(subset.Match)
-		harm.Moved += subset.Share
-	}
-	return harm, harm.Moved > 0
-}
-
-func subsetParts(s *simulate.Subset) []simulate.Subset {
-	switch {
-	case s == nil:
-		return nil
-	case len(s.Parts) > 0:
-		return s.Parts
-	}
-	return []simulate.Subset{*s}
+	return result.SubsetHarm{Kind: result.RouteFails, Failures: failures}, failures.Rise()
 }
 
 // poolHarms finds what requests lose whichever subset they select: all hosts, or a larger share to drops.
-// An idle cluster may have callers that the routes do not show, so losing all its hosts fails if it has no subsets, or a fallback
-// that serves requests without labels. It passes if each of its routes has a weight of 0 and selects a subset.
 func (u *update) poolHarms() ([]result.SubsetHarm, error) {
 	before, after, err := u.simulateSubset(diff.Pair{Old: asOnePool(u.Routed.Old), New: asOnePool(u.Routed.New)}, nil, nil)
 	if err != nil {
@@ -242,12 +203,7 @@ func (u *update) emptiedSubsetHarms() ([]result.SubsetHarm, error) {
 	if !u.showsPolicy() {
 		return nil, nil
 	}
-	inService := func(r *eds.Resource) hostload.Subsets {
-		isDown := func(h hostload.Host) bool { return hostload.IsDown(h.GetHealthStatus().String()) }
-		return hostload.LabelledSubsets(side.ClusterOf(r), slices.DeleteFunc(hostload.HostsOf(r), isDown), u.after.EnvoyVersion)
-	}
-
-	was, now := inService(u.Routed.Old), inService(u.Routed.New)
+	was, now := u.labelledSubsets(u.Routed.Old), u.labelledSubsets(u.Routed.New)
 	for _, name := range slices.Sorted(maps.Keys(was)) {
 		if _, remains := now[name]; remains {
 			continue

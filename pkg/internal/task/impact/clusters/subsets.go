@@ -1,11 +1,11 @@
 package clusters
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -93,19 +93,17 @@ func (c *Comparer) subsetUseOf(u *update) subsetUse {
 	return allRoutes
 }
 
-// lastingSubsets returns the metadata with which the routes of both sides send requests.
-func (u *update) lastingSubsets() hostload.Subsets {
-	if u.subsets == noSubsets || u.subsets == subsetsUnknown || !u.Routed.New.HasSubsets() {
-		return nil
-	}
-	if u.routes.areLent && !u.showsPolicy() {
-		return nil
-	}
+// selectsSubsets reports whether routes or filters decide which hosts get Envoy's requests, and not --metadata-match.
+func (u *update) selectsSubsets() bool { return u.routes != nil && len(u.after.MetadataMatch) == 0 }
 
-	before := subsetsIn(u.routes.was)
-	subsets := subsetsIn(u.routes.now)
-	maps.DeleteFunc(subsets, func(name string, _ map[string]any) bool { return name == "" || before[name] == nil })
-	return subsets
+// mayHaveOtherRequests reports whether a filter, or a route that the input lacks, may select any subset.
+func (u *update) mayHaveOtherRequests() bool {
+	return !u.routes.showAllRequests() || u.routes.now.HasUnreadProxy()
+}
+
+// labelledSubsets returns the subsets that have a host in service.
+func (u *update) labelledSubsets(r *eds.Resource) hostload.Subsets {
+	return hostload.LabelledSubsets(side.ClusterOf(r), hostsInService(r), u.after.EnvoyVersion)
 }
 
 func subsetsIn(selections route.Selections) hostload.Subsets {

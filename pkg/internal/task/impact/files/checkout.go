@@ -75,7 +75,7 @@ func (c *Comparer) reviewCheckout(reported map[string]bool) (others []string) {
 			continue
 		case len(needs) == 0:
 			others = append(others, name)
-		case c.Checkout.Gated && !c.Checkout.KeepTemplates:
+		case c.Checkout.Gated:
 			reported[name] = true
 		}
 		c.needsRendering[name] = len(needs) > 0
@@ -148,7 +148,7 @@ func (c *Comparer) reportUnrendered(u *unrendered) {
 		return
 	}
 	u.first.Text = "not rendered: " + phrase.List(u.files, phrase.Few)
-	r := u.first.Advisory(u.Path, message, "it renders what you intend, or compare that with "+how, "to compare it, add "+how)
+	r := u.first.ReviewWith(u.Path, message, "it renders what you intend, or compare that with "+how, "to compare it, add "+how)
 	r.NewFile = u.first.File
 	c.Add(r)
 }

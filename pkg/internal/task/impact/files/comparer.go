@@ -4,17 +4,22 @@ import (
 	"errors"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
 
 // Comparer has the step that accounts for each changed file.
 type Comparer struct {
 	*match.Comparison
 	effects match.ClusterEffects
+	// oldRoots has the root that each file belonged to on the old side, by its new name.
+	oldRoots func() map[string]*workspace.File
 
 	// These are set if there is a Checkout.
 	advisors       [2]*rendering.Advisor
@@ -24,7 +29,18 @@ type Comparer struct {
 
 // New returns the step for a comparison.
 func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
-	return &Comparer{Comparison: c, effects: effects}
+	oldRoots := sync.OnceValue(func() map[string]*workspace.File {
+		roots := map[string]*workspace.File{}
+		for _, root := range c.Old.Roots() {
+			for _, name := range result.FileNames(root) {
+				if side.IsConfiguration(root) {
+					roots[c.SamePath(name)] = root
+				}
+			}
+		}
+		return roots
+	})
+	return &Comparer{Comparison: c, effects: effects, oldRoots: oldRoots}
 }
 
 // Compare finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.

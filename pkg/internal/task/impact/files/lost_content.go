@@ -50,8 +50,7 @@ func (c *Comparer) judgeLostContent(was, now *side.FileContent) error {
 	f := changedFile{now.Name, before, after}
 	switch {
 	case !f.differs(), failsAsRejected(&c.Report, now.Name):
-	case listsNoResources(after), hasPlaceholders(after):
-	case isCommentedOut(f) && !now.IsReferenced():
+	case listsNoResources(after), hasPlaceholders(after) && !hasOnlyComments(after):
 	case keepsOtherContent(f, c.Old.Mounts[was.Name]):
 	default:
 		c.failLostContent(was.Name, f)
@@ -71,6 +70,8 @@ func (c *Comparer) failLostContent(oldName string, f changedFile) {
 	text := "no longer holds configuration that can be loaded"
 	if len(bytes.TrimSpace(f.after)) == 0 {
 		text = "is now empty"
+	} else if hasOnlyComments(f.after) {
+		text = "now has only comments"
 	}
 	change := diff.Change{Kind: result.KindFile, Field: result.ReasonRemoved, Text: "the file " + text, Effect: diff.Computed, File: f.name, Line: 1}
 	r := result.New(f.name, oldName, f.name, change)
@@ -109,7 +110,7 @@ func (c *Comparer) reviewEmptyBase() error {
 	const text = "has no Envoy configuration, so everything counts as new"
 	u := result.Uncompared{Field: result.ReasonNotCompared, Text: text, File: f.Name, InOld: true}
 	advice := "for a new deployment, compare with " + os.DevNull
-	c.Add(u.Advisory(f.Name, "the old side, "+f.Name+", "+u.Text, "it was fetched or generated correctly", advice))
+	c.Add(u.ReviewWith(f.Name, "the old side, "+f.Name+", "+u.Text, "it was fetched or generated correctly", advice))
 	return nil
 }
 
@@ -137,9 +138,9 @@ var (
 	markupStart  = regexp.MustCompile(`^\s*<[!?a-zA-Z]`)
 )
 
-// isCommentedOut reports whether only comments remain, and not merely because the file was cut off after its header.
-func isCommentedOut(f changedFile) bool {
-	return onlyComments.Match(f.after) && !bytes.HasPrefix(f.before, bytes.TrimSpace(f.after))
+// hasOnlyComments is false for the directives of ytt, which look like comments.
+func hasOnlyComments(text []byte) bool {
+	return onlyComments.Match(text) && !bytes.Contains(text, []byte("#@"))
 }
 
 // hasPlaceholders is false for an error page, whose scripts can resemble a template.

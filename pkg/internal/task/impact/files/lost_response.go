@@ -28,7 +28,7 @@ func (c *Comparer) reviewLostResponses() {
 		reported[file] = true
 		const text = "no longer has its assignment in a discovery response, so Envoy would load no hosts from it"
 		change := result.Uncompared{Field: result.ReasonLostResponse, Text: text, File: file, Line: u.New.Start().Line}
-		c.Add(change.Advisory(file, file+" "+text, "no Envoy loads it as an EDS file", ""))
+		c.Add(change.ReviewWith(file, file+" "+text, "no Envoy loads it as an EDS file", ""))
 	}
 }
 

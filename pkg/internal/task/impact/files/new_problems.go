@@ -38,7 +38,7 @@ func (c *Comparer) checkNewVersion(p result.FilePair) {
 			r.Changes = append(r.Changes, change)
 			reason := result.NewReason(result.ReasonMissingFile, r.Name, change, f.Message)
 			if before, after := watched(); seemsGenerated(f.Text, before, after) {
-				reason = reason.AsAdvice("it is generated like the other files of its directory, before Envoy needs it").WithCheckShown()
+				reason = reason.ForReview("it is generated like the other files of its directory, before Envoy needs it").WithCheckShown()
 			}
 			r.AddReason(reason)
 		case !isMissingFile && len(errors) == 0:
@@ -70,5 +70,5 @@ func (c *Comparer) reviewUnlinked(use match.PathUse, finding diag.Finding) {
 	}
 
 	u := result.Uncompared{Field: result.ReasonMount, Text: text, File: finding.File, Line: finding.Span.Start.Line}
-	c.Add(u.Advisory(finding.File, text, check, ""))
+	c.Add(u.ReviewWith(finding.File, text, check, ""))
 }

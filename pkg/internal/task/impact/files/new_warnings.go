@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -86,8 +87,11 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 	if len(now) == 0 {
 		return warnings
 	}
-	if p.Old != nil {
-		was = slices.DeleteFunc(c.Old.Workspace.Findings(p.Old), func(f diag.Finding) bool { return coversFewer(p, &f) })
+	for _, old := range c.formerRoots(p) {
+		was = append(was, slices.DeleteFunc(c.Old.Workspace.Findings(old), func(f diag.Finding) bool {
+			isElsewhere := old != p.Old && !slices.Contains(result.FileNames(p.New), c.SamePath(f.File))
+			return isElsewhere || coversFewer(result.FilePair{Old: old, New: p.New}, &f)
+		})...)
 	}
 	for _, f := range introduced(c.Old.Side, c.New.Side, was, now) {
 		// istiod repeats the clusters of the proxy's own bootstrap in the resources of each new Service.
@@ -98,6 +102,16 @@ func (c *Comparer) newWarnings(p result.FilePair) (warnings []result.Warning) {
 		warnings = append(warnings, result.Warning{Finding: f, About: resourceOf(p.New, &f), Harmful: isHarmful})
 	}
 	return warnings
+}
+
+// formerRoots returns the old version of a file, and the roots that had its parts. An EDS file becomes a root of its own when its
+// cluster is removed, and ceases to be one when it gets a cluster.
+func (c *Comparer) formerRoots(p result.FilePair) []*workspace.File {
+	roots := []*workspace.File{p.Old}
+	for _, name := range result.FileNames(p.New) {
+		roots = append(roots, c.oldRoots()[name])
+	}
+	return slices.DeleteFunc(grouping.Distinct(roots), func(f *workspace.File) bool { return f == nil })
 }
 
 // harmsGRPC reports the errors for which no rejection stands: gRPC has no verdict on a text that cannot be parsed, and grpc-go
@@ -131,6 +145,10 @@ func countUnweighted(r *eds.Resource) (count int) {
 // user can act on is a missing cluster in a listener, which an EnvoyFilter can name.
 func (c *Comparer) needsReason(f *diag.Finding, about *eds.Resource) bool {
 	if f.Rule == "destination-without-hosts" && f.Path.String() == "endpoints" { // package clusters judges an emptied subset
+		return false
+	}
+	isIdleCluster := func(r *result.Result) bool { return r.IsIdle && isAbout(r, about) }
+	if result.IsLossRule(f.Rule) && slices.ContainsFunc(c.Report.Results, isIdleCluster) {
 		return false
 	}
 	if f.MissingCluster == "" || about != nil {

@@ -40,6 +40,11 @@ type slot struct {
 
 func (s slot) isWeight() bool { return strings.HasSuffix(strings.ToLower(s.Key), "weight") }
 
+// isFigure reports whether the shares are computed from the number in a slot: a weight, a drop rate or a fraction.
+func (s slot) isFigure() bool {
+	return s.reach != reachesNothing && (s.isWeight() || slices.Contains([]string{"numerator", "denominator"}, s.Key))
+}
+
 // reach says which computed effects a value has a part in.
 type reach int
 
@@ -156,7 +161,11 @@ func (t *template) dependencies(r *result.Result) (slots []slot) {
 }
 
 func (t *template) dependsOn(r *result.Result, c *diff.Change, s slot) bool {
-	isHere := c.File == t.name && c.InOld == t.isOld
+	file, line := c.File, c.Line
+	if t.isOld {
+		file, line = c.OldFile, c.OldLine
+	}
+	isHere := file == t.name && (t.isOld || !c.InOld)
 	mayNameCluster := s.reach == reachesClusters && !s.isWeight() && !t.isOld
 	switch {
 	case c.Kind == result.KindFile:
@@ -171,7 +180,7 @@ func (t *template) dependsOn(r *result.Result, c *diff.Change, s slot) bool {
 		return false
 	}
 
-	in, _ := t.elementAt(c.Line)
+	in, _ := t.elementAt(line)
 	switch s.reach {
 	case reachesElement, reachesClusters:
 		return in == s.in

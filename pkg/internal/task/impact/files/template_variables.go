@@ -44,7 +44,7 @@ func (c *Comparer) reviewVariables(files []changedFile) (others []changedFile) {
 		if c.Checkout != nil && strings.Contains(path.Base(f.name), ".env") {
 			advice = "to compare it, add --env-file " + cmdline.Quote(f.name)
 		}
-		c.Add(u.Advisory(f.name, f.name+" "+text, "the template is correct with the new value", advice))
+		c.Add(u.ReviewWith(f.name, f.name+" "+text, "the template is correct with the new value", advice))
 	}
 	return others
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
@@ -46,7 +46,8 @@ func (c *Comparer) reviewTemplate(was, now *template) {
 			r.Doubt = cmp.Or(r.Doubt, "this is harmless with the real value of "+s.Text)
 			involved = append(involved, s.Text)
 		}
-		if slices.ContainsFunc(slots, slot.isWeight) && onlyMovesTraffic(r) {
+		hideDirections(r, slices.Concat(was.slots, now.slots))
+		if slices.ContainsFunc(slots, slot.isFigure) && !r.IsRejected() {
 			dropShares(r)
 			listsChanges = false
 		}
@@ -71,18 +72,36 @@ func (c *Comparer) reviewTemplate(was, now *template) {
 	c.Add(u.Review(u.File, was.name, now.name))
 }
 
-// onlyMovesTraffic reports whether each client accepts the new version, and no more requests fail.
-func onlyMovesTraffic(r *result.Result) bool {
-	return !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool {
-		return !result.IsAccepted(&t) || hostload.CompareFailures(t.Before, t.After).Rise()
-	})
+// hideDirections removes the claim that a timeout rises or falls if one of its values is a sample.
+func hideDirections(r *result.Result, slots []slot) {
+	for i, c := range r.Changes {
+		isSample := func(s slot) bool {
+			shown, _ := s.AsDuration()
+			return shown != "" && (shown == c.Old || shown == c.New)
+		}
+		if c.Limit != "" && slices.ContainsFunc(slots, isSample) {
+			r.Changes[i].Limit = ""
+		}
+	}
 }
 
-// dropShares removes the figures that were computed from a sample weight, which a reviewer would take for real ones.
+// dropShares removes the figures that were computed from a sample, which a reviewer would take for real ones. That more requests
+// may fail is still worth saying.
 func dropShares(r *result.Result) {
-	r.Traffic, r.Settled, r.BusyLoad = []diff.Traffic{}, nil, nil
-	r.Reasons = slices.DeleteFunc(r.Reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonLoad })
-	r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Route && r.Settings[c.Field].Splits() })
+	r.Reasons = slices.DeleteFunc(r.Reasons, func(reason result.Reason) bool {
+		return reason.Kind == result.ReasonLoad || reason.Kind == result.ReasonWarmUp || reason.Kind == result.ReasonReplacement
+	})
+	findsNoHost := func(t diff.Traffic) bool { return t.Unavailable.Delta > result.Negligible }
+	if slices.ContainsFunc(r.Traffic, findsNoHost) {
+		r.AskReview(result.ReasonFailures, r.FirstComputedChange(), "more requests of "+result.TheSubject+" may find no endpoint", r.Doubt)
+	}
+
+	r.Traffic, r.Settled, r.AsAccepted, r.Subsets = []diff.Traffic{}, nil, nil, nil
+	r.BusyLoad, r.Estimate, r.LoadGap = nil, nil, ""
+	r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool {
+		isRate := slices.Contains([]string{"drop_overloads", "aborted", route.FractionSetting}, c.Field)
+		return isRate || c.Kind == diff.Route && r.Settings[c.Field].Splits()
+	})
 }
 
 // checkTemplateSyntax fails the gate for a template that parsed with samples, and no longer does.

@@ -116,6 +116,8 @@ func unevaluatedParts(s side.Side, f *workspace.File) ([]*textPart, []*meshObjec
 	t := &textPart{file: f.Name, data: data}
 	mayHaveResources := !side.IsConfiguration(f) && f.SkipReason != eds.SkippedReport
 	switch {
+	case hasOnlyComments(data):
+		return nil, nil, nil
 	case f.Unevaluated() && f.Rendering != nil:
 		return renderedTemplate(t)
 	case f.Unevaluated(), !side.IsConfiguration(f) && feedsTemplate(s, t):

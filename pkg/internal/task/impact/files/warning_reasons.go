@@ -35,7 +35,7 @@ func AddWarnings(report *result.Report, in side.Side, warnings []result.Warning)
 		}
 		reason := result.NewReason(kind, subject, at, fmt.Sprintf("in %s, %s [%s]", result.TheSubject, message, w.Rule))
 		if !w.Harmful {
-			reason = reason.AsAdvice("this is intended; 'edsctl rules " + w.Rule + "' explains the rule")
+			reason = reason.ForReview("this is intended; 'edsctl rules " + w.Rule + "' explains the rule")
 		}
 		reason.Display.Advice = hint
 		reason.FromRule = true

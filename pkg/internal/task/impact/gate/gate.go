@@ -14,8 +14,7 @@ import (
 func Judge(report *result.Report, p Policy) *Verdict {
 	v := &Verdict{
 		Level: result.Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad,
-		Unchecked: slices.Concat(p.Unchecked, p.UncheckedShifts), mayLackLoads: len(p.Unchecked) > 0,
-		Reasons: []result.Reason{}, Accepted: []result.Reason{},
+		Unchecked: p.Unchecked, Reasons: []result.Reason{}, Accepted: []result.Reason{},
 	}
 	if report.ComparedNothing() {
 		v.UnreadFiles = report.UnreadFiles
@@ -78,7 +77,7 @@ func Judge(report *result.Report, p Policy) *Verdict {
 // judgeResult returns the largest shift of a result and all of its reasons.
 func judgeResult(r *result.Result, p Policy) (largest float64, reasons []result.Reason) {
 	reasons = slices.Clone(r.Reasons)
-	if p.MaxLoad == nil { // their return is judged as a shift
+	if p.MaxLoad == nil && p.MaxShift != nil { // their return is judged as a shift
 		reasons = slices.DeleteFunc(reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonUnhealthyMark })
 	}
 	for i := range r.SettledTraffic() {
@@ -87,8 +86,9 @@ func judgeResult(r *result.Result, p Policy) (largest float64, reasons []result.
 		reasons = append(reasons, own...)
 	}
 	if r.SubsetHarm != nil { // it comes after the traffic, whose reason is kept if both have the same approval
-		reasons = append(reasons, subsetReason(r, *r.SubsetHarm, p.MaxShift))
+		reasons = append(reasons, subsetReason(r, *r.SubsetHarm))
 	}
+	reasons = append(reasons, judgeSubsetShifts(r, p)...)
 	for i, change := range r.Changes {
 		if result.NeedsReview(change) && !r.Explained {
 			reasons = append(reasons, r.NotComputedReason(&r.Changes[i]))

@@ -16,32 +16,22 @@ type Mode string
 
 // The modes of the gate.
 const (
-	Harm      Mode = "harm"   // failures
-	Strict    Mode = "strict" // failures and reviews
-	LimitOnly Mode = ""       // failures and the reviews that are not advisory: --max-shift without --gate
+	Harm   Mode = "harm"   // failures
+	Strict Mode = "strict" // failures and reviews; a limit alone means this
 )
 
-func (m Mode) stopsFor(r result.Reason) bool {
-	if r.Level == result.Fail || m == Strict {
-		return true
-	}
-	return m == LimitOnly && !r.Advisory
-}
+func (m Mode) stopsFor(r result.Reason) bool { return r.Level == result.Fail || m != Harm }
 
 // Policy is what a team asks of the gate.
 type Policy struct {
 	Mode     Mode
-	MaxShift *float64 // a fraction; if it is nil, every shift needs review
-	// MaxLoad limits the load factor of hosts. Unless MaxShift is set too, moves that the factors describe are then no shifts.
-	MaxLoad  *float64
+	MaxShift *float64 // a fraction; if it is nil, some shifts need review
+	MaxLoad  *float64 // for the load factor of hosts
 	Accepted []Acceptance
 	// Incomplete is set if a part of either side is missing. The change then cannot pass, whatever is accepted.
 	Incomplete bool
-	// Unchecked names what a live source did not supply, such as "listeners", and the limits that were skipped.
-	// It does not affect the verdict.
+	// Unchecked names what a server did not supply, such as "clusters". It does not affect the verdict.
 	Unchecked []string
-	// UncheckedShifts continues Unchecked with what only MaxShift has skipped.
-	UncheckedShifts []string
 }
 
 // anyNotComputed accepts every change whose effect is not computed.

@@ -1,16 +1,14 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
-func subsetReason(r *result.Result, h result.SubsetHarm, maxShift *float64) result.Reason {
-	if h.Kind == result.StartsFallingBack || h.Kind == result.StopsFallingBack {
-		return fallbackReason(r, h, maxShift)
-	}
-
+func subsetReason(r *result.Result, h result.SubsetHarm) result.Reason {
 	reason := moreFailuresReason(r, h.Failures, whenSettled(r))
 	if h.Route != "" {
 		reason.Message += ", on route " + h.Route
@@ -18,28 +16,40 @@ func subsetReason(r *result.Result, h result.SubsetHarm, maxShift *float64) resu
 	switch h.Kind {
 	case result.RouteMayFail:
 		reason.Message += ", unless " + result.CheckFilter
-		return reason.AsAdvice(result.CheckFilter)
+		return reason.ForReview(result.CheckFilter)
 	case result.MemberEmptied:
 		reason.Message = result.TheSubject + " loses all its hosts, so its aggregate cluster depends on the other members"
-		return reason.AsAdvice("they can serve all requests")
+		return reason.ForReview("they can serve all requests")
 	case result.SubsetEmptied:
 		reason.Message += ", if they select " + h.Subset
-		return reason.AsAdvice("no route or filter selects " + h.Subset)
+		return reason.ForReview("no route or filter selects " + h.Subset)
 	}
 	return reason
 }
 
-// fallbackReason is advisory unless more requests move than --max-shift allows.
-func fallbackReason(r *result.Result, h result.SubsetHarm, maxShift *float64) result.Reason {
-	change := "now fall back"
-	if h.Kind == result.StopsFallingBack {
-		change = "no longer fall back"
+// judgeSubsetShifts asks for a review of the largest shift of a subset that is not allowed. How many of a route's requests the
+// subset gets is unknown, so it is judged as if it were alone.
+func judgeSubsetShifts(r *result.Result, p Policy) []result.Reason {
+	var worst result.SubsetTraffic
+	largest := *cmp.Or(p.MaxShift, new(0.0))
+	for _, s := range r.Subsets {
+		if moved := countedShift(s.Traffic, r.Shift(s.Traffic), p); moved > max(largest, newlyLost(s.Traffic))+result.Negligible {
+			worst, largest = s, moved
+		}
+	}
+	if worst.Traffic == nil {
+		return nil
 	}
 
-	message := fmt.Sprintf("requests of %s for %s %s to other endpoints, on route %s", result.TheSubject, h.Subset, change, h.Route)
-	reason := result.NewReason(result.ReasonShift, r.Name, r.FirstComputedChange(), message)
-	if maxShift != nil && h.Moved > *maxShift+result.Negligible {
-		return reason.ForReview(result.CheckCapacity)
+	message := fmt.Sprintf("%s of the traffic of %s moves", phrase.Percent(largest), result.DescribeSubset(result.TheSubject, worst.Name))
+	switch was, now := result.SubsetKeysUsed(worst.Before.Subset), result.SubsetKeysUsed(worst.After.Subset); {
+	case now < was:
+		message = fmt.Sprintf("requests of %s for %s now fall back to other endpoints", result.TheSubject, worst.Name)
+	case now > was:
+		message = fmt.Sprintf("requests of %s for %s no longer fall back to other endpoints", result.TheSubject, worst.Name)
+	case p.MaxShift != nil:
+		message += "; the limit is " + phrase.ExactPercent(*p.MaxShift)
 	}
-	return reason.AsAdvice(result.CheckCapacity)
+	reason := result.NewReason(result.ReasonShift, r.Name, r.FirstComputedChange(), message)
+	return []result.Reason{reason.WithFigure(largest).ForReview(result.CheckCapacity)}
 }

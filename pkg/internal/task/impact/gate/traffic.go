@@ -45,12 +45,7 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 	var harms []trafficHarm
 	for _, t := range traffic.Modes() {
 		shift := r.Shift(t)
-		counted := shift.Share
-		if p.MaxLoad != nil && p.MaxShift == nil {
-			counted = shift.BeyondLoads
-		}
-
-		own := trafficHarms(r, t, counted, p.MaxShift)
+		own := trafficHarms(r, t, countedShift(t, shift, p), p.MaxShift)
 		if t == traffic.LocalityWeighted {
 			harms, own = joinModes(harms, own)
 		}
@@ -60,7 +55,9 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 		} else {
 			harms = append(harms, own...)
 		}
-		largest = max(largest, shift.Share)
+		if !r.IsIdle {
+			largest = max(largest, shift.Share)
+		}
 	}
 
 	for _, h := range harms {
@@ -69,12 +66,31 @@ func judgeTraffic(r *result.Result, traffic *diff.Traffic, p Policy) (largest fl
 	return largest, reasons
 }
 
+// countedShift returns the share of a shift, or 0 if it needs neither a limit nor a review.
+func countedShift(t *diff.Traffic, shift result.Shift, p Policy) float64 {
+	switch {
+	case p.MaxShift != nil, shift.Redirected > newlyLost(t)+result.Negligible:
+		return shift.Share
+	case p.MaxLoad != nil, result.MovesOf(t).NoHostGains():
+		return 0
+	}
+	return shift.Share
+}
+
+// newlyLost is the share of the requests that only move because they fail. They are reported once, as failures.
+func newlyLost(t *diff.Traffic) float64 {
+	failures := hostload.CompareFailures(t.Before, t.After)
+	return max(0, failures.After-failures.Before)
+}
+
 func trafficHarms(r *result.Result, t *diff.Traffic, moved float64, maxShift *float64) (harms []trafficHarm) {
 	switch {
 	case result.IsNewlyRejected(*t):
 		return []trafficHarm{{kind: newRejection, traffic: t}}
 	case !result.IsAccepted(t):
 		return []trafficHarm{{kind: oldRejection, traffic: t}}
+	case r.IsIdle:
+		return nil
 	}
 
 	failures := hostload.CompareFailures(t.Before, t.After)
@@ -83,7 +99,7 @@ func trafficHarms(r *result.Result, t *diff.Traffic, moved float64, maxShift *fl
 	}
 
 	switch {
-	case moved <= max(0, failures.After-failures.Before)+result.Negligible: // requests that only fail are reported once
+	case moved <= newlyLost(t)+result.Negligible:
 	case maxShift != nil && moved > *maxShift+result.Negligible:
 		return append(harms, trafficHarm{kind: shiftOverLimit, traffic: t, share: moved})
 	case maxShift == nil || r.ReviewedShift != nil:
@@ -148,14 +164,13 @@ func shiftReason(r *result.Result, h trafficHarm, maxShift *float64) result.Reas
 	switch {
 	case r.ReviewedShift != nil:
 		shift.Message = fmt.Sprintf("%s (a shift of %s%s)", r.ReviewedShift.Cause, phrase.Percent(moved), client)
-		shift.Advisory = h.kind != shiftOverLimit
 		return shift.ForReview(r.ReviewedShift.Check)
 	case maxShift == nil:
 		if r.Destinations != "" {
 			shift.Message += ": " + r.Destinations
 			shift.Display.HasDestinations = true
 		}
-		if h.traffic.KeysMoved != nil && !r.Unhashed {
+		if r.MovesKeys(h.traffic) {
 			return shift.ForReview(checkKeys)
 		}
 		return shift.ForReview(result.CheckCapacity)

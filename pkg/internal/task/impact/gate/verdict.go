@@ -31,12 +31,7 @@ type Verdict struct {
 	Subjects []Subject `json:"-"`
 	// MoveToSource, if set, changes a place in a rendering to that in its template, for annotations.
 	MoveToSource func(file *string, line *int, inOld bool) `json:"-"`
-
-	mayLackLoads bool
 }
-
-// MayLackLoads reports whether the run has skipped something that could have a higher load than HighestLoad.
-func MayLackLoads(v *Verdict) bool { return v.mayLackLoads }
 
 // Approvals returns the arguments of --accept that approve some of the verdict's reasons and those folded under them. That
 // is just their kind, if it approves no others.

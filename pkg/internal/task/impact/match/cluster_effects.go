@@ -9,8 +9,8 @@ import (
 type ClusterEffects struct {
 	// Changed has the proxies of both sides in which an assignment or its cluster differs.
 	Changed map[*side.Proxy]bool
-	// LacksFactors is true for the changed clusters of the new side whose hosts have no load factors.
-	LacksFactors map[ProxyCluster]bool
+	// Regrouped has, for the changed clusters of the new side, the subsets whose requests start or stop reaching other hosts.
+	Regrouped map[ProxyCluster]map[string]bool
 	// Running has the new assignments from which Envoy keeps removed hosts, with those hosts.
 	Running map[ProxyCluster]*eds.Resource
 }

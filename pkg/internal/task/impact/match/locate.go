@@ -22,6 +22,9 @@ func (c *Comparison) Located(change diff.Change, was, now side.Place) diff.Chang
 	if change.Old == InvalidValue || change.New == InvalidValue {
 		change.Summary = ""
 	}
+	if was.Resource != nil && c.Old.Workspace.Sampled(was.File) != nil {
+		change.OldFile, change.OldLine = was.File, c.SpanOf(was).Start.Line
+	}
 	change.InOld = now.Resource == nil
 	if change.InOld {
 		now = was

@@ -41,7 +41,6 @@ type Checkout struct {
 	revision.Checkout
 	// Gated says that a verdict will be given. Otherwise a chart that needs rendering gets a note.
 	Gated bool
-	// KeepTemplates keeps the reasons for single templates and values beside the one for their chart, for the pipelines
-	// that approve them.
-	KeepTemplates bool
+	// LentClusters is a glob of --cluster that could not be applied to the revision, whose assignments get the new clusters.
+	LentClusters string
 }

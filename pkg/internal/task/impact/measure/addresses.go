@@ -1,8 +1,6 @@
 package measure
 
 import (
-	"slices"
-
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
@@ -47,10 +45,4 @@ func SharesByAddress(r *simulate.Result) map[string]float64 {
 		shares[r.Endpoints[i].Address] += r.Endpoints[i].Share
 	}
 	return shares
-}
-
-// ChangesShares reports whether the two versions of some traffic differ in a host or in its share.
-func ChangesShares(t *diff.Traffic) bool {
-	sameShare := func(a, b simulate.Endpoint) bool { return a.Address == b.Address && a.Share == b.Share }
-	return !slices.EqualFunc(t.Before.Endpoints, t.After.Endpoints, sameShare)
 }

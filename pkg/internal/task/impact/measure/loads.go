@@ -18,57 +18,61 @@ type HostGroup struct {
 	Subset  string            // "" unless the group is one
 	Traffic *diff.Traffic     // to its hosts, before and after the change
 	Options *simulate.Options // of the new version
-	IsLent  bool              // only the old side has its routes, so it counts only for the load factors
+	Origin  GroupOrigin
 
 	Old, New *Dispatch // set for a route or an aggregate cluster
 }
 
+// GroupOrigin says what shows that requests reach a group.
+type GroupOrigin uint8
+
+// The origins of groups.
+const (
+	BothSides  GroupOrigin = iota
+	LentRoutes             // only the old side has routes, which are assumed to stay
+	EarlyHosts             // a proxy has the new hosts, but still the old cluster and routes
+	Labels                 // a filter or a route outside the input may select it, so its load is an estimate
+)
+
 func (g HostGroup) isRouted() bool { return g.New != nil }
 
-// AddLoads records the highest load factor of the groups, and reports whether factors describe every move within them.
-func AddLoads(c *match.Comparison, r *result.Result, groups []HostGroup) (complete bool) {
-	complete = slices.ContainsFunc(groups, func(g HostGroup) bool { return !g.IsLent })
+// AddLoads records the highest load factor of the groups, and the highest estimate. If hosts gain traffic and have neither, it
+// records why.
+func AddLoads(c *match.Comparison, r *result.Result, groups []HostGroup) {
 	var highest *result.HostLoad
 	for _, g := range groups {
-		hasAllFactors := !g.isRouted()             // a move between subsets or members stays a shift
 		var byDefault, busyByDefault hostload.Load // that mode comes first
 		for _, t := range g.Traffic.Modes() {
-			if gap := loadGapOf(c, g, t); gap != result.NoLoadGap {
-				hasAllFactors = false
-				addLoadGap(r, gap, g, t)
+			if gap := loadGapOf(c, g, t); gap != "" {
+				if needsFactors(r, t) {
+					r.LoadGap = cmp.Or(r.LoadGap, gap)
+				}
+				continue
+			}
+			load, ok := g.highestLoad(t.Before, t.After)
+			if !ok { // the hosts are the first, or none is left
 				continue
 			}
 
-			raise := func(highest *result.HostLoad, load, byDefault hostload.Load) *result.HostLoad {
-				if highest != nil && load.Factor <= highest.Factor+result.Negligible {
-					return highest
-				}
-				return g.newLoad(r.Name, t, load, byDefault)
+			if g.Origin == Labels || g.isRouted() && !g.standsForAll(t, c.Routing) {
+				r.Estimate = higher(r.Estimate, g.newLoad(r.Name, t, load, byDefault))
+				byDefault = load
+				continue
 			}
+
+			own := g.newLoad(r.Name, t, load, byDefault)
+			if g.isRouted() {
+				own.IsRouted, own.Cluster = true, g.OnlyCluster()
+				own.Assignment = g.New.assignmentAt(load.Address, t.After)
+			}
+			highest, byDefault = higher(highest, own), load
 
 			if busy := result.UnderLoad(t); busy != nil {
-				if load, ok := g.highestLoad(busy.Before, busy.After); ok {
-					r.BusyLoad = raise(r.BusyLoad, load, busyByDefault)
-					busyByDefault = load
-				}
+				underLoad := *own
+				underLoad.ByDefault = busyByDefault
+				underLoad.Load, _ = g.highestLoad(busy.Before, busy.After)
+				r.BusyLoad, busyByDefault = higher(r.BusyLoad, &underLoad), underLoad.Load
 			}
-
-			load, ok := g.highestLoad(t.Before, t.After)
-			if !ok {
-				hasAllFactors = false
-				if servesRequests(t.After) {
-					addLoadGap(r, result.GapFirstHosts, g, t)
-				}
-				continue
-			}
-			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
-				hasAllFactors = false // requests start or stop falling back to the hosts of other subsets
-			}
-			highest = raise(highest, load, byDefault)
-			byDefault = load
-		}
-		if !hasAllFactors && !g.IsLent {
-			complete = false
 		}
 	}
 
@@ -77,23 +81,32 @@ func AddLoads(c *match.Comparison, r *result.Result, groups []HostGroup) (comple
 		reason.Load = highest
 		r.AddReason(reason) // the policy decides whether it stays one
 	}
-	return complete
 }
 
-func servesRequests(r *simulate.Result) bool {
-	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 })
+// higher returns the first load, which may be nil, unless the second is higher.
+func higher(first, second *result.HostLoad) *result.HostLoad {
+	if first != nil && second.Factor <= first.Factor+result.Negligible {
+		return first
+	}
+	return second
+}
+
+// needsFactors is false if hosts are only added or restored, and if the only requests that move are those that fail.
+func needsFactors(r *result.Result, t *diff.Traffic) bool {
+	if !result.IsAccepted(t) || t.After.Unavailable+t.After.Dropped+t.After.LocalReply > 1-result.Negligible {
+		return false
+	}
+
+	shift := r.Shift(t)
+	isRedirected := len(t.After.Clusters) > 0 && shift.Redirected > max(0, t.Unavailable.Delta+t.Dropped.Delta)+result.Negligible
+	return isRedirected || shift.Share > result.Negligible && !result.MovesOf(t).NoHostGains()
 }
 
 func (g HostGroup) newLoad(name string, t *diff.Traffic, load, byDefault hostload.Load) *result.HostLoad {
-	l := &result.HostLoad{
+	return &result.HostLoad{
 		Cluster: name, Subset: g.Subset, Client: t.Client, LocalityWeighted: t != g.Traffic, Load: load,
-		ByDefault: byDefault, Assignment: name, IsRouted: g.isRouted(),
+		ByDefault: byDefault, Assignment: name, IsEarly: g.Origin == EarlyHosts,
 	}
-	if l.IsRouted {
-		l.Cluster = g.OnlyCluster()
-		l.Assignment = g.New.assignmentAt(load.Address, t.After)
-	}
-	return l
 }
 
 func (g HostGroup) highestLoad(before, after *simulate.Result) (load hostload.Load, ok bool) {
@@ -111,31 +124,17 @@ func HasAssumedPods(c *match.Comparison, r *simulate.Result) bool {
 	})
 }
 
-// loadGapOf returns the reason why the load factors of a group's traffic do not count.
-// The factors within each subset still apply if a route's weights are placeholders. A change of a runtime_fraction is checked,
-// but a change of only the subset that such a route selects is not.
+// loadGapOf returns the reason why some traffic has no load factors, or "".
 func loadGapOf(c *match.Comparison, g HostGroup, t *diff.Traffic) result.LoadGap {
 	switch {
 	case hostload.UsesDNSNames(t.Before) || hostload.UsesDNSNames(t.After):
 		return result.GapDNSNames
 	case HasAssumedPods(c, t.Before) || HasAssumedPods(c, t.After):
 		return result.GapAssumedPods
-	case !g.isRouted():
-		return result.NoLoadGap
-	case g.OnlyCluster() == "":
-		return result.GapOtherCluster
+	case g.isRouted() && t.Before.Untraced+t.After.Untraced > result.Negligible:
+		return result.GapUnknownHosts
+	case g.isRouted() && t.Before.LocalReply > 1-result.Negligible:
+		return result.GapUnknownHosts
 	}
-	return cmp.Or(g.Old.gap(t.Before, c.Routing), g.New.gap(t.After, c.Routing))
-}
-
-// addLoadGap records the first gap under which any traffic moves.
-func addLoadGap(r *result.Result, gap result.LoadGap, g HostGroup, t *diff.Traffic) {
-	switch {
-	case r.LoadGap != result.NoLoadGap:
-	case g.isRouted() && ShareChangingAddress(t) > result.Negligible:
-		r.LoadGap = gap
-		r.UncheckedClusters = g.New.Clusters()
-	case !g.isRouted() && ChangesShares(t):
-		r.LoadGap = gap
-	}
+	return ""
 }

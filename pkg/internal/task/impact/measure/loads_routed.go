@@ -3,6 +3,7 @@ package measure
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -47,28 +48,29 @@ func (d *Dispatch) assignmentAt(address string, r *simulate.Result) string {
 	return d.Proxy.Assignment(r.Endpoints[i].Cluster).Name
 }
 
-// gap says why a result may not stand for all requests to its hosts. The rates of routes are unknown, so it does only if they
-// are all alike.
-func (d *Dispatch) gap(r *simulate.Result, o *simulate.Options) result.LoadGap {
+// standsForAll reports whether the traffic of a route or aggregate cluster shows the true load of its hosts. The rates of routes
+// are unknown, so it does only if it stays in one cluster, and all routes to its hosts are alike.
+func (g HostGroup) standsForAll(t *diff.Traffic, o *simulate.Options) bool {
+	return g.OnlyCluster() != "" && g.Old.isLikeAllRoutes(t.Before, o) && g.New.isLikeAllRoutes(t.After, o)
+}
+
+func (d *Dispatch) isLikeAllRoutes(r *simulate.Result, o *simulate.Options) bool {
 	for _, cluster := range append(d.Clusters(), ServingClusters(r)...) {
 		assignment := d.Proxy.Assignment(cluster)
-		if assignment == nil || r.Untraced+r.Unavailable > result.Negligible {
-			return result.GapUnknownHosts
+		if assignment == nil || r.Unavailable > result.Negligible {
+			return false
 		}
 
 		hosts := d.Side.SharedHostsOf(assignment)
-		if hosts.Routing == nil {
+		if hosts.Division == nil {
 			hosts.Users = append(hosts.Users, side.ClusterOfProxy{Proxy: d.Proxy, Name: cluster})
-			hosts.Routing = routingOf(slices.Concat(hosts.Users, possibleUsers(d.Side, hosts)), o)
+			hosts.Division = new(commonDivision(slices.Concat(hosts.Users, possibleUsers(d.Side, hosts)), o))
 		}
-		switch {
-		case hosts.Routing.Gap != result.NoLoadGap:
-			return hosts.Routing.Gap
-		case hosts.Routing.Division != route.DivisionOf(d.Targets):
-			return result.GapOtherRoutes
+		if *hosts.Division != route.DivisionOf(d.Targets) {
+			return false
 		}
 	}
-	return result.NoLoadGap
+	return true
 }
 
 // possibleUsers returns the proxies that have a cluster of some hosts, and whose unknown routes could lead to it.
@@ -86,18 +88,19 @@ func possibleUsers(s *side.Index, hosts *side.SharedHosts) (users []side.Cluster
 	return users
 }
 
-func routingOf(users []side.ClusterOfProxy, o *simulate.Options) *side.HostRouting {
+// commonDivision is empty if the routes to some hosts differ or are not all known, or a filter may choose their subsets.
+func commonDivision(users []side.ClusterOfProxy, o *simulate.Options) route.Division {
 	var all []route.Selections
 	for _, user := range grouping.Distinct(users) {
 		selected := route.SelectedSubsets(user.Proxy, user.Name, o)
 		isFiltered := slices.ContainsFunc(selected.Routes, route.Selection.FilterMayChooseSubset)
 		switch {
 		case isFiltered && user.Proxy.Assignment(user.Name).HasSubsets():
-			return &side.HostRouting{Gap: result.GapFilter}
+			return ""
 		case !selected.IsComplete && !selected.HasAllRoutes():
-			return &side.HostRouting{Gap: result.GapOtherRoutes}
+			return ""
 		}
 		all = append(all, selected)
 	}
-	return &side.HostRouting{Division: route.CommonDivision(all)}
+	return route.CommonDivision(all)
 }

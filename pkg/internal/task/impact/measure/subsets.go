@@ -37,14 +37,6 @@ func LacksOnlySubset(r *eds.Resource) bool {
 	return r != nil && r.HasSubsets() && len(hostload.UsablePriorities(r)) > 0
 }
 
-// SubsetKeysUsed counts the keys of a request's metadata that choose its hosts. A fallback uses fewer of them, or none.
-func SubsetKeysUsed(s simulate.Subset) int {
-	if s.Kind != "subset" {
-		return 0
-	}
-	return len(s.Match)
-}
-
 // OmitsHost reports whether a result leaves out a host of its own version that the other result lists. A host that is only
 // relabelled would then look added or removed. assignmentOf returns the result's version of a cluster, or nil.
 func OmitsHost(r, other *simulate.Result, assignmentOf func(cluster string) *eds.Resource, labels *labelindex.Cache) bool {

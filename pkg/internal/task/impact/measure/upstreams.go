@@ -52,7 +52,7 @@ func reviewUpstream(r *result.Result, from, to *clusterv3.Cluster) {
 	message := fmt.Sprintf("traffic of %s goes from %s to %s, which has other TLS or protocol settings; %s%s",
 		result.TheSubject, from.GetName(), to.GetName(), d.Name(), values)
 	check := "the hosts of " + to.GetName() + " expect these settings"
-	r.AddReason(result.NewReason(result.ReasonUpstream, r.Name, r.Changes[0], message).AsAdvice(check).CausedBy(r.Edit))
+	r.AddReason(result.NewReason(result.ReasonUpstream, r.Name, r.Changes[0], message).ForReview(check).CausedBy(r.Edit))
 }
 
 // changesConnections reports whether a difference between two clusters is in their TLS or protocol settings.

@@ -4,10 +4,9 @@ import "github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 
 // SubsetHarm is what a change does to the requests that select a subset, before it is worded.
 type SubsetHarm struct {
-	Kind          SubsetHarmKind    // decides the wording and the level
-	Route, Subset string            // either is "" if the harm is not limited to one
-	Failures      hostload.Failures // unless the requests only start or stop falling back
-	Moved         float64           // the share of the route's requests to the cluster that starts or stops falling back
+	Kind          SubsetHarmKind // decides the wording and the level
+	Route, Subset string         // either is "" if the harm is not limited to one
+	Failures      hostload.Failures
 }
 
 // SubsetHarmKind tells such harms apart. The most serious comes first.
@@ -15,13 +14,11 @@ type SubsetHarmKind uint8
 
 // The kinds of harm to a subset.
 const (
-	RouteFails        SubsetHarmKind = iota // more requests of a known route fail
-	PoolFails                               // more requests fail, whichever subset they select
-	RouteMayFail                            // like RouteFails, unless a filter chooses another subset
-	MemberEmptied                           // no host is left, but routes reach the cluster only through an aggregate with other members
-	SubsetEmptied                           // a subset loses its last host, and no known route selects it
-	StartsFallingBack                       // a subset's requests now go to other hosts
-	StopsFallingBack                        // they now go to its own hosts
+	RouteFails    SubsetHarmKind = iota // more requests of a known route fail
+	PoolFails                           // more requests fail, whichever subset they select
+	RouteMayFail                        // like RouteFails, unless a filter chooses another subset
+	MemberEmptied                       // no host is left, but routes reach the cluster only through an aggregate with other members
+	SubsetEmptied                       // a subset loses its last host, and no known route selects it
 )
 
 // MemberFailover says that Envoy reaches a failing cluster only through aggregate clusters, and that these lose no request.

@@ -1,8 +1,6 @@
 package result
 
 import (
-	"slices"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
@@ -19,6 +17,7 @@ type HostLoad struct {
 	ByDefault  hostload.Load `json:"-"` // if LocalityWeighted: the highest load without locality weights
 	Assignment string        `json:"-"` // of the host; its name approves the load
 	IsRouted   bool          `json:"-"` // the shares are those of a route or an aggregate cluster
+	IsEarly    bool          `json:"-"` // the shares are those of the new hosts under the old cluster and routes
 }
 
 // Sentence describes the load, with enough digits to compare it with a limit.
@@ -35,6 +34,8 @@ func (l *HostLoad) ReasonText(limit float64) string {
 func (l *HostLoad) sentenceAbout(cluster string, limit float64) string {
 	where := "in " + DescribeSubset(cluster, l.Subset) + ", "
 	switch {
+	case l.IsEarly:
+		return where + l.Describe(limit) + IfHostsComeFirst
 	case l.Client != diag.Envoy.String():
 		return where + l.Describe(limit) + " with gRPC"
 	case !l.LocalityWeighted:
@@ -59,12 +60,20 @@ type JudgedRoutes struct {
 	Results []*Result // of the routes
 }
 
-// hasJudgedRoute reports whether a route has load factors for all requests to a result's assignment, and they rest on no guess.
-func (r *Result) hasJudgedRoute() bool {
-	return r.JudgedRoutes != nil && slices.ContainsFunc(r.JudgedRoutes.Results, func(judged *Result) bool { return judged.Doubt == "" })
-}
+// LoadGap says why the true load of some hosts is unknown. It completes the words "unknown, because".
+type LoadGap string
+
+// The gaps that leave no figure.
+const (
+	GapDNSNames     LoadGap = "a DNS name stands for an unknown number of hosts"
+	GapAssumedPods  LoadGap = "the number of Pods is assumed"
+	GapUnknownHosts LoadGap = "some requests reach no known host before or after the change"
+	GapLabels       LoadGap = "one side does not show which hosts are in its subsets"
+)
 
 const (
+	// IfHostsComeFirst follows a harm that occurs only while a proxy still has its old cluster and routes.
+	IfHostsComeFirst = " if a proxy gets the hosts before the rest of the change"
 	// IfLocalityWeighted precedes a harm that occurs only with locality weights.
 	IfLocalityWeighted = "if the cluster is locality-weighted, "
 	// WithLocalityWeights follows a harm that occurs in any case, and precedes its larger figure.

@@ -2,6 +2,7 @@ package result
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -10,10 +11,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// Moves are the shares of the destinations of some traffic before and after a change. A new host that takes the place of
-// an old one is the same destination.
+// Moves are the shares of the hosts of some traffic before and after a change. A host is a cluster and an address.
 type Moves struct {
-	hosts []hostMove
+	traffic *diff.Traffic
+	hosts   []hostMove
 	// elsewhere is the sum of the absolute changes of the shares that reach no known host.
 	elsewhere float64
 }
@@ -24,6 +25,9 @@ type hostMove struct {
 	before, after float64
 }
 
+// latest returns the new version of a host, or else the old one.
+func (h hostMove) latest() *simulate.Endpoint { return cmp.Or(h.now, h.was) }
+
 // pool is a priority of a cluster, or a part of it.
 type pool struct {
 	cluster  string
@@ -31,17 +35,14 @@ type pool struct {
 	locality simulate.LocalityID
 }
 
-func priorityOf(e *simulate.Endpoint) pool { return pool{cluster: e.Cluster, priority: e.Priority} }
-
-func regionOf(e *simulate.Endpoint) pool {
+func (h hostMove) region() pool {
+	e := h.latest()
 	return pool{e.Cluster, e.Priority, simulate.LocalityID{Region: e.Locality.Region}}
 }
 
-func localityOf(e *simulate.Endpoint) pool { return pool{e.Cluster, e.Priority, e.Locality} }
-
 // MovesOf pairs the old destinations of some traffic with the new ones.
 func MovesOf(t *diff.Traffic) Moves {
-	m := Moves{hosts: make([]hostMove, 0, len(t.After.Endpoints)), elsewhere: movedElsewhere(t)}
+	m := Moves{traffic: t, hosts: make([]hostMove, 0, len(t.After.Endpoints)), elsewhere: movedElsewhere(t)}
 	positions := make(map[[2]string]int, len(t.After.Endpoints))
 	hostOf := func(e *simulate.Endpoint) *hostMove {
 		key := [2]string{e.Cluster, e.Address}
@@ -63,7 +64,6 @@ func MovesOf(t *diff.Traffic) Moves {
 		h.now = &t.After.Endpoints[i]
 		h.after += h.now.Share
 	}
-	m.join(localityOf, func(h *hostMove) bool { return h.now == nil })
 	return m
 }
 
@@ -83,45 +83,6 @@ func movedElsewhere(t *diff.Traffic) float64 {
 	return sum
 }
 
-// withSuccessors also lets a new host take the place of a drained one, and of one in another zone of its region.
-func (m Moves) withSuccessors() Moves {
-	m.hosts = slices.Clone(m.hosts)
-	m.join(regionOf, (*hostMove).hasLeft)
-	return m
-}
-
-func (h *hostMove) hasLeft() bool {
-	if h.now == nil {
-		return true
-	}
-	return hostload.IsDown(h.now.Health) && h.after == 0
-}
-
-// join gives each new host the past of one host that has left its pool, the busiest to the busiest.
-func (m *Moves) join(poolOf func(*simulate.Endpoint) pool, hasLeft func(*hostMove) bool) {
-	removed := map[pool][]*hostMove{}
-	added := map[pool][]*hostMove{}
-	for i := range m.hosts {
-		switch h := &m.hosts[i]; {
-		case h.before > 0 && hasLeft(h):
-			removed[poolOf(h.was)] = append(removed[poolOf(h.was)], h)
-		case h.was == nil && h.after > 0:
-			added[poolOf(h.now)] = append(added[poolOf(h.now)], h)
-		}
-	}
-	busiestFirst := func(a, b *hostMove) int { return cmp.Compare(b.before+b.after, a.before+a.after) }
-	for key, old := range removed {
-		successors := added[key]
-		slices.SortStableFunc(old, busiestFirst)
-		slices.SortStableFunc(successors, busiestFirst)
-		for i, h := range successors[:min(len(successors), len(old))] {
-			h.was = old[i].was
-			h.before = old[i].before
-			old[i].before = 0
-		}
-	}
-}
-
 // RoundShare removes the errors that depend on the order of a sum.
 func RoundShare(share float64) float64 { return min(math.Round(share*1e10)/1e10, 1) }
 
@@ -134,62 +95,31 @@ func (m Moves) Total() float64 {
 	return RoundShare(sum / 2)
 }
 
-// additions returns the indexes of the new hosts that resemble a neighbour which served before: one of their region with at
-// least their share, or one of their locality with at least their weight.
-func (m Moves) additions() (indexes []int) {
-	if !slices.ContainsFunc(m.hosts, func(h hostMove) bool { return h.was == nil }) {
-		return nil
-	}
-	shares := map[pool]float64{}
-	weights := map[pool]uint32{}
+// NoHostGains reports whether no host that served gets more than it did. If any leaves, no newcomer may get more than the busiest had.
+func (m Moves) NoHostGains() bool {
+	var busiest, busiestNewcomer float64
+	hasLeavers := false
 	for _, h := range m.hosts {
-		if h.before > 0 && h.after > 0 {
-			shares[regionOf(h.now)] = max(shares[regionOf(h.now)], h.after)
-			weights[localityOf(h.now)] = max(weights[localityOf(h.now)], h.now.Weight, 1)
+		switch {
+		case h.before == 0:
+			busiestNewcomer = max(busiestNewcomer, h.after)
+		case h.after > h.before+Negligible:
+			return false
+		case h.now == nil || hostload.IsDown(h.now.Health):
+			hasLeavers = true
 		}
+		busiest = max(busiest, h.before)
 	}
-	for i, h := range m.hosts {
-		if h.was != nil || h.after == 0 {
-			continue
-		}
-		if h.after <= shares[regionOf(h.now)]+Negligible || max(h.now.Weight, 1) <= weights[localityOf(h.now)] {
-			indexes = append(indexes, i)
-		}
-	}
-	return indexes
+	return !hasLeavers || busiestNewcomer <= busiest+Negligible
 }
 
-// concentrated is the total without what the additions take from their neighbours. They do not make up for hosts that are
-// drained or removed, nor for a move to another cluster or priority.
-func (m Moves) concentrated() float64 {
-	additions := m.additions()
-	if len(additions) == 0 {
-		return m.Total()
-	}
-	gained := m.Total()
-	for _, i := range additions {
-		gained -= m.hosts[i].after
-	}
-	emptied := 0.0
+// betweenClusters is the share that moves to another cluster, or between the hosts and an answer of the proxy itself.
+func (m Moves) betweenClusters() float64 {
+	deltas := map[string]float64{}
 	for _, h := range m.hosts {
-		if h.after == 0 {
-			emptied += h.before
-		}
+		deltas[h.latest().Cluster] += h.after - h.before
 	}
-	return RoundShare(max(gained, emptied, m.between(priorityOf)))
-}
 
-// between is the share that moves from one pool to another.
-func (m Moves) between(poolOf func(*simulate.Endpoint) pool) float64 {
-	deltas := map[pool]float64{}
-	for _, h := range m.hosts {
-		if h.was != nil {
-			deltas[poolOf(h.was)] -= h.before
-		}
-		if h.now != nil {
-			deltas[poolOf(h.now)] += h.after
-		}
-	}
 	sum := m.elsewhere
 	for _, delta := range deltas {
 		sum += math.Abs(delta)
@@ -197,69 +127,87 @@ func (m Moves) between(poolOf func(*simulate.Endpoint) pool) float64 {
 	return RoundShare(sum / 2)
 }
 
-// BetweenRegions is the share that moves to another cluster, priority or region. A host counts for its former priority, so
-// that promoting a standby is such a move. Like a new host, a host that returns from being drained takes its part from all
-// regions, which does not count.
-func (m Moves) BetweenRegions() float64 {
-	m.hosts = slices.Clone(m.hosts)
-	for i, h := range m.hosts {
-		if h.was != nil && h.now != nil {
-			m.hosts[i].now = new(*h.now)
-			m.hosts[i].now.Priority = h.was.Priority
+// toStandby is the share that moves to a later priority. Promoting a standby is such a move if it displaces other hosts.
+func (m Moves) toStandby() float64 {
+	var promoted, displaced float64
+	deltas := map[uint32]float64{}
+	for _, h := range m.hosts {
+		deltas[h.latest().Priority] += h.after - h.before
+		switch {
+		case h.was == nil:
+		case h.latest().Priority < h.was.Priority:
+			promoted += max(0, h.after-h.before)
+		case h.was.Priority == 0 && h.after == 0:
+			displaced += h.before
+			deltas[h.latest().Priority] += h.before // a host that is demoted had its share at priority 0
+			deltas[0] -= h.before
 		}
 	}
-	moved := m.lostByRegions()
-	for i, h := range m.hosts {
-		if h.was != nil && h.before == 0 && hostload.IsDown(h.was.Health) {
-			m.hosts[i].was = nil
+
+	var moved, toLater float64
+	for _, priority := range slices.Backward(slices.Sorted(maps.Keys(deltas))) {
+		if priority > 0 {
+			toLater += deltas[priority]
+			moved = max(moved, toLater)
 		}
 	}
-	return max(min(moved, m.withoutAdditions().lostByRegions()), m.between(priorityOf))
+	return RoundShare(max(moved, min(promoted, displaced)))
 }
 
-// lostByRegions is the share that regions lose. While a region still serves, that leaves out what its drained and removed
-// hosts had, which all remaining hosts divide.
-func (m Moves) lostByRegions() float64 {
-	served := map[pool]float64{}
+// betweenRegions is the share that moves between the regions of a priority, if one of them starts or stops serving or weights
+// change. Otherwise regions only follow the number of their hosts.
+func (m Moves) betweenRegions() float64 {
+	type shares struct{ before, after float64 }
+	regions, priorities := map[pool]shares{}, map[pool]shares{}
 	for _, h := range m.hosts {
-		if h.now != nil {
-			served[regionOf(h.now)] += h.after
+		region := h.region()
+		priority := pool{cluster: region.cluster, priority: region.priority}
+		regions[region] = shares{regions[region].before + h.before, regions[region].after + h.after}
+		priorities[priority] = shares{priorities[priority].before + h.before, priorities[priority].after + h.after}
+	}
+
+	moved, startsOrStops := 0.0, false
+	for region, own := range regions {
+		all := priorities[pool{cluster: region.cluster, priority: region.priority}]
+		if all.before > 0 && all.after > 0 {
+			moved += max(0, own.after-own.before*all.after/all.before)
+			startsOrStops = startsOrStops || (own.before == 0) != (own.after == 0)
 		}
 	}
-	due := map[pool]float64{}
-	for _, h := range m.hosts {
-		if h.was == nil {
-			continue
-		}
-		if region := regionOf(h.was); !h.hasLeft() || served[region] == 0 {
-			due[region] += h.before
-		}
+	if !startsOrStops && !m.changesWeights() {
+		return 0
 	}
-	lost := 0.0
-	for region, share := range due {
-		lost += max(0, share-served[region])
-	}
-	return RoundShare(lost)
+	return RoundShare(moved)
 }
 
-// withoutAdditions returns the shares as they would be if the other hosts of each priority kept what the additions take.
-func (m Moves) withoutAdditions() Moves {
-	m.hosts = slices.Clone(m.hosts)
-	taken := map[pool]float64{}
-	for _, i := range m.additions() {
-		taken[priorityOf(m.hosts[i].now)] += m.hosts[i].after
-		m.hosts[i].after = 0
+// changesWeights reports whether a host or a locality that stays gets another weight, or its weight begins or ceases to count.
+func (m Moves) changesWeights() bool {
+	isReweighted := func(h hostMove) bool { return h.was != nil && max(h.was.Weight, 1) != max(h.latest().Weight, 1) }
+	if slices.ContainsFunc(m.hosts, isReweighted) {
+		return true
 	}
-	left := map[pool]float64{}
-	for _, h := range m.hosts {
-		if h.after > 0 {
-			left[priorityOf(h.now)] += h.after
+
+	before, after := localityWeights(m.traffic.Before), localityWeights(m.traffic.After)
+	for locality, weight := range before {
+		if now, stays := after[locality]; stays && now != weight {
+			return true
 		}
 	}
-	for i, h := range m.hosts {
-		if h.after > 0 {
-			m.hosts[i].after *= 1 + taken[priorityOf(h.now)]/left[priorityOf(h.now)]
+	return false
+}
+
+// localityWeights returns the weights of the localities that get requests. They are 0 where they are ignored.
+func localityWeights(r *simulate.Result) map[pool]uint32 {
+	weights := map[pool]uint32{}
+	for _, p := range r.Priorities {
+		for _, l := range p.Localities {
+			switch key := (pool{p.Cluster, p.Priority, l.LocalityID}); {
+			case l.EffectiveWeight > 0:
+				weights[key] = l.Weight
+			case l.Share > 0:
+				weights[key] = 0
+			}
 		}
 	}
-	return m
+	return weights
 }

@@ -44,9 +44,7 @@ type Reason struct {
 	Figure  float64 `json:"-"` // the share that fails or moves, or the load factor
 	// Assignment names the only edited assignment of a route that came with its folder. That name approves the reason too.
 	Assignment string `json:"-"`
-	// Advisory marks a kind of review that --max-shift alone did not report when it was released. Only a strict gate stops for it.
-	Advisory bool `json:"-"`
-	FromRule bool `json:"-"` // it is a finding of validate
+	FromRule   bool   `json:"-"` // it is a finding of validate
 }
 
 // NewReason returns a reason to fail.
@@ -59,17 +57,11 @@ func NewReason(kind, subject string, at diff.Change, message string) Reason {
 	}
 }
 
-// ForReview lowers a reason to a review that still stops a pipeline which has only --max-shift.
+// ForReview lowers a reason to a review. check completes the words "check that".
 func (r Reason) ForReview(check string) Reason {
 	r.Level = Review
 	r.Check = check
 	return r
-}
-
-// AsAdvice lowers a reason to a review that stops only a strict gate.
-func (r Reason) AsAdvice(check string) Reason {
-	r.Advisory = true
-	return r.ForReview(check)
 }
 
 // CausedBy makes a reason part of an edit.

@@ -61,6 +61,14 @@ type Warning struct {
 	Result  *Result       // of the edit that causes it
 }
 
+// IsLossRule reports whether the findings of a rule say that requests find no usable host.
+func IsLossRule(rule string) bool {
+	return slices.Contains([]string{
+		"destination-without-hosts", "eds-no-endpoints", "file-eds-pb-garbage", "file-eds-wrong-shape", "load-balancer-endpoints-ignored",
+		"locality-weight-missing", "no-usable-endpoint", "panic-ignores-health", "ring-hash-size-zero", "subset-locality-weights",
+	}, rule)
+}
+
 // FilePair has the two versions of a file. One is nil if the file is added or removed.
 type FilePair = pairing.Pair[workspace.File]
 
@@ -76,4 +84,13 @@ func FileNames(f *workspace.File) []string {
 type FileLine struct {
 	File string
 	Line int
+}
+
+// LeftOutNotes name the proxies that may get changed hosts but were not linked with them, and say how to check them.
+func (report *Report) LeftOutNotes() diag.Notes {
+	var all []workspace.LeftOut
+	for _, r := range report.Results {
+		all = append(all, r.LeftOut...)
+	}
+	return workspace.LeftOutNotes(all)
 }

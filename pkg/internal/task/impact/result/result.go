@@ -20,12 +20,11 @@ type Result struct {
 	Explained bool
 	circumstances
 	SubsetShift float64 // the share that a route moves between subsets
-	// FilterChooses is set for a changed cluster whose subsets a filter may choose.
-	FilterChooses bool
-	LeftOut       []workspace.LeftOut // the proxies that may get the changed hosts, but were not checked
+	// Subsets has the traffic of the changed subsets that no compared route shows.
+	Subsets []SubsetTraffic     `json:"-"`
+	LeftOut []workspace.LeftOut // the proxies that may get the changed hosts, but were not checked
 
-	JudgedRoutes      *JudgedRoutes `json:"-"` // of a changed assignment
-	UncheckedClusters []string      // those of a route with a LoadGap
+	JudgedRoutes *JudgedRoutes `json:"-"` // of a changed assignment
 
 	// FailureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	FailureChecks [len(diag.Clients)]string
@@ -39,15 +38,14 @@ type circumstances struct {
 	Edit      Edit
 	WholeEdit bool // Edit covers every change of the result
 	// Settings has the kinds of a route's settings, by the Field of their changes.
-	Settings map[string]route.SettingKind `json:"-"`
-	Unhashed bool                         // no request has a hash key, whatever the load balancer
-	IsIdle   bool                         // no route gives the hosts requests, before or after the change
-	// HasFactors is set if load factors describe every move among the hosts of a cluster or subset.
-	HasFactors bool
-	LoadGap    LoadGap        // why some hosts have no load factors
-	BusyLoad   *HostLoad      `json:"-"` // the highest load factor under load, or nil if the load makes no difference
-	Settled    []diff.Traffic // see SettledTraffic
-	AsAccepted []diff.Traffic // the same, without an error of the cluster that both versions have
+	Settings   map[string]route.SettingKind `json:"-"`
+	Unhashed   bool                         // no request has a hash key, whatever the load balancer
+	IsIdle     bool                         // no route gives the hosts requests, before or after the change
+	LoadGap    LoadGap                      // why some hosts that gain traffic have no load factors
+	Estimate   *HostLoad                    `json:"-"` // the highest load factor among those that take a route or subset to be alone, or nil
+	BusyLoad   *HostLoad                    `json:"-"` // the highest load factor under load, or nil if the load makes no difference
+	Settled    []diff.Traffic               // see SettledTraffic
+	AsAccepted []diff.Traffic               // the same, without an error of the cluster that both versions have
 	// TakenFrom names another route if the traffic is only those of its requests that this route takes.
 	TakenFrom    string
 	TakesFrom    []FileLine // where those routes are on the new side
@@ -102,9 +100,9 @@ func (r *Result) Fail(kind string, at diff.Change, format string, args ...any) {
 	r.AddReason(NewReason(kind, r.Name, at, fmt.Sprintf(format, args...)))
 }
 
-// Advise adds an advisory review. check completes the words "check that".
-func (r *Result) Advise(kind string, at diff.Change, message, check string) {
-	r.AddReason(NewReason(kind, r.Name, at, message).AsAdvice(check))
+// AskReview adds a review. check completes the words "check that".
+func (r *Result) AskReview(kind string, at diff.Change, message, check string) {
+	r.AddReason(NewReason(kind, r.Name, at, message).ForReview(check))
 }
 
 // FirstComputedChange returns the first change whose effect is computed, or else the first of all.

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Negligible is the largest share that is taken for a rounding error.
@@ -65,4 +66,23 @@ func UnderLoad(t *diff.Traffic) *diff.Traffic {
 	busy := new(*t)
 	busy.Before, busy.After = busyshare.Apply(t.Before), busyshare.Apply(t.After)
 	return busy
+}
+
+// SubsetTraffic is the traffic of the requests that select a subset.
+type SubsetTraffic struct {
+	Name string // such as "version=v2"
+	*diff.Traffic
+}
+
+// SubsetKeysUsed counts the keys of a request's metadata that choose its hosts. A fallback uses fewer of them, or none. s may be nil.
+func SubsetKeysUsed(s *simulate.Subset) int {
+	if s == nil || s.Kind != "subset" {
+		return 0
+	}
+	return len(s.Match)
+}
+
+// ChangesFallback reports whether the requests for a subset start or stop reaching hosts outside it.
+func ChangesFallback(t *diff.Traffic) bool {
+	return SubsetKeysUsed(t.Before.Subset) != SubsetKeysUsed(t.After.Subset)
 }

@@ -21,20 +21,20 @@ func (u Uncompared) Review(name, oldFile, newFile string) *Result {
 	return New(name, oldFile, newFile, u.AsChange())
 }
 
-// Advisory returns a result that only the strict gate stops for. check completes the words "check that", and advice,
+// ReviewWith is Review with words of its own. check completes the words "check that", and advice,
 // if any, says how to get the change compared.
-func (u Uncompared) Advisory(name, message, check, advice string) *Result {
+func (u Uncompared) ReviewWith(name, message, check, advice string) *Result {
 	r := u.Review(name, "", name)
 	r.Explained = true
-	r.Advise(u.Field, u.AsChange(), message, check)
+	r.AskReview(u.Field, u.AsChange(), message, check)
 	r.Reasons[0].Display.Advice = advice
 	return r
 }
 
-// ReviewBecause returns the advisory result for a file whose change no step can compare.
+// ReviewBecause returns the result for a file whose change no step can compare.
 func (u Uncompared) ReviewBecause(name, cause string) *Result {
 	u.Text = "changed, but " + cause
-	return u.Advisory(name, name+" "+u.Text, "the change is harmless, because it was not compared", "")
+	return u.ReviewWith(name, name+" "+u.Text, "the change is harmless, because it was not compared", "")
 }
 
 // ChangesMeshObjects reports whether the result is about objects of Istio or of a gateway that were not evaluated.

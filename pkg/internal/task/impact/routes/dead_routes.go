@@ -23,12 +23,6 @@ import (
 // blackHole matches the names of clusters that are meant to lose their requests.
 var blackHole = regexp.MustCompile(`(?i)black[-_]?hole`)
 
-// lossRules are the rules whose warnings say that requests find no usable host.
-var lossRules = []string{
-	"destination-without-hosts", "eds-no-endpoints", "file-eds-pb-garbage", "file-eds-wrong-shape", "load-balancer-endpoints-ignored",
-	"locality-weight-missing", "no-usable-endpoint", "panic-ignores-health", "ring-hash-size-zero", "subset-locality-weights",
-}
-
 // targetLoss is what the requests for a target lose.
 type targetLoss struct {
 	hostload.Loss
@@ -61,10 +55,26 @@ func (c *Comparer) ReviewDeadRoutes() error {
 
 	for _, group := range grouping.By(dead, func(t deadTarget) [2]any { return [2]any{t.proxies.New, t.Cluster} }) {
 		routes := grouping.Set(group, func(t deadTarget) *node { return t.route })
-		c.advise(group[0].newTarget, result.ReasonDeadRoute, group[0].describe(len(routes)),
+		c.reviewTarget(group[0].newTarget, result.ReasonDeadRoute, group[0].describe(len(routes)),
 			"the cluster can serve this traffic before clients send it")
 	}
+
+	unseen := slices.DeleteFunc(slices.Clone(c.addedTargets), func(t newTarget) bool { return !t.namesUnseenCluster() || isReported(t) })
+	for _, group := range grouping.By(unseen, func(t newTarget) string { return t.Cluster }) {
+		t := group[0]
+		message := fmt.Sprintf("in %s, new requests go to cluster %s, which is not in the input", result.TheSubject, t.Cluster)
+		c.reviewTarget(t, result.ReasonUnknownCluster, message, "its name is right, and the proxies have it")
+	}
 	return nil
+}
+
+// namesUnseenCluster reports whether the input has only some of a proxy's clusters, and nothing shows that this one exists.
+func (t newTarget) namesUnseenCluster() bool {
+	p := t.proxies
+	if p.Old == nil || t.Cluster == "" || blackHole.MatchString(t.Cluster) {
+		return false
+	}
+	return p.New.Assignment(t.Cluster) == nil && !p.New.Lacks(t.Cluster) && len(p.Old.Senders(t.Cluster)) == 0
 }
 
 // newLoss returns what a target loses, unless that is meant, uncertain, or reported for its cluster.
@@ -148,7 +158,7 @@ func isSameAssignment(a, b *eds.Resource) bool {
 
 func (c *Comparer) warnsOfLoss(r *eds.Resource) bool {
 	return slices.ContainsFunc(c.Report.Warnings, func(w result.Warning) bool {
-		return isSameAssignment(w.About, r) && slices.Contains(lossRules, w.Rule)
+		return isSameAssignment(w.About, r) && result.IsLossRule(w.Rule)
 	})
 }
 
@@ -174,7 +184,7 @@ func (c *Comparer) reportedRoutes() func(newTarget) bool {
 		findings[e.File] = append(findings[e.File], e.At)
 	}
 	for _, w := range c.Report.Warnings {
-		if slices.Contains(lossRules, w.Rule) {
+		if result.IsLossRule(w.Rule) {
 			findings[w.File] = append(findings[w.File], w.Span.Start)
 		}
 	}

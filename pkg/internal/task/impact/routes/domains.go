@@ -54,7 +54,7 @@ func (c *chainComparison) checkDomains(r *result.Result, was, now node, hosts []
 			}
 			change.Text = fmt.Sprintf("virtual host %s refused the requests for %s, and %s serves them", from.Old.Name, domain, to.New.Name)
 			change = c.Located(change, side.Place{}, to.New.at.Field("domains"))
-			r.Advise(result.ReasonUnblocked, change, change.Text, checkUnblocked)
+			r.AskReview(result.ReasonUnblocked, change, change.Text, checkUnblocked)
 		case to.New == nil:
 			change.Text = "no virtual host matches " + domain + " any more"
 			change = c.Located(change, from.Old.at.Field("domains"), side.Place{})

@@ -1,6 +1,8 @@
 package routes
 
 import (
+	"cmp"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -8,10 +10,13 @@ import (
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
 
@@ -20,6 +25,7 @@ type listenerFiles struct {
 	side        *side.Index
 	proxy       *side.Proxy
 	lds         string // the LDS file, if it is known to list all of the proxy's dynamic listeners
+	emptyLDS    string // the LDS file, if it was found and has no listener
 	hasTemplate bool   // an unpaired listener has a variable in its name or address
 }
 
@@ -29,7 +35,7 @@ func listenerFilesOf(s *side.Index, p *side.Proxy, listeners []*listener, pairs 
 		isPaired[pair.Old], isPaired[pair.New] = pair.New != nil, pair.Old != nil
 	}
 
-	files := listenerFiles{side: s, proxy: p}
+	files := listenerFiles{side: s, proxy: p, emptyLDS: emptyLDSFile(s, p)}
 	for _, l := range listeners {
 		if l.isFromLDSFile() && (isPaired[l] || readsAt(s, p, l.at.File)) {
 			files.lds = l.at.File
@@ -43,6 +49,28 @@ func listenerFilesOf(s *side.Index, p *side.Proxy, listeners []*listener, pairs 
 		files.lds = ""
 	}
 	return files
+}
+
+func emptyLDSFile(s *side.Index, p *side.Proxy) string {
+	b := s.BootstrapOf(p)
+	if b == nil {
+		return ""
+	}
+	for _, ref := range s.Places[b].Resource.References {
+		if ref.Kind == xdsfile.LDS && len(ref.Names) == 0 && !ref.IsTemplate && p.LacksListeners() {
+			return ref.File
+		}
+	}
+	return ""
+}
+
+// reviewEmptyLDS reports a running listener that an empty LDS file lacks. It is no failure, because such a file is often a stub.
+func (c *Comparer) reviewEmptyLDS(l *listener, file string) {
+	change := diff.Change{Kind: result.KindListenerRemoved, Old: cmp.Or(l.address(), l.name), Effect: diff.Computed, File: file, Line: 1}
+	r := result.New(l.name, l.at.File, file, change)
+	message := fmt.Sprintf("listener %s is removed if the proxy gets %s, which has no listeners", result.TheSubject, file)
+	r.AskReview(result.ReasonRemoved, change, message, "another program fills the file")
+	c.Add(r)
 }
 
 // variableLine matches a variable on a line of its own, which may stand for further listeners.

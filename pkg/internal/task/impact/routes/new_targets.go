@@ -61,10 +61,10 @@ func groupByOutcome(targets []newTarget) [][]newTarget {
 	return grouping.By(targets, func(t newTarget) key { return key{side.KeyOfTarget(t.Target, t.client), t.route.Flow.Chain()} })
 }
 
-// advise adds an advisory review at the route of a target. Its subject is the cluster, which many routes may share.
-func (c *Comparer) advise(t newTarget, kind, message, check string) {
+// reviewTarget adds a review at the route of a target. Its subject is the cluster, which many routes may share.
+func (c *Comparer) reviewTarget(t newTarget, kind, message, check string) {
 	at := diff.Change{File: t.route.at.File, Line: c.SpanOf(t.route.at).Start.Line}
-	t.result.AddReason(result.NewReason(kind, t.Cluster, at, message).AsAdvice(check).CausedBy(t.result.Edit))
+	t.result.AddReason(result.NewReason(kind, t.Cluster, at, message).ForReview(check).CausedBy(t.result.Edit))
 }
 
 // ReviewEmptySubsets asks for a review of each newly selected subset whose requests fall back to other hosts.
@@ -84,7 +84,7 @@ func (c *Comparer) ReviewEmptySubsets() error {
 
 		message := fmt.Sprintf("%s selects %s, but cluster %s has no such subset, so the traffic falls back to other endpoints",
 			result.TheSubject, side.LabelText(t.Target), t.Cluster)
-		c.advise(t, result.ReasonEmptySubset, message, "a subset selector has these keys, and the new hosts have these values")
+		c.reviewTarget(t, result.ReasonEmptySubset, message, "a subset selector has these keys, and the new hosts have these values")
 	}
 	return nil
 }
@@ -97,9 +97,9 @@ func fallsBack(t newTarget, outcome *simulate.Result) bool {
 
 	policy := eds.EnvoyPolicy(side.ClusterOf(t.proxies.New.Assignment(t.Cluster)), eds.NewestEnvoy)
 	if policy.Subset != nil && policy.Subset.AllowRedundantKeys {
-		return measure.SubsetKeysUsed(*outcome.Subset) == 0
+		return result.SubsetKeysUsed(outcome.Subset) == 0
 	}
-	return measure.SubsetKeysUsed(*outcome.Subset) < len(t.MetadataMatch)
+	return result.SubsetKeysUsed(outcome.Subset) < len(t.MetadataMatch)
 }
 
 // mayFindSubset reports whether a target that matches no subset may do so in a real proxy: a filter adds the keys that it lacks,

@@ -144,7 +144,7 @@ func (c *chainComparison) unblock(was, now node) *result.Result {
 	text := fmt.Sprintf("forwards requests that route %s refused: %s -> %s", displayNames(&was), actionOf(&was), actionOf(&now))
 	change := c.Located(diff.Change{Kind: diff.Route, Field: "rerouted", Text: text, Effect: diff.Computed}, was.at, now.at)
 	r.Changes = []diff.Change{change}
-	reason := result.NewReason(result.ReasonUnblocked, r.Name, change, result.TheSubject+" "+text).AsAdvice(checkUnblocked)
+	reason := result.NewReason(result.ReasonUnblocked, r.Name, change, result.TheSubject+" "+text).ForReview(checkUnblocked)
 	r.AddReason(reason.CausedBy(result.NewEdit(result.EditRefusalEnded, was.Node, "")))
 	return r
 }

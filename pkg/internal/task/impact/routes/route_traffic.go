@@ -63,23 +63,8 @@ func (c *chainComparison) addTraffic(r *result.Result, was, now node) error {
 	r.Destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
 	measure.ReviewUpstreams(r, c.proxies.Old.Deployment, c.proxies.New.Deployment)
-	r.HasFactors = c.hasFactors(r)
 	c.addRouteLoads(r, before, after)
 	return c.showKeptHosts(r, after)
-}
-
-// hasFactors reports whether the load factors of a route's clusters describe all moves within them.
-func (c *chainComparison) hasFactors(r *result.Result) bool {
-	for _, t := range r.Traffic {
-		if slices.ContainsFunc(t.After.Clusters, func(s simulate.ClusterShare) bool { return c.lacksFactors(s.Name) }) {
-			return false
-		}
-	}
-	return !slices.ContainsFunc(r.Changes, r.Reweights)
-}
-
-func (c *chainComparison) lacksFactors(cluster string) bool {
-	return c.effects.LacksFactors[match.ProxyCluster{Proxy: c.proxies.New, Name: cluster}]
 }
 
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
@@ -174,9 +159,9 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.Edit = c.proxies.New.RemovalOf(targets[i].Cluster)
 	}
-	r.HasFactors = c.hasFactors(r)
-	lacksFactors := func(t simulate.Target) bool { return c.lacksFactors(t.Cluster) } // it may be an aggregate
-	if !r.HasFactors || slices.ContainsFunc(targets, lacksFactors) {
+	r.SubsetShift = c.regroupedShare(targets, traffic)
+	isAggregate := func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster).IsAggregate() }
+	if r.SubsetShift > 0 || slices.ContainsFunc(targets, isAggregate) { // otherwise the subsets have the same factors
 		c.addRouteLoads(r, was.Flow, now.Flow)
 	}
 	c.affected[key].result = r
@@ -285,7 +270,7 @@ func (c *chainComparison) addRouteLoads(r *result.Result, was, now *route.Flow) 
 	}
 	measure.AddLoads(c.Comparison, r, groups)
 
-	if r.LoadGap == result.NoLoadGap && slices.ContainsFunc(r.Reasons, result.Reason.IsRoutedLoad) {
+	if slices.ContainsFunc(r.Reasons, result.Reason.IsRoutedLoad) {
 		for _, cluster := range append(g.New.Clusters(), measure.ServingClusters(r.Traffic[0].After)...) {
 			hosts := c.New.SharedHostsOf(g.New.Proxy.Assignment(cluster))
 			hosts.Judged.Results = append(hosts.Judged.Results, r)

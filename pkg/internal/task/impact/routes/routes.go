@@ -204,7 +204,7 @@ func (c *chainComparison) reviewUnknownClusters(r *result.Result, added node) {
 			c.Notef("cluster-missing", "%s%s", r.Name, problem)
 			reason := result.NewReason(result.ReasonUnknownCluster, r.Name, r.Changes[0], result.TheSubject+problem)
 			reason.Cluster = t.Cluster
-			r.AddReason(reason.AsAdvice("its name is right").CausedBy(r.Edit))
+			r.AddReason(reason.ForReview("its name is right").CausedBy(r.Edit))
 		}
 	}
 }

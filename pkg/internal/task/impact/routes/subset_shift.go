@@ -33,7 +33,8 @@ func (c *chainComparison) subsetShift(was, now *route.Flow, traffic []diff.Traff
 		return 0, nil
 	}
 
-	moves := subsetMoves(c.proxies.Old.TargetsOf(was, diag.Envoy), c.proxies.New.TargetsOf(now, diag.Envoy))
+	targets := c.proxies.New.TargetsOf(now, diag.Envoy)
+	moves := subsetMoves(c.proxies.Old.TargetsOf(was, diag.Envoy), targets)
 	isVariable := func(labels string) bool {
 		return c.Old.HasVariable(was.File(), labels) || c.New.HasVariable(now.File(), labels)
 	}
@@ -55,9 +56,24 @@ func (c *chainComparison) subsetShift(was, now *route.Flow, traffic []diff.Traff
 	}
 
 	if !changesSubset {
-		return 0, nil
+		return c.regroupedShare(targets, traffic), nil
 	}
 	return result.RoundShare(min(total, measure.ShareChangingAddress(&traffic[i]))), nil
+}
+
+// regroupedShare returns the share of Envoy's traffic that moves because its subsets start or stop reaching other hosts.
+func (c *chainComparison) regroupedShare(targets []simulate.Target, traffic []diff.Traffic) (share float64) {
+	for _, t := range targets {
+		if c.effects.Regrouped[match.ProxyCluster{Proxy: c.proxies.New, Name: t.Cluster}][route.SubsetName(t.MetadataMatch)] {
+			share += t.Share
+		}
+	}
+
+	i := slices.IndexFunc(traffic, result.EnvoyAcceptsBoth)
+	if i < 0 || share == 0 {
+		return 0
+	}
+	return result.RoundShare(min(share, measure.ShareChangingAddress(&traffic[i])))
 }
 
 func mayHaveSubsets(r *eds.Resource) bool { return r == nil || r.HasSubsets() || r.IsAggregate() }

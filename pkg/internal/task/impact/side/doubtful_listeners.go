@@ -11,7 +11,7 @@ type entryID struct {
 	start      diag.Position
 }
 
-// DoubtAbout returns the finding about a missing cluster for which Envoy may reject the listener at a place, or nil.
+// DoubtAbout returns the finding for which Envoy rejects the listener at a place, or may do so. It returns nil if there is none.
 func (s *Index) DoubtAbout(listener Place) *diag.Finding {
 	content := s.Contents[listener.File]
 	if content == nil || listener.Resource == nil {
@@ -29,7 +29,8 @@ func (s *Index) findDoubts(f *workspace.File) map[entryID]*diag.Finding {
 	doubts := map[entryID]*diag.Finding{}
 	for _, r := range s.Workspace.Check(f).Resources {
 		cause := r.Subjects[diag.Envoy].Cause
-		if r.Verdicts[diag.Envoy].Kind == diag.Unknown && cause != nil && cause.MissingCluster != "" {
+		kind := r.Verdicts[diag.Envoy].Kind
+		if cause != nil && (kind == diag.Rejected || kind == diag.Unknown && cause.MissingCluster != "") {
 			doubts[entryID{r.File, r.Name, r.Start}] = cause
 		}
 	}

@@ -9,21 +9,15 @@ import (
 
 // SharedHosts is what one side knows about an assignment, under all the clusters and proxies that use it.
 type SharedHosts struct {
-	Users   []ClusterOfProxy    // the clusters that get these hosts
-	Routing *HostRouting        // nil until it is needed
-	Judged  result.JudgedRoutes // filled in as the routes are compared
+	Users    []ClusterOfProxy    // the clusters that get these hosts
+	Division *route.Division     // of all routes to them; nil until it is needed
+	Judged   result.JudgedRoutes // filled in as the routes are compared
 }
 
 // ClusterOfProxy names a cluster in one deployment.
 type ClusterOfProxy struct {
 	Proxy *deployment.Deployment
 	Name  string
-}
-
-// HostRouting is how all routes divide their requests to an assignment, or why that is unknown.
-type HostRouting struct {
-	Division route.Division // valid only without a Gap
-	Gap      result.LoadGap
 }
 
 type assignmentID struct{ file, name string }

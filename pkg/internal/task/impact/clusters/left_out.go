@@ -1,0 +1,84 @@
+package clusters
+
+import (
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
+)
+
+// FindLeftOut records the proxies that ask for a changed assignment, but were not linked with it. Nothing shows what the change
+// does to their requests, so it needs review unless they keep all the capacity that they had.
+func (c *Comparer) FindLeftOut() error {
+	for _, u := range c.updates {
+		r := u.result
+		switch {
+		case r.Same():
+		case u.New == nil:
+			r.LeftOut = c.Old.LeftOut(u.Old)
+		case u.Old == nil || !proto.Equal(u.Old.Assignment, u.New.Assignment):
+			r.LeftOut = c.New.LeftOut(u.New)
+		}
+		if len(r.LeftOut) == 0 || u.Old == nil || keepsCapacity(r, u.Sent) {
+			continue
+		}
+
+		files := grouping.Distinct(grouping.Map(r.LeftOut, func(l workspace.LeftOut) string { return l.File }))
+		message := fmt.Sprintf("the change of %s was not checked for %s, which may use it", result.TheSubject, phrase.List(files, phrase.Few))
+		reason := result.NewReason(result.ReasonNotCompared, r.Name, r.FirstComputedChange(), message)
+		reason.Display.Advice = "if such a file is only an example, leave it out with --exclude"
+		r.AddReason(reason.ForReview("the change is harmless for those proxies"))
+	}
+	return nil
+}
+
+// keepsCapacity reports whether an assignment only gains hosts, has some restored, or has some replaced by others like them.
+func keepsCapacity(r *result.Result, p diff.Pair) bool {
+	isOtherEdit := func(c diff.Change) bool {
+		return !slices.Contains([]diff.Kind{diff.Added, diff.Removed, diff.Health, diff.Cluster, diff.Bootstrap}, c.Kind)
+	}
+	if p.New == nil || slices.ContainsFunc(r.Changes, isOtherEdit) {
+		return false
+	}
+
+	for _, growth := range grouping.Growth(hostsInService(p.Old), hostsInService(p.New), hostload.Host.Role) {
+		if growth < 0 {
+			return false
+		}
+	}
+	return true
+}
+
+func hostsInService(r *eds.Resource) []hostload.Host {
+	return slices.DeleteFunc(hostload.HostsOf(r), func(h hostload.Host) bool { return hostload.IsDown(h.GetHealthStatus().String()) })
+}
+
+// reviewLostCDS reports, in a narrowed comparison, that the file with the cluster of an assignment is gone. The new version is
+// otherwise lent the old cluster, and nothing seems to change.
+func (c *Comparer) reviewLostCDS(r *result.Result, u *update) {
+	if c.ComparesAll() || u.Old == nil || u.New == nil {
+		return
+	}
+
+	p := c.ProxiesOf(u.Old)
+	if p.New == nil || p.New.Bootstrap == nil || p.Old.Bootstrap == nil || p.Old.Bootstrap.CDSFile != u.Old.Cluster.File {
+		return
+	}
+	path := envoyapi.SourceFile(p.New.Bootstrap.Message.GetDynamicResources().GetCdsConfig())
+	if path == "" || p.New.Bootstrap.CDSFile != "" {
+		return
+	}
+
+	text := fmt.Sprintf("the CDS file %q, which had its cluster, is not found", path)
+	change := result.Uncompared{Field: result.ReasonMissingFile, Text: text, File: p.New.Bootstrap.File}
+	c.Add(change.ReviewWith(p.New.Bootstrap.File, r.Name+": "+text, "the proxy still gets that file", ""))
+}
