@@ -150,7 +150,7 @@ conformance: build
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	$(GO) run ./conformance/gate -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(GATEFLAGS) || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./pkg/xds ./pkg/xds/serve || failed=1; \
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -tags e2e -run '^TestGuide' ./conformance/e2e || failed=1; \
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -tags e2e -run '^Test(Guide|StartUp|Outage)' ./conformance/e2e || failed=1; \
 	$(MAKE) conformance-advice || failed=1; \
 	$(MAKE) conformance-yaml || failed=1; \
 	exit $$failed

@@ -19,6 +19,7 @@ type Case struct {
 	Set    map[string]string // variables of the template
 	Rule   string            // of the only warning or error; empty if there is none
 	Error  string            // with which Envoy stops; empty if it starts
+	Outage bool              // Envoy starts, but the finding is an error
 	Status int               // of the response to a request; 0 if there is none
 }
 

@@ -17,6 +17,9 @@ var (
 		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
 	// routingType matches the declared type of a listener or route configuration.
 	routingType = regexp.MustCompile(`(?m)^[^#\n]*@type["':\s]*[\w.]*/envoy\.[\w.]+\.(Listener|RouteConfiguration)\b`)
+	// resourceKey matches a key of a cluster, a listener or a route configuration. Web servers have virtual_hosts too, but no routes.
+	resourceKey = regexp.MustCompile(`(?m)^([^#\n]*[\s{,"'])?(eds_cluster_config|edsClusterConfig|filter_chains|filterChains|api_listener|apiListener` +
+		`|(virtual_hosts|virtualHosts)["']?[ \t]*:(?s:.*)[\s{,"']routes)["']?[ \t]*:`)
 	// assignmentStart matches a text whose first key is the name of an assignment.
 	assignmentStart = regexp.MustCompile(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
 )
@@ -24,7 +27,7 @@ var (
 // looksLikeEnvoy reports whether a text that cannot be parsed is meant as Envoy configuration. A mere mention of
 // cluster_name is not enough: dashboards, Helm charts and other programs' settings use that word too.
 func (r *reader) looksLikeEnvoy() bool {
-	if routingType.Match(r.src) && !HasPlaceholder(string(r.src)) {
+	if (routingType.Match(r.src) || resourceKey.Match(r.src)) && !HasPlaceholder(string(r.src)) {
 		return true
 	}
 	if !r.isMarked() {

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -115,7 +116,10 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 	if _, known := r.emptySubsets[key]; !known {
 		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria, r.isTCP)
 	}
-	if r.emptySubsets[key] {
+	if !r.emptySubsets[key] {
+		return
+	}
+	if fit := r.fitWith(target); fit > deployment.Never {
 		p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
 		if r.isTCP { // with the labels in the message, a template's samples cause no finding
 			p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
@@ -124,11 +128,26 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 			}
 		}
 		p.Hint = "make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy"
-		if hostload.IsEmptyOrDrained(target) || !listsAllHosts(target) {
+		p.Hint += r.c.overlayHint(target)
+		mayBeMeant := hostload.IsEmptyOrDrained(target) || r.c.Deployment.IsSecondaryTestProxy(target)
+		if mayBeMeant || fit < deployment.Certainly || !r.c.showsHosts(target) {
 			r.isNeeded = nil
 		}
 		r.reportFailures(p)
 	}
+}
+
+// fitWith returns whether the routes that are being checked are deployed together with an assignment.
+func (r routeCheck) fitWith(target *eds.Resource) deployment.Fit {
+	if r.inListener != nil {
+		return r.c.Deployment.FitOf([]deployment.Part{{File: r.c.Resource.File, Message: r.inListener}}, target)
+	}
+
+	fit := deployment.Never
+	for _, chain := range r.c.Deployment.ChainsOf(r.config) {
+		fit = max(fit, r.c.Deployment.FitOf(chain.Parts, target))
+	}
+	return fit
 }
 
 func subsetNames(r *eds.Resource, envoyVersion int) []string {

@@ -7,6 +7,7 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	healthv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/health_check/v3"
 	thriftv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/thrift_proxy/v3"
 	"google.golang.org/protobuf/proto"
 
@@ -110,10 +111,14 @@ func (k configCheck) references(v envoyapi.Visit) {
 // filter that fails open.
 func (k configCheck) needsCluster(m proto.Message, ref clusterref.Reference) bool {
 	if _, isSource := m.(*corev3.ApiConfigSource); isSource {
-		return passesThrough(ref.Path, "ads_config", "cds_config", "eds_config", "lds_config", "rds", "sds_config")
+		isOfProxy := k.c.Deployment != nil // fetch and watch judge only the data, and warn of their bootstrap
+		return isOfProxy && passesThrough(ref.Path, "ads_config", "cds_config", "eds_config", "lds_config", "rds", "sds_config")
 	}
 	if k.inFilter.GetDisabled() && passesThrough(ref.Path, "http_filters") { // until a route enables it
 		return false
+	}
+	if readiness, ok := m.(*healthv3.HealthCheck); ok {
+		return !readiness.GetPassThroughMode().GetValue()
 	}
 	return clusterref.FailsClosed(k.enclosing) || deployment.LeadsUpstream(k.enclosing, ref.Path)
 }

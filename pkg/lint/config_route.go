@@ -11,6 +11,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -32,12 +33,13 @@ type routeCheck struct {
 	isSpare   bool // the virtual host gets no requests, so only what Envoy rejects matters
 	// emptySubsets caches results by cluster and criteria. It is nil if a filter may choose the subset.
 	emptySubsets map[string]bool
-	route        *routev3.Route // the one that is being checked, or nil
+	config       *routev3.RouteConfiguration // nil for a TCP proxy
+	route        *routev3.Route              // the one that is being checked, or nil
 }
 
 // routeConfig checks the domains of a route configuration and where its routes lead.
 func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visit) {
-	r := routeCheck{configCheck: k, validated: v.Field != nil && v.Field.Name() == "route_config"} // the default is on only for inline routes
+	r := routeCheck{configCheck: k, config: rc, validated: v.Field != nil && v.Field.Name() == "route_config"} // the default is on only for inline routes
 	if explicit := rc.GetValidateClusters(); explicit != nil {
 		r.validated = explicit.GetValue()
 	}
@@ -92,7 +94,10 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	}
 }
 
-// servesRoutes is false for routes that no listener of their proxy asks for, and for those whose clusters may come on demand.
+// preemptingFilters can fetch a route's cluster on demand, or run code that answers in its place.
+var preemptingFilters = []protoreflect.Name{"OnDemand", "Lua", "Wasm", "ExternalProcessor", "DynamicModuleFilter"}
+
+// servesRoutes is false for routes that no listener of their proxy asks for, and for those behind preemptingFilters.
 func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
 	managers := k.c.Deployment.ManagersOf(rc)
 	if inline, ok := k.enclosing.(*hcmv3.HttpConnectionManager); ok {
@@ -102,9 +107,11 @@ func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
 		return k.c.Deployment == nil || len(k.c.Deployment.Listeners()) == 0
 	}
 
-	isOnDemand := func(f *hcmv3.HttpFilter) bool { return f.GetTypedConfig().MessageName().Name() == "OnDemand" }
+	mayPreempt := func(f *hcmv3.HttpFilter) bool {
+		return !f.GetDisabled() && slices.Contains(preemptingFilters, f.GetTypedConfig().MessageName().Name())
+	}
 	return slices.ContainsFunc(managers, func(m *hcmv3.HttpConnectionManager) bool {
-		return !slices.ContainsFunc(m.GetHttpFilters(), isOnDemand)
+		return !slices.ContainsFunc(m.GetHttpFilters(), mayPreempt)
 	})
 }
 

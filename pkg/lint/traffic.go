@@ -152,7 +152,7 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 		effect := fmt.Sprintf("its %d UNHEALTHY or DRAINING endpoints get traffic too", bad)
 		if w.failsOnPanic() {
 			effect = "its requests fail because of fail_traffic_on_panic"
-			problem.Envoy.Effect, problem.FailsRequests = new(diag.Drop), listsAllHosts(w.c.Resource)
+			problem.Envoy.Effect, problem.FailsRequests = new(diag.Drop), w.c.showsHosts(w.c.Resource)
 		}
 		problem.Message = fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so %s",
 			p, percent, cfg.PanicThreshold, effect)
@@ -201,7 +201,7 @@ func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
 	if !envoy && (w.traffic.grpc > 0 || !w.c.Resource.Shows().Has(eds.ShowsPolicy)) {
 		return
 	}
-	p := diag.Problem{Rule: "no-usable-endpoint", Path: diag.Path{}.Field("endpoints"), FailsRequests: listsAllHosts(w.c.Resource)}
+	p := diag.Problem{Rule: "no-usable-endpoint", Path: diag.Path{}.Field("endpoints"), FailsRequests: w.c.showsHosts(w.c.Resource)}
 	if envoy {
 		p.Message = "no endpoint is usable: every request fails with 503 \"no healthy upstream\""
 		p.Envoy = EnvoySays("no healthy upstream")
@@ -215,9 +215,10 @@ func (w *walk) unusable(cfg lbenvoy.LoadConfig) {
 	w.report(p)
 }
 
-// listsAllHosts is false if a locality gets its hosts from LEDS.
-func listsAllHosts(r *eds.Resource) bool {
-	return !slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
+// showsHosts reports whether an assignment has the hosts of its cluster. It is false for a fixture or an old copy, and if a locality
+// gets its hosts from LEDS.
+func (c *Context) showsHosts(r *eds.Resource) bool {
+	return !c.Deployment.IsCopy(r) && !slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
 		return g.GetLedsClusterLocalityConfig() != nil
 	})
 }

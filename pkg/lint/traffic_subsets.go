@@ -18,7 +18,7 @@ import (
 // subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or an empty subset may have to be
 // reported here, which spares most clusters a simulation.
 func (w *walk) subsetsAtRisk() route.Selections {
-	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster() || w.hasClusterBeside()
+	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster() || w.isPairedByName()
 	if !isAtRisk || w.c.VerdictsOnly {
 		return route.Selections{}
 	}
@@ -37,27 +37,36 @@ func (w *walk) hasDownHost() bool {
 
 func (w *walk) hasBorrowedCluster() bool { return w.c.Cluster != nil && w.c.Cluster.FromFlag }
 
-func (w *walk) hasClusterBeside() bool {
-	return w.c.Deployment.IsBesideCluster(w.c.Resource) && !w.c.Resource.Reported()
+func (w *walk) isPairedByName() bool {
+	return w.c.Deployment.IsPairedByName(w.c.Resource) && !w.c.Resource.Reported()
 }
 
 // reportsEmptySubsets reports whether the empty subsets of a route are reported at the assignment, because the route will not have
-// the finding. An assignment in another folder may be a fixture, or belong to an environment with other routes.
+// the finding.
 func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
 	if w.hasBorrowedCluster() {
 		return true
 	}
-	return w.hasClusterBeside() && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
+	return w.isPairedByName() && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
 }
 
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
 func (w *walk) subsetHealth(selections route.Selections) {
+	meeting := selections.Meet(w.c.Resource)
+	senders := map[string][]route.Selection{} // by subset
+	for _, selection := range meeting.Used {
+		for _, subset := range selection.Subsets {
+			if name := route.SubsetName(subset.Match); !selection.FilterMayChooseSubset() && !meeting.Disputed[name] {
+				senders[name] = append(senders[name], selection)
+			}
+		}
+	}
+	sendsRequests := func(s route.Selection) bool { return selections.SendsRequests(s, w.c.Resource) }
+
 	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
-	used, spare := selections.SeparateSpare()
-	isDisputed := selections.DisputedSubsets(w.c.Deployment, w.c.Resource)
 	hasDownHost := w.hasDownHost()
-	for i, selection := range slices.Concat(used, spare) {
-		reportsEmpty := i < len(used) && w.reportsEmptySubsets(selection)
+	for i, selection := range slices.Concat(meeting.Used, meeting.Spare) {
+		reportsEmpty := i < len(meeting.Used) && w.reportsEmptySubsets(selection)
 		hasNothingToReport := !hasDownHost && !reportsEmpty
 		if hasNothingToReport || selection.FilterMayChooseSubset() {
 			continue
@@ -69,9 +78,8 @@ func (w *walk) subsetHealth(selections route.Selections) {
 				continue
 			}
 			isChecked[name] = true
-			for _, problem := range w.checkSubset(subset.Match, selection, reportsEmpty && !isDisputed[name]) {
-				isInUse := !isDisputed[name] && slices.ContainsFunc(used, func(s route.Selection) bool { return selections.SendsTo(s, subset) })
-				problem.FailsRequests = isInUse && listsAllHosts(w.c.Resource)
+			for _, problem := range w.checkSubset(subset.Match, selection, reportsEmpty && !meeting.Disputed[name]) {
+				problem.FailsRequests = w.c.showsHosts(w.c.Resource) && slices.ContainsFunc(senders[name], sendsRequests)
 				w.report(problem)
 			}
 		}
@@ -96,7 +104,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
 		if reportsEmpty && needsSubset(&r, selection, match) && result.Unavailable > 0 {
-			return []diag.Problem{emptySubsetProblem(subject)}
+			return []diag.Problem{w.emptySubsetProblem(subject)}
 		}
 		return nil
 	}
@@ -118,11 +126,19 @@ func needsSubset(r *eds.Resource, selection route.Selection, match map[string]an
 	return len(match) > 0 && selection.Entries == nil && len(hostload.OpenLabels(r, match)) == 0
 }
 
-func emptySubsetProblem(subject string) diag.Problem {
+func (w *walk) emptySubsetProblem(subject string) diag.Problem {
 	problem := problemf(ruleNoHosts, diag.Path{}.Field("endpoints"), "no endpoint is in %s, so its requests fail", subject)
-	problem.Hint = "give a host that envoy.lb metadata, or correct the route's metadata_match"
+	problem.Hint = "give a host that envoy.lb metadata, or correct the route's metadata_match" + w.c.overlayHint(w.c.Resource)
 	problem.Envoy = stage.Never.With(diag.Drop)
 	return problem
+}
+
+// overlayHint continues the hint for an empty subset, if the route may not be deployed as it is written.
+func (c *Context) overlayHint(r *eds.Resource) string {
+	if !c.Deployment.MayBePatched(r) {
+		return ""
+	}
+	return "; if a patch removes the route, check the result with --render 'kustomize build DIR'"
 }
 
 // subsetPanics is panics for the result of a subset.

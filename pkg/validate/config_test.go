@@ -90,7 +90,7 @@ func TestRunFile(t *testing.T) {
 		{name: "static route to CDS", main: testNodeLine + testCDS + withListener(inline("dynamic")), want: "envoy.yaml error route-cluster-unknown reject"},
 		{name: "validate_clusters off", main: testNodeLine + testCDS + withListener("route_config: {validate_clusters: false, "+routesTo("dynamic")+"}")},
 		{name: "LDS route", main: testLDSBootstrap, lds: ldsFile(inline("x")), want: "lds.yaml error route-cluster-unknown reject"},
-		{name: "RDS route", main: testLDSBootstrap, lds: ldsFile(testRDS), rds: rds(routesTo("x")), want: "rds.yaml warning route-cluster-unknown accept"},
+		{name: "RDS route", main: testLDSBootstrap, lds: ldsFile(testRDS), rds: rds(routesTo("x")), want: "rds.yaml error route-cluster-unknown accept"},
 		{name: "validated RDS route", main: testLDSBootstrap, lds: ldsFile(testRDS), rds: rds("validate_clusters: true, " + routesTo("x")), want: "rds.yaml error route-cluster-unknown reject"},
 		{name: "RDS file missing", main: testLDSBootstrap, lds: ldsFile(testRDS), want: "lds.yaml info config-path-not-found accept"},
 		{name: "LDS syntax", main: testLDSBootstrap, lds: "resources: [", want: "lds.yaml error syntax reject"},

@@ -9,10 +9,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// failsRequestsOf reports whether one of the clients accepts a problem, and certainly fails requests for it.
-func (r *ruled) failsRequestsOf(clients []diag.Client, grpcApplies bool) bool {
-	return r.FailsRequests && slices.ContainsFunc(selected(clients), func(client diag.Client) bool {
-		return r.outcomes[client].Effect == diag.Drop && (client != diag.GRPC || grpcApplies)
+// isOutage reports whether one of the selected clients accepts a problem, and certainly fails requests for it.
+func (r *ruled) isOutage(o *Options, grpcApplies bool) bool {
+	isForGRPC := grpcApplies && !o.MayNotBeForGRPC
+	return r.FailsRequests && slices.ContainsFunc(selected(o.Clients), func(client diag.Client) bool {
+		return r.outcomes[client].Effect == diag.Drop && (client != diag.GRPC || isForGRPC)
 	})
 }
 

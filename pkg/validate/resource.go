@@ -78,7 +78,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		if o.verdictsOnly {
 			return
 		}
-		problem.FailsRequests = problem.failsRequestsOf(o.Clients, grpcApplies) && !isSpare()
+		problem.FailsRequests = problem.isOutage(&o, grpcApplies) && !isSpare()
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}

@@ -34,6 +34,9 @@ type Options struct {
 	Cluster       *eds.Cluster             // stands for the cluster around every resource (--cluster)
 	Workers       int                      // resources judged at a time; 0: as many as there are processors
 
+	// MayNotBeForGRPC is set if gRPC is among the Clients only by a guess. What fails only gRPC's calls is then no outage.
+	MayNotBeForGRPC bool
+
 	// AssignmentsOnly limits the checks to assignments, their clusters and the parts of a bootstrap that these depend on.
 	AssignmentsOnly bool
 

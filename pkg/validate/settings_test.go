@@ -20,7 +20,7 @@ func expectRule(t *testing.T, rule string, want bool, bootstrap, lds string) {
 	findings := validate.RunFile(file, validate.Options{Deployments: deployment.Link(file)}).Findings
 
 	for _, f := range findings {
-		if f.Severity == diag.Error && f.Rule != rule {
+		if f.IsInvalid() && f.Rule != rule {
 			t.Errorf("%s%s\nunexpected error: %s [%s]", bootstrap, lds, f.Message, f.Rule)
 		}
 	}

@@ -12,6 +12,7 @@ template: |
         - lb_endpoints:
           - endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: $BACKEND}}}
             metadata: {filter_metadata: {envoy.lb: {version: v1}}}
+            health_status: $HEALTH
       $CLUSTER
     listeners:
     - address: {socket_address: {address: 127.0.0.1, port_value: $LISTENER}}
@@ -21,7 +22,7 @@ template: |
           typed_config:
             $EXTENSION.filters.network.http_connection_manager.v3.HttpConnectionManager
             stat_prefix: in
-            route_config: {virtual_hosts: [{name: all, domains: ["*"], routes: [{match: {prefix: /}, route: {$ROUTE}}], $HOST}]}
+            route_config: {virtual_hosts: [{name: all, domains: ["*"], routes: [$ROUTES], $HOST}], $ROUTING}
             http_filters: [$FILTERS]
             $MANAGER
         $CHAIN
@@ -29,6 +30,8 @@ defaults:
   ADMIN_IP: 127.0.0.1
   CONFIG: '"@type": type.googleapis.com/envoy.config'
   EXTENSION: '"@type": type.googleapis.com/envoy.extensions'
+  HEALTH: UNKNOWN
+  ROUTES: '{match: {prefix: /}, route: {$ROUTE}}'
   ROUTE: 'cluster: web'
   ROUTER: '{name: router, typed_config: {$EXTENSION.filters.http.router.v3.Router}}'
   FILTERS: $ROUTER
@@ -40,6 +43,8 @@ defaults:
   CDS: 'dynamic_resources: {cds_config: {initial_fetch_timeout: 0.1s, api_config_source: {api_type: REST, cluster_names: [web], refresh_delay: 60s}}}'
   SUBSETS: 'lb_subset_config: {subset_selectors: [{keys: [version]}], $FALLBACK}'
   MATCH: 'cluster: web, metadata_match: {filter_metadata: {envoy.lb: {version: $VERSION}}}'
+  ANSWER: '{match: {prefix: /}, direct_response: {status: 200}}'
+  CLOSED: 'circuit_breakers: {thresholds: [{max_requests: 0}]}'
 cases:
 - name: no mistake
   status: 200
@@ -47,6 +52,7 @@ cases:
   set:
     FILTERS: '$AUTHZ'
   rule: cluster-unknown
+  outage: true
   status: 403
 - name: authorization service that CDS may supply
   set:
@@ -58,6 +64,7 @@ cases:
     FILTERS: '$AUTHZ'
     SERVICE: 'web'
   rule: cluster-needs-http2
+  outage: true
   status: 403
 - name: authorization service with the downstream protocol
   set:
@@ -65,6 +72,7 @@ cases:
     SERVICE: 'web'
     CLUSTER: 'typed_extension_protocol_options: {envoy.extensions.upstreams.http.v3.HttpProtocolOptions: {$EXTENSION.upstreams.http.v3.HttpProtocolOptions, use_downstream_protocol_config: {http2_protocol_options: {}}}}'
   rule: cluster-needs-http2
+  outage: true
   status: 403
 - name: Zipkin
   set:
@@ -126,20 +134,23 @@ cases:
     TOP: 'dynamic_resources: {lds_config: {api_config_source: $SOURCE}}'
   rule: config-source-invalid
   error: "statically defined non-EDS cluster: 'gone'"
-- name: delta LDS
+- name: delta LDS # the static listener answers, but no other ever arrives
   set:
     TOP: 'dynamic_resources: {lds_config: {initial_fetch_timeout: 0.1s, api_config_source: {api_type: DELTA_GRPC, grpc_services: [$GRPC]}}}'
   rule: cluster-unknown
+  outage: true
   status: 200
 - name: SDS of a cluster
   set:
     CLUSTER: 'transport_socket: {name: x, typed_config: {$EXTENSION.transport_sockets.tls.v3.UpstreamTlsContext, common_tls_context: {tls_certificate_sds_secret_configs: [{name: a, sds_config: {initial_fetch_timeout: 0.1s, api_config_source: $SOURCE}}]}}}'
   rule: cluster-unknown
+  outage: true
   status: 503
 - name: health check filter
   set:
     FILTERS: '{name: x, typed_config: {$EXTENSION.filters.http.health_check.v3.HealthCheck, pass_through_mode: false, cluster_min_healthy_percentages: {gone: {value: 1}}}}, $ROUTER'
   rule: cluster-unknown
+  outage: true
   status: 503
 - name: a fault filter only compares the name
   set:
@@ -159,6 +170,7 @@ cases:
   set:
     FILTERS: ' '
   rule: router-missing
+  outage: true
   status: 0
 - name: CORS in place of the router
   set:
@@ -189,11 +201,13 @@ cases:
   set:
     CLUSTER: 'upstream_connection_options: {tcp_keepalive: {keepalive_time: 60000}}'
   rule: keepalive-too-large
+  outage: true
   status: 503
 - name: cluster without endpoints
   set:
     ROUTE: 'cluster: empty'
   rule: destination-without-hosts
+  outage: true
   status: 503
 - name: cluster without endpoints or weight
   set:
@@ -211,6 +225,7 @@ cases:
     ROUTE: '$MATCH'
     VERSION: 'v2'
   rule: destination-without-hosts
+  outage: true
   status: 503
 - name: empty subset with a fallback
   set:
@@ -224,3 +239,81 @@ cases:
     CLUSTER: '$SUBSETS'
     FILTERS: '{name: x, typed_config: {$EXTENSION.filters.http.set_metadata.v3.Config, metadata: [{metadata_namespace: envoy.lb, value: {version: v1}}]}}, $ROUTER'
   status: 200
+- name: circuit breaker of 0
+  set:
+    CLUSTER: '$CLOSED'
+  rule: circuit-breaker-zero
+  outage: true
+  status: 503
+- name: circuit breaker of 0 behind a fraction of 0
+  set:
+    CLUSTER: '$CLOSED'
+    ROUTES: '{match: {prefix: /, runtime_fraction: {default_value: {numerator: 0}}}, route: {cluster: web}}, $ANSWER'
+  rule: circuit-breaker-zero
+  status: 200
+- name: no usable host
+  set:
+    HEALTH: UNHEALTHY
+    CLUSTER: 'common_lb_config: {healthy_panic_threshold: {value: 0}}'
+  rule: no-usable-endpoint
+  outage: true
+  status: 503
+- name: panic that fails requests
+  set:
+    HEALTH: UNHEALTHY
+    CLUSTER: 'common_lb_config: {zone_aware_lb_config: {fail_traffic_on_panic: true}}'
+  rule: panic-ignores-health
+  outage: true
+  status: 503
+- name: panic that reaches the hosts
+  set:
+    HEALTH: UNHEALTHY
+  rule: panic-ignores-health
+  status: 200
+- name: undefined cluster
+  set:
+    ROUTE: 'cluster: gone'
+    ROUTING: 'validate_clusters: false'
+  rule: route-cluster-unknown
+  outage: true
+  status: 503
+- name: undefined mirror
+  set:
+    ROUTE: 'cluster: web, request_mirror_policies: [{cluster: gone}]'
+    ROUTING: 'validate_clusters: false'
+  rule: route-cluster-unknown
+  status: 200
+- name: empty cluster after a finished rollout
+  set:
+    ROUTES: '{match: {prefix: /, runtime_fraction: {default_value: {numerator: 100}}}, route: {cluster: web}}, {match: {prefix: /}, route: {cluster: empty}}'
+  rule: destination-without-hosts
+  status: 200
+- name: empty cluster behind a script
+  set:
+    ROUTE: 'cluster: empty'
+    FILTERS: '{name: x, typed_config: {$EXTENSION.filters.http.lua.v3.Lua, default_source_code: {inline_string: ''function envoy_on_request(h) h:respond({[":status"] = "200"}, "") end''}}}, $ROUTER'
+  rule: destination-without-hosts
+  status: 200
+- name: rate limit service without HTTP/2
+  set:
+    FILTERS: '{name: f, typed_config: {$EXTENSION.filters.http.ratelimit.v3.RateLimit, domain: a, rate_limit_service: {grpc_service: $GRPC}}}, $ROUTER'
+    HOST: 'rate_limits: [{actions: [{generic_key: {descriptor_value: a}}]}]'
+    SERVICE: 'web'
+  rule: cluster-needs-http2
+  status: 200
+- name: authorization service that fails open
+  set:
+    FILTERS: '{name: f, typed_config: {$EXTENSION.filters.http.ext_authz.v3.ExtAuthz, grpc_service: $GRPC, failure_mode_allow: true}}, $ROUTER'
+  rule: cluster-unknown
+  status: 200
+- name: invalid backend of Envoy Gateway
+  set:
+    ROUTES: '{match: {prefix: /}, direct_response: {status: 500}, metadata: {filter_metadata: {envoy-gateway: {resources: [{kind: HTTPRoute, namespace: shop, name: cart}]}}}}'
+  rule: route-backend-unusable
+  outage: true
+  status: 500
+- name: backend of Envoy Gateway that is scaled to zero
+  set:
+    ROUTES: '{match: {prefix: /}, direct_response: {status: 503}, metadata: {filter_metadata: {envoy-gateway: {resources: [{kind: HTTPRoute, namespace: shop, name: cart}]}}}}'
+  rule: route-backend-unusable
+  status: 503

@@ -3,6 +3,7 @@ package inputs
 import (
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -78,6 +79,9 @@ func (set *Set) FlagConfig() workspace.Config {
 		Confidential: env.Confidential,
 		Renderings:   set.Rendered,
 		Profile:      set.Profile().Resolve(env.ClientGetenv()),
+	}
+	if stdout, isFile := env.Stdout.(*os.File); isFile {
+		c.Output, _ = stdout.Stat() // without it, an empty output is only taken for an emptied input
 	}
 	set.addLiveInputs(&c)
 	return c

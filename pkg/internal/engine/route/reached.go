@@ -6,6 +6,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -28,9 +29,12 @@ func TakesRequests(host *routev3.VirtualHost, index int, runtime map[string]*str
 	})
 }
 
-// SendsTo reports whether one of the selections is certain to give requests to a subset.
-func (all Selections) SendsTo(s Selection, subset Subset) bool {
-	if s.FilterMayChooseSubset() || !slices.ContainsFunc(s.Subsets, subset.hasSameMatch) {
+// SendsRequests reports whether one of the selections is certain to give requests to its subsets of an assignment.
+func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
+	isTestProxy := func(d *deployment.Deployment) bool {
+		return d.IsSecondaryTestProxy(r) && slices.Contains(d.Chains(), s.Chain())
+	}
+	if slices.ContainsFunc(all.users, isTestProxy) {
 		return false
 	}
 	return s.host == nil || TakesRequests(s.host, s.index, all.runtime)

@@ -1,6 +1,8 @@
 package route
 
 import (
+	"slices"
+
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -8,29 +10,55 @@ import (
 
 // This file decides which of the routes to a cluster are certain to meet an assignment.
 
-// SeparateSpare sets apart the routes that no listener requests, if the input has all listeners and one leads to the cluster.
-func (all Selections) SeparateSpare() (used, spare []Selection) {
-	for _, selection := range all.Routes {
-		if selection.chain.Listener != nil {
-			used = append(used, selection)
-		} else {
-			spare = append(spare, selection)
-		}
-	}
-	if len(used) == 0 || !all.HasAllRoutes() {
-		return all.Routes, nil
-	}
-	return used, spare
+// Meeting divides the routes that may be deployed together with an assignment.
+type Meeting struct {
+	// Used are the routes that a proxy serves. Spare are those that no listener requests, if the input has all listeners and
+	// one leads to the cluster.
+	Used, Spare []Selection
+	// Disputed names the subsets that only some versions of the routes select, if nothing says which goes with the assignment.
+	// A version is a file of listeners, or of routes without one.
+	Disputed map[string]bool
 }
 
-// DisputedSubsets names the subsets that only some versions of the routes select, if the cluster has other assignments than r.
-// Nothing then says which version goes with r. A version is a file of listeners, or of routes without one. d may be nil.
-func (all Selections) DisputedSubsets(d *deployment.Deployment, r *eds.Resource) map[string]bool {
-	if !d.HasRivals(r) || r.Cluster.FromFlag {
-		return nil
+// Meet finds the routes that go with an assignment of the cluster.
+func (all Selections) Meet(r *eds.Resource) (m Meeting) {
+	if len(all.Routes) == 0 {
+		return m
 	}
 
-	used, _ := all.SeparateSpare()
+	// The listener of a base also requests the routes of an overlay, which replace its own.
+	listeners := map[string]*deployment.Chain{}
+	fits := map[*deployment.Chain]deployment.Fit{}
+	hasListener := false
+	for _, chain := range grouping.Distinct(grouping.Map(all.Routes, Selection.Chain)) {
+		fits[chain] = all.users[0].FitOf(chain.Parts, r)
+		hasListener = hasListener || chain.Listener != nil
+		if rds := chain.HTTP.GetRds(); rds != nil && fits[chain] < deployment.Certainly {
+			listeners[rds.GetRouteConfigName()] = chain
+		}
+	}
+
+	knowsListeners := hasListener && all.HasAllRoutes()
+	for _, s := range all.Routes {
+		listener := listeners[s.chain.Config.GetName()]
+		switch {
+		case fits[s.Chain()] == deployment.Never:
+		case s.chain.Listener != nil, listener == nil && !knowsListeners, listener != nil && !listener.FilterMayChooseSubset:
+			m.Used = append(m.Used, s)
+		default:
+			m.Spare = append(m.Spare, s)
+		}
+	}
+	m.Disputed = disputedSubsets(m.Used, fits)
+	return m
+}
+
+// IsCertain reports whether one of the Used routes selects no disputed subset.
+func (m Meeting) IsCertain(s Selection) bool {
+	return !slices.ContainsFunc(s.Subsets, func(subset Subset) bool { return m.Disputed[SubsetName(subset.Match)] })
+}
+
+func disputedSubsets(used []Selection, fits map[*deployment.Chain]deployment.Fit) map[string]bool {
 	versions := grouping.By(used, func(s Selection) string { return s.chain.Parts[0].File })
 	selectedBy := map[string]int{}
 	for _, version := range versions {
@@ -39,9 +67,10 @@ func (all Selections) DisputedSubsets(d *deployment.Deployment, r *eds.Resource)
 		}
 	}
 
+	certain := subsetNames(slices.DeleteFunc(slices.Clone(used), func(s Selection) bool { return fits[s.Chain()] < deployment.Certainly }))
 	disputed := map[string]bool{}
 	for name, count := range selectedBy {
-		if count < len(versions) {
+		if count < len(versions) && !certain[name] {
 			disputed[name] = true
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -61,9 +63,8 @@ func (c *Catalog) includeListed(b *bundle, k document.Node) {
 
 	add(roleResource, items(k, resourceKeys()...)...)
 	for _, generator := range items(k, "configMapGenerator", "secretGenerator") {
-		for _, file := range items(generator, "files") {
-			source := file.Text() // [KEY=]PATH
-			c.include(b, source[strings.IndexByte(source, '=')+1:], roleContent)
+		for _, file := range filesOf(generator) {
+			c.include(b, file, roleContent)
 		}
 		add(roleInstruction, append(items(generator, "envs"), k8s.Child(generator, "env"))...)
 	}
@@ -83,6 +84,24 @@ func (c *Catalog) includeListed(b *bundle, k document.Node) {
 		c.include(b, filepath.Join(home, k8s.Text(chart, "name")), roleInstruction)
 		add(roleInstruction, append(items(chart, "additionalValuesFiles"), k8s.Child(chart, "valuesFile"))...)
 	}
+}
+
+// GeneratorFiles returns the files of each configMapGenerator, if a directory has a kustomization.
+func GeneratorFiles(tree input.Tree, dir string) (groups [][]string) {
+	c := &Catalog{tree: tree}
+	for _, name := range kustomizationFiles() {
+		for _, generator := range items(root(c.read(resolve(dir, name))), "configMapGenerator") {
+			groups = append(groups, grouping.Map(filesOf(generator), func(file string) string { return resolve(dir, file) }))
+		}
+	}
+	return groups
+}
+
+func filesOf(generator document.Node) []string {
+	return grouping.Map(items(generator, "files"), func(file document.Node) string {
+		source := file.Text() // [KEY=]PATH
+		return source[strings.IndexByte(source, '=')+1:]
+	})
 }
 
 // replacements returns those of a kustomization, and those in the files that it names.

@@ -58,6 +58,7 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 			case !signs.chooseGRPC():
 			case signs.suggestEnvoyToo(f):
 				f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
+				f.Profile.Validation.MayNotBeForGRPC = true
 			default:
 				f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
 			}

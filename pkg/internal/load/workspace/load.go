@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -71,7 +70,7 @@ type File struct {
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
 	unparsed bool
-	// isBlank is set if the file has only white space.
+	// isBlank is set if the file has only white space and comments.
 	isBlank bool
 	// isManifest is set if the text has Kubernetes objects. whole is what it had before it gave up any keys, or nil.
 	isManifest bool
@@ -223,7 +222,7 @@ func (w *Workspace) parseOpened(ctx context.Context, f *File) {
 		if parsed == nil {
 			parsed = w.Parse(f.Name, f.original, f.Named)
 		}
-		parsed.isBlank = len(bytes.TrimSpace(f.original)) == 0
+		parsed.isBlank = isBlank(f.original)
 		*f = *parsed
 	}
 }

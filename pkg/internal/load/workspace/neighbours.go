@@ -103,6 +103,8 @@ type search struct {
 	unrelated map[string]bool
 	// previous, if set, reads the files as they were before a Change, which may have removed a key.
 	previous *Workspace
+	// isForFindings is set if nothing is simulated or compared, so that more placeholders can get samples.
+	isForFindings bool
 	// readsTemplates is set if files such as envoy.yaml.tmpl are candidates.
 	readsTemplates bool
 	// ignores reports whether a file is no candidate.
@@ -254,6 +256,11 @@ func (s *search) parseRelated(related []candidate) (files []*File) {
 
 		s.focus.lacksFile = false
 		f := s.parseNeighbour(c.Name, c.Source)
+		if s.isForFindings {
+			if filled := s.fillAddresses(f); len(filled.Followed) > 0 {
+				f = filled
+			}
+		}
 		if f.Unevaluated() && len(f.Followed) == 0 {
 			s.followTemplate(f)
 		}
@@ -287,7 +294,7 @@ func (s *search) followTemplate(f *File) {
 	if !f.template.hasOnlyValues(f) {
 		return
 	}
-	filled := placeholder.Replace(f.Data, placeholder.Samples(f.template.marks))
+	filled := placeholder.Replace(f.Data, samplesFor(f.template.marks))
 	sampled := s.parseRendered(f.Name, filled.Text, false, f.template)
 	if slices.ContainsFunc(s.names, misshapenIn([]*File{sampled}).has) {
 		f.File = sampled.File

@@ -146,6 +146,7 @@ func (f *File) isEDSFile() bool {
 // has found them for both sides, and the copy of a file has no folder.
 func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File, use purpose) *search {
 	s := w.newSearch(namesOf(subjects)...)
+	s.isForFindings = use == forFindings && !w.config.Compared
 	hasBootstrap := slices.ContainsFunc(inputs, func(f *File) bool { return len(f.Bootstraps()) > 0 })
 	var unpaired []*File
 	deployments := map[string]bool{} // of the other files

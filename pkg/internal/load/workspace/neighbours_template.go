@@ -2,7 +2,11 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
+	"regexp"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -19,12 +23,39 @@ import (
 // This file decides what a folder's templates can say about its assignments.
 
 // canFill reports whether some marks of a text may get sample values. Addresses, ports and the node's id cannot affect the
-// assignments in other files.
+// assignments in other files. Durations and lb_policy can change their shares, but not their findings.
 func (s *search) canFill(text []byte, marks []placeholder.Mark) bool {
 	if c := s.config.Change; c != nil && c.IsNarrowed {
 		return len(marks) == 0
 	}
-	return !slices.ContainsFunc(marks, func(m placeholder.Mark) bool { return !m.IsAddress() && !m.IsPort() && !isNodeID(text, m) })
+	return !slices.ContainsFunc(marks, func(m placeholder.Mark) bool {
+		isHarmless := m.IsAddress() || m.IsPort() || isNodeID(text, m) || s.isForFindings && settingSample(m) != ""
+		return !isHarmless
+	})
+}
+
+var durationKey = regexp.MustCompile(`(?i)(timeout|interval|duration|delay|window|ejection_?time|refresh_?rate|stale_?after)$`)
+
+// settingSample returns a valid value for a duration or for lb_policy, and "" for any other placeholder.
+func settingSample(m placeholder.Mark) string {
+	switch {
+	case m.Key == "lb_policy", m.Key == "lbPolicy":
+		return "ROUND_ROBIN"
+	case durationKey.MatchString(m.Key) && !strings.HasPrefix(m.Key, "keepalive"): // tcp_keepalive has plain numbers
+		return "61s"
+	}
+	return ""
+}
+
+// samplesFor is placeholder.Samples with valid values for more settings.
+func samplesFor(marks []placeholder.Mark) []placeholder.Replacement {
+	samples := placeholder.Samples(marks)
+	for i, s := range samples {
+		if _, err := time.ParseDuration(s.Value); err != nil {
+			samples[i].Value = cmp.Or(settingSample(s.Mark), s.Value)
+		}
+	}
+	return samples
 }
 
 // isNodeID tells the node's id from a subset's label of that name.
@@ -42,7 +73,7 @@ func (s *search) fillAddresses(f *File) *File {
 		return f
 	}
 
-	samples := placeholder.Samples(f.template.marks)
+	samples := samplesFor(f.template.marks)
 	sampled := s.parseNeighbour(f.Name, placeholder.Replace(f.Data, samples).Text)
 	if !sampled.isWrittenConfig() || sampled.isDamaged() {
 		return f

@@ -13,7 +13,7 @@ import (
 
 // unreadRoutesNotes names the clusters in which a validation would miss an empty subset, in one note for each cause.
 func unreadRoutesNotes(files []*File) (notes diag.Notes) {
-	var unread, disputed []string
+	var unread, disputed, copies []string
 	for _, f := range files {
 		if options := f.Profile.Validation; options.AssignmentsOnly || coverage.OnlyGRPC(options.Clients) {
 			continue
@@ -23,6 +23,8 @@ func unreadRoutesNotes(files []*File) (notes diag.Notes) {
 			case r.Kind() != eds.KindAssignment:
 			case route.HasUnreadRoutes(d, r):
 				unread = append(unread, r.ClusterName())
+			case d.IsCopy(r):
+				copies = append(copies, r.File)
 			case hasDisputedSubsets(d, r):
 				disputed = append(disputed, r.ClusterName())
 			}
@@ -38,12 +40,16 @@ func unreadRoutesNotes(files []*File) (notes diag.Notes) {
 			"validate each assignment with only its own cluster and routes"
 		notes.Add(diag.Notef(route.UncheckedSubsets, format, phrase.Names(grouping.Distinct(disputed))))
 	}
+	for _, file := range grouping.Distinct(copies) {
+		const text = "the file seems to be a fixture or an old copy, so it is not checked against the routes; name it to check it"
+		notes.Add(diag.Note{Code: route.UncheckedSubsets, File: file, Text: text, Routine: true})
+	}
 	return notes
 }
 
 func hasDisputedSubsets(d *deployment.Deployment, r *eds.Resource) bool {
-	if !d.HasRivals(r) || !d.IsBesideCluster(r) || !r.HasSubsets() {
+	if !d.HasRivals(r) || !r.HasSubsets() {
 		return false
 	}
-	return len(route.SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).DisputedSubsets(d, r)) > 0
+	return len(route.SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).Meet(r).Disputed) > 0
 }

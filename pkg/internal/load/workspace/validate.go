@@ -78,7 +78,8 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	for _, p := range parts {
 		files = append(files, p.files...)
 	}
-	var emptied map[*File]bool
+	w.skipOutput(files)
+	var emptied map[*File][]diag.Finding
 	var known []string
 	if len(names) == 0 {
 		emptied = w.emptiedFiles(files)
@@ -93,7 +94,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
 		}
 		f.narrow(filter)
-		f.Skipped = f.Skipped && !emptied[f] && !validate.ChecksConfig(f.File, f.Profile.Validation)
+		f.Skipped = f.Skipped && emptied[f] == nil && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
 	}
 
@@ -101,8 +102,8 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	parallel.For(len(files), 0, func(i int) {
 		switch f := files[i]; {
 		case ctx.Err() != nil || f.Skipped || f.Referenced:
-		case emptied[f]:
-			reports[i] = emptiedReport(f)
+		case emptied[f] != nil:
+			reports[i] = validate.Report{Findings: emptied[f]}
 		case f.sidecar != nil:
 			reports[i] = f.checkGenerated()
 		case f.template != nil && !f.isLoadedByNeighbour():
@@ -172,7 +173,7 @@ func (w *Workspace) optionsFor(f *File) validate.Options {
 		}
 	}
 	options := w.config.ProfileFor(f.Name).Validation
-	options.Clients = f.Profile.Validation.Clients
+	options.Clients, options.MayNotBeForGRPC = f.Profile.Validation.Clients, f.Profile.Validation.MayNotBeForGRPC
 	options.Deployments = f.Deployments
 	options.FileLevels = map[string]map[string]diag.Severity{}
 	for _, name := range slices.Compact(linked) {

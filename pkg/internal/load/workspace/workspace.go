@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"context"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -37,6 +38,8 @@ type Config struct {
 	Subject string
 	// NeedsSubsets is set if the caller simulates each cluster on its own, and only the routes can tell it the subset.
 	NeedsSubsets bool
+	// Output describes standard output, which may be redirected to one of the inputs. It may be nil.
+	Output fs.FileInfo
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
 	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.

@@ -1,6 +1,10 @@
 package deployment
 
-import "github.com/edsctl/edsctl/pkg/eds"
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
 
 // ChecksAtRoute reports whether an input has the routes of a chain, and they are validated against the hosts of an assignment.
 // That takes a listener, and a cluster that has only this assignment.
@@ -13,15 +17,29 @@ func (d *Deployment) ChecksAtRoute(c *Chain, r *eds.Resource) bool {
 	return target != nil && target.Kind() == eds.KindAssignment && target.File == r.File
 }
 
-// IsBesideCluster reports whether an assignment is in the folder of its cluster, or has a named cluster to itself. d may be nil.
-func (d *Deployment) IsBesideCluster(r *eds.Resource) bool {
-	if d == nil || d.set == nil || r.NamedBy == nil {
-		return false
-	}
-	return d.set.locate(r.File).dir == d.set.locate(r.NamedBy.File).dir || len(d.set.lastResorts[r.Name]) > 0
-}
-
 // HasRivals reports whether the cluster of an assignment has other assignments too. d may be nil.
 func (d *Deployment) HasRivals(r *eds.Resource) bool {
 	return d != nil && d.set != nil && d.set.contested[r.NamedBy]
+}
+
+// IsSecondaryTestProxy reports whether the proxy is named for a test environment, as envoy-dev.yaml is, and another one that is not
+// uses the same hosts. Its routes may select subsets that only the hosts of its own environment have. d may be nil.
+func (d *Deployment) IsSecondaryTestProxy(hosts *eds.Resource) bool {
+	if d == nil || d.set == nil {
+		return false
+	}
+	if environment := TestEnvironmentOf(d.File); environment == "" || environment == TestEnvironmentOf(hosts.File) {
+		return false
+	}
+
+	cluster := hosts.ClusterName()
+	return slices.ContainsFunc(d.set.Deployments, func(other *Deployment) bool {
+		theirs := other.Assignment(cluster)
+		isOtherProxy := len(other.Senders(cluster)) > 0 || other.Bootstrap != nil && !slices.Contains(d.receivers, other)
+		if theirs == nil || !isOtherProxy {
+			return false
+		}
+		mayUseHosts := d.set.absolute(theirs.File) == d.set.absolute(hosts.File) || needsAssignment(theirs) && hosts.NamedBy != nil
+		return mayUseHosts && TestEnvironmentOf(other.File) == ""
+	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // Role words in a file or directory name say what it contains, not which deployment it belongs to.
@@ -40,6 +41,8 @@ type location struct {
 	label string
 	typed bool // the path names a resource type, as in NAME.clusters.yaml
 
+	inTypeDirectory bool // as in clusters/NAME.yaml
+
 	realDir   string // with the role words
 	namespace string // of the Kubernetes object around the resource, if any
 }
@@ -51,12 +54,15 @@ func locate(cwd, file string) location {
 		path = filepath.Join(cwd, path)
 	}
 	parent, stem := filepath.Base(filepath.Dir(path)), strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	if isResourceWord(parent) && isWorkTree(filepath.Dir(path)) {
+		parent = ""
+	}
 	if strings.Contains(file, "://") { // the end of an address is not an extension
 		stem = filepath.Base(path)
 	}
 	return location{
 		file: file, realDir: filepath.Dir(path), dir: DirectoryOf(path), label: strings.Join(labelWords(parent, stem), "-"),
-		typed: slices.ContainsFunc(words(stem), isResourceWord) || isResourceWord(parent),
+		typed: slices.ContainsFunc(words(stem), isResourceWord) || isResourceWord(parent), inTypeDirectory: isResourceWord(parent),
 	}
 }
 
@@ -74,11 +80,23 @@ func DirectoryOf(file string) string {
 
 // IsInCommonDirectory reports whether a file is in a directory such as base/, or in a role directory of that.
 func IsInCommonDirectory(file string) bool {
-	dir := filepath.Dir(file)
-	for isRoleWord(filepath.Base(dir)) {
-		dir = filepath.Dir(dir)
+	return slices.Contains(commonDirectories, nearestDirectory(file, isRoleWord))
+}
+
+// nearestDirectory returns the name of the innermost directory of a file that is not skipped. The top of a work tree has no name,
+// because each clone can have another.
+func nearestDirectory(file string, skips func(name string) bool) string {
+	for dir := filepath.Dir(checkout.AbsPath(file)); dir != filepath.Dir(dir) && !isWorkTree(dir); dir = filepath.Dir(dir) {
+		if name := filepath.Base(dir); !skips(name) {
+			return name
+		}
 	}
-	return slices.Contains(commonDirectories, filepath.Base(dir))
+	return ""
+}
+
+func isWorkTree(dir string) bool {
+	_, err := os.Lstat(filepath.Join(dir, ".git"))
+	return err == nil
 }
 
 // TitlesOf returns the names that a file may be named after. Each of orders.yaml, orders-eds.yaml and orders/endpoints.yaml has
@@ -86,7 +104,7 @@ func IsInCommonDirectory(file string) bool {
 func TitlesOf(file string) []string {
 	stem := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 	if len(labelWords("", stem)) == 0 {
-		return []string{stem, filepath.Base(DirectoryOf(file))}
+		return []string{stem, cmp.Or(nearestDirectory(file, IsRoleDirectory), stem)}
 	}
 
 	titles := []string{stem}
@@ -198,13 +216,13 @@ func (l *FileLabel) IsEmpty() bool { return l.label == "" }
 
 // MayNameDeployment is false if the name of a file has only role words, or says what it holds, as routes/main.yaml does.
 func (l *FileLabel) MayNameDeployment() bool {
-	namesResource := isResourceWord(filepath.Base(l.realDir)) && !slices.ContainsFunc(l.words, isEnvironmentWord)
+	namesResource := l.inTypeDirectory && !slices.ContainsFunc(l.words, isEnvironmentWord)
 	return !l.IsEmpty() && !namesResource
 }
 
 // TestEnvironmentOf returns the environment other than production that a file or its directory is named for, or "".
 func TestEnvironmentOf(file string) string {
-	for _, word := range words(filepath.Base(file) + "-" + filepath.Base(DirectoryOf(file))) {
+	for _, word := range words(filepath.Base(file) + "-" + nearestDirectory(file, IsRoleDirectory)) {
 		if slices.Contains(testEnvironments, word) || slices.Contains(trialWords, word) {
 			return word
 		}

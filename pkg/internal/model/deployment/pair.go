@@ -66,6 +66,7 @@ func (s *Set) pairVersions(assignments, referenced []*eds.Resource) {
 		for _, c := range distinct {
 			s.replaced[a] = append(s.replaced[a], attachCluster(a, c))
 			s.contested[c] = true
+			s.addVersion(c, a)
 		}
 	}
 }
@@ -98,6 +99,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 				attached := attachCluster(a, c)
 				s.replaced[a], s.replaced[c] = append(s.replaced[a], attached), nil
 				found[c] = append(found[c], attached)
+				s.addVersion(c, a)
 				sharings = append(sharings, sharingsOf(a, attached, candidates)...)
 			}
 		case len(passedOver) > 0:

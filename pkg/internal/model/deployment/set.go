@@ -34,14 +34,16 @@ type Set struct {
 	paired    map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
 	ambiguous map[*eds.Resource]bool            // the clusters with several assignments, whose hosts therefore remain unknown
 	contested map[*eds.Resource]bool            // the clusters with several assignments, even if one takes precedence
+	versions  map[*eds.Resource]*versions       // of each cluster that has an assignment by name
 	originals map[*eds.Resource]*eds.Resource   // for a shared assignment, the copy that Resources returns
 
 	lastResorts              map[string][]*eds.Resource // see findLastResorts
 	clusterFiles, routeFiles soleFiles
 
-	users    func() map[*eds.Resource][]*Deployment // see findUsers
-	managers func() managersByRoutes
-	lenders  func() lenderIndex // see BorrowRoutes; may be nil
+	users     func() map[*eds.Resource][]*Deployment // see findUsers
+	managers  func() managersByRoutes
+	namesakes func() map[string][]string // see findNamesakes
+	lenders   func() lenderIndex         // see BorrowRoutes; may be nil
 
 	groups   map[group]*Deployment
 	owners   map[proto.Message]group   // of each listener and route configuration
@@ -66,7 +68,8 @@ func (inputs Inputs) Link(files ...*eds.File) *Set {
 		paired: map[*eds.Resource]*eds.Resource{}, ambiguous: map[*eds.Resource]bool{}, contested: map[*eds.Resource]bool{},
 		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
 		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
-		docs: map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{}, hasUnreadRoutes: map[string]bool{},
+		versions: map[*eds.Resource]*versions{},
+		docs:     map[string][]*document.Document{}, originals: map[*eds.Resource]*eds.Resource{}, hasUnreadRoutes: map[string]bool{},
 	}
 	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
 
@@ -98,6 +101,7 @@ func (inputs Inputs) Link(files ...*eds.File) *Set {
 	s.moveRequestedRoutes()
 	s.linkServedRouting()
 	s.users = sync.OnceValue(s.findUsers)
+	s.namesakes = sync.OnceValue(s.findNamesakes)
 	s.managers = sync.OnceValue(s.findManagers)
 	return s
 }
