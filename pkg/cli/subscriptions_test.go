@@ -81,7 +81,7 @@ func TestBootstrapWithoutCDS(t *testing.T) {
 	server := shopResources(socketListener).asServer(t, ordinaryADS)
 	bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "cds_config: {ads: {}}, ", "")
 	expectRun(t, 1, "^requests fail.*no cds_config", "why", server, bootstrap)
-	expectRun(t, 0, "route-cluster-unknown.*no cds_config", "validate", server, bootstrap)
+	expectRun(t, 1, "route-cluster-unknown.*no cds_config", "validate", server, bootstrap)
 	expectRun(t, 0, "192.0.2.1.*no cds_config", "fetch", server, bootstrap)
 }
 

@@ -163,7 +163,7 @@ func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP 
 	}
 
 	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria, TCP: isTCP}
-	options := &simulate.Options{Clusters: c.Deployment, OnlySubset: &c.labels}
+	options := &simulate.Options{Clusters: c.Deployment, OnlySubset: &c.labels, SmallTables: true}
 	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, options)
 	if err != nil {
 		return false

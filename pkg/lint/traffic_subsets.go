@@ -95,7 +95,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 	}
 
 	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
-	options.OnlySubset = &w.c.labels
+	options.OnlySubset, options.SmallTables = &w.c.labels, true
 	result, err := simulate.FromResource(&r, diag.Envoy, options)
 	if err != nil || result.Subset == nil { // other rules report what cannot be simulated
 		return nil

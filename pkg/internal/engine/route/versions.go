@@ -26,24 +26,36 @@ func (all Selections) Meet(r *eds.Resource) (m Meeting) {
 		return m
 	}
 
-	// The listener of a base also requests the routes of an overlay, which replace its own.
-	listeners := map[string]*deployment.Chain{}
+	listeners := map[string]*deployment.Chain{} // by the name of the routes that they request
 	fits := map[*deployment.Chain]deployment.Fit{}
 	hasListener := false
 	for _, chain := range grouping.Distinct(grouping.Map(all.Routes, Selection.Chain)) {
 		fits[chain] = all.users[0].FitOf(chain.Parts, r)
 		hasListener = hasListener || chain.Listener != nil
-		if rds := chain.HTTP.GetRds(); rds != nil && fits[chain] < deployment.Certainly {
+		if rds := chain.HTTP.GetRds(); rds != nil {
 			listeners[rds.GetRouteConfigName()] = chain
 		}
 	}
 
 	knowsListeners := hasListener && all.HasAllRoutes()
+	isServed := func(c *deployment.Chain) bool {
+		if c.Listener != nil {
+			return true
+		}
+		base := listeners[c.Config.GetName()]
+		if base == nil {
+			return !knowsListeners
+		}
+
+		// The listener of a base also requests the routes of an overlay, which replace its own.
+		isElsewhere := deployment.DirectoryOf(c.Parts[0].File) != deployment.DirectoryOf(base.Parts[0].File)
+		return !base.FilterMayChooseSubset && (fits[base] < deployment.Certainly || isElsewhere)
+	}
+
 	for _, s := range all.Routes {
-		listener := listeners[s.chain.Config.GetName()]
 		switch {
 		case fits[s.Chain()] == deployment.Never:
-		case s.chain.Listener != nil, listener == nil && !knowsListeners, listener != nil && !listener.FilterMayChooseSubset:
+		case isServed(s.Chain()):
 			m.Used = append(m.Used, s)
 		default:
 			m.Spare = append(m.Spare, s)
