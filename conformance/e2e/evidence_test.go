@@ -55,7 +55,7 @@ func TestEvidenceOfFailedHandshake(t *testing.T) {
 func TestEvidenceOfControlPlaneOverHTTP1(t *testing.T) {
 	r := newRig(t).configure("", "http2_protocol_options: {}", "").start()
 	r.await("/stats", "cluster_manager.cds.update_success: 0")
-	edsctl(t, "validate", writeFile(t, "envoy.yaml", r.expand(r.bootstrap))).want(t, 0, "[cluster-needs-http2]")
+	edsctl(t, "validate", writeFile(t, "envoy.yaml", r.expand(r.bootstrap))).want(t, 1, "[cluster-needs-http2]")
 }
 
 func TestEvidenceOfUnenforcedThreshold(t *testing.T) {

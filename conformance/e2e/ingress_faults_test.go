@@ -91,7 +91,7 @@ func (in *ingress) testRouteFaults(t *testing.T) {
 	}
 	t.Run("all faults", func(t *testing.T) {
 		objects := []string{in.routeKind + " shop/typo", in.routeKind + " shop/wrong-port"}
-		in.ask(t, "validate SERVER").want(t, 0, append(objects, "route-backend-unusable")...)
+		in.ask(t, "validate SERVER").want(t, 1, append(objects, "route-backend-unusable")...)
 		in.ask(t, "why SERVER").want(t, 1, objects...)
 		in.ask(t, "why PROXIES --observe 0 --show-all").want(t, 1, objects...)
 		in.ask(t, "status PROXIES --against k8s://shop").want(t, 0, "2 in sync")

@@ -190,3 +190,21 @@ func TestImportFromAnotherModule(t *testing.T) {
 		t.Errorf("got %q, want %q", out, want)
 	}
 }
+
+func TestOutageIsAnError(t *testing.T) {
+	t.Parallel()
+	unweighted := orders(zone("a", 1, "192.0.2.1", 80))
+	unweighted.Endpoints[0].LoadBalancingWeight = nil
+	if err := edscheck.Validate(unweighted, edscheck.Options{}).Err(); err != nil {
+		t.Errorf("Envoy needs no locality weights, but got %v", err)
+	}
+
+	forGRPC := edscheck.Options{Client: diag.GRPC}
+	err := edscheck.Validate(unweighted, forGRPC).Err()
+	if _, isRejected := errors.AsType[*edscheck.RejectedError](err); err == nil || isRejected {
+		t.Errorf("got %v, want an error that is no rejection", err)
+	}
+	if result, err := edscheck.Simulate(unweighted, forGRPC); err != nil || result.Unavailable != 1 {
+		t.Errorf("got %+v and %v, want a result in which every call fails", result, err)
+	}
+}

@@ -92,3 +92,16 @@ func FuzzBaseline(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyAComparisonCountsSeverity(t *testing.T) {
+	t.Parallel()
+	warnings, errs := zeroWeights(1), zeroWeights(1)
+	warnings[0].Severity = diag.Warning
+
+	if fresh, unused := baseline.New("repo/baseline.json", warnings, nil).Filter(errs, nil, []string{checkedFile}); len(fresh)+unused > 0 {
+		t.Errorf("got the fresh findings %v and %d unused entries, want none", fresh, unused)
+	}
+	if introduced := baseline.Introduced(warnings, errs, nil, nil); len(introduced) != 1 {
+		t.Errorf("got the introduced findings %v, want the error", introduced)
+	}
+}

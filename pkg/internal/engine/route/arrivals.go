@@ -138,7 +138,7 @@ func selectionsFor(r *eds.Resource, client diag.Client, o *simulate.Options) Sel
 	}
 
 	d, _ := o.Clusters.(*deployment.Deployment)
-	return SelectedSubsets(d, r.Cluster.Message.GetName(), o)
+	return SelectedSubsets(d, r.Cluster.Message.GetName(), o).withoutOthers(r)
 }
 
 // defaultRoute returns the route that matches every request of the first virtual host, or else the first route if all are alike.

@@ -15,6 +15,8 @@ type Meeting struct {
 	// Used are the routes that a proxy serves. Spare are those that no listener requests, if the input has all listeners and
 	// one leads to the cluster.
 	Used, Spare []Selection
+	// Others go with other hosts.
+	Others []Selection
 	// Disputed names the subsets that only some versions of the routes select, if nothing says which goes with the assignment.
 	// A version is a file of listeners, or of routes without one.
 	Disputed map[string]bool
@@ -55,6 +57,7 @@ func (all Selections) Meet(r *eds.Resource) (m Meeting) {
 	for _, s := range all.Routes {
 		switch {
 		case fits[s.Chain()] == deployment.Never:
+			m.Others = append(m.Others, s)
 		case isServed(s.Chain()):
 			m.Used = append(m.Used, s)
 		default:
@@ -65,9 +68,27 @@ func (all Selections) Meet(r *eds.Resource) (m Meeting) {
 	return m
 }
 
-// IsCertain reports whether one of the Used routes selects no disputed subset.
-func (m Meeting) IsCertain(s Selection) bool {
-	return !slices.ContainsFunc(s.Subsets, func(subset Subset) bool { return m.Disputed[SubsetName(subset.Match)] })
+// Unmet returns the flows that are not certain to meet the assignment.
+func (m Meeting) Unmet() map[FlowID]bool {
+	unmet := grouping.Set(m.Others, Selection.ID)
+	for _, s := range m.Used {
+		if slices.ContainsFunc(s.Subsets, func(subset Subset) bool { return m.Disputed[SubsetName(subset.Match)] }) {
+			unmet[s.ID()] = true
+		}
+	}
+	return unmet
+}
+
+// withoutOthers leaves out the routes that go with other hosts than an assignment's, unless no route would remain.
+func (all Selections) withoutOthers(r *eds.Resource) Selections {
+	if len(all.Routes) == 0 || !all.users[0].IsPairedByName(r) {
+		return all
+	}
+	if others := all.Meet(r).Others; len(others) < len(all.Routes) {
+		isOther := grouping.Set(others, Selection.Chain)
+		all.Routes = slices.DeleteFunc(all.Routes, func(s Selection) bool { return isOther[s.Chain()] })
+	}
+	return all
 }
 
 func disputedSubsets(used []Selection, fits map[*deployment.Chain]deployment.Fit) map[string]bool {

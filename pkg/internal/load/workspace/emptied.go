@@ -114,8 +114,8 @@ func emptiedFindings(f *File, message string, mayBeUnused bool) []diag.Finding {
 	findings := validate.Run([]*eds.Resource{entry}, f.Profile.Validation).Findings
 	for i := range findings {
 		findings[i].ResourceIndex = -1
-		if _, isSet := f.Profile.Validation.RuleLevels[ruleEmptied]; !isSet && !mayBeUnused {
-			findings[i].Severity = diag.Error
+		if _, isSet := f.Profile.Validation.RuleLevels[ruleEmptied]; !isSet && mayBeUnused {
+			findings[i].Severity = diag.Warning
 		}
 	}
 	return findings
