@@ -17,7 +17,7 @@ func separateList(terms []term) (narrowing, list []term, err error) {
 	count := map[string]int{}
 	for i, t := range terms {
 		isRepeated := slices.ContainsFunc(terms[:i], func(earlier term) bool { return earlier.kind == t.kind && earlier.value == t.value })
-		if t.kind == "" || isRepeated || slices.ContainsFunc(terms, t.encloses) {
+		if t.kind == "" || isRepeated {
 			continue
 		}
 		candidates = append(candidates, t)
@@ -71,28 +71,6 @@ func rangeOf(value string) netip.Prefix {
 		ip = withPort.Addr()
 	}
 	return netip.PrefixFrom(ip, ip.BitLen())
-}
-
-// encloses reports whether a term is a range of addresses, or a host with all its ports, that holds another term.
-func (t term) encloses(other term) bool {
-	if t.address == nil || t.kind != other.kind {
-		return false
-	}
-	if !t.ips.IsValid() {
-		return strings.HasPrefix(other.value, t.value+":")
-	}
-	if !t.ips.Overlaps(other.ips) {
-		return false
-	}
-	if t.ips.Bits() != other.ips.Bits() {
-		return t.ips.Bits() < other.ips.Bits()
-	}
-	return !hasPort(t.value) && hasPort(other.value)
-}
-
-func hasPort(value string) bool {
-	_, err := netip.ParseAddrPort(value)
-	return err == nil
 }
 
 // mixesKinds reports whether the list has a host and a locality of the assignment, which their forms did not tell apart.

@@ -37,17 +37,17 @@ func TestLists(t *testing.T) {
 		{"eu/a/1,us/b,health=UNKNOWN", "0.0 1.0 1.1 1.2", ""},
 		{"version=v1,metadata.envoy.lb.version=2", "0.0 0.1", ""},
 		{"10.0.0.0/8,10.0.0.1,10.0.0.2", "0.0 0.1", ""},
+		{"10.0.0.0/8,10.0.0.1", "0.0 0.1", ""},
+		{"address=10.0.0.0/31,address=10.0.0.0/8", "0.0 0.1", ""},
 
 		// Each member must match together with the other terms.
 		{"10.0.0.1,10.0.0.7", "0.0", "10.0.0.7"},
 		{"zone=a,priority=0,zone=b", "0.0 0.1", "zone=b,priority=0"},
 		{"zone=x,zone=y", "", "zone=x zone=y"},
+		{"10.0.0.1,10.0.0.1:81", "0.0", "10.0.0.1:81"},
+		{"db.example,db.example:1", "1.2", "db.example:1"},
 
 		// These narrow.
-		{"10.0.0.0/8,10.0.0.1", "0.0", ""},
-		{"address=10.0.0.0/31,address=10.0.0.0/8", "0.0", ""},
-		{"10.0.0.1,10.0.0.1:81", "", "10.0.0.1,10.0.0.1:81"},
-		{"db.example,db.example:1", "", "db.example,db.example:1"},
 		{"eu/a/1,10.0.0.2", "0.1", ""},
 		{"us/b,/run/s.sock", "1.1", ""},
 		{"us/b,db", "", "us/b,db"},
