@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
@@ -63,15 +64,22 @@ const headerBegin = `{"edsctl_recording":`
 
 // Recorder appends events to a file, one JSON object a line. A nil Recorder records nothing.
 type Recorder struct {
-	file *os.File
-	w    *bufio.Writer
-	stop func() bool // forgets the context
+	file   *os.File
+	w      *bufio.Writer
+	stop   func() bool // forgets the context
+	unlock func()
 }
 
 // ErrNoRecording is for a file that holds something else: nothing is appended to it.
 var ErrNoRecording = errors.New("is not an edsctl recording")
 
-// NewRecorder opens a recording for appending, and begins a run. The end of the context ends the wait for who reads a pipe.
+// ErrRecordingInUse is for a file to which another Recorder is appending. Their events could not be told apart.
+var ErrRecordingInUse = errors.New("another process is writing the recording")
+
+// recordingWait lets short runs take turns.
+const recordingWait = 5 * time.Second
+
+// NewRecorder locks a recording for appending, and begins a run. The end of the context ends the wait for who reads a pipe.
 func NewRecorder(ctx context.Context, path string, h RecordHeader) (*Recorder, error) {
 	if holdsOther(path) {
 		return nil, fmt.Errorf("%s: the file exists and %w", path, ErrNoRecording)
@@ -83,16 +91,40 @@ func NewRecorder(ctx context.Context, path string, h RecordHeader) (*Recorder, e
 	if err != nil {
 		return nil, fmt.Errorf("open the recording %s: %w", path, fserror.Bare(err))
 	}
-	r := &Recorder{file: f, w: bufio.NewWriter(f)}
+	unlock, err := lockRecording(ctx, path)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), f.Close())
+	}
+
+	r := &Recorder{file: f, w: bufio.NewWriter(f), unlock: unlock}
 	r.stop = context.AfterFunc(ctx, func() { _ = f.SetWriteDeadline(time.Now()) }) // a regular file needs no deadline, and has none
 	if endsWithin(path) {
 		_, _ = r.w.WriteString("\n") // an error comes back with the next line
 	}
-	h.Recording = recordingVersion
-	if err := r.line(h); err != nil {
+	if err := r.Begin(h); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
 	return r, nil
+}
+
+func lockRecording(ctx context.Context, path string) (unlock func(), err error) {
+	ctx, cancel := context.WithTimeout(ctx, recordingWait)
+	defer cancel()
+
+	unlock, err = atomicfile.Lock(ctx, path, nil)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, ErrRecordingInUse
+	}
+	return unlock, err
+}
+
+// Begin starts a further run.
+func (r *Recorder) Begin(h RecordHeader) error {
+	if r == nil {
+		return nil
+	}
+	h.Recording = recordingVersion
+	return r.line(h)
 }
 
 // holdsOther tells whether there is a file that is neither empty nor a recording.
@@ -161,7 +193,7 @@ func (r *Recorder) Record(ev *Event) error {
 	_, isAboutAssignments := eds.VersionOfURL(ev.TypeURL)
 	switch {
 	case ev.Message != nil && isAboutAssignments: // a replay needs their names, versions and nonces as received
-		m = redact.Message(m)
+		m = redact.Recorded(m)
 	case m != nil:
 		m = redact.Exchanged(m)
 	}
@@ -185,6 +217,7 @@ func (r *Recorder) Close() error {
 		return nil
 	}
 	r.stop()
+	defer r.unlock()
 	return r.file.Close()
 }
 

@@ -1,6 +1,8 @@
 package xds
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -157,5 +159,31 @@ func TestNodeOfOldVersions(t *testing.T) {
 		if has := strings.Contains(string(got.ProtoReflect().GetUnknown()), "edsctl/1"); has != (v != V3) {
 			t.Errorf("%s: build_version is there: %v", v, has)
 		}
+	}
+}
+
+func TestRecordingIsLocked(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "run.rec")
+	first, err := NewRecorder(t.Context(), path, RecordHeader{Server: "first"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	expired, cancel := context.WithDeadline(t.Context(), time.Time{})
+	defer cancel()
+	if _, err := NewRecorder(expired, path, RecordHeader{Server: "second"}); !errors.Is(err, ErrRecordingInUse) {
+		t.Errorf("a second recorder gets %v", err)
+	}
+	if err := errors.Join(first.Begin(RecordHeader{Server: "further"}), first.Close()); err != nil {
+		t.Fatal(err)
+	}
+	third, err := NewRecorder(t.Context(), path, RecordHeader{Server: "third"})
+	if err := errors.Join(err, third.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	data, err := os.ReadFile(path)
+	if got := bytes.Count(data, []byte(headerBegin)); err != nil || got != 3 || bytes.Contains(data, []byte("second")) {
+		t.Errorf("got %v and the recording\n%s", err, data)
 	}
 }

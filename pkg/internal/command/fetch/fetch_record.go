@@ -21,7 +21,6 @@ import (
 type serverRecording struct {
 	*xds.Recorder
 	server *source.Server
-	open   func() (*xds.Recorder, error)
 	run    recordedRun
 }
 
@@ -37,21 +36,22 @@ func runOf(s *source.Server) recordedRun {
 	return recordedRun{s.Transport, s.ResourceVersion, strings.Join(s.Names, ","), s.Proxy.Subscriptions.WantsAllAssignments()}
 }
 
+func headerOf(s *source.Server) xds.RecordHeader {
+	o := s.Options
+	return xds.RecordHeader{
+		Time: time.Now().UTC(), Server: o.Dial.Target, Transport: o.Transport, Service: o.Service, Resource: o.ResourceVersion,
+		Names: s.FixedNames(), NodeID: o.Node.GetId(),
+	}
+}
+
 func recordServer(ctx context.Context, file string, s *source.Server) (*serverRecording, error) {
-	r := &serverRecording{server: s}
-	r.open = func() (*xds.Recorder, error) { return openRecording(ctx, file, s.Options, s.FixedNames()) }
-	return r, r.begin()
+	recorder, err := openRecording(ctx, file, headerOf(s))
+	return &serverRecording{Recorder: recorder, server: s, run: runOf(s)}, err
 }
 
 func (r *serverRecording) begin() error {
 	r.run = runOf(r.server)
-	next, err := r.open() // first, so that the reader of a pipe sees no end
-	if err != nil {
-		return err
-	}
-	previous := r.Recorder
-	r.Recorder = next
-	return previous.Close()
+	return r.Begin(headerOf(r.server))
 }
 
 func (r *serverRecording) Record(ev *xds.Event) error {
@@ -64,7 +64,7 @@ func (r *serverRecording) Record(ev *xds.Event) error {
 }
 
 // openRecording begins a run in a recording; without a file it returns a recorder that records nothing.
-func openRecording(ctx context.Context, file string, o xds.Options, names []string) (*xds.Recorder, error) {
+func openRecording(ctx context.Context, file string, header xds.RecordHeader) (*xds.Recorder, error) {
 	if file == "" {
 		return nil, nil
 	}
@@ -76,12 +76,12 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 	if _, err := scope.Destination(file); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	r, err := xds.NewRecorder(ctx, file, xds.RecordHeader{
-		Time: time.Now().UTC(), Server: o.Dial.Target, Transport: o.Transport, Service: o.Service, Resource: o.ResourceVersion,
-		Names: names, NodeID: o.Node.GetId(),
-	})
-	if errors.Is(err, xds.ErrNoRecording) {
+	r, err := xds.NewRecorder(ctx, file, header)
+	switch {
+	case errors.Is(err, xds.ErrNoRecording):
 		return nil, hint.With(err, "give --record a new file, or a recording to append to")
+	case errors.Is(err, xds.ErrRecordingInUse):
+		return nil, hint.With(err, "give --record a separate file for each run")
 	}
 	return r, err
 }
