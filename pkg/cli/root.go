@@ -66,7 +66,7 @@ func run(ctx context.Context, env *console.Process, args []string) int {
 	env.WarnOfUnreadStdin(output.IsTerse(cmd))
 	exit.PrintError(env.Stderr, err)
 	code := exit.CodeOf(err)
-	output.NoteKeptReports(env, cmd, code)
+	output.RemoveStaleReports(env, cmd, code)
 	return code
 }
 

@@ -42,8 +42,6 @@ type Result struct {
 	// Omitted is what the requested shape or format has no place for, such as comments, or the listeners of a bootstrap
 	// whose clusters are extracted.
 	Omitted []Loss
-	// Broken are the constraints of the target's version that assignments break, as they did before.
-	Broken []string
 }
 
 // ShapeError tells that the shape to write must be said.
@@ -82,7 +80,7 @@ func (c Conversion) Convert(in []Input) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &Result{Losses: b.losses, Omitted: b.omitted, Broken: b.broken, Names: b.names}
+	out := &Result{Losses: b.losses, Omitted: b.omitted, Names: b.names}
 	out.Data, err = b.target.Write(b.items)
 	return out, err
 }
@@ -105,7 +103,7 @@ func (c Conversion) Split(in []Input) ([]Result, error) {
 		out[i] = Result{Data: data, Names: b.names[i : i+1]}
 	}
 	if len(out) > 0 {
-		out[0].Losses, out[0].Omitted, out[0].Broken = b.losses, b.omitted, b.broken
+		out[0].Losses, out[0].Omitted = b.losses, b.omitted
 	}
 	return out, nil
 }
@@ -184,7 +182,6 @@ type batch struct {
 	names   []string
 	losses  []Loss
 	omitted []Loss
-	broken  []string
 }
 
 // collect converts the assignments of files one by one. whole is set if they all go to the same output.
@@ -359,7 +356,6 @@ func (b *batch) assignment(r *eds.Resource, p *pruner) (proto.Message, error) {
 	if v3, isV3 := out.(*endpointv3.ClusterLoadAssignment); isV3 && b.c.Version == eds.V3 {
 		out = envoyapi.InlineNamedEndpoints(v3)
 	}
-	b.broken = append(b.broken, broken(r.Name, out)...)
 	return out, nil
 }
 
@@ -389,22 +385,4 @@ func sameBytes(source, out proto.Message) error {
 		return errors.New("the converted message differs from the original")
 	}
 	return nil
-}
-
-// broken lists the constraints that a message breaks.
-func broken(name string, m proto.Message) []string {
-	v, ok := m.(interface{ ValidateAll() error })
-	if !ok {
-		return nil
-	}
-	err := v.ValidateAll()
-	var all interface{ AllErrors() []error }
-	if !errors.As(err, &all) {
-		return nil
-	}
-	var out []string
-	for _, e := range all.AllErrors() {
-		out = append(out, fmt.Sprintf("%q: %s", name, e))
-	}
-	return out
 }

@@ -165,11 +165,7 @@ func (it *Item) cluster() written {
 	if base == nil {
 		base = newClusterFor(it.Assignment)
 		if it.LocalityWeighted {
-			base.CommonLbConfig = &clusterv3.Cluster_CommonLbConfig{
-				LocalityConfigSpecifier: &clusterv3.Cluster_CommonLbConfig_LocalityWeightedLbConfig_{
-					LocalityWeightedLbConfig: &clusterv3.Cluster_CommonLbConfig_LocalityWeightedLbConfig{},
-				},
-			}
+			base.CommonLbConfig = localityWeighting()
 		}
 	}
 	out := around{base: base, name: "load_assignment", number: 33}
@@ -177,6 +173,14 @@ func (it *Item) cluster() written {
 		out.inner = []written{message{it.Assignment}}
 	}
 	return out
+}
+
+func localityWeighting() *clusterv3.Cluster_CommonLbConfig {
+	return &clusterv3.Cluster_CommonLbConfig{
+		LocalityConfigSpecifier: &clusterv3.Cluster_CommonLbConfig_LocalityWeightedLbConfig_{
+			LocalityWeightedLbConfig: &clusterv3.Cluster_CommonLbConfig_LocalityWeightedLbConfig{},
+		},
+	}
 }
 
 // newClusterFor makes a cluster for an assignment: STATIC, or STRICT_DNS when an address is a name. The fields have the

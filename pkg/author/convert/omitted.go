@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -49,15 +51,45 @@ func (b *batch) noteSurroundings(f Input) {
 	b.omitAll(name, "cluster fields", settings)
 	b.omitAll(name, "clusters without endpoints", clusters)
 	for _, bootstrap := range f.File.Bootstraps() {
-		if m := bootstrap.Message; b.target.bootstrap == nil {
-			b.omitAll(name, "bootstrap fields", append(setFields(m, "static_resources"), setFields(m.GetStaticResources(), "clusters")...))
+		if b.target.bootstrap == nil {
+			b.omitAll(name, "bootstrap fields", BootstrapSettings(bootstrap.Message))
 		}
 	}
-	if slices.ContainsFunc(f.File.Resources, func(r *eds.Resource) bool { return r.Embedded || !slices.Contains(Shapes(), r.Shape) }) {
+	if slices.ContainsFunc(f.File.Resources, isEnclosed) {
 		b.omit(name, "the rest of the enclosing document")
 	} else {
 		b.omitAll(name, "other content", otherContent(f.File))
 	}
+}
+
+func isEnclosed(r *eds.Resource) bool { return r.Embedded || !slices.Contains(Shapes(), r.Shape) }
+
+// Encloses reports whether a file has more around its resources than any of the Shapes.
+func Encloses(f *eds.File) bool {
+	return slices.ContainsFunc(f.Resources, isEnclosed) || len(otherContent(f)) > 0
+}
+
+// BootstrapSettings names the fields of a bootstrap other than its static clusters.
+func BootstrapSettings(b *bootstrapv3.Bootstrap) []string {
+	return append(setFields(b, "static_resources"), setFields(b.GetStaticResources(), "clusters")...)
+}
+
+// ClusterSettings names the fields of a cluster that differ from those of any cluster that is made for its assignment.
+func ClusterSettings(c *clusterv3.Cluster) []string {
+	rest, made := proto.CloneOf(c), newClusterFor(c.GetLoadAssignment())
+	if rest.GetName() == made.GetName() {
+		rest.Name = ""
+	}
+	if kind := eds.ClusterType(c); kind == eds.TypeStatic || kind == eds.ClusterType(made) {
+		rest.ClusterDiscoveryType = nil
+	}
+	if proto.Equal(rest.GetConnectTimeout(), made.GetConnectTimeout()) {
+		rest.ConnectTimeout = nil
+	}
+	if proto.Equal(rest.GetCommonLbConfig(), localityWeighting()) {
+		rest.CommonLbConfig = nil
+	}
+	return slices.Sorted(slices.Values(setFields(rest, "load_assignment")))
 }
 
 // noteEnvelope records the fields of a response and of its Resource wrappers that are not carried over.

@@ -2,13 +2,12 @@ package editing
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -19,14 +18,15 @@ import (
 // Planned is the new version of a file, before it is written.
 type Planned struct {
 	*author.Edited
-	Target   editTarget
-	shares   []rewrite.Traffic // that a shift has reached
-	remarks  []rewrite.Remark  // printed after the effect
-	Warnings []diag.Finding    // that the file did not have before
+	Target  editTarget
+	shares  []rewrite.Traffic // that a shift has reached
+	remarks []rewrite.Remark  // printed after the effect
+	// statesOutage is set if the command line says that requests may be left without a host.
+	statesOutage bool
 	// QuietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
 	QuietIfEmpty bool
-	// Refusal is returned after the write, if the edit does only a part of what was asked.
-	Refusal error
+	// Shortfall is returned after the write, if the edit does only a part of what was asked.
+	Shortfall error
 }
 
 func (e *Planned) IsEmpty() bool { return bytes.Equal(e.Data, e.Target.Data) }
@@ -44,7 +44,7 @@ func (r *Request) plan(t editTarget, verb author.Verb) (*Planned, error) {
 		err = hint.With(err, r.namedEndpointHint(t))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", t.Name, err)
+		return nil, explainChoice(fmt.Errorf("%s: %w", t.Name, err))
 	}
 	return &Planned{Edited: edited, Target: t}, nil
 }
@@ -67,7 +67,7 @@ func (r *Request) fixCommand(t editTarget) string {
 	return cmdline.Join(words)
 }
 
-// apply plans an edit of each file, and calls use if all results are valid. A selector must match in one of them.
+// apply plans an edit of each file, and calls use with the results. A selector must match in one of them.
 func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner, use editConsumer) error {
 	var edits []*Planned
 	var noMatch error
@@ -77,10 +77,7 @@ func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner,
 			noMatch = exit.UsageError(err)
 			continue
 		}
-		if err == nil {
-			err = e.review(ctx, r.Flags.AllowInvalid, r.Scope.Refused())
-		}
-		if err != nil {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
 		e.remarks = append(e.remarks, t.TemplateRemarks(e.Data)...)
@@ -94,26 +91,4 @@ func (r *Request) apply(ctx context.Context, targets []editTarget, plan planner,
 		return err
 	}
 	return use(edits)
-}
-
-// review records the new warnings, or prints the findings that prevent the edit and fails.
-func (e *Planned) review(ctx context.Context, allowInvalid bool, refused string) error {
-	if ctx.Err() != nil || e.IsEmpty() {
-		return ctx.Err()
-	}
-	t := e.Target
-	findings, ok := t.Review(e.File, allowInvalid)
-	if ok {
-		e.Warnings = findings
-		return nil
-	}
-	t.PrintFindings(t.Env.Stderr, findings, e.Data)
-	if _, tolerable := t.Review(e.File, true); !tolerable {
-		return exit.WithCode(exit.Findings, fmt.Errorf("%s: %s because the change adds errors", t.Name, refused))
-	}
-	hints := []string{"the file already had these errors; to edit it anyway, use --allow-invalid"}
-	if slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
-		hints = append(hints, "to edit a template and keep its placeholders, give their values with --var or --env-file")
-	}
-	return exit.WithCode(exit.Findings, hint.With(fmt.Errorf("%s: %s because the result has errors", t.Name, refused), hints...))
 }

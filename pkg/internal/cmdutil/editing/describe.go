@@ -4,14 +4,21 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// Describe says what changes, how the traffic moves and what that result assumes.
-func (r *Request) Describe(e *Planned) *rewrite.Report {
+// Judged is an edit with the decision on it.
+type Judged struct {
+	*Planned
+	Verdict rewrite.Verdict
+	// Report says what changes, how the traffic moves and what that result assumes.
+	Report *rewrite.Report
+}
+
+// Judge decides whether an edit may be written, and describes it.
+func (r *Request) Judge(e *Planned) Judged {
 	t := e.Target
 	report := &rewrite.Report{File: t.Name, Notes: slices.Concat(workspace.ClientNotes(t.File.File), t.contextNotes)}
 	for _, c := range e.Changes {
@@ -20,7 +27,7 @@ func (r *Request) Describe(e *Planned) *rewrite.Report {
 	report.AddShares(e.shares)
 	if e.IsEmpty() {
 		report.Remarks = e.remarks
-		return report
+		return Judged{Planned: e, Report: report}
 	}
 
 	judged, after := t.File, e.File
@@ -33,15 +40,25 @@ func (r *Request) Describe(e *Planned) *rewrite.Report {
 	if isRejected := len(report.Remarks) > 0; !isRejected { // or a running Envoy applies no part of the edit
 		report.Unapplied = r.unapplied(judged, after)
 	}
-	judged.Judge(report, after, t.settings, r.Flags.sync.limit())
+	verdict := judged.Judge(report, rewrite.Proposal{
+		After: after, Settings: t.settings, MaxLoad: r.Flags.sync.limit(),
+		Tolerance: r.Flags.tolerance(), StatesOutage: e.statesOutage, Force: r.Force,
+	})
 
 	otherProxies := t.choice.OtherProxyWarnings(t.File, e.File, t.otherBootstraps)
 	report.Remarks = slices.Concat(report.Remarks, grouping.Map(otherProxies, rewrite.Warning), e.remarks)
-	return report
+	return Judged{e, verdict, report}
 }
 
-// DescribeText is describe for a text that no verb has made.
-func (r *Request) DescribeText(t *OpenFile, text []byte, parsed *eds.File) *rewrite.Report {
+func (o *VerbOptions) tolerance() rewrite.Tolerance {
+	if o.AllowInvalid {
+		return rewrite.OldErrors
+	}
+	return rewrite.NoErrors
+}
+
+// JudgeText is Judge for a text that no verb has made.
+func (r *Request) JudgeText(t *OpenFile, text []byte) Judged {
 	target := editTarget{OpenFile: t, choice: r.Flags.choice(""), settings: r.settings(r.Simulation)}
-	return r.Describe(&Planned{Edited: &author.Edited{Data: text, File: parsed}, Target: target})
+	return r.Judge(&Planned{Edited: &author.Edited{Data: text, File: t.Parse(text)}, Target: target})
 }

@@ -6,11 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -98,7 +96,7 @@ func (r *Request) setPlanner(verb, selection string, fields []string) planner {
 		if setsWeight && !r.Flags.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
-		e.remarks = append(e.remarks, joinedLabelWarnings(request.Settings)...)
+		e.statesOutage = slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Health })
 		return e, nil
 	}
 }
@@ -122,16 +120,4 @@ func parseSet(selection string, fields []string, owner hostfield.Owner, labels h
 	}
 
 	return request, hostfield.CheckDistinct(request.Settings)
-}
-
-// joinedLabelWarnings names the values that look like two labels. It skips secrets, because it quotes a part of the value.
-func joinedLabelWarnings(settings []hostfield.Setting) (warnings []rewrite.Remark) {
-	const format = "%q is stored in the value of %s; to set two labels, write %s in its place" // no "KEY=", which would be redacted
-	for _, s := range settings {
-		if key, ok := s.SecondKey(); ok && !redact.IsSecretHeader(s.Label.Key) {
-			note := diag.Notef("joined-labels", format, key, s.Name, hostfield.IntendedLabel(key).Field().Name)
-			warnings = append(warnings, rewrite.Warning(note))
-		}
-	}
-	return warnings
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -19,7 +20,9 @@ type editedFiles []*OpenFile
 
 func (files editedFiles) unlock() {
 	for _, t := range files {
-		t.Unlock()
+		if t != nil { // or it has not been opened yet
+			t.Unlock()
+		}
 	}
 }
 
@@ -51,21 +54,24 @@ func (r *Request) surroundingsOf(ctx context.Context, chosen []*input.File) surr
 // them in other files. The caller must unlock the result.
 func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (editedFiles, error) {
 	nearby := r.surroundingsOf(ctx, chosen)
-	var files editedFiles
-	var opened []os.FileInfo
-	for _, in := range chosen {
-		if info, err := os.Stat(in.Name); err == nil {
-			if slices.ContainsFunc(opened, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {
-				continue // a link to a file that is locked already
-			}
-			opened = append(opened, info)
-		}
-		t, err := r.openOne(ctx, in, nearby, linked, !r.DryRun)
+	chosen = withoutLinks(chosen)
+
+	// Every process takes its locks in the same order, so that two edits cannot wait for each other.
+	paths := grouping.Map(chosen, func(in *input.File) string { return checkout.RealPath(workspace.AbsPath(in.Name)) })
+	order := make([]int, len(chosen))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(paths[a], paths[b]) })
+
+	files := make(editedFiles, len(chosen))
+	for _, i := range order {
+		t, err := r.openOne(ctx, chosen[i], nearby, linked, !r.DryRun)
 		if err != nil {
 			files.unlock()
 			return nil, err
 		}
-		files = append(files, t)
+		files[i] = t
 	}
 
 	contextNotes := append(r.Scope.ContextNotes(files.originals(), nearby.uses), nearby.Notes.WithAdvice(diag.Advice{diag.NeedsCluster: "--cluster FILE"})...)
@@ -79,6 +85,20 @@ func (r *Request) open(ctx context.Context, chosen []*input.File, linked bool) (
 	return files, nil
 }
 
+// withoutLinks keeps the first name of each file, whose lock can be taken only once.
+func withoutLinks(files []*input.File) []*input.File {
+	var seen []os.FileInfo
+	return slices.DeleteFunc(slices.Clone(files), func(in *input.File) bool {
+		info, err := os.Stat(in.Name)
+		if err != nil {
+			return false
+		}
+		isSeen := slices.ContainsFunc(seen, func(other os.FileInfo) bool { return os.SameFile(info, other) })
+		seen = append(seen, info)
+		return isSeen
+	})
+}
+
 // OpenSingle reads the only file of the scope, without locking it.
 func (r *Request) OpenSingle(ctx context.Context) (*OpenFile, error) {
 	inputs := r.Scope.Inputs
@@ -87,8 +107,9 @@ func (r *Request) OpenSingle(ctx context.Context) (*OpenFile, error) {
 
 // tolerateOldAPI takes --allow-invalid if a bootstrap uses the file, because the edit would then never reach that Envoy.
 func (r *Request) tolerateOldAPI(t *OpenFile) {
-	if r.Flags.AllowInvalid || !cmp.Or(t.linked, t.File).HasBootstrap() {
+	if judged := cmp.Or(t.linked, t.File); r.Flags.AllowInvalid || !judged.HasBootstrap() {
 		t.TolerateOldAPI()
+		judged.TolerateOldAPI()
 	}
 }
 
@@ -120,6 +141,7 @@ func (r *Request) openOne(ctx context.Context, in *input.File, nearby surroundin
 	} else if ws != s.Workspace {
 		if t.linked, _ = rewrite.Read(ctx, ws, in); t.linked != nil { // it has just been read
 			t.linked.FillPlaceholders()
+			t.linked.HasNeighbours = true
 		}
 	}
 	r.tolerateOldAPI(t)

@@ -1,8 +1,10 @@
 package editing
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"runtime"
 	"slices"
@@ -14,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -113,19 +116,36 @@ func (p *Preview) Apply(ctx context.Context, r Request, ws *workspace.Workspace,
 	out := &Previewed{Contents: map[string][]byte{}, Warnings: Warnings{}}
 	err = r.Run(ctx, p.Verb, func(edits []*Planned) error {
 		for _, e := range edits {
-			if e.Refusal != nil {
-				return e.Refusal
+			warnings, err := r.reviewPreview(e)
+			if err := cmp.Or(err, e.Shortfall); err != nil {
+				return err
 			}
 			out.Notes = append(out.Notes, previewNotes(e)...)
 			if !e.IsEmpty() {
 				out.Contents[e.Target.Name] = e.Data
-				out.Warnings[e.Target.Name] = append(e.Target.Remaining(earlier[e.Target.Name], e.File), e.Warnings...)
+				out.Warnings[e.Target.Name] = append(e.Target.Remaining(earlier[e.Target.Name], e.File), warnings...)
 				out.Changed = append(out.Changed, p.changedBy(e)...)
 			}
 		}
 		return nil
 	})
 	return out, err
+}
+
+// reviewPreview returns the new warnings of an edit. It fails only for errors, because an outage is what a preview is meant to show.
+func (r *Request) reviewPreview(e *Planned) ([]diag.Finding, error) {
+	if e.IsEmpty() {
+		return nil, nil
+	}
+
+	t := e.Target
+	verdict := t.Review(e.File, r.Flags.tolerance())
+	if verdict.Refusal == nil {
+		return verdict.Warnings, nil
+	}
+	t.PrintFindings(t.Env.Stderr, verdict.Errors, e.Data)
+	err := fmt.Errorf("%s: %s because %s", t.Name, r.Scope.Refused(), verdict.Refusal.Reason)
+	return nil, exit.WithCode(exit.Findings, hint.With(err, editAdvice(verdict)...))
 }
 
 func (p *Preview) changedBy(e *Planned) (names []string) {

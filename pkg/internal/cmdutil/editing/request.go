@@ -32,6 +32,7 @@ type Request struct {
 
 	MaxBytes int64 // of the list of sync
 	DryRun   bool  // nothing will be saved, so no file is locked
+	Force    bool
 	Verbose  bool
 
 	// Previewer is the command to which hints add another --edit, if the scope is that of a preview.
@@ -41,7 +42,8 @@ type Request struct {
 // editConsumer takes the new versions of the files, while these are still locked.
 type editConsumer func([]*Planned) error
 
-// Run applies a verb in memory, and calls use if all results are valid. The verb and the flags must have been checked.
+// Run applies a verb in memory, and calls use, which must have the results judged before it writes them.
+// The verb and the flags must have been checked.
 func (r *Request) Run(ctx context.Context, verb []string, use editConsumer) error {
 	choice := r.Flags.choice(verb[0])
 	if err := r.checkUnparsed(choice); err != nil {
@@ -54,7 +56,12 @@ func (r *Request) Run(ctx context.Context, verb []string, use editConsumer) erro
 	if verb[0] == "replace" {
 		return r.runReplace(ctx, verb[1], verb[2], use)
 	}
-	return r.runVerb(ctx, verb[0], verb[1:], use)
+	return r.runVerb(ctx, verb[0], verb[1:], func(edits []*Planned) error {
+		for _, e := range edits {
+			e.statesOutage = e.statesOutage || statesOutage(verb)
+		}
+		return use(edits)
+	})
 }
 
 // runVerb applies a verb to the assignments that the flags and its selectors choose.

@@ -140,6 +140,7 @@ func (r *Request) runRouteShift(ctx context.Context, cluster, percent string, us
 			return nil, r.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent, false)
 		}
 
+		t.linked = nil // no assignment changes, and only this reading of the file knows that its routes do
 		unchecked := diag.Notef("hosts-unchecked", "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests")
 		return &Planned{Edited: edited, Target: t, remarks: []rewrite.Remark{{Note: unchecked}}}, nil
 	})

@@ -88,7 +88,7 @@ func (r *Request) syncPlanner(ctx context.Context, name string) (planner, error)
 			if r.Scope.IsPreview {
 				outcome = "only the hosts that are down would be taken out of service"
 			}
-			e.Refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), outcome)
+			e.Shortfall = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), outcome)
 		}
 		e.QuietIfEmpty = !console.IsTerminal(r.Env.Stderr)
 		e.remarks = request.Remarks

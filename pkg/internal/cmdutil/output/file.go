@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -28,12 +27,23 @@ import (
 type FileOptions struct {
 	File   string
 	DryRun bool
+	Force  bool
 }
 
-func (o *FileOptions) Bind(cmd *cobra.Command) {
+// ReplaceHelp describes --force for a command that judges only what it would replace.
+const ReplaceHelp = "replace the output file, whatever it holds"
+
+// Bind declares the flags. forceHelp describes --force.
+func (o *FileOptions) Bind(cmd *cobra.Command, forceHelp string) {
 	cmd.Flags().StringVarP(&o.File, "output-file", "o", "", "write to this file instead of standard output")
 	cmd.Flags().BoolVar(&o.DryRun, "dry-run", false, "show what would change without writing any file")
 	flagset.NoEnv(cmd.Flags(), "output-file", "dry-run")
+	bindForce(cmd, &o.Force, forceHelp)
+}
+
+func bindForce(cmd *cobra.Command, force *bool, help string) {
+	cmd.Flags().BoolVar(force, "force", false, help)
+	flagset.NoEnv(cmd.Flags(), "force") // a setting that was meant for simulate or serve must not allow a loss
 }
 
 // Path returns the file to write, or "" for standard output.
@@ -44,18 +54,17 @@ func (o *FileOptions) Path() string {
 	return o.File
 }
 
-// Begin checks the name of the output file and locks it, so that it can safely be an input too.
-func (o *FileOptions) Begin(cmd *cobra.Command, env *console.Process) (unlock func(), err error) {
-	if format := eds.Format(strings.ToLower(o.File)); slices.Contains(convert.Formats(), format) {
-		advice := "this command always writes JSON"
-		if cmd.Flags().Lookup("to-format") != nil {
-			advice = "to choose the format, use --to-format " + string(format)
-		}
-		console.PrintLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.File, advice)
+// TakeFormat returns the format if -o names one, as it does in other commands. The output then goes to standard output.
+func (o *FileOptions) TakeFormat() (format eds.Format, ok bool) {
+	word := strings.ToLower(o.File)
+	if !isDocument(word) {
+		return "", false
 	}
-	return o.Lock(cmd.Context(), env)
+	o.File = ""
+	return eds.Format(word), true
 }
 
+// Lock locks the output file, so that it can safely be an input too.
 func (o *FileOptions) Lock(ctx context.Context, env *console.Process) (unlock func(), err error) {
 	file := o.Path()
 	if file == "" {

@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"strings"
-
-	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/outcome"
@@ -82,27 +79,4 @@ func (r *Outcome) Exit(stopped error) error {
 		return errors.Join(err, exit.FindingsError())
 	}
 	return err
-}
-
-// NoteKeptReports names the report files that an incomplete run has left as they were, because CI would show them as its result.
-// After an unreadable input, validate writes only the files that do not exist yet, and so does fetch after a partial answer.
-// A run that is interrupted or has no result writes no file.
-func NoteKeptReports(env *console.Process, cmd *cobra.Command, code int) {
-	if cmd == nil || code != exit.Failure && code != exit.Unanswered {
-		return
-	}
-	for _, t := range targetsOf(cmd) {
-		noteIfKept(env, t.File)
-	}
-}
-
-func noteIfKept(env *console.Process, file string) {
-	if IsRegularFile(file) && !slices.Contains(env.Replaced, file) {
-		console.PrintLine(env.Stderr, "note: %s was not replaced, because this run is incomplete", file)
-	}
-}
-
-func IsRegularFile(name string) bool {
-	info, err := os.Stat(name)
-	return err == nil && info.Mode().IsRegular()
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // ParseTarget parses a value of --output for a command that has the given formats.
@@ -35,12 +34,16 @@ func ParseTarget(s string, formats []string) (Target, error) {
 	return Target{format, t.File}, nil
 }
 
-// parseReportTarget is ParseTarget for a report, which must not replace an input when the format was forgotten, as in
-// "validate -o *.json".
+// parseReportTarget is ParseTarget for a report, which never replaces Envoy configuration.
 func parseReportTarget(s string, formats []string) (Target, error) {
-	if _, file, byExtension := flagset.SplitTarget(s); byExtension && workspace.IsEnvoyFile(file) {
-		return Target{}, hint.With(errors.New("the file holds Envoy configuration, which the report would overwrite"),
-			"to read the file, put a format between -o and its name")
+	_, file, byExtension := flagset.SplitTarget(s)
+	if !holdsEnvoyConfig(file) {
+		return ParseTarget(s, formats)
 	}
-	return ParseTarget(s, formats)
+
+	advice := "write the report to another file"
+	if byExtension { // the format may have been forgotten, as in "validate -o *.json"
+		advice = "to read the file, put a format between -o and its name"
+	}
+	return Target{}, hint.With(errors.New("the file holds Envoy configuration, which the report would overwrite"), advice)
 }

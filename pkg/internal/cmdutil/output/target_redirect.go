@@ -6,10 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/author/convert"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -23,6 +26,7 @@ type Redirect struct {
 	file    string
 	Formats []string
 	given   bool
+	force   bool
 	endless bool // the command runs until it is stopped, so its file is written line by line
 	// Review, if set, sees the document before it is written to the file.
 	Review func(ctx context.Context, env *console.Process, file string, document []byte) error
@@ -38,11 +42,10 @@ func (r *Redirect) String() string {
 }
 
 func (r *Redirect) Set(s string) error {
-	parse := ParseTarget
-	if r.endless {
-		parse = parseReportTarget
+	t, err := ParseTarget(s, r.Formats)
+	if r.endless || err == nil && !isDocument(t.Format) {
+		t, err = parseReportTarget(s, r.Formats)
 	}
-	t, err := parse(s, r.Formats)
 	if err != nil {
 		return err
 	}
@@ -54,6 +57,9 @@ func (r *Redirect) Set(s string) error {
 	r.given = true
 	return nil
 }
+
+// isDocument reports whether a format is one of Envoy's configuration, as opposed to that of a report.
+func isDocument(format string) bool { return slices.Contains(convert.Formats(), eds.Format(format)) }
 
 // Var declares --output for a command that prints one document. The default is the first format.
 func Var(cmd *cobra.Command, format *string, formats []string) {
@@ -69,6 +75,9 @@ func (r *Redirect) Bind(cmd *cobra.Command) {
 	*r.Format = r.Formats[0]
 	cmd.Flags().VarP(r, "output", "o", targetHelp+": "+strings.Join(r.Formats, ", "))
 	flagset.DeclareValues(cmd, "output", r.Formats)
+	if !r.endless {
+		bindForce(cmd, &r.force, ReplaceHelp)
+	}
 }
 
 // ApplyRedirect makes a command write to the file of its --output, if that is a redirect.
@@ -112,6 +121,12 @@ func ApplyRedirect(cmd *cobra.Command, env *console.Process) {
 			return err // an incomplete document does not replace the file
 		}
 
+		if isDocument(*r.Format) && !r.force {
+			written := eds.Options{Format: eds.Format(*r.Format)}
+			if lost := (Replacement{r.file, document.Bytes(), written, []Content{Assignments, Dump}}).Check(); lost != nil {
+				return errors.Join(err, lost)
+			}
+		}
 		if r.Review != nil {
 			err = errors.Join(err, r.Review(cmd.Context(), env, r.file, document.Bytes()))
 		}

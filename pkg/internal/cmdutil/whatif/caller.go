@@ -48,7 +48,7 @@ func (o *CallerFlags) Bind(cmd *cobra.Command) {
 }
 
 // furtherPair is the beginning of a second KEY=VALUE within a value.
-var furtherPair = regexp.MustCompile(`,[\pL_][^,=\s]*=`)
+var furtherPair = regexp.MustCompile(`[,;\s][\pL_][^,=\s]*\s*=`)
 
 // parseKeyValue refuses a list of pairs, which would otherwise be one value that silently matches nothing.
 func parseKeyValue(s string) (keyValue, error) {
@@ -57,7 +57,7 @@ func parseKeyValue(s string) (keyValue, error) {
 		return keyValue{}, err
 	}
 	if furtherPair.MatchString(value) && !isDelimited(value) {
-		return keyValue{}, errors.New("takes one KEY=VALUE; repeat the flag for each, or put the value in double quotes if the comma belongs to it")
+		return keyValue{}, errors.New("takes one KEY=VALUE; repeat the flag for each, or put the value in double quotes if the rest belongs to it")
 	}
 	return keyValue{key, value}, nil
 }

@@ -1,7 +1,7 @@
 package create
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -12,13 +12,14 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
@@ -48,8 +49,12 @@ versions. Whichever of the three you do not set is taken from the input.
 Fields that the target does not support are errors (exit code 1) unless you pass
 --drop-unsupported. Anything else that is left out, such as comments, is listed
 in a note. An input file is never replaced by an output that holds less.
-A result that Envoy would reject gets a warning, but is still written.
---to-api-version v3 also puts named endpoints in place.`,
+--to-api-version v3 also puts named endpoints in place.
+
+Without --force, -o does not replace a bootstrap with listeners, an enclosing
+document or an unrelated file (exit code 2). Nor does it give a file that is in
+use an error, or leave its requests without a host (exit code 1). In a new file,
+errors get a warning. "-o json" and "-o yaml" choose the format.`,
 		Example: `  edsctl convert eds.yaml --to-format json
   edsctl convert old.yaml --to-api-version v3 --drop-unsupported
   edsctl convert --to-shape response --to-format pb -o eds.pb clusters/
@@ -69,43 +74,14 @@ A result that Envoy would reject gets a warning, but is still written.
 	return cmd
 }
 
-// writeOptions say what is written, and where.
-type writeOptions struct {
-	output.FileOptions
-	format, shape, version string
-}
-
-// bind declares the flags. Empty defaults keep what the input has.
-func (o *writeOptions) bind(cmd *cobra.Command, shape, version string) {
-	var formats, shapes []string
-	for _, f := range convert.Formats() {
-		formats = append(formats, string(f))
-	}
-	for _, s := range convert.Shapes() {
-		shapes = append(shapes, string(s))
-	}
-	flagset.EnumVar(cmd, &o.format, "to-format", "", formats, "output format (default: from the file extension)")
-	flagset.EnumVar(cmd, &o.shape, "to-shape", shape, shapes, "output shape")
-	flagset.EnumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "output API version")
-	o.FileOptions.Bind(cmd)
-}
-
-// formatOf is the format to write.
-func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
-	if o.format != "" {
-		return eds.Format(o.format)
-	}
-	if f := flagset.FormatByExtension(o.File); f != "" {
-		return f
-	}
-	return byDefault
-}
-
 func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, args []string) error {
+	if err := o.readFormatWord(cmd); err != nil {
+		return err
+	}
 	if o.split != "" && o.File != "" {
 		return exit.Usagef("convert: --split and --output-file cannot be combined")
 	}
-	unlock, err := o.Begin(cmd, env)
+	unlock, err := o.Lock(cmd.Context(), env)
 	if err != nil {
 		return err
 	}
@@ -120,7 +96,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	c := convert.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version), Name: o.name}
 	o.noteIgnoredWeights(env, in)
 	if o.split != "" {
-		return o.splitInto(cmd.Context(), env, c, in)
+		return o.splitInto(cmd, env, c, in)
 	}
 	out, err := c.Convert(in)
 	if err != nil {
@@ -132,15 +108,13 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	if len(out.Losses)+len(out.Omitted) > 0 && o.IsOneOf(output.StatInputs(env, inputNames(in))) {
 		return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.File), "write to another file")
 	}
-	warnOfRejections(env, c, out)
-	loader, err := editing.FindReferrer(cmd.Context(), env, o.File, o.PathMap, out.Data)
+
+	name := cmp.Or(o.Path(), input.Stdin)
+	refusals, err := o.check(cmd, env, c, map[string][]byte{name: out.Data})
 	if err != nil {
 		return err
 	}
-	if loader != nil && loader.IsMisshapen {
-		warnOfShape(env, loader, o.File)
-	}
-	return o.Write(cmd.Context(), env, c.Format, out.Data)
+	return writeUnlessRefused(cmd.Context(), env, &o.FileOptions, c.Format, out.Data, refusals[name])
 }
 
 // readConversion reads the files of the arguments.
@@ -280,11 +254,8 @@ func unreadableHint(file string, in []convert.Input) string {
 	return "run 'edsctl validate' for details; 'edsctl validate --fix' repairs some values"
 }
 
-// report lists what is lost, which is refused unless it was allowed, and what breaks a constraint.
+// report lists what is lost, which is refused unless it was allowed.
 func (o *convertOptions) report(env *console.Process, out *convert.Result) error {
-	for _, b := range out.Broken {
-		console.PrintLine(env.Stderr, "edsctl: converted, but not valid: %s", b)
-	}
 	if printLosses(env, out.Losses, o.drop) {
 		if o.InputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
 			fmt.Fprintln(env.Stderr, "hint: "+shapeHint)
@@ -328,7 +299,7 @@ func printLosses(env *console.Process, losses []convert.Loss, drop bool) (refuse
 }
 
 // splitInto writes one file for each assignment. Nothing is written unless all of it can be.
-func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c convert.Conversion, in []convert.Input) error {
+func (o *convertOptions) splitInto(cmd *cobra.Command, env *console.Process, c convert.Conversion, in []convert.Input) error {
 	parts, err := c.Split(in)
 	if err != nil {
 		return o.conversionError(err, in)
@@ -341,33 +312,43 @@ func (o *convertOptions) splitInto(ctx context.Context, env *console.Process, c 
 	}
 	inputs := output.StatInputs(env, inputNames(in))
 	var outputs []output.FileOptions
-	for _, name := range convert.FileNames(parts, c.Format) {
+	contents := map[string][]byte{}
+	for i, name := range convert.FileNames(parts, c.Format) {
 		out := output.FileOptions{File: filepath.Join(o.split, name), DryRun: o.DryRun}
 		if out.IsOneOf(inputs) {
 			return hint.With(exit.Usagef("convert: refusing to overwrite the input file %s", out.File), "split into another directory")
 		}
 		outputs = append(outputs, out)
+		contents[out.File] = parts[i].Data
 	}
 	if _, err := output.Destination(env, filepath.Join(o.split, "*")); err != nil {
 		return fmt.Errorf("%s: %w", o.split, err)
 	}
+
+	refusals, err := o.check(cmd, env, c, contents)
+	if err != nil {
+		return err
+	}
+	refusal := errors.Join(grouping.Map(outputs, func(out output.FileOptions) error { return refusals[out.File] })...)
 	if !o.DryRun {
+		if refusal != nil {
+			return refusal
+		}
 		if err := os.MkdirAll(o.split, 0o777); err != nil {
 			return fmt.Errorf("%s: %w", o.split, fserror.Bare(err))
 		}
 	}
-	for i, out := range outputs {
-		parts[i].Broken = parts[0].Broken
-		warnOfRejections(env, c, &parts[i])
-		unlock, err := out.Lock(ctx, env)
+
+	for _, out := range outputs {
+		unlock, err := out.Lock(cmd.Context(), env)
 		if err != nil {
 			return err
 		}
-		err = out.Write(ctx, env, c.Format, parts[i].Data)
+		err = out.Write(cmd.Context(), env, c.Format, contents[out.File])
 		unlock()
 		if err != nil {
 			return err
 		}
 	}
-	return nil
+	return refusal
 }

@@ -1,63 +1,83 @@
 package create
 
 import (
-	"cmp"
+	"maps"
 	"slices"
+
+	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
-	"github.com/edsctl/edsctl/pkg/lint"
-	"github.com/edsctl/edsctl/pkg/validate"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// severalResponses says what Envoy does with a file of several responses, by the rule that reports it.
-var severalResponses = map[string]string{"response-list": "reject", "multi-document": "read only the first document of"}
-
-// countFinding returns the finding about the number of assignments that a file's responses would have if they were one, or nil.
-func countFinding(f *eds.File) *diag.Finding {
-	assignments := slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool { return r.Absent || r.Shape != eds.ShapeResponse })
-	if len(assignments) < 2 {
-		return nil
+// check prints what is wrong with some results, and returns the refusals by file. It fails if a file must not be replaced.
+func (o *convertOptions) check(cmd *cobra.Command, env *console.Process, c convert.Conversion, contents map[string][]byte) (map[string]error, error) {
+	config, err := o.OpenFiles(cmd, env).ProjectConfig()
+	if err != nil {
+		return nil, err
+	}
+	written := readingOptions(convert.Target{Format: c.Format, Shape: c.Shape, Version: c.Version})
+	files, err := openOutputs(cmd.Context(), config, written, contents)
+	if err != nil {
+		return nil, err
 	}
 
-	first := *assignments[0]
-	first.Response = &eds.Response{Count: len(assignments)}
-	for _, finding := range validate.Run([]*eds.Resource{&first}, validate.Options{MaxFindings: 1}).Findings {
-		if finding.Rule == "eds-resource-count" {
-			return &finding
+	refusals := map[string]error{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		f := files[name]
+		after := f.Parse(contents[name])
+		if !o.Force {
+			replacement := output.Replacement{File: name, Data: contents[name], Written: written, Own: ownContents(after)}
+			if err := replacement.Check(); err != nil {
+				return nil, err
+			}
 		}
-	}
-	return nil
-}
 
-// warnOfRejections names the first finding of each rule for which Envoy would not load the result of a conversion.
-func warnOfRejections(env *console.Process, c convert.Conversion, out *convert.Result) {
-	options := eds.Options{Format: c.Format, APIVersion: c.Version, ShareMetadata: true}
-	if c.Format == eds.Binary { // it does not state its type
-		options.Shape = c.Shape
-	}
-	result := eds.NewLoader(options).Load(input.Stdin, out.Data, false)
-	report := validate.RunFile(result, validate.Options{MaxFindings: 1})
-	warned := map[string]bool{}
-	for _, f := range report.Findings {
-		if effect := severalResponses[f.Rule]; effect != "" {
-			cause := cmp.Or(countFinding(result), &f)
-			warned[cause.Rule] = true
-			console.PrintLine(env.Stderr, "warning: Envoy would %s the result: %s [%s]", effect, cause.Message, cause.Rule)
+		tolerance := rewrite.OldErrors
+		if !f.IsInUse() { // a faithful copy of a broken file loses nothing
+			tolerance = rewrite.AnyErrors
 		}
-	}
-
-	for _, r := range report.Resources {
-		f := r.Subjects[diag.Envoy].Cause
-		if f == nil || f.Clients[diag.Envoy].Effect < diag.Reject || warned[f.Rule] {
+		verdict, remarks := o.judge(f, after, tolerance)
+		printErrors(env, verdict)
+		if verdict.Refusal != nil {
+			refusals[name] = editing.RefusalError(name, verdict.Refusal, "correct the input, or write to another file")
 			continue
 		}
-		warned[f.Rule] = true
-		if isReported := len(out.Broken) > 0 && lint.Lookup(f.Rule).Producer == lint.ByPGV; !isReported {
-			console.PrintLine(env.Stderr, "warning: Envoy would reject the result: %s [%s]", f.Message, f.Rule)
+		printRemarks(env, remarks)
+	}
+	return refusals, nil
+}
+
+// ownContents returns what an earlier conversion may have written, before its flags changed or its source lost a setting.
+func ownContents(result *eds.File) []output.Content {
+	own := []output.Content{output.Assignments, output.Clusters}
+	if slices.ContainsFunc(result.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeBootstrap }) {
+		own = append(own, output.Bootstrap)
+	}
+	return own
+}
+
+// printErrors prints the first finding of each rule for which the result would not be loaded whole. It leaves out the position,
+// because the user has not seen the text.
+func printErrors(env *console.Process, verdict rewrite.Verdict) {
+	severalResponses := slices.DeleteFunc(slices.Clone(verdict.Warnings), func(f diag.Finding) bool {
+		return f.Rule != "multi-document" && f.Rule != "response-list"
+	})
+
+	for _, same := range grouping.By(slices.Concat(verdict.Errors, severalResponses), func(f diag.Finding) string { return f.Rule }) {
+		f, prefix := same[0], "warning"
+		switch {
+		case verdict.Refusal != nil && f.Severity == diag.Error:
+			prefix = "error"
+		case f.Clients[diag.Envoy].Effect >= diag.Reject:
+			prefix = "warning: Envoy would reject the result"
 		}
+		console.PrintLine(env.Stderr, "%s: %s [%s]", prefix, f.Message, f.Rule)
 	}
 }

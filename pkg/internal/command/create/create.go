@@ -71,7 +71,10 @@ Without --to-shape, a file gets the shape that Envoy needs if a bootstrap beside
 it or in the same repository loads it. Any other file that -o replaces keeps
 its shape.
 
-If the result has errors, nothing is written and the exit code is 1.`,
+Without --force, nothing is written if the result has errors, does not suit the
+bootstrap that loads it, or leaves requests without a host (exit code 1). Nor
+does -o replace a file that holds anything but this assignment (exit code 2).
+"-o json" and "-o yaml" choose the format.`,
 		Example: `  edsctl create web --csv hosts.csv --to-shape response -o eds.yaml
   edsctl create backend 10.0.0.1:80 10.0.0.2:80,weight=2
   edsctl create web --csv ips.txt --port 80
@@ -152,7 +155,10 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err := o.checkSources(cmd.Flags(), hosts); err != nil {
 		return err
 	}
-	unlock, err := o.Begin(cmd, env)
+	if err := o.readFormatWord(cmd); err != nil {
+		return err
+	}
+	unlock, err := o.Lock(cmd.Context(), env)
 	if err != nil {
 		return err
 	}
@@ -178,19 +184,12 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("create: %w", err))
 	}
-	replaced, keptShape, err := o.keepShape(cmd)
+	replaced, keptShape := o.keepShape(cmd)
+	shape, referrer, err := o.fitReferrer(cmd, env, keptShape)
 	if err != nil {
 		return err
 	}
-	shape, clusters, err := o.fitReferrer(cmd, env, c.Name, keptShape)
-	if err != nil {
-		return err
-	}
-	rewrite.WriteHosts(c.described, replaced, clusters)
-	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
-		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.File)
-		return exit.WithCode(exit.Findings, hint.With(empty, editing.EmptyListHint+editing.PlainEdit(o.File, "remove", "all").String()))
-	}
+	rewrite.WriteHosts(c.described, replaced, referrer.Clusters)
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
 	if err != nil {
@@ -199,24 +198,11 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 	if printLosses(env, losses, o.drop) {
 		return exit.FindingsError()
 	}
-	item := rewrite.NewItem(assignment, made)
-	findings, err := rewrite.ReviewNew(item, t, validation)
-	if err != nil {
-		return fmt.Errorf("create: %w", err)
-	}
-	if err := o.report(env, c, assignment, findings); err != nil {
-		return err
-	}
-	data, err := t.Write([]convert.Item{item})
+	data, err := t.Write([]convert.Item{rewrite.NewItem(assignment, made)})
 	if err != nil { // the target does not support it
 		return exit.WithCode(exit.Findings, fmt.Errorf("create: %w", err))
 	}
-	err = o.Write(cmd.Context(), env, t.Format, data)
-	if err == nil && replaced != nil && !o.DryRun {
-		o.reportReplaced(env, replaced, c.Name, shape)
-		editing.WarnOfLink(env, o.File)
-	}
-	return err
+	return o.write(cmd.Context(), env, &creation{c, assignment, t, data, replaced, referrer.AsksFor}, validation)
 }
 
 // validation returns the options by which the output is judged.
@@ -243,39 +229,36 @@ func (o *createOptions) validation(cmd *cobra.Command, env *console.Process) (va
 	return file.Profile.Validation, nil
 }
 
-// report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.
-func (o *createOptions) report(env *console.Process, c *gathered, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
-	failed := false
+// printFindings prints findings with their paths, because there is no file to point into yet.
+func (c *creation) printFindings(env *console.Process, findings []diag.Finding) {
 	for _, f := range findings {
-		failed = failed || f.IsInvalid()
 		path := ""
 		if len(f.Path) > 0 {
-			path = cmp.Or(c.origins[rewrite.EndpointAt(assignment, f.Path)], f.Path.String()) + ": "
+			path = cmp.Or(c.origins[rewrite.EndpointAt(c.assignment, f.Path)], f.Path.String()) + ": "
 		}
 		console.PrintLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
 		if f.Hint != "" {
 			console.PrintLine(env.Stderr, "  hint: %s", f.Hint)
 		}
 	}
-	if failed && !o.allowInvalid {
-		advice := o.refusalHints(c, refusedAddresses(assignment, findings))
-		return exit.WithCode(exit.Findings, hint.With(errors.New("create: nothing was written because the result has errors"), advice...))
-	}
-	return nil
 }
 
-// refusalHints returns the advice for a result with errors. Some of its addresses may have been refused.
-func (o *createOptions) refusalHints(c *gathered, addresses []string) []string {
-	if c.fileAsHost != "" && slices.Contains(addresses, c.fileAsHost) {
+// refusalHints returns the advice of create for a result that is refused.
+func (o *createOptions) refusalHints(c *creation, verdict rewrite.Verdict) []string {
+	removeAll := editing.PlainEdit(o.File, "remove", "all").String()
+	addresses := refusedAddresses(c.assignment, verdict.Errors)
+	const allowInvalid = "use --allow-invalid to waive only the errors"
+	switch {
+	case verdict.Refusal.Kind == rewrite.Outage && len(c.Endpoints) == 0:
+		return []string{editing.EmptyListHint + removeAll}
+	case verdict.Refusal.Kind == rewrite.Outage:
+		return []string{"check the hosts' health and labels; to remove every host, run: " + removeAll}
+	case c.fileAsHost != "" && slices.Contains(addresses, c.fileAsHost):
 		return []string{fileHint(c.fileAsHost)}
+	case slices.ContainsFunc(addresses, canonical.IsHostName) && c.target.Version == eds.V3: // only v3 has clusters
+		return []string{"for host names, use --to-shape cluster, which writes a STRICT_DNS cluster for Envoy", allowInvalid}
 	}
-
-	const override = "use --allow-invalid to write it anyway"
-	hasHostName := slices.ContainsFunc(addresses, canonical.IsHostName)
-	if hasHostName && eds.APIVersion(o.version) == eds.V3 { // older versions are checked without their cluster
-		return []string{"for host names, use --to-shape cluster, which writes a STRICT_DNS cluster for Envoy", override}
-	}
-	return []string{override}
+	return []string{allowInvalid}
 }
 
 // refusedAddresses returns the addresses that should be IP addresses, and are not.

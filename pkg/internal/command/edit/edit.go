@@ -25,6 +25,7 @@ type editOptions struct {
 	verb   editing.VerbOptions
 	whatIf whatif.Flags // only those that describe the client
 	dryRun bool
+	force  bool
 }
 
 func NewCommand(env *console.Process) *cobra.Command {
@@ -34,13 +35,17 @@ func NewCommand(env *console.Process) *cobra.Command {
 		Short: "Edit an assignment in place, keeping comments and layout",
 		Long: `Edit an assignment in a YAML or JSON file, including one inside a response,
 cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
-replaced atomically, and only if the result is valid. A PATH is a file, a
+replaced atomically. A PATH is a file, a
 directory that contains it, or "-" for standard input and output. A bootstrap
 that you name also stands for the EDS files that it loads, unless excluded.
 
 An edit that moves traffic prints the shares before and after, and warns of
 failing requests, overload and panic. Its clusters are taken from the directory,
 or from the neighbouring files that reference the file.
+
+Without --force, edit exits 1 and writes nothing if the result has errors, loses
+a name that a cluster asks for, or leaves requests with no host in service.
+"drain all", "remove all", health and drops may do the last on purpose.
 
 ` + editVerbsHelp() + `
 
@@ -104,10 +109,11 @@ errors, the editor reopens and shows them.`,
 	inputs.BindNodeFlags(flags)
 	o.verb.Bind(cmd)
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
+	flags.BoolVar(&o.force, "force", false, "write even an outage or errors")
 	flags.StringVar(&o.ClusterFile, "cluster", "", "file or glob with the cluster and its routes")
 	editing.BindClient(cmd, &o.whatIf)
 	flags.CountVarP(&o.Verbose, "verbose", "v", "list every change, host and table, and the files that were used")
-	flagset.NoEnv(flags, "dry-run")
+	flagset.NoEnv(flags, "dry-run", "force")
 	flagset.CompleteFlag(cmd, "name", inputs.CompleteNames(env))
 	return cmd
 }
@@ -224,6 +230,7 @@ func newEditRequest(cmd *cobra.Command, env *console.Process, o *editOptions, pa
 		Simulation: simulation,
 		MaxBytes:   o.MaxBytes,
 		DryRun:     o.dryRun,
+		Force:      o.force,
 		Verbose:    o.Verbose > 0,
 	}, nil
 }

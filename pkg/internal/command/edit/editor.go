@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -22,12 +21,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.
 const remark = "#~ "
 
-// runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
+// runEditor opens a copy of the file in the user's editor until what is saved may be written, or is given up.
 func runEditor(ctx context.Context, r *editing.Request) error {
 	if !r.Scope.IsSingle {
 		return exit.Usagef("%s: a directory cannot be opened in an editor; give a file or a verb", r.Scope.Name())
@@ -83,13 +83,12 @@ func editLoop(ctx context.Context, r *editing.Request, t *editing.OpenFile, copy
 			return true, nil
 		}
 		text = saved
-		edited := t.Parse(text)
-		findings, ok := t.Review(edited, r.Flags.AllowInvalid)
-		if !ok {
-			remarks = editorRemarks(t, findings, text)
+		judged := r.JudgeText(t, text)
+		if judged.Err() != nil {
+			remarks = editorRemarks(t, judged.Verdict, text)
 			continue
 		}
-		t.PrintFindings(env.Stderr, findings, text)
+		t.PrintFindings(env.Stderr, slices.Concat(judged.Verdict.Errors, judged.Verdict.Warnings), text)
 		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
 		unlock, err := output.LockFile(ctx, env, t.Name, env.Scope.Anywhere(t.Name))
 		if err == nil {
@@ -97,20 +96,23 @@ func editLoop(ctx context.Context, r *editing.Request, t *editing.OpenFile, copy
 			unlock()
 		}
 		if err == nil {
-			report := r.DescribeText(t, text, edited)
-			report.Effects = nil // an editor session ends silently unless something is wrong
-			t.PrintReport(report, r.Verbose)
+			judged.Report.Effects = nil // an editor session ends silently unless something is wrong
+			t.PrintReport(judged.Report, r.Verbose)
 		}
 		return err != nil, err
 	}
 }
 
-// editorRemarks are the findings for which a text cannot be written, as lines for the top of the copy.
-func editorRemarks(t *editing.OpenFile, findings []diag.Finding, text []byte) string {
+// editorRemarks are the reasons for which a text cannot be written, as lines for the top of the copy.
+func editorRemarks(t *editing.OpenFile, verdict rewrite.Verdict, text []byte) string {
 	var b bytes.Buffer
 	b.WriteString("Fix these errors, or save without changes to cancel. These lines will be removed.\n")
 	// The lines above the text do not count in the positions.
-	t.PrintFindings(&b, findings, text)
+	t.PrintFindings(&b, verdict.Errors, text)
+	if len(verdict.Errors) == 0 {
+		console.PrintLine(&b, "error: %s", verdict.Refusal.Reason)
+		console.PrintLine(&b, "  hint: if you intend that, cancel, and edit the file with --force")
+	}
 	lines := strings.SplitAfter(strings.TrimSuffix(b.String(), "\n"), "\n")
 	return remark + strings.Join(lines, remark) + "\n"
 }

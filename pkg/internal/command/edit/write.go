@@ -8,36 +8,58 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// writeEdits saves all files or none, or previews them, and says what changed.
-func writeEdits(ctx context.Context, r *editing.Request, edits []*editing.Planned) error {
-	descriptions := make([]*rewrite.Report, len(edits))
+// writeEdits saves the files if all of them may be written, or previews them, and says what changed.
+func writeEdits(ctx context.Context, r *editing.Request, planned []*editing.Planned) error {
+	edits := grouping.Map(planned, r.Judge) // first, because it can take long, and an interrupt must leave the old files
+	refusal := errors.Join(grouping.Map(edits, editing.Judged.Err)...)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case r.DryRun:
+	case refusal != nil:
+		for _, e := range edits {
+			e.Target.PrintFindings(r.Env.Stderr, e.Verdict.Errors, e.Data)
+		}
+		return refusal
+	default:
+		if err := saveEdits(ctx, edits); err != nil {
+			return err
+		}
+	}
+	return errors.Join(showEdits(ctx, r, edits), refusal)
+}
+
+func saveEdits(ctx context.Context, edits []editing.Judged) error {
 	var versions []rewrite.Version
-	for i, e := range edits {
-		descriptions[i] = r.Describe(e) // first, because it can take long, and an interrupt must leave the old files
-		if !r.DryRun && !e.IsEmpty() && !e.Target.IsStdin() {
+	for _, e := range edits {
+		if !e.IsEmpty() && !e.Target.IsStdin() {
 			versions = append(versions, rewrite.Version{File: e.Target.File, Data: e.Data})
 		}
 	}
-	if err := rewrite.SaveAll(ctx, versions); err != nil {
-		if len(versions) > 1 && !errors.Is(err, atomicfile.ErrPartial) {
-			return hint.With(err, "no file was changed")
-		}
-		return err
+
+	err := rewrite.SaveAll(ctx, versions)
+	if err != nil && len(versions) > 1 && !errors.Is(err, atomicfile.ErrPartial) {
+		return hint.With(err, "no file was changed")
 	}
-	if changed := slices.DeleteFunc(slices.Clone(edits), (*editing.Planned).IsEmpty); len(changed) > 1 && !r.Verbose {
-		return summarizeEdits(ctx, edits, descriptions, r.DryRun)
+	return err
+}
+
+func showEdits(ctx context.Context, r *editing.Request, edits []editing.Judged) error {
+	if changed := slices.DeleteFunc(slices.Clone(edits), editing.Judged.IsEmpty); len(changed) > 1 && !r.Verbose {
+		return summarizeEdits(ctx, edits, r.DryRun)
 	}
-	for i, e := range edits {
+	for _, e := range edits {
 		if e.Target.IsImplied && !e.IsEmpty() && !r.DryRun {
-			descriptions[i].Notes.Add(diag.Notef("file-written", "wrote %s", e.Target.Name))
+			e.Report.Notes.Add(diag.Notef("file-written", "wrote %s", e.Target.Name))
 		}
-		if err := cmp.Or(showEdit(ctx, r, e, descriptions[i]), e.Refusal); err != nil {
+		if err := cmp.Or(showEdit(ctx, r, e), e.Shortfall); err != nil {
 			return err
 		}
 	}
@@ -45,39 +67,41 @@ func writeEdits(ctx context.Context, r *editing.Request, edits []*editing.Planne
 }
 
 // showEdit prints the report on one file. In a dry run it follows the diff, so that it stays on the screen.
-func showEdit(ctx context.Context, r *editing.Request, e *editing.Planned, description *rewrite.Report) error {
+func showEdit(ctx context.Context, r *editing.Request, e editing.Judged) error {
 	if r.DryRun {
-		err := finishEdit(ctx, e, r.DryRun)
-		reportEdit(e, description, r.DryRun, r.Verbose)
+		err := finishEdit(ctx, e.Planned, r.DryRun)
+		reportEdit(e, r.DryRun, r.Verbose)
 		return err
 	}
 
-	reportEdit(e, description, r.DryRun, r.Verbose)
-	return finishEdit(ctx, e, r.DryRun)
+	reportEdit(e, r.DryRun, r.Verbose)
+	return finishEdit(ctx, e.Planned, r.DryRun)
 }
 
 // summarizeEdits prints one report for several files. It comes after their diffs, so that its warnings stay on the screen.
-func summarizeEdits(ctx context.Context, edits []*editing.Planned, descriptions []*rewrite.Report, dryRun bool) error {
-	for i, e := range edits {
-		descriptions[i].Unapplied = append(descriptions[i].Unapplied, e.Warnings...)
-		if err := finishEdit(ctx, e, dryRun); err != nil {
+func summarizeEdits(ctx context.Context, edits []editing.Judged, dryRun bool) error {
+	summary := &rewrite.Report{}
+	for _, e := range edits {
+		e.Report.Unapplied = slices.Concat(e.Report.Unapplied, e.Verdict.Errors, e.Verdict.Warnings)
+		summary.Files = append(summary.Files, e.Report)
+		if err := finishEdit(ctx, e.Planned, dryRun); err != nil {
 			return err
 		}
 	}
-	edits[0].Target.PrintReport(&rewrite.Report{Files: descriptions}, false)
+	edits[0].Target.PrintReport(summary, false)
 	return nil
 }
 
 // reportEdit says what changed.
-func reportEdit(e *editing.Planned, description *rewrite.Report, dryRun, verbose bool) {
+func reportEdit(e editing.Judged, dryRun, verbose bool) {
 	t := e.Target
-	t.PrintFindings(t.Env.Stderr, e.Warnings, e.Data)
+	t.PrintFindings(t.Env.Stderr, slices.Concat(e.Verdict.Errors, e.Verdict.Warnings), e.Data)
 	switch {
 	case !e.IsEmpty():
-		t.PrintReport(description, verbose)
+		t.PrintReport(e.Report, verbose)
 	case !e.QuietIfEmpty || dryRun || verbose:
 		console.PrintLine(t.Env.Stderr, "%s: nothing to change", t.Name)
-		t.PrintReport(description, verbose)
+		t.PrintReport(e.Report, verbose)
 	}
 }
 

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/jsonschema"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
@@ -55,16 +57,29 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 			if err != nil {
 				return exit.UsageError(fmt.Errorf("schema: %w", err))
 			}
-			unlock, err := out.Begin(cmd, env)
-			if err != nil {
-				return err
-			}
-			defer unlock()
-			return out.Write(cmd.Context(), env, eds.JSON, data)
+			return writeSchema(cmd.Context(), env, &out, data)
 		},
 	}
 	flagset.EnumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
 	cmd.Flags().BoolVar(&strict, "strict", false, "reject unknown fields and enum names even where Envoy ignores them")
-	out.Bind(cmd)
+	out.Bind(cmd, output.ReplaceHelp)
 	return cmd
+}
+
+func writeSchema(ctx context.Context, env *console.Process, out *output.FileOptions, data []byte) error {
+	if format, ok := out.TakeFormat(); ok && format != eds.JSON {
+		return hint.With(exit.Usagef("-o %s: a schema is always JSON", format), "for a file of that name, write -o ./"+string(format))
+	}
+	unlock, err := out.Lock(ctx, env)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
+	if !out.Force {
+		if err := (output.Replacement{File: out.Path(), Data: data}).Check(); err != nil {
+			return err
+		}
+	}
+	return out.Write(ctx, env, eds.JSON, data)
 }

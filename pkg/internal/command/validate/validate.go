@@ -216,6 +216,13 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		AssumedDirectory: env.AssumedDirectory && len(r.Commands) == 0, HasBareFile: checked.HasBareFile,
 	}
 	result.Coverage = coverage.WithUnread(result.Coverage, r.inputs.UnreadTypes())
+	files := slices.Concat(result.Read, paths, []string{r.baseline.readFrom, r.baseline.writeTo})
+	if r.stdinName != "" {
+		files = append(files, input.Stdin)
+	}
+	if err := output.OverInput(r.outputs, files); err != nil {
+		return err
+	}
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -224,13 +231,6 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 	case r.name != "" && len(result.Resources) == 0:
 		r.outcome.AddGap(outcome.Empty, r.inputs.ExplainUnknownName(suggest.NoSuchName(r.name, checked.KnownNames)))
 		return r.reportGaps(ctx, env, result, checked)
-	}
-	files := slices.Concat(result.Read, paths, []string{r.baseline.readFrom, r.baseline.writeTo})
-	if r.stdinName != "" {
-		files = append(files, input.Stdin)
-	}
-	if err := output.OverInput(r.outputs, files); err != nil {
-		return err
 	}
 	noteUnmatched(env, r.ClusterFile, result.Resources)
 	r.ListSkipped(env, checked.Skipped)
@@ -251,17 +251,14 @@ func runValidate(ctx context.Context, env *console.Process, r *validateRun) erro
 		noteIgnoredSetting(env, result.Findings)
 	}
 
-	// A server's partial answer replaces earlier reports. After any other gap, they are kept.
-	keepsFiles := slices.ContainsFunc(r.outcome.Gaps, func(g outcome.Gap) bool { return g.Kind != outcome.Unanswered })
-	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t output.Target) bool { return keepsFiles && output.IsRegularFile(t.File) })
-	return r.report(ctx, env, targets, result, checked)
+	return r.report(ctx, env, r.outputs, result, checked)
 }
 
 // reportGaps tells CI systems why a run has no result. Text would only repeat standard error, and a script could take JSON
 // without findings for a pass.
 func (r *validateRun) reportGaps(ctx context.Context, env *console.Process, result *validateview.Validation, checked *workspace.Validation) error {
 	targets := slices.DeleteFunc(slices.Clone(r.outputs), func(t output.Target) bool {
-		return t.Format == "text" || t.Format == "json" || output.IsRegularFile(t.File)
+		return t.Format == "text" || t.Format == "json"
 	})
 	return r.report(ctx, env, targets, result, checked)
 }

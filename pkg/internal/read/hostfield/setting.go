@@ -84,15 +84,18 @@ func CheckDistinct(settings []Setting) error {
 	return nil
 }
 
-var keyInValue = regexp.MustCompile(`,([A-Za-z_][\w./-]*):?=`)
+// keyInValue matches a KEY= within a value, but not the padding that ends base64.
+var keyInValue = regexp.MustCompile(`[,;\s][A-Za-z_][\w./-]*\s*:?=|[A-Za-z_][\w./-]*:?=[^=]`)
 
-// SecondKey returns the KEY of a ",KEY=" in the plain value of an envoy.lb label, which may have been meant as another label.
-func (s Setting) SecondKey() (key string, ok bool) {
-	m := keyInValue.FindStringSubmatch(s.Text)
-	if m == nil || s.Label.Namespace != SubsetNamespace || s.exact != nil {
-		return "", false
+// CheckSingle refuses a typed value of an envoy.lb label that seems to hold a second label. It quotes no part of the value, which
+// may be secret.
+func (s Setting) CheckSingle() error {
+	if s.Label.Namespace != SubsetNamespace || s.exact != nil || !keyInValue.MatchString(s.Text) {
+		return nil
 	}
-	return m[1], true
+	return hint.With(fmt.Errorf("the value of %s seems to hold a second label", s.Name),
+		"to set two labels, put a comma between them, and give a new key the prefix metadata.envoy.lb.",
+		`to keep it as one value, write it as a JSON string after ":="`)
 }
 
 // NeedsJSON reports whether an exact value is a number that YAML cannot give Envoy.

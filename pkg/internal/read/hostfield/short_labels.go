@@ -1,6 +1,7 @@
 package hostfield
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,7 +54,7 @@ func (all ShortLabels) ExpandHost(text string) (_ string, err error) {
 // ParseSettings is ParseSetting for several settings with commas between them. A comma belongs to a value unless a field follows it.
 func (all ShortLabels) ParseSettings(text string, owner Owner) (settings []Setting, _ error) {
 	startsField := func(part, rest string) bool {
-		name := NameOf(rest)
+		name := NameOf(strings.TrimSpace(rest))
 		if isUsualLabel(name) && all.isFreeText(part, owner) {
 			return all.uses(name)
 		}
@@ -69,7 +70,7 @@ func (all ShortLabels) ParseSettings(text string, owner Owner) (settings []Setti
 			return nil, err
 		}
 		setting, err := ParseSetting(expanded, owner)
-		if err != nil {
+		if err := cmp.Or(err, setting.CheckSingle()); err != nil {
 			return nil, err
 		}
 		settings = append(settings, setting)

@@ -6,14 +6,15 @@ import (
 )
 
 // Split cuts FIELD=VALUE pairs at each comma outside a JSON value, if startsField holds for the pair before it and the text after it.
+// Spaces around such a comma belong to neither pair.
 func Split(text string, startsField func(part, rest string) bool) (parts []string) {
 	for at := endOfJSON(text); at < len(text); {
 		if text[at] != ',' || !startsField(text[:at], text[at+1:]) {
 			at++
 			continue
 		}
-		parts = append(parts, text[:at])
-		text = text[at+1:]
+		parts = append(parts, strings.TrimRight(text[:at], " "))
+		text = strings.TrimLeft(text[at+1:], " ")
 		at = endOfJSON(text)
 	}
 	return append(parts, text)

@@ -17,9 +17,17 @@ func TestParseSettings(t *testing.T) {
 		"hostname=h,locality=r/z":                  nil,
 		`stage:="x,weight=2"`:                      {`metadata.envoy.lb.stage "x,weight=2"`},
 		"metadata.a.b:=[1,2],weight:=2,hostname=h": {"metadata.a.b [1,2]", "weight 2", "hostname h"},
-		"stag=a":             nil,
-		"zone=a":             nil,
-		`stage:="x,weight=2`: nil,
+		"version=v2, stage=prod":                   {"metadata.envoy.lb.version v2", "metadata.envoy.lb.stage prod"},
+		"metadata.a.b=CN=x, OU=y":                  {"metadata.a.b CN=x, OU=y"},
+		"stage=dGVzdA==":                           {"metadata.envoy.lb.stage dGVzdA=="},
+		"version=v2 stage=prod":                    nil,
+		"version=v2;stage=prod":                    nil,
+		"version=v2,track=b":                       nil,
+		"version=stage=prod":                       nil,
+		"metadata.envoy.lb.x=a,version=3":          nil,
+		"stag=a":                                   nil,
+		"zone=a":                                   nil,
+		`stage:="x,weight=2`:                       nil,
 	} {
 		settings, err := labels.ParseSettings(text, Host)
 		var got []string
@@ -37,8 +45,6 @@ func TestUsualLabelStaysInFreeText(t *testing.T) {
 	for text, want := range map[string][]string{
 		"metadata.app.tags=a,version=3":      {"a,version=3"},
 		"metadata.app.tags=none,canary=true": {"none,canary=true"},
-		"metadata.envoy.lb.x=a,version=3":    {"a,version=3"},
-		"team=a,version=3":                   {"a,version=3"},
 		"hostname=a,version=3":               {"a,version=3"},
 		"metadata.app.tags=a,stage=3":        {"a", "3"}, // in use
 		"metadata.app.tags:=1,version=3":     {"1", "3"},
@@ -56,13 +62,14 @@ func TestUsualLabelStaysInFreeText(t *testing.T) {
 	}
 }
 
-// FuzzSplit checks that no text is lost.
+// FuzzSplit checks that no text is lost, except for spaces.
 func FuzzSplit(f *testing.F) {
 	for _, text := range []string{"a=1,b=2", `a:={"b":",c="},d:=1,`, ":=,"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if parts := SplitAll(text); strings.Join(parts, ",") != text {
+		withoutSpaces := strings.NewReplacer(" ", "").Replace
+		if parts := SplitAll(text); withoutSpaces(strings.Join(parts, ",")) != withoutSpaces(text) {
 			t.Errorf("%q becomes %q", text, parts)
 		}
 	})

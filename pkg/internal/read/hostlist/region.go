@@ -1,6 +1,8 @@
 package hostlist
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -27,6 +29,25 @@ func RegionOfZone(groups []*endpointv3.LocalityLbEndpoints, zone string, peer *c
 		}
 	}
 	return longest
+}
+
+// NamesOtherRegion reports whether a zone is not named after a region, although it has the form of a zone that is named after its own.
+// That holds for eu-west-1a beside us-east-1a, but not for "edge".
+func NamesOtherRegion(groups []*endpointv3.LocalityLbEndpoints, zone, region string) bool {
+	return !isNamedAfter(zone, region) && slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool {
+		l := g.GetLocality()
+		return isNamedAfter(l.GetZone(), l.GetRegion()) && l.GetZone() != l.GetRegion() && formOf(l.GetZone()) == formOf(zone)
+	})
+}
+
+var (
+	words  = regexp.MustCompile(`[a-zA-Z]+(-[a-zA-Z]{2,})*`)
+	number = regexp.MustCompile(`\d+`)
+)
+
+// formOf returns a-0a for both us-east-1a and us-gov-west-1b.
+func formOf(zone string) string {
+	return number.ReplaceAllString(words.ReplaceAllString(zone, "a"), "0")
 }
 
 const digits = "0123456789"

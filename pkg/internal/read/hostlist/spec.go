@@ -42,6 +42,11 @@ func ParseSpec(spec string) (*Host, error) {
 	}
 
 	labels := slices.DeleteFunc(slices.Clone(h.Settings), func(s hostfield.Setting) bool { return !s.IsLabel() })
+	for _, label := range labels {
+		if err := label.CheckSingle(); err != nil {
+			return nil, err
+		}
+	}
 	if err := hostfield.CheckDistinct(labels); err != nil {
 		return nil, err
 	}

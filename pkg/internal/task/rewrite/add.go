@@ -71,7 +71,9 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 		place, weight := h.listed.Place, h.listed.LocalityWeight
 		h.to = slices.IndexFunc(p.groups, place.Matches) // author.Add refuses a place that several groups match
 		if h.to < 0 {
-			place = p.withRegion(place)
+			if place, err = p.newPlace(h.listed); err != nil {
+				return nil, err
+			}
 			h.to = len(p.groups)
 			group := completed(place, nil)
 			if weight == nil {
@@ -101,6 +103,38 @@ func (p *syncPlan) weightOfNewGroup(group *endpointv3.LocalityLbEndpoints, hosts
 		return &weight.Value
 	}
 	return nil
+}
+
+// newPlace returns the place of a host that fits no group. That is the one that sync would choose, unless it would have to guess,
+// or would leave priority 0 empty.
+func (p *syncPlan) newPlace(h *hostlist.Host) (hostlist.Place, error) {
+	place, primary := p.withRegion(h.Place), hostlist.Place{Priority: new(uint32(0))}
+	candidates := p.possiblePlaces(h.Place, p.old.GetEndpoints())
+	hasPrimary := slices.ContainsFunc(p.old.GetEndpoints(), primary.Matches)
+	if len(candidates) == 1 && hasPrimary {
+		locality := candidates[0].GetLocality()
+		place = hostlist.Place{
+			Region: new(locality.GetRegion()), Zone: new(locality.GetZone()), SubZone: new(locality.GetSubZone()), Priority: &candidates[0].Priority,
+		}
+	}
+	if h.Place.Region != nil || h.Place.Zone == nil {
+		return place, nil
+	}
+
+	group := completed(place, nil)
+	zone, region := *h.Place.Zone, regionOf(group)
+	if hostlist.NamesOtherRegion(p.groups, zone, region) {
+		err := choiceErrorf("the zone %q seems to belong to a region that the assignment does not have", zone)
+		return place, hint.With(err, "give its region and priority too, as in HOST,region=REGION,zone="+zone+",priority=N")
+	}
+
+	inRegion := where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return regionOf(g) == region })
+	isOnStandby := region != "" && !slices.ContainsFunc(inRegion, primary.Matches)
+	if place.Priority == nil && hasPrimary && isOnStandby {
+		err := choiceErrorf("the zone %q belongs to the region %s, which has several priorities, but not priority 0", zone, region)
+		return place, hint.With(err, "give its priority too, as in HOST,zone="+zone+",priority=N")
+	}
+	return place, nil
 }
 
 // withRegion gives a place without a region that of its zone, or else the one that all groups of its priority share.

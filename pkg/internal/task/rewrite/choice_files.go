@@ -79,8 +79,10 @@ func (c Choice) matchFiles(ctx context.Context, s *Scope, selectors Selectors) (
 
 	// The load_assignment of an EDS cluster gets no traffic, so it does not compete with the cluster's file.
 	inline := slices.DeleteFunc(c.candidatesIn(s, own), func(r *eds.Resource) bool { return r.Superseded })
-	if c.isUnqualified() && selectors.AllMatchIn(inline) {
-		warnings = append(warnings, c.alsoMeant(loaded, selectors)...)
+	alsoMatched := where(loaded, func(l workspace.Loaded) bool { return selectors.AnyMatches(l.Resource) })
+	selectsLoadedHost := len(selectors) > 0 && len(alsoMatched) > 0
+	if c.isUnqualified() && selectors.AllMatchIn(inline) && !selectsLoadedHost {
+		warnings = append(warnings, c.alsoMeant(alsoMatched)...)
 		chosen, err := c.narrowFiles(s, own, selectors)
 		return chosen, warnings, err
 	}
@@ -171,18 +173,13 @@ func unreadError(l workspace.Loaded) error {
 	return hint.With(fmt.Errorf("%s: %s", l.File, missing.Message), missing.Hint)
 }
 
-// alsoMeant warns of the loaded assignments to which an edit of others would apply too.
-func (c Choice) alsoMeant(loaded []workspace.Loaded, selectors Selectors) diag.Notes {
-	var names []string
-	for _, l := range loaded {
-		if selectors.AnyMatches(l.Resource) {
-			names = append(names, nameAndFile(l.Resource))
-		}
-	}
-
-	if len(names) == 0 {
+// alsoMeant warns of the loaded assignments to which a verb without a selector would apply too.
+func (c Choice) alsoMeant(loaded []workspace.Loaded) diag.Notes {
+	if len(loaded) == 0 {
 		return nil
 	}
+
+	names := grouping.Map(loaded, func(l workspace.Loaded) string { return nameAndFile(l.Resource) })
 	const text = "did not change %s, which the edit could also mean; choose with --name%s"
 	return diag.Notes{diag.Notef("cluster-not-edited", text, phrase.Names(names), c.orAll(" or --all"))}
 }

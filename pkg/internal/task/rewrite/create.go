@@ -17,7 +17,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // Create makes an assignment for some clients. gRPC uses only the groups that have a locality and a weight.
@@ -67,26 +66,6 @@ func WithSharedPort(hosts []*hostlist.Host) ([]*hostlist.Host, error) {
 		others.LbEndpoints = append(others.LbEndpoints, h.Endpoint)
 	}
 	return withPorts(hosts, &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{others}})
-}
-
-// ReviewNew returns the errors and warnings of an assignment that is about to be written to a target. A v3 assignment is
-// checked in the target's shape, and an older one alone, by the constraints of its own version.
-func ReviewNew(item convert.Item, t convert.Target, options validate.Options) ([]diag.Finding, error) {
-	t.Format = eds.YAML
-	loading := eds.Options{APIVersion: t.Version, EnvoyVersion: options.EnvoyVersion}
-	if t.Version != eds.V3 {
-		t.Shape, loading.Shape = eds.ShapeAssignment, eds.ShapeAssignment
-	}
-	text, err := t.Write([]convert.Item{item})
-	if err != nil {
-		return nil, err
-	}
-	resources := eds.NewLoader(loading).Load("new.yaml", text, true).Resources
-	for _, r := range resources {
-		r.File = "" // so that no message names a line of this text, which the user does not see
-	}
-	report := validate.Run(resources, options)
-	return slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info }), nil
 }
 
 // EndpointAt returns the endpoint that a finding's path leads into, or nil.

@@ -30,7 +30,10 @@ type File struct {
 	report     *validate.Report // computed on first use
 	isFilled   bool             // see FillPlaceholders
 	withRoutes bool             // the edit changes routes
-	accepted   *eds.File        // a version that Review found every client to accept
+	gaining    []string         // the clusters to which those routes send more requests
+	referrer   *Referrer        // of an Output
+	isOutput   bool
+	accepted   *eds.File // a version that Review found every client to accept
 
 	toleratesOldAPI bool
 }
@@ -146,7 +149,7 @@ type Version struct {
 	Data []byte
 }
 
-// SaveAll is Save for several files. It replaces all of them or none.
+// SaveAll is Save for several files. It renames none into place until all are written.
 func SaveAll(ctx context.Context, versions []Version) error {
 	var files []atomicfile.Replacement
 	for _, v := range versions {

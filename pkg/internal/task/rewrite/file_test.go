@@ -7,9 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -67,7 +65,12 @@ func TestReview(t *testing.T) {
 		{"old warning under a new name", warned, strings.Replace(warned, "name: a", "name: b", 1), false, true, 0},
 	} {
 		f := open(t, tt.before, validate.Options{})
-		if findings, ok := f.Review(f.Parse([]byte(tt.after)), tt.allowInvalid); ok != tt.ok || len(findings) != tt.findings {
+		tolerance := NoErrors
+		if tt.allowInvalid {
+			tolerance = OldErrors
+		}
+		verdict := f.Review(f.Parse([]byte(tt.after)), tolerance)
+		if findings, ok := slices.Concat(verdict.Errors, verdict.Warnings), verdict.Refusal == nil; ok != tt.ok || len(findings) != tt.findings {
 			t.Errorf("%s: got %t with %v, want %t with %d findings", tt.name, ok, ruleIDs(findings), tt.ok, tt.findings)
 		}
 	}
@@ -91,16 +94,5 @@ func TestSaveKeepsAnotherProgramsChange(t *testing.T) {
 	err := f.Save(t.Context(), []byte("ours"))
 	if got, _ := os.ReadFile(f.Name); err == nil || string(got) != "theirs" {
 		t.Errorf("the file holds %q, and the error is %v", got, err)
-	}
-}
-
-func TestReviewNew(t *testing.T) {
-	cla := build(t, "zone=a zone=a")
-	second := cla.GetEndpoints()[0].GetLbEndpoints()[1]
-	second.GetEndpoint().GetAddress().GetSocketAddress().Address = "backend"
-	findings, err := ReviewNew(NewItem(cla, cla), convert.Target{Shape: eds.ShapeResponse, Version: eds.V3}, validate.Options{})
-	i := slices.IndexFunc(findings, func(f diag.Finding) bool { return f.Severity == diag.Error })
-	if err != nil || i < 0 || EndpointAt(cla, findings[i].Path) != second {
-		t.Errorf("got %v, %v; want an error about the second endpoint", findings, err)
 	}
 }

@@ -1,11 +1,11 @@
 package rewrite
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -24,26 +24,26 @@ type Effect struct {
 	diff.Traffic
 }
 
-// Judge adds to a report how a new version of the file moves the traffic, and a warning for each kind of harm. Every verb
-// ends here, so the same update gets the same warnings however it was made.
-func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad float64) {
-	for _, p := range f.pairs(after) {
-		var warnings diag.Notes
-		if p.now != nil {
-			j := judgement{versions: p, settings: settings, maxLoad: maxLoad, isAccepted: after == f.accepted}
-			if err := j.run(f); err != nil {
-				r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
-			}
-			r.Notes = append(r.Notes, j.sessionNotes()...)
-			r.Effects = append(r.Effects, j.effects...)
-			warnings = slices.Concat(summarize(j.concerns), j.hostWarnings(), j.reloadWarnings())
-		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
-			warnings = diag.Notes{diag.Notef("name-in-use", "cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
+// addEffects adds to a report how a new version of the file moves the traffic, and a warning for each kind of harm. It returns
+// the first outage.
+func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outage *Refusal) {
+	for _, p := range pairs {
+		if p.now == nil {
+			continue
 		}
-		for _, n := range warnings {
+
+		j := judgement{versions: p, settings: proposal.Settings, maxLoad: proposal.MaxLoad, isAccepted: proposal.After == f.accepted}
+		if err := j.run(f); err != nil {
+			r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
+		}
+		r.Notes = append(r.Notes, j.sessionNotes()...)
+		r.Effects = append(r.Effects, j.effects...)
+		for _, n := range slices.Concat(summarize(j.concerns), j.hostWarnings(), j.reloadWarnings()) {
 			r.Remarks = withRemark(r.Remarks, Warning(n.About(p.was.Name)))
 		}
+		outage = cmp.Or(outage, j.outage(f))
 	}
+	return outage
 }
 
 // judgement compares the versions of an assignment for one cluster.
@@ -58,6 +58,7 @@ type judgement struct {
 	effects  []Effect
 	concerns []concern
 	doubts   []hostload.Doubt
+	unserved []viewpoint // whose requests lose their last host
 }
 
 func (j *judgement) pair() diff.Pair { return diff.Pair{Old: j.was.Resource, New: j.now.Resource} }
@@ -134,6 +135,11 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 	result := *j.changes
 	if err := result.Impact(j.pair(), v.client, oldOptions, v.options); err != nil {
 		return effect, err
+	}
+
+	if losesService(&result.Traffic[0]) {
+		v.mode = ""
+		j.unserved = append(j.unserved, v)
 	}
 
 	modes := result.Traffic[0].Modes()

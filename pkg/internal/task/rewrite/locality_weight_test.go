@@ -78,7 +78,7 @@ func TestWeightOfANewLocality(t *testing.T) {
 }
 
 func TestNewWeightComesWithALocality(t *testing.T) {
-	for hosts, want := range map[string]bool{"1,zone=a,locality_weight=5": true, "1,zone=a": false} {
+	for hosts, want := range map[string]bool{"1,zone=a,locality_weight=5 2,zone=b,locality_weight=5": true, "1,zone=a 2,zone=b": false} {
 		h, err := hostlist.ParseSpec("10.0.0.9,priority=1")
 		if err != nil {
 			t.Fatal(err)
@@ -90,7 +90,7 @@ func TestNewWeightComesWithALocality(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		standby := edited.File.Resources[0].Assignment.GetEndpoints()[1]
+		standby := edited.File.Resources[0].Assignment.GetEndpoints()[2]
 		if got := standby.GetLocality() != nil; got != want {
 			t.Errorf("beside %s, the new group is %v", hosts, standby)
 		}

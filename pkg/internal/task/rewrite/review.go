@@ -11,10 +11,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// Review decides whether new contents may be saved. If not, it returns the findings that prevent it; otherwise it
-// returns the new warnings. With allowInvalid, errors that the file already had are tolerated. Those
-// in its neighbours, or elsewhere in its bootstrap, always are.
-func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Finding, ok bool) {
+// Review is the part of Judge that validates a new version. Errors that the file already had in its neighbours, or elsewhere in
+// its bootstrap, are always tolerated.
+func (f *File) Review(after *eds.File, tolerance Tolerance) (v Verdict) {
 	report := f.validate(after)
 	isAccepted := func(r validate.Resource) bool {
 		return every(f.Profile.Validation.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
@@ -26,24 +25,32 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	errs := f.countErrors(&report)
 	switch {
 	case len(errs) == 0:
-	case allowInvalid:
+	case tolerance == OldErrors:
 		errs = errs.increasedSince(f.countErrors(f.originalReport()))
 	default:
 		elsewhere := where(f.originalReport().Findings, func(x diag.Finding) bool { return f.isElsewhere(&x, after) })
 		// The effects name an error in the bootstrap's own settings, but not one in another cluster.
 		inOtherCluster := func(x diag.Finding) bool { return x.IsInvalid() && x.File == f.Name && !inBootstrap(&x) }
 		if i := slices.IndexFunc(elsewhere, inOtherCluster); i >= 0 {
-			findings = append(findings, elsewhere[i])
+			v.Warnings = append(v.Warnings, elsewhere[i])
 		}
 		errs = errs.increasedSince(f.countErrors(&validate.Report{Findings: elsewhere}))
 	}
 
-	if len(errs) > 0 {
-		return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 }), false
+	v.Errors = filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 })
+	switch {
+	case len(errs) == 0 || tolerance == AnyErrors:
+	case f.isOutput && tolerance == NoErrors:
+		v.Refusal = &Refusal{Kind: GainsErrors, Reason: "the result has errors"}
+	case len(errs.increasedSince(f.countErrors(f.originalReport()))) > 0:
+		v.Refusal = &Refusal{Kind: GainsErrors, Reason: "the change adds errors"}
+	default:
+		v.Refusal = &Refusal{Kind: KeepsErrors, Reason: "the result has errors"}
 	}
 
 	warnings := f.newWarnings(after, &report)
-	return slices.Concat(findings, warnings, f.ignoredEqualWeights(after, warnings)), true
+	v.Warnings = slices.Concat(v.Warnings, warnings, f.ignoredEqualWeights(after, warnings))
+	return v
 }
 
 // newWarnings returns the warnings of a version that the original does not have, or not for the same hosts or weights.
@@ -144,7 +151,7 @@ func countWarnings(r *validate.Report) counts {
 }
 
 func filter(r *validate.Report, keep func(diag.Finding) bool) []diag.Finding {
-	kept := slices.DeleteFunc(r.Findings, func(f diag.Finding) bool { return !keep(f) })
+	kept := where(r.Findings, keep)
 	validate.Sort(kept)
 	return kept
 }

@@ -47,13 +47,21 @@ func (f *File) PlanningSettings(settings Settings) Settings {
 
 // validate returns the report by which a version is reviewed.
 func (f *File) validate(version *eds.File) validate.Report {
+	report := f.validateTolerantly(version)
+	if f.isOutput {
+		report.Findings = where(report.Findings, f.concernsOutput)
+	}
+	return report
+}
+
+func (f *File) validateTolerantly(version *eds.File) validate.Report {
 	if !f.toleratesOldAPI {
 		return f.ws.Report(version, f.Profile, f.withRoutes)
 	}
 
 	wasCurrent := map[string]bool{}
 	for _, r := range f.Resources {
-		wasCurrent[r.Name] = !isOld(r)
+		wasCurrent[r.Name] = !isOld(r) && !f.isOutput
 	}
 	tolerated := *version
 	tolerated.Resources = grouping.Map(version.Resources, func(r *eds.Resource) *eds.Resource {

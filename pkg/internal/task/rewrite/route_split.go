@@ -115,6 +115,7 @@ func (f *File) ShiftRoutes(cluster string, share float64, pick func(RouteSplit) 
 
 		patches = append(patches, more...)
 		edited.Changes = append(edited.Changes, author.Change{Name: fmt.Sprintf("%s:%d", f.Name, s.Line), Messages: s.describe(weights)})
+		f.gaining = append(f.gaining, s.gaining(weights)...)
 		splits[i].weights = weights
 	}
 
@@ -210,9 +211,23 @@ func (s RouteSplit) patches(weights []int64, scope *textedit.Scope) ([]document.
 	return textedit.ToOuterFile(s.node.Document(), patches)
 }
 
+// gaining returns the clusters whose shares rise with some new weights.
+func (s RouteSplit) gaining(weights []int64) (clusters []string) {
+	for i := range weights {
+		if before, after := shareAt(s.weights, i), shareAt(weights, i); after > before && differ(before, after) {
+			clusters = append(clusters, s.clusters[i])
+		}
+	}
+	return clusters
+}
+
+func shareAt(weights []int64, i int) float64 {
+	return float64(weights[i]) / float64(max(grouping.Sum(weights), 1))
+}
+
 func (s RouteSplit) describe(weights []int64) (messages []string) {
 	for i, w := range weights {
-		if before, after := float64(s.weights[i])/float64(max(grouping.Sum(s.weights), 1)), float64(w)/float64(grouping.Sum(weights)); w != s.weights[i] || differ(before, after) {
+		if before, after := shareAt(s.weights, i), shareAt(weights, i); w != s.weights[i] || differ(before, after) {
 			messages = append(messages, fmt.Sprintf("cluster %s: weight %d -> %d, share of the route %s -> %s", s.clusters[i], s.weights[i], w, phrase.Percent(before), phrase.Percent(after)))
 		}
 	}

@@ -127,17 +127,22 @@ func (p *syncPlan) withRegionOfZone(place hostlist.Place, peers []*endpointv3.Lo
 	return place
 }
 
-// newGroup creates a group for a host, if the models of its region, or else all models, agree on where it is.
-func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEndpoints) (int, error) {
-	known := p.withRegionOfZone(h.Place, models)
+// possiblePlaces returns an empty group for each way in which the models of a place's region, or else all models, complete it.
+func (p *syncPlan) possiblePlaces(place hostlist.Place, models []*endpointv3.LocalityLbEndpoints) (candidates []*endpointv3.LocalityLbEndpoints) {
+	known := p.withRegionOfZone(place, models)
 	inRegion := hostlist.Place{Region: known.Region}
-	var candidates []*endpointv3.LocalityLbEndpoints
 	for _, model := range preferring(models, inRegion.Matches) {
 		group := completed(known, model)
 		if !slices.ContainsFunc(candidates, func(g *endpointv3.LocalityLbEndpoints) bool { return samePlace(g, group) }) {
 			candidates = append(candidates, group)
 		}
 	}
+	return candidates
+}
+
+// newGroup creates a group for a host, if the models agree on where it is.
+func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEndpoints) (int, error) {
+	candidates := p.possiblePlaces(h.Place, models)
 	if len(candidates) > 1 {
 		return 0, ambiguityError(h, candidates)
 	}

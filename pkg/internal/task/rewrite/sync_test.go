@@ -63,7 +63,7 @@ func syncText(t *testing.T, text, lines string, limit float64) (*Sync, *author.E
 	edited, err := f.Edit(f.Resources, f.SyncVerb(s))
 	if err == nil {
 		report := &Report{}
-		f.Judge(report, edited.File, settings, limit)
+		f.Judge(report, Proposal{After: edited.File, Settings: settings, MaxLoad: limit})
 		s.Remarks = append(report.Remarks, s.Remarks...)
 	}
 	return s, edited, err
