@@ -14,8 +14,8 @@ var codeTables = []struct{ title, intro, dir, block string }{
 		intro: "[The gate](../guide/diff.md#the-gate) gives reasons for its verdict. The code of a reason is called its *kind*, and you pass it to\n" +
 			"`--accept` to approve the reason, as in `--accept shift:web`. The report prints that argument for each reason that blocks the\n" +
 			"change. Add `-v` to see it for the others too.\n\n" +
-			"FAIL means that the change is known to do harm, and REVIEW that edsctl cannot judge it. An *advisory* REVIEW blocks a change only\n" +
-			"under `--gate strict`. [Modes and approvals](gate.md#modes-and-approvals) says when the others do.\n\n" +
+			"FAIL means that the change is known to do harm, and REVIEW that a person should look at it. Both block the change,\n" +
+			"unless you pass [`--gate harm`](gate.md#modes-and-approvals).\n\n" +
 			"Two groups of kinds are not in the table:\n\n" +
 			"- If edsctl does not compute the effect of a field, a change to it is a REVIEW, and the kind is the field's name. For example,\n" +
 			"  lowering a timeout or a circuit breaker is a REVIEW, although raising one passes. A change to `lb_policy` or `hash_policy` is\n" +

@@ -71,7 +71,7 @@ func TestSubsetsBesideUnknownRoutes(t *testing.T) {
 
 		t.Run("gate with unread "+names[0], func(t *testing.T) {
 			enterSides(t, site(routed, sharedCartHosts), site(routed, sharedCartHosts+"    health_status: DRAINING\n"))
-			expectRun(t, exit.OK, "not checked: --max-load for cart", "diff", "old", "new", "--gate", "harm", "--max-load", "2")
+			expectRun(t, exit.Findings, "^REVIEW.*counting only these requests", "diff", "old", "new", "--max-load", "1")
 		})
 		t.Run("simulate with unread "+names[0], func(t *testing.T) {
 			enterSides(t, site(unrouted, sharedCartHosts), site(unrouted, sharedCartHosts))

@@ -217,7 +217,7 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 		"approved":              {split.withHosts("v1 v2"), split.withHosts("v1"), lone + " --accept failures:web", 0, "^PASS"},
 		"approved by its route": {split.withHosts("v1 v2"), split.withHosts("v1"), "old new --gate harm --accept failures:in/*", 0, "approved"},
 		"empty already":         {split.withHosts("v1"), split.withHosts("v1 v1"), lone, 0, "^PASS"},
-		"retired":               {split.withHosts("v1 v2"), stable.withHosts("v1"), named, 0, "^PASS"},
+		"retired":               {split.withHosts("v1 v2"), stable.withHosts("v1"), named, 1, "^REVIEW.* gets the hosts before"},
 		"mislabelled canary":    {stable.withHosts("v1"), split.withHosts("v1 V2"), named, 1, "^FAIL.* 0% -> 25%"},
 		"new route":             {stable.withHosts("v1"), otherPath, named, 1, "^FAIL.* 0% -> 25%"},
 		"first member":          {behind("web, spare", "v1 v2"), behind("web, spare", "v1"), named, 1, "^FAIL.* 0% -> 100%"},
@@ -238,7 +238,7 @@ func TestGateJudgesUncomparedRoutesOnTheCluster(t *testing.T) {
 		"starts falling back":   {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), lone, 1, "^REVIEW.* version=v2 now fall back"},
 		"stops falling back":    {fallsBack.withHosts("v1"), fallsBack.withHosts("v1 v2"), lone, 1, "^REVIEW.* version=v2 no longer fall back"},
 		"fallback over a limit": {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), "old lone/eds.yaml --max-shift 24%", 1, "^REVIEW"},
-		"fallback within it":    {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), "old lone/eds.yaml --max-shift 25%", 0, "^REVIEW"},
+		"fallback within it":    {fallsBack.withHosts("v1 v2"), fallsBack.withHosts("v1"), "old lone/eds.yaml --max-shift 100%", 0, "^PASS"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enterSides(t, tt.before, tt.after)

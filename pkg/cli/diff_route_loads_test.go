@@ -24,7 +24,7 @@ func withInsertion(files repository, after, text string) repository {
 
 func TestLoadsFollowTheRequests(t *testing.T) {
 	const limit = "--gate harm --max-load 2"
-	const checked, unchecked = `^REVIEW[^;]*\(not blocking\)[^;]`, "^REVIEW.*not checked: --max-load for "
+	const checked, estimated = `^REVIEW[^;]*\(not blocking\)[^;]`, " times .*counting only these requests"
 
 	stable, canary, swapped := weightedVersions(0, 6, 1), weightedVersions(5, 6, 1), weightedVersions(95, 6, 1)
 	even, shrunk := weightedVersions(50, 3, 3), weightedVersions(83, 1, 5)
@@ -73,36 +73,36 @@ func TestLoadsFollowTheRequests(t *testing.T) {
 		code          int
 		want          string
 	}{
-		"swapped weights":      {canary, swapped, limit, exit.Findings, `192.0.2.7 gets 6.2 times.*--accept load:web`},
-		"no limit":             {canary, swapped, "--gate strict --max-shift 90%", exit.OK, `^PASS.*\(limit 90%\)[^;]`},
-		"only assignments":     {canary, swapped, limit + " --scope assignments", exit.Findings, "6.2 times"},
-		"service name":         {asService(canary), asService(swapped), limit + " --accept load:shop", exit.OK, "1 approved"},
-		"shift is unapproved":  {canary, swapped, limit + " --max-shift 10% --accept load:web", exit.Findings, "--accept shift:"},
-		"rollback":             {weightedVersions(90, 6, 7), weightedVersions(0, 6, 7), limit, exit.OK, checked + ".*1.4 times"},
-		"hosts follow weights": {even, shrunk, limit, exit.Findings, "subset version=v1.*3.0 times.*--accept load:web"},
-		"approved cut":         {even, shrunk, limit + " --accept load:web", exit.OK, "1 approved"},
-		"cut beside a canary":  {weightedVersions(50, 12, 1), weightedVersions(49, 3, 1), limit, exit.Findings, "subset version=v1.*4.0 times"},
-		"subsets keep advice":  {even, shrunk, "--gate strict --max-shift 100%", exit.Findings, "subset version=v1.*3.0 times"},
-		"repair":               {weightedVersions(50, 6, 0), weightedVersions(50, 6, 1), limit, exit.OK, "no new failures; not checked"},
-		"new fraction":         {stable, withFraction(50, toV2), limit, exit.Findings, "3.0 times"},
-		"raised fraction":      {withFraction(5, toV2), withFraction(95, toV2), limit, exit.Findings, "6.2 times"},
-		"label of a fraction":  {withFraction(5, toV1), withFraction(5, toV2), limit, exit.OK, unchecked + "web"},
-		"another route":        {withRoute(canary, toV1), withRoute(swapped, toV1), limit, exit.OK, unchecked + "web"},
-		"unknown route":        {withRoute(canary, "cluster_header: c"), withRoute(swapped, "cluster_header: c"), limit, exit.OK, unchecked + "web"},
-		"filter":               {withLua(canary), withLua(swapped), limit, exit.OK, unchecked + "web"},
-		"unknown weight":       {asTemplate(even), asTemplate(shrunk), limit, exit.Findings, "subset version=v1.*3.0 times"},
-		"one of two proxies":   {withProxy(canary, canary), withProxy(swapped, canary), limit, exit.OK, unchecked + "web"},
-		"proxy left behind":    {withProxy(even, even), withProxy(shrunk, even), limit, exit.Findings, "3.0 times"},
-		"both proxies":         {withProxy(even, even), withProxy(shrunk, shrunk), limit, exit.Findings, "3.0 times"},
-		"another cluster":      {direct("web"), direct("spare"), limit, exit.OK, unchecked + "spare"},
-		"failover":             {primary, failedOver, limit, exit.Findings, "in front, .*3.0 times.*--accept load:spare"},
-		"failover behind Lua":  {withLua(primary), withLua(failedOver), limit, exit.Findings, "3.0 times"},
-		"shared standby":       {withBusyStandby(primary), withBusyStandby(failedOver), limit, exit.OK, unchecked + "front"},
+		"swapped weights":         {canary, swapped, limit, exit.Findings, `192.0.2.7 gets 6.2 times.*--accept load:web`},
+		"no limit":                {canary, swapped, "--gate strict --max-shift 90%", exit.OK, `^PASS.*\(limit 90%\)[^;]`},
+		"only assignments":        {canary, swapped, limit + " --scope assignments", exit.Findings, "6.2 times"},
+		"service name":            {asService(canary), asService(swapped), limit + " --accept load:shop", exit.OK, "1 approved"},
+		"shift is unapproved":     {canary, swapped, limit + " --max-shift 10% --accept load:web", exit.Findings, "--accept shift:"},
+		"rollback":                {weightedVersions(90, 6, 7), weightedVersions(0, 6, 7), limit, exit.OK, checked + ".*1.4 times"},
+		"hosts follow weights":    {even, shrunk, limit, exit.Findings, "subset version=v1.*3.0 times.*--accept load:web"},
+		"approved cut":            {even, shrunk, limit + " --accept load:web", exit.OK, "1 approved"},
+		"cut beside a canary":     {weightedVersions(50, 12, 1), weightedVersions(49, 3, 1), limit, exit.Findings, "subset version=v1.*4.0 times"},
+		"subsets without a limit": {even, shrunk, "--gate strict --max-shift 100%", exit.Findings, "subset version=v1.*3.0 times"},
+		"repair":                  {weightedVersions(50, 6, 0), weightedVersions(50, 6, 1), limit, exit.OK, "^PASS"},
+		"new fraction":            {stable, withFraction(50, toV2), limit, exit.Findings, "3.0 times"},
+		"raised fraction":         {withFraction(5, toV2), withFraction(95, toV2), limit, exit.Findings, "6.2 times"},
+		"label of a fraction":     {withFraction(5, toV1), withFraction(5, toV2), limit, exit.OK, "6.0" + estimated},
+		"another route":           {withRoute(canary, toV1), withRoute(swapped, toV1), limit, exit.OK, "6.2" + estimated},
+		"unknown route":           {withRoute(canary, "cluster_header: c"), withRoute(swapped, "cluster_header: c"), limit, exit.OK, "6.2" + estimated},
+		"filter":                  {withLua(canary), withLua(swapped), limit, exit.OK, "6.2" + estimated},
+		"unknown weight":          {asTemplate(even), asTemplate(shrunk), limit, exit.Findings, "subset version=v1.*3.0 times"},
+		"one of two proxies":      {withProxy(canary, canary), withProxy(swapped, canary), limit, exit.OK, "6.2" + estimated},
+		"proxy left behind":       {withProxy(even, even), withProxy(shrunk, even), limit, exit.Findings, "3.0 times"},
+		"both proxies":            {withProxy(even, even), withProxy(shrunk, shrunk), limit, exit.Findings, "3.0 times"},
+		"another cluster":         {direct("web"), direct("spare"), limit, exit.OK, "3.0" + estimated},
+		"failover":                {primary, failedOver, limit, exit.Findings, "in front, .*3.0 times.*--accept load:spare"},
+		"failover behind Lua":     {withLua(primary), withLua(failedOver), limit, exit.Findings, "3.0 times"},
+		"shared standby":          {withBusyStandby(primary), withBusyStandby(failedOver), limit, exit.OK, "3.0" + estimated},
 		"unread proxy first": {
-			withUnreadProxy(even, "a.yaml"), withUnreadProxy(shrunk, "a.yaml"), limit, exit.Findings, "not checked: --max-load.*3.0 times",
+			withUnreadProxy(even, "a.yaml"), withUnreadProxy(shrunk, "a.yaml"), limit, exit.Findings, "^FAIL.*3.0 times",
 		},
 		"unread proxy last": {
-			withUnreadProxy(even, "z.yaml"), withUnreadProxy(shrunk, "z.yaml"), limit, exit.Findings, "not checked: --max-load.*3.0 times",
+			withUnreadProxy(even, "z.yaml"), withUnreadProxy(shrunk, "z.yaml"), limit, exit.Findings, "^FAIL.*3.0 times",
 		},
 		"subset of a member": {
 			aggregate(labelled, "web, spare", "v1 v2 v2"), aggregate(labelled, "spare, web", "v1 v2 v2"), limit, exit.OK, checked,

@@ -61,9 +61,9 @@ func everydayFlags(command string) []briefFlag {
 		},
 		"diff": {
 			{"base REV", "compare the working tree with its merge base with REV"},
-			{"gate harm|strict", "exit 1 for FAIL (harm), or for REVIEW too (strict)"},
 			{"max-load FACTOR", "fail if a host gets over FACTOR times its usual load"},
-			{"max-shift PERCENT", "fail if more traffic moves; new hosts do not count"},
+			{"max-shift PERCENT", "fail if more traffic moves, even to new hosts"},
+			{"gate harm|strict", "harm lets a REVIEW pass; a limit alone means strict"},
 			{"accept REASON", "approve a reason for a FAIL or REVIEW"},
 			{"name NAME", "compare only this assignment or cluster"},
 			cluster,

@@ -92,7 +92,7 @@ func TestSubsetsThatAFilterChooses(t *testing.T) {
 		"route without hosts": {toWeb, "simulate old --routes --max-failed 0% --fail all", exit.Findings, "100% of requests fail"},
 		"sound split":         {toBoth, "simulate old --max-failed 0%", exit.OK, note},
 		"broken split":        {toBoth, "simulate new --max-failed 0%", exit.Findings, "25% of requests fail"},
-		"gate":                {toV1, "diff old new --gate strict", exit.OK, "^PASS.*not checked: the subsets of web.*" + note},
+		"gate":                {toV1, "diff old new --gate strict", exit.Findings, "^REVIEW.*if they select version=v2"},
 		"gate on a subset":    {toV1, "diff old new --gate harm --name web --metadata-match version=v2", exit.Findings, "^FAIL: 1 harmful edit[^;]"},
 	} {
 		t.Run(name, func(t *testing.T) {

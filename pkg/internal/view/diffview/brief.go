@@ -144,13 +144,14 @@ func (b brief) whyItPasses() string {
 	}
 	text := escape.Count(len(b.others.list), "edit") + "; no new failures"
 	load := b.HighestLoad
+	isAllShown := !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return s.HasUnshownTraffic })
 	switch {
 	case b.MaxShift != nil && b.LargestShift > report.RoundingError:
 		return fmt.Sprintf("%s, and the largest shift is %s (limit %s)", text, phrase.Share(b.LargestShift), phrase.ExactPercent(*b.MaxShift))
-	case !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
+	case isAllShown && !slices.ContainsFunc(b.Subjects, func(s gate.Subject) bool { return largestMoveOf(&s) > report.RoundingError }):
 		return text + ", and no existing traffic moves"
 	case len(b.Unchecked) > 0: // what was skipped may have a higher load
-	case load != nil && !load.Exceeds(1):
+	case isAllShown && load != nil && !load.Exceeds(1):
 		return text + ", and no endpoint gets more than its usual load"
 	case load != nil && b.MaxLoad != nil:
 		return fmt.Sprintf("%s, and no endpoint gets more than %g times its usual load", text, *b.MaxLoad)
@@ -166,7 +167,7 @@ func nothingCompared(v *gate.Verdict) string {
 func (b brief) highestLoad() string {
 	load := b.HighestLoad
 	statesIt := func(r result.Reason) bool { return r.Load != nil && *r.Load == *load }
-	if load == nil || !load.Exceeds(1) || slices.ContainsFunc(b.Reasons, statesIt) {
+	if load == nil || !load.Exceeds(1) || slices.ContainsFunc(result.WithRelated(b.Reasons), statesIt) {
 		return ""
 	}
 	return "highest load: " + load.Sentence(*cmp.Or(b.MaxLoad, new(hostload.DefaultLimit)))

@@ -24,6 +24,8 @@ type Subject struct {
 	Rerouted bool
 	// Untouched is set if both sides have the subject in the same, unchanged file. Its notes then say nothing about the change.
 	Untouched bool
+	// HasUnshownTraffic is set if requests may move in subsets that the traffic of no result shows.
+	HasUnshownTraffic bool
 	// HasReason is set if a reason of the verdict is about the subject, even an accepted one.
 	HasReason bool
 }
@@ -78,7 +80,7 @@ func subjectsOf(report *result.Report, v *Verdict) []Subject {
 		subjects = append(subjects, Subject{
 			Label: cmp.Or(r.DisplayName, r.Name), Result: r.Result, Changes: joinDestinations(r, changes, reasons[i]),
 			Cluster: r.Cluster, Edit: edits[key], Rerouted: r.Rerouted, HasReason: len(reasons[i]) > 0,
-			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile],
+			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile], HasUnshownTraffic: len(r.Subsets) > 0 || r.Estimate != nil,
 		})
 	}
 	return subjects

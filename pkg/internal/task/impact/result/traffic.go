@@ -82,7 +82,8 @@ func SubsetKeysUsed(s *simulate.Subset) int {
 	return len(s.Match)
 }
 
-// ChangesFallback reports whether the requests for a subset start or stop reaching hosts outside it.
+// ChangesFallback reports whether the requests for a subset start or stop reaching hosts outside it. Requests that found no host
+// before reached none.
 func ChangesFallback(t *diff.Traffic) bool {
-	return SubsetKeysUsed(t.Before.Subset) != SubsetKeysUsed(t.After.Subset)
+	return t.Before.Unavailable < 1-Negligible && SubsetKeysUsed(t.Before.Subset) != SubsetKeysUsed(t.After.Subset)
 }
