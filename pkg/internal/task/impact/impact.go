@@ -21,6 +21,7 @@ func CompareAll(before, after side.Side, o match.Options) (*result.Report, error
 		return nil, err
 	}
 	reviewLentClusters(report, o.Checkout)
+	files.ReviewUnmerged(report, before, after, o.Checkout)
 	files.AddWarnings(report, after, withoutShownErrors(report, warnings))
 	report.Restorer = placeholderRestorer(before, after)
 

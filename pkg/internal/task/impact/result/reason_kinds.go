@@ -85,6 +85,9 @@ const (
 	ReasonReferencedFile = "referenced-file"
 	// REVIEW: a git submodule changed, and its files are not compared.
 	ReasonSubmodule = "submodule"
+	// REVIEW with `--base`: a file of configuration conflicts with the base, or you use `--render` and the base has changes that
+	// your branch lacks. Merge the base, or rebase onto it.
+	ReasonUnmerged = "unmerged"
 	// REVIEW: configuration moves to another directory, key, ConfigMap or Secret, or pods mount other configuration.
 	//
 	// REVIEW: edsctl can no longer tell which key of a ConfigMap or Secret a path means, although the key still
