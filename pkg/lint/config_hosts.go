@@ -127,7 +127,8 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 				p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
 			}
 		}
-		p.Hint = "make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy"
+		p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
+			"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
 		p.Hint += r.c.overlayHint(target)
 		mayBeMeant := hostload.IsEmptyOrDrained(target) || r.c.Deployment.IsSecondaryTestProxy(target)
 		if mayBeMeant || fit < deployment.Certainly || !r.c.showsHosts(target) {

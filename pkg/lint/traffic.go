@@ -225,8 +225,9 @@ func (c *Context) showsHosts(r *eds.Resource) bool {
 
 // hashWithoutWeights tells whether a hash policy weights localities of which none has a weight (thread_aware_lb_impl.cc).
 func (w *walk) hashWithoutWeights() bool {
-	hash := w.c.Policy(diag.Envoy).Find("ring_hash", "maglev")
-	if hash == nil || !hash.LocalityWeighted || !w.c.Resource.Shows().Has(eds.ShowsPolicy) {
+	policy := w.c.Policy(diag.Envoy)
+	hash := policy.Find("ring_hash", "maglev")
+	if hash == nil || !hash.LocalityWeighted || !policy.FollowsLocalityWeights() || !w.c.Resource.Shows().Has(eds.ShowsPolicy) {
 		return false
 	}
 	for _, g := range w.c.Resource.Assignment.GetEndpoints() {

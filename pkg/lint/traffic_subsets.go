@@ -104,7 +104,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
 		if reportsEmpty && needsSubset(&r, selection, match) && result.Unavailable > 0 {
-			return []diag.Problem{w.emptySubsetProblem(subject)}
+			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(&r, match))}
 		}
 		return nil
 	}
@@ -126,9 +126,9 @@ func needsSubset(r *eds.Resource, selection route.Selection, match map[string]an
 	return len(match) > 0 && selection.Entries == nil && len(hostload.OpenLabels(r, match)) == 0
 }
 
-func (w *walk) emptySubsetProblem(subject string) diag.Problem {
+func (w *walk) emptySubsetProblem(subject, nearMiss string) diag.Problem {
 	problem := problemf(ruleNoHosts, diag.Path{}.Field("endpoints"), "no endpoint is in %s, so its requests fail", subject)
-	problem.Hint = "give a host that envoy.lb metadata, or correct the route's metadata_match" + w.c.overlayHint(w.c.Resource)
+	problem.Hint = cmp.Or(nearMiss, "give a host that envoy.lb metadata, or correct the route's metadata_match") + w.c.overlayHint(w.c.Resource)
 	problem.Envoy = stage.Never.With(diag.Drop)
 	return problem
 }
