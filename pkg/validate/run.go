@@ -53,6 +53,9 @@ type Options struct {
 	// Responses has the other resources of the responses that are judged. If it is nil, only those of the run count.
 	Responses *Responses
 
+	// OtherClients, if set, returns the clients that read a resource besides Clients, by its file and name.
+	OtherClients func(file, name string) []diag.Client
+
 	// FileLevels take the place of RuleLevels for the findings in some files, by their names.
 	FileLevels map[string]map[string]diag.Severity
 
@@ -61,6 +64,17 @@ type Options struct {
 	MaxFindings int
 
 	verdictsOnly bool // the findings will be discarded
+}
+
+// For returns the options with all the clients of one resource.
+func (o Options) For(file, name string) Options {
+	if o.OtherClients == nil {
+		return o
+	}
+	if others := o.OtherClients(file, name); len(others) > 0 {
+		o.Clients = slices.Compact(slices.Sorted(slices.Values(slices.Concat(selected(o.Clients), others))))
+	}
+	return o
 }
 
 // level is the severity that was set for a rule in a file.
@@ -95,7 +109,8 @@ func judgeAll(resources []*eds.Resource, o Options, all *collector) []Resource {
 		n := min(len(batch), len(resources)-start)
 		parallel.For(n, o.Workers, func(i int) {
 			batch[i] = all.forResource(start + i)
-			judged[start+i] = judge(resources[start+i], o, batch[i].add)
+			r := resources[start+i]
+			judged[start+i] = judge(r, o.For(r.File, r.Name), batch[i].add)
 		})
 		for _, c := range batch[:n] {
 			all.merge(c)

@@ -14,7 +14,18 @@ import (
 )
 
 // ChooseClient gives a file from Read the client that Load would give it.
-func (w *Workspace) ChooseClient(f *File) { w.chooseClients([]*File{f}, nil) }
+func (w *Workspace) ChooseClient(f *File) {
+	w.chooseClients([]*File{f}, nil)
+	for _, r := range f.Resources {
+		if r.Bootstrap != nil && readsPath(r) { // from WithClustersFor
+			f.addClients(w.config.ProfileFor(r.Bootstrap.File).Validation.Clients)
+		}
+	}
+}
+
+func (f *File) addClients(clients []diag.Client) {
+	f.Profile.Validation.Clients = JoinClients(f.Profile.Validation.Clients, clients)
+}
 
 // Unwritten returns a file for an assignment that is about to be written, with the client that it will have.
 func (w *Workspace) Unwritten(name string) *File {
@@ -25,23 +36,28 @@ func (w *Workspace) Unwritten(name string) *File {
 }
 
 // chooseClients gives each unlinked file for which no client was chosen the client of its directory. A file that a bootstrap
-// loads stays Envoy's.
+// loads gets the bootstrap's client, beside any that was chosen for it.
 func (w *Workspace) chooseClients(files, neighbours []*File) {
 	all := slices.Concat(files, neighbours)
-	loaded := map[string]bool{}
+	loaded := map[string][]diag.Client{} // with the clients of the bootstraps
 	for _, f := range all {
 		if len(f.Bootstraps()) > 0 {
 			for _, name := range withFollowed([]*File{f}) {
-				loaded[w.scope.Abs(name)] = true
+				loaded[w.scope.Abs(name)] = JoinClients(loaded[w.scope.Abs(name)], f.Profile.Validation.Clients)
 			}
 		}
 	}
+	for _, f := range files {
+		f.addClients(loaded[w.scope.Abs(f.Name)])
+	}
+
 	isUndecided := func(f *File) bool {
 		if !f.Profile.HasDefaultClient || !hasContent(f.File) || f.Log != nil {
 			return false
 		}
 		hasBootstrap := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Bootstrap != nil })
-		return !hasBootstrap && !loaded[w.scope.Abs(f.Name)]
+		_, isLoaded := loaded[w.scope.Abs(f.Name)]
+		return !hasBootstrap && !isLoaded
 	}
 
 	for dir, members := range w.groupByDirectory(all) {
@@ -55,6 +71,8 @@ func (w *Workspace) chooseClients(files, neighbours []*File) {
 			}
 			f.signs = signs
 			switch {
+			case signs.areMixed():
+				signs.addGRPC(f)
 			case !signs.chooseGRPC():
 			case signs.suggestEnvoyToo(f):
 				f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
@@ -181,6 +199,9 @@ func ClientsByFile(files []*File) map[string][]diag.Client {
 		}
 		for _, name := range append([]string{f.Name}, f.Followed...) {
 			clients[name] = JoinClients(clients[name], ClientsOf(f))
+		}
+		for _, r := range f.Resources {
+			clients[r.File] = JoinClients(clients[r.File], f.Profile.Validation.For(r.File, r.Name).Clients)
 		}
 	}
 	return clients

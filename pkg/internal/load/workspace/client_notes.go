@@ -49,6 +49,9 @@ func clientNotes(files []*File, judged []validate.Resource) (notes diag.Notes) {
 			forBoth = append(forBoth, f.Name)
 		case f.isInferredGRPC():
 			used = append(used, f.signs.apiListener)
+		case f.signs != nil && f.signs.areMixed():
+			const format = "the client is Envoy, because of %s, and also gRPC for what the API listener in %s leads to; use --client to choose one"
+			notes.Add(diag.Notef(codeClientInferred, format, f.signs.envoy, f.signs.apiListener))
 		case f.signs != nil && f.signs.apiListener != "":
 			unused = append(unused, f.signs.apiListener)
 			forEnvoy = append(forEnvoy, f.signs.envoy)

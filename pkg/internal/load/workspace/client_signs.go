@@ -23,10 +23,30 @@ type clientSigns struct {
 	envoy       string // the first file with something that only Envoy can use
 	hasProxy    bool   // that is a bootstrap or a listener, so no further file can change the client
 
-	routed map[string]bool // the names of the assignments that routes lead to, if the client is gRPC
+	routed map[string]bool // the names of the assignments that routes lead to, unless there is a proxy
 }
 
 func (s *clientSigns) chooseGRPC() bool { return s.apiListener != "" && s.envoy == "" }
+
+// areMixed reports whether there is an API listener, and the only sign of Envoy is a cluster that gRPC would never ask for.
+func (s *clientSigns) areMixed() bool { return s.apiListener != "" && s.envoy != "" && !s.hasProxy }
+
+// addGRPC has gRPC judge a file of a mixed directory too, apart from the clusters and assignments that no route leads to.
+func (s *clientSigns) addGRPC(f *File) {
+	isUnrouted := func(r *eds.Resource) bool {
+		return (r.Kind() == eds.KindAssignment || r.Cluster != nil) && !s.routed[r.Name]
+	}
+	if !slices.ContainsFunc(f.Resources, isUnrouted) {
+		f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
+		return
+	}
+	f.Profile.Validation.OtherClients = func(_, name string) []diag.Client {
+		if s.routed[name] {
+			return []diag.Client{diag.GRPC}
+		}
+		return nil
+	}
+}
 
 // findClientSigns examines the unlinked files of one directory.
 func findClientSigns(files []*File) *clientSigns {

@@ -126,12 +126,13 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
 	w.resolveFollowed(f)
+	w.addFollowedClients(f)
 	f.standIns = slices.Concat(w.standInNotes(f.Followed), w.bypassedFileNotes(name, f.Followed), w.unusedOverrideNotes(f))
 	return f
 }
 
 // resolveFollowed applies AsDocumented to the referenced files that have it, although the file that names them does not.
-// Apart from that and its rules, a referenced file takes its settings from the overrides of the file that names it.
+// Apart from that, its client and its rules, a referenced file takes its settings from the overrides of the file that names it.
 func (w *Workspace) resolveFollowed(f *File) {
 	if f.Profile.Validation.AsDocumented {
 		return
@@ -143,7 +144,20 @@ func (w *Workspace) resolveFollowed(f *File) {
 	}
 }
 
-// unusedOverrideNotes names the overrides that the files which f references do not get. One proxy has one client and one version.
+// addFollowedClients has each referenced assignment judged for the clients of its own override too.
+func (w *Workspace) addFollowedClients(f *File) {
+	clients := map[string][]diag.Client{}
+	for _, name := range f.Followed {
+		if own := w.config.ProfileFor(name); !slices.Equal(own.Validation.Clients, w.config.Profile.Validation.Clients) {
+			clients[name] = own.Validation.Clients
+		}
+	}
+	if len(clients) > 0 {
+		f.Profile.Validation.OtherClients = func(file, _ string) []diag.Client { return clients[file] }
+	}
+}
+
+// unusedOverrideNotes names the overrides that the files which f references do not get. One proxy has one version.
 func (w *Workspace) unusedOverrideNotes(f *File) (notes diag.Notes) {
 	for _, name := range f.Followed {
 		own := w.config.ProfileFor(name)
@@ -160,9 +174,6 @@ func (w *Workspace) unusedOverrideNotes(f *File) (notes diag.Notes) {
 
 // differingFlags names the flags about the client in which two profiles differ.
 func differingFlags(a, b Profile) (flags []string) {
-	if !slices.Equal(a.Validation.Clients, b.Validation.Clients) {
-		flags = append(flags, "client")
-	}
 	if a.Validation.EnvoyVersion != b.Validation.EnvoyVersion {
 		flags = append(flags, "envoy-version")
 	}

@@ -174,6 +174,7 @@ func (w *Workspace) optionsFor(f *File) validate.Options {
 	}
 	options := w.config.ProfileFor(f.Name).Validation
 	options.Clients, options.MayNotBeForGRPC = f.Profile.Validation.Clients, f.Profile.Validation.MayNotBeForGRPC
+	options.OtherClients = f.Profile.Validation.OtherClients
 	options.Deployments = f.Deployments
 	options.FileLevels = map[string]map[string]diag.Severity{}
 	for _, name := range slices.Compact(linked) {
@@ -248,7 +249,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Findings = append(out.Findings, f)
 		}
 
-		out.addResources(reports[i].Resources, file.Profile.Validation.Clients)
+		out.addResources(reports[i].Resources, file)
 		if file.isInferredGRPC() {
 			inferred = append(inferred, reports[i].Resources...)
 		}
@@ -267,12 +268,11 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 	return out
 }
 
-// addResources adds the resources of a file that is for some clients.
-func (v *Validation) addResources(resources []validate.Resource, clients []diag.Client) {
-	if len(resources) > 0 {
-		v.Clients = JoinClients(v.Clients, clients)
-	}
+// addResources adds the resources of a file, and marks the clients that each is not for.
+func (v *Validation) addResources(resources []validate.Resource, f *File) {
 	for _, r := range resources {
+		clients := f.Profile.Validation.For(r.File, r.Name).Clients
+		v.Clients = JoinClients(v.Clients, clients)
 		for _, client := range diag.Clients {
 			isUnselected := len(clients) > 0 && !slices.Contains(clients, client)
 			r.Subjects[client].Unselected = isUnselected

@@ -67,7 +67,11 @@ func (in *inputs) clients(config workspace.Config) []diag.Client {
 	})
 	switch {
 	case len(configured) > 0:
-		return workspace.ClientsOf(configured...)
+		clients := workspace.ClientsOf(configured...)
+		for _, ofFile := range workspace.ClientsByFile(configured) {
+			clients = workspace.JoinClients(clients, ofFile)
+		}
+		return clients
 	case len(in.inv.Files) > 0:
 		return workspace.ClientsOf(in.inv.Files...)
 	}
