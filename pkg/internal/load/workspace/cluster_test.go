@@ -66,7 +66,8 @@ func TestClusterFileSaysWhereTheAssignmentComesFrom(t *testing.T) {
 		source   eds.Source
 		fromCDS  bool
 	}{
-		{response(edsCluster("one", "web")), eds.FromFile, true},
+		{response(edsCluster("one", "web")), eds.FromSotW, true},
+		{response(strings.Replace(edsCluster("one", "web"), "ads: {}", "path_config_source: {path: /etc/web.yaml}", 1)), eds.FromFile, true},
 		{proxyWith("name: a", "192.0.2.1", "80"), eds.FromCDS, false},
 	} {
 		ws := openWith(t, Config{ClusterFile: writeTree(t, "clusters.yaml", tt.clusters)})
