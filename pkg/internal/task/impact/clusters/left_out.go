@@ -1,7 +1,9 @@
 package clusters
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -13,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 )
 
@@ -65,20 +68,29 @@ func hostsInService(r *eds.Resource) []hostload.Host {
 // reviewLostCDS reports, in a narrowed comparison, that the file with the cluster of an assignment is gone. The new version is
 // otherwise lent the old cluster, and nothing seems to change.
 func (c *Comparer) reviewLostCDS(r *result.Result, u *update) {
-	if c.ComparesAll() || u.Old == nil || u.New == nil {
+	if c.ComparesAll() || u.Old == nil || u.New == nil || !u.OldUse.HasOwnCluster() || u.NewUse.HasOwnCluster() {
 		return
 	}
 
-	p := c.ProxiesOf(u.Old)
-	if p.New == nil || p.New.Bootstrap == nil || p.Old.Bootstrap == nil || p.Old.Bootstrap.CDSFile != u.Old.Cluster.File {
+	file := u.Old.Cluster.File
+	if !c.isDeletedFromCheckout(file) && !losesCDSFile(c.ProxiesOf(u.Old), file) {
 		return
 	}
-	path := envoyapi.SourceFile(p.New.Bootstrap.Message.GetDynamicResources().GetCdsConfig())
-	if path == "" || p.New.Bootstrap.CDSFile != "" {
-		return
-	}
+	change := result.Uncompared{Field: result.ReasonMissingFile, Text: "is gone, but had the cluster of " + r.Name, File: file, InOld: true}
+	c.Add(change.ReviewWith(file, file+" "+change.Text, "the proxies still get that cluster", ""))
+}
 
-	text := fmt.Sprintf("the CDS file %q, which had its cluster, is not found", path)
-	change := result.Uncompared{Field: result.ReasonMissingFile, Text: text, File: p.New.Bootstrap.File}
-	c.Add(change.ReviewWith(p.New.Bootstrap.File, r.Name+": "+text, "the proxy still gets that file", ""))
+// isDeletedFromCheckout is false between two directories, of which the second may be meant to have only the assignments.
+func (c *Comparer) isDeletedFromCheckout(file string) bool {
+	_, err := c.New.Tree.Stat(file)
+	return c.Checkout != nil && errors.Is(err, fs.ErrNotExist)
+}
+
+// losesCDSFile reports whether a proxy loaded a file, and now names a CDS file that is not found.
+func losesCDSFile(p match.ProxyPair, file string) bool {
+	if p.New == nil || p.New.Bootstrap == nil || p.Old.Bootstrap == nil || p.Old.Bootstrap.CDSFile != file {
+		return false
+	}
+	namesFile := envoyapi.SourceFile(p.New.Bootstrap.Message.GetDynamicResources().GetCdsConfig()) != ""
+	return namesFile && p.New.Bootstrap.CDSFile == ""
 }

@@ -51,7 +51,7 @@ const (
 	//
 	// REVIEW: a cluster or route configuration is removed or renamed, and the input does not show whether it is in use.
 	//
-	// REVIEW: a running proxy has a listener from LDS, and the new LDS file has none.
+	// REVIEW: a running proxy has a listener from LDS, and the LDS file on the other side has none.
 	//
 	// REVIEW: you remove hosts from a cluster that serves only requests for a subset, and no route in the input leads to it.
 	ReasonRemoved = "removed"

@@ -1,9 +1,6 @@
 package routes
 
-import (
-	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
-)
+import "github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 
 // Comparer has the steps that compare bootstraps, listeners and routes.
 type Comparer struct {
@@ -12,7 +9,6 @@ type Comparer struct {
 
 	sharedRoutes    map[firstChains]*sharedRoutes
 	followedDomains map[domainMove]bool
-	equalProxies    map[*side.Index]map[*side.Proxy]*side.Proxy // see firstEqual
 	sharedFlows     map[sharedFlow]flowResults
 
 	// These are kept for ReviewDeadRoutes and ReviewEmptySubsets.
@@ -27,7 +23,6 @@ func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
 		effects:         effects,
 		sharedRoutes:    map[firstChains]*sharedRoutes{},
 		followedDomains: map[domainMove]bool{},
-		equalProxies:    map[*side.Index]map[*side.Proxy]*side.Proxy{},
 		sharedFlows:     map[sharedFlow]flowResults{},
 	}
 }

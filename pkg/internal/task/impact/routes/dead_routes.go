@@ -94,7 +94,7 @@ func (c *Comparer) newLoss(t newTarget) (targetLoss, error) {
 	}
 
 	isEmpty := len(outcome.Endpoints) == 0 && !loss.isUndefined
-	isStub := isEmpty && (t.proxies.Old.RoutesToCluster(t.Cluster) || isOneMoreStub(t.proxies, t.Cluster))
+	isStub := isEmpty && (t.proxies.Old.RoutesToCluster(t.Cluster) || measure.IsOneMoreStub(t.proxies, t.Cluster))
 	hasNewError := !outcome.Accepted() && loss.cause != nil && c.Errors.AgeOf(t.client, loss.cause) > match.AgeOld
 	if isStub || hasNewError {
 		return targetLoss{}, nil
@@ -126,7 +126,7 @@ func lossAt(p *side.Proxy, outcome *simulate.Result, client diag.Client) targetL
 		if cluster.Untraced == 0 || cluster.Aggregate != "" { // another member may take over
 			continue
 		}
-		if f := clusterError(p, cluster.Name, client); isAboutEmptyFile(f) {
+		if f := clusterError(p, cluster.Name, client); measure.IsAboutEmptyFile(f) {
 			loss.Failed += cluster.Untraced
 			loss.cause = f
 		}
@@ -213,7 +213,7 @@ func (t deadTarget) describe(routes int) string {
 	switch {
 	case t.loss.isUndefined:
 		return text + "which is not defined"
-	case isAboutEmptyFile(t.loss.cause):
+	case measure.IsAboutEmptyFile(t.loss.cause):
 		return text + "whose EDS file has no assignment"
 	case t.loss.cause != nil:
 		return text + "which is rejected [" + t.loss.cause.Rule + "]"

@@ -1,7 +1,6 @@
 package routes
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -57,18 +56,27 @@ func emptyLDSFile(s *side.Index, p *side.Proxy) string {
 		return ""
 	}
 	for _, ref := range s.Places[b].Resource.References {
-		if ref.Kind == xdsfile.LDS && len(ref.Names) == 0 && !ref.IsTemplate && p.LacksListeners() {
+		if ref.Kind == xdsfile.LDS && len(ref.Names) == 0 && !ref.IsTemplate && !ref.IsBroken() && p.LacksListeners() {
 			return ref.File
 		}
 	}
 	return ""
 }
 
-// reviewEmptyLDS reports a running listener that an empty LDS file lacks. It is no failure, because such a file is often a stub.
-func (c *Comparer) reviewEmptyLDS(l *listener, file string) {
-	change := diff.Change{Kind: result.KindListenerRemoved, Old: cmp.Or(l.address(), l.name), Effect: diff.Computed, File: file, Line: 1}
+// emptyLDSLacks reports whether a running listener came through LDS, although the LDS file is empty.
+func (f listenerFiles) emptyLDSLacks(l *listener) bool {
+	return f.emptyLDS != "" && l.message != nil && !l.isStatic()
+}
+
+// reviewEmptyLDS reports such a listener. That is no failure, because an empty file is often a stub.
+func (c *Comparer) reviewEmptyLDS(l *listener, file string, kind diff.Kind) {
+	change := diff.Change{Kind: kind, Text: "only the proxy has it", Effect: diff.Computed, File: file, Line: 1, InOld: kind == result.KindListenerAdded}
 	r := result.New(l.name, l.at.File, file, change)
-	message := fmt.Sprintf("listener %s is removed if the proxy gets %s, which has no listeners", result.TheSubject, file)
+	if change.InOld {
+		r.OldFile, r.NewFile = file, l.at.File
+	}
+
+	message := fmt.Sprintf("the proxy loses listener %s if it gets %s, which has no listeners", result.TheSubject, file)
 	r.AskReview(result.ReasonRemoved, change, message, "another program fills the file")
 	c.Add(r)
 }

@@ -153,8 +153,10 @@ func (c *Comparer) CompareProxies() error {
 			case pair.New == nil && c.OutlivesProxy(p, either.at.File):
 			case pair.New == nil && c.wouldShow(c.New, p.New, after, either, c.Old.IsDumped(p.Old) && newFiles.mayHide(either)):
 				c.removeListener(either, !c.BootstrapRemoved(p))
-			case pair.New == nil && !c.AssignmentsOnly && !either.isStatic() && either.message != nil && newFiles.emptyLDS != "":
-				c.reviewEmptyLDS(either, newFiles.emptyLDS)
+			case pair.New == nil && !c.AssignmentsOnly && newFiles.emptyLDSLacks(either):
+				c.reviewEmptyLDS(either, newFiles.emptyLDS, result.KindListenerRemoved)
+			case pair.Old == nil && !c.AssignmentsOnly && oldFiles.emptyLDSLacks(either):
+				c.reviewEmptyLDS(either, oldFiles.emptyLDS, result.KindListenerAdded)
 			case !c.AssignmentsOnly || bothHaveListeners:
 				skipped = append(skipped, either.name)
 				continue

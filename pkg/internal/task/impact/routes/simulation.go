@@ -105,14 +105,14 @@ func (c *chainComparison) reviewRejectedClusters(r *result.Result, was *node) {
 func rejectedClusterReason(p match.ProxyPair, was *node, cluster string, f *diag.Finding, t *diff.Traffic) result.Reason {
 	at := diff.Change{File: f.File, Line: f.Span.Start.Line}
 	reason := result.NewReason(result.ReasonRejected, f.File, at, result.TheSubject+" sends requests to "+cluster)
-	if !isAboutEmptyFile(f) {
+	if !measure.IsAboutEmptyFile(f) {
 		reason.Message += ", of which " + result.RejectionText(t.Client, string(diag.Rejected), result.BothVersions, f.Message)
 		return reason.ForReview(result.CheckProxiesAccept)
 	}
 
 	reason.Message += ", whose EDS file has no assignment"
 	wasServed := !answersWithError(was) && hostload.LossOf(t.Before).Total() < 1-result.Negligible
-	if !wasServed || !shouldListHosts(p, cluster) {
+	if !wasServed || !measure.ShouldListHosts(p, cluster) {
 		return reason.ForReview("another program fills the file")
 	}
 	reason.Message += ", so they fail"

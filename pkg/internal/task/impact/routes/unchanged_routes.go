@@ -32,7 +32,7 @@ type flowResults struct {
 // a client rejects them, because the cause names a place in one of their files.
 func (c *chainComparison) simulateUnchanged(was, now *route.Flow, client diag.Client) (before, after *simulate.Result, err error) {
 	old, current := c.proxies.Old, c.proxies.New
-	first := match.ProxyPair{Old: c.firstEqual(c.Old, old), New: c.firstEqual(c.New, current)}
+	first := match.ProxyPair{Old: c.Old.FirstEqual(old), New: c.New.FirstEqual(current)}
 	if first.Old == nil || first.New == nil {
 		return c.simulateSubsets(was, now, client)
 	}

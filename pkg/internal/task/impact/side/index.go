@@ -34,8 +34,9 @@ type Index struct {
 	PairedByName map[string][]*eds.Resource
 	Entries      map[*workspace.File][]Entry // of the roots, before the comparison lends clusters or replaces messages
 
-	sharedHosts map[assignmentID]*SharedHosts
-	doubts      map[*workspace.File]map[entryID]*diag.Finding // for the roots that DoubtAbout has validated
+	sharedHosts  map[assignmentID]*SharedHosts
+	equalProxies map[*Proxy]*Proxy                             // nil until FirstEqual needs it
+	doubts       map[*workspace.File]map[entryID]*diag.Finding // for the roots that DoubtAbout has validated
 }
 
 // NewIndex indexes a side. routing has the options with which its routes are simulated.

@@ -1,4 +1,4 @@
-package routes
+package measure
 
 import (
 	"path"
@@ -12,20 +12,20 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 )
 
-// isAboutEmptyFile reports whether a finding, which may be nil, says that Envoy finds no assignment in an EDS file.
-func isAboutEmptyFile(f *diag.Finding) bool {
+// IsAboutEmptyFile reports whether a finding, which may be nil, says that Envoy finds no assignment in an EDS file.
+func IsAboutEmptyFile(f *diag.Finding) bool {
 	return f != nil && slices.Contains([]string{"eds-empty-update", "file-eds-pb-garbage", "file-eds-wrong-shape"}, f.Rule)
 }
 
-// shouldListHosts reports whether a cluster is new, and all old EDS files in the directory of its own had hosts. Without that
+// ShouldListHosts reports whether a cluster is new, and all old EDS files in the directory of its own had hosts. Without that
 // evidence, an empty file may be a stub that another program fills.
-func shouldListHosts(p match.ProxyPair, cluster string) bool {
+func ShouldListHosts(p match.ProxyPair, cluster string) bool {
 	filled, empty := oldNeighbours(p, cluster)
 	return len(filled) > 0 && len(empty) == 0
 }
 
-// isOneMoreStub reports whether a cluster is new, and old routes rely on its EDS directory although no file there had hosts.
-func isOneMoreStub(p match.ProxyPair, cluster string) bool {
+// IsOneMoreStub reports whether a cluster is new, and old routes rely on its EDS directory although no file there had hosts.
+func IsOneMoreStub(p match.ProxyPair, cluster string) bool {
 	filled, empty := oldNeighbours(p, cluster)
 	return len(filled) == 0 && slices.ContainsFunc(empty, p.Old.RoutesToCluster)
 }

@@ -1,4 +1,4 @@
-package routes
+package side
 
 import (
 	"bytes"
@@ -13,26 +13,25 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// firstEqual returns the first proxy of a side that sends requests exactly as p does. It returns nil if no other does.
-func (c *Comparer) firstEqual(s *side.Index, p *side.Proxy) *side.Proxy {
-	if c.equalProxies[s] == nil {
-		c.equalProxies[s] = findEqualProxies(s)
+// FirstEqual returns the first proxy of the side that sends requests exactly as p does. It returns nil if no other does.
+func (s *Index) FirstEqual(p *Proxy) *Proxy {
+	if s.equalProxies == nil {
+		s.equalProxies = findEqualProxies(s)
 	}
-	return c.equalProxies[s][p]
+	return s.equalProxies[p]
 }
 
 // findEqualProxies maps proxies to the first that differs from them only in node.id. It leaves out those without an equal.
-func findEqualProxies(s *side.Index) map[*side.Proxy]*side.Proxy {
-	candidates := slices.DeleteFunc(slices.Clone(s.AllProxies), func(p *side.Proxy) bool {
+func findEqualProxies(s *Index) map[*Proxy]*Proxy {
+	candidates := slices.DeleteFunc(slices.Clone(s.AllProxies), func(p *Proxy) bool {
 		return p.Routing == nil || s.OwnFile(p) == nil || s.BootstrapOf(p) == nil || getsClustersFromServer(p.Bootstrap)
 	})
 
-	firsts := map[*side.Proxy]*side.Proxy{}
-	for _, alike := range grouping.By(candidates, func(p *side.Proxy) proxyText { return textOf(s, p) }) {
+	firsts := map[*Proxy]*Proxy{}
+	for _, alike := range grouping.By(candidates, func(p *Proxy) proxyText { return textOf(s, p) }) {
 		first := alike[0]
 		for _, p := range alike[1:] {
 			if sameSettings(first, p) && sameClusters(first, p) {
@@ -54,20 +53,20 @@ type proxyText struct {
 	isUnnamed         bool
 }
 
-func textOf(s *side.Index, p *side.Proxy) proxyText {
+func textOf(s *Index, p *Proxy) proxyText {
 	f := s.OwnFile(p)
 	before, after, _ := bytes.Cut(f.Data, []byte(p.Bootstrap.NodeID))
 	return proxyText{sha256.Sum256(before), sha256.Sum256(after), path.Ext(f.Name), fmt.Sprintf("%q", f.Followed), s.Unnamed[f.Name]}
 }
 
 // sameSettings compares what equal texts leave open: settings can depend on a file's path, and a YAML alias can repeat the id.
-func sameSettings(a, b *side.Proxy) bool {
-	validation := func(p *side.Proxy) validate.Options {
+func sameSettings(a, b *Proxy) bool {
+	validation := func(p *Proxy) validate.Options {
 		o := p.Routing.Validation
 		o.Getenv, o.Deployments, o.Responses = nil, nil, nil // those of the whole side
 		return o
 	}
-	withoutID := func(p *side.Proxy) proto.Message {
+	withoutID := func(p *Proxy) proto.Message {
 		bootstrap := envoyapi.ShallowCopy(p.Bootstrap.Message)
 		if bootstrap.Node != nil {
 			bootstrap.Node = envoyapi.ShallowCopy(bootstrap.Node)
@@ -79,7 +78,7 @@ func sameSettings(a, b *side.Proxy) bool {
 }
 
 // sameClusters reports whether the clusters of two proxies with equal texts are equal, and get the same assignments.
-func sameClusters(a, b *side.Proxy) bool {
+func sameClusters(a, b *Proxy) bool {
 	differs := func(c *eds.Cluster) bool {
 		x, y := a.Assignment(c.Message.GetName()), b.Assignment(c.Message.GetName())
 		if x == nil || y == nil {
@@ -87,7 +86,7 @@ func sameClusters(a, b *side.Proxy) bool {
 		}
 		isInline := x.File == a.File && y.File == b.File
 		isShared := x.File == y.File && x.Name == y.Name && x.Start() == y.Start()
-		return !isInline && !isShared || !proto.Equal(side.ClusterOf(x), side.ClusterOf(y))
+		return !isInline && !isShared || !proto.Equal(ClusterOf(x), ClusterOf(y))
 	}
 	return !slices.ContainsFunc(slices.Concat(a.Bootstrap.Clusters, a.Bootstrap.CDSClusters), differs)
 }
