@@ -60,7 +60,7 @@ func everydayFlags(command string) []briefFlag {
 			output,
 		},
 		"diff": {
-			{"base REV", "compare the working tree with its merge base with REV"},
+			{"base REV", "compare REV with the working tree merged into it"},
 			{"max-load FACTOR", "fail if a host gets over FACTOR times its usual load"},
 			{"max-shift PERCENT", "fail if more traffic moves, even to new hosts"},
 			{"gate harm|strict", "harm lets a REVIEW pass; a limit alone means strict"},

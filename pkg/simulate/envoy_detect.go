@@ -89,7 +89,7 @@ const neverEjects = "no enforced rule of outlier_detection would eject these hos
 func (s *run) eject(in *envoy.Input, dead map[selector.Ref]bool) {
 	d, runtime := &s.detection, s.runtime()
 	for ejected := 0; len(dead) > 0; {
-		model, err := envoy.Build(*in)
+		model, err := s.buildModel(*in)
 		if err != nil {
 			return // reported when the model is built for the shares
 		}

@@ -75,6 +75,9 @@ type Result struct {
 	// not in the input and the shares differ.
 	LocalityWeighted *Result `json:"locality_weighted,omitempty"`
 
+	// HealthyInCluster is the fraction of all hosts that are healthy. It is set if Options.OnlySubset left some out of Endpoints.
+	HealthyInCluster *float64 `json:"-"`
+
 	// Missed are the changes that select no endpoint (Options.Optional), in their order.
 	Missed []Missed `json:"-"`
 

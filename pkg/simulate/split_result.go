@@ -158,6 +158,7 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 	r, part := c.result, a.result
 	c.addDrops(u.name, part.Drops, a.Share)
 	r.tableEntries += part.tableEntries
+	r.HealthyInCluster = part.HealthyInCluster
 	if part.Sample != nil {
 		r.Sample.Dropped += part.Sample.Dropped
 		r.Sample.Unavailable += part.Sample.Unavailable

@@ -22,13 +22,15 @@ func (s *run) simulateSubsetAlone(r *eds.Resource) *Result {
 
 	// Samples of the other hosts keep every locality in the model, and the notes that depend on a host's health.
 	alone := *s
-	alone.modelled = s.o.OnlySubset.Of(r.Assignment).WithSamples(members)
+	index := s.o.OnlySubset.Of(r.Assignment)
+	alone.modelled = index.WithSamples(members)
 	result, err := alone.simulateModelled(r)
 	if err != nil || !result.isServedBy(s.o.MetadataMatch) { // the full simulation reports the error
 		return nil
 	}
 
 	result.keepOnly(members)
+	result.HealthyInCluster = new(float64(index.Healthy) / float64(index.Hosts))
 	return result
 }
 

@@ -62,7 +62,7 @@ func (o *Flags) Simulation(cmd *cobra.Command, env *console.Process, c workspace
 func (o *Flags) WithoutCaller(cmd *cobra.Command, env *console.Process) (*simulate.Options, error) {
 	out := &simulate.Options{
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.ClientGetenv(), Advice: flagset.AdviceFor(cmd),
-		Cache: &simulate.Cache{}, Changes: o.Changes(),
+		Cache: &simulate.Cache{}, Budget: &simulate.Budget{}, Changes: o.Changes(),
 	}
 	for _, d := range o.setDrop {
 		out.Drops = append(out.Drops, simulate.DropChange(d))

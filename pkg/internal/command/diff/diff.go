@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,7 +60,7 @@ requests but whose effect is not computed, and changes to logs, statistics and
 tracing. For the first group, show the traffic before and after, the fraction of
 hash keys that move, and any part of the update that Envoy will not apply.
 
-With --base, the working tree is compared with the merge base of REV and HEAD.
+With --base, REV is compared with what merging the working tree into it gives.
 Otherwise a side can be a file, a directory, "-", a recording from fetch or
 watch, a management server (xds://HOST:PORT/NAME), a running Envoy
 (admin://HOST:PORT/NAME) or a gRPC client (csds://HOST:PORT/NAME).
@@ -105,7 +106,7 @@ to another cluster or subset needs review, unless --max-shift allows it.`,
 			return run.outcome.Exit(runDiff(cmd.Context(), env, run))
 		},
 	}
-	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")
+	cmd.Flags().StringVar(&o.base, "base", "", "compare the git revision `REV` with the result of merging the working tree into it")
 	flagset.NoEnv(cmd.Flags(), "base")
 	flagset.EnumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")
 	o.gateOptions.bind(cmd)
@@ -220,7 +221,8 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 		Simulation: r.assignmentOptions, Checkout: r.checkout, ListsAllHosts: slices.ContainsFunc(r.outputs, drawsIdleHosts),
 	})
 	progress.Finish()
-	if err != nil {
+	// Some checks pass over a cluster that they cannot simulate, so a spent budget must end the run.
+	if err := cmp.Or(r.shared.Budget.Check(0), err); err != nil {
 		return err
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
@@ -339,7 +341,7 @@ func (o *diffOptions) simulation(cmd *cobra.Command, env *console.Process, set *
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.Key)
 		}
 	}
-	shared := &simulate.Options{Policy: o.policy, Advice: flagset.AdviceFor(cmd), Cache: &simulate.Cache{}}
+	shared := &simulate.Options{Policy: o.policy, Advice: flagset.AdviceFor(cmd), Cache: &simulate.Cache{}, Budget: &simulate.Budget{}}
 	return shared, o.DescribeCaller(cmd.Context(), set.FlagConfig(), shared)
 }
 

@@ -25,7 +25,6 @@ func (o *simulateOptions) simulationSettings(cmd *cobra.Command, env *console.Pr
 		return nil, err
 	}
 
-	out.Budget = &simulate.Budget{}
 	out.Requests = o.requests
 	out.Seed = o.seed
 	out.RPS = o.rps

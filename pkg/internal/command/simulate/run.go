@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/whatif"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -143,7 +145,12 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 	defer progress.Finish()
 	plan.Progress = progress.Set
 
+	r.keepOwnHosts(plan, subjects)
 	outcome, err := plan.Run(r.cmd.Context(), subjects)
+	if !errors.Is(err, lb.ErrLimit) {
+		// Some parts of a report are left out after an error, which a spent budget must not cause silently.
+		err = cmp.Or(r.settings.Budget.Check(0), err)
+	}
 	if open, ok := errors.AsType[*scenario.WeightingError](err); ok {
 		const advice = "pass --cluster, or say which case applies with --locality-weighted or --locality-weighted=false"
 		return nil, hint.With(exit.UsageError(open), advice)

@@ -37,6 +37,8 @@ func (c *Cache) Of(cla *endpointv3.ClusterLoadAssignment) *Index {
 
 // Index describes the hosts of one assignment. Its lists are in document order.
 type Index struct {
+	Hosts, Healthy int // by their health_status
+
 	byLabel   map[label][]selector.Ref
 	inLists   map[label]bool            // the items of the labels that are lists
 	templated map[string][]selector.Ref // by the key of a label that has a placeholder
@@ -80,6 +82,11 @@ func newIndex(cla *endpointv3.ClusterLoadAssignment) *Index {
 }
 
 func (x *Index) add(at selector.Ref, e *endpointv3.LbEndpoint) {
+	x.Hosts++
+	if status := e.GetHealthStatus(); status == corev3.HealthStatus_UNKNOWN || status == corev3.HealthStatus_HEALTHY {
+		x.Healthy++
+	}
+
 	for key, value := range labelsOf(e) {
 		l := labelOf(key, value.AsInterface())
 		x.byLabel[l] = append(x.byLabel[l], at)

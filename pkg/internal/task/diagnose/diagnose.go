@@ -25,6 +25,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // ErrNothingFound is returned if the input has neither configuration nor logs.
@@ -37,6 +38,7 @@ type diagnosis struct {
 	proxies     map[string]*proxy // the running ones, by the name of their input
 	causes      map[causeKey]*Cause
 	comparisons map[string][]*comparison // by the name of the proxy
+	budget      simulate.Budget
 
 	named          map[string]bool // the clusters that Name stands for
 	namedResources []*eds.Resource // those of them that the input has

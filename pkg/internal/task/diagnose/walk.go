@@ -116,6 +116,7 @@ func (d *diagnosis) followTraffic() error {
 // options returns those of a simulation without verdicts, which validation has already given.
 func (d *diagnosis) options(o *simulate.Options) *simulate.Options {
 	o.Advice, o.Force, o.AssumeAccepted = d.Advice, true, true
+	o.Budget = &d.budget
 	return o
 }
 

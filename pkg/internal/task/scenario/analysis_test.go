@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -227,14 +228,14 @@ func TestSymmetricZonesShareAResult(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
-	if err := errors.Join(checkRouteRows(1, maxRouteRows+1), checkRouteRows(2, maxRouteRows), checkFailureCost(Zone, maxFailureCost)); err != nil {
+	if err := errors.Join(checkRouteRows(1, maxRouteRows+1), checkRouteRows(2, maxRouteRows)); err != nil {
 		t.Error(err)
 	}
 	rows := make([]simulate.Endpoint, maxRouteRows/1000)
 	route := Subject{Options: &simulate.Options{}, Simulate: func(*simulate.Options) (*simulate.Result, error) {
 		return &simulate.Result{Route: &simulate.Route{}, Endpoints: rows}, nil
 	}}
-	if _, err := new(Plan).Run(t.Context(), slices.Repeat([]Subject{route}, 2000)); !errors.Is(err, ErrLimit) || !strings.Contains(err.Error(), "first 1001 routes") {
+	if _, err := new(Plan).Run(t.Context(), slices.Repeat([]Subject{route}, 2000)); !errors.Is(err, lb.ErrLimit) || !strings.Contains(err.Error(), "first 1001 routes") {
 		t.Errorf("got error %v for too many routes", err)
 	}
 	hosts := make([]int, 1000)
@@ -242,8 +243,29 @@ func TestLimits(t *testing.T) {
 		hosts[i] = i
 	}
 	large := clusterSubject(t, &simulate.Options{}, clusterYAML("web", "lb_policy: RING_HASH", zoneYAML("a", "", hosts...)))
-	if _, err := (&Plan{Failures: Endpoint}).Run(t.Context(), slices.Repeat([]Subject{large}, 51)); !errors.Is(err, ErrLimit) || !strings.Contains(err.Error(), " 51000000 ") {
+	if _, err := (&Plan{Failures: Endpoint}).Run(t.Context(), slices.Repeat([]Subject{large}, 2)); !errors.Is(err, lb.ErrLimit) || !strings.Contains(err.Error(), " 2000000 ") {
 		t.Errorf("got error %v for too many failures", err)
+	}
+}
+
+func TestTablesAreRefusedBeforeTheyAreBuilt(t *testing.T) {
+	subject := func(policy string, hosts int) Subject {
+		numbers := make([]int, hosts)
+		for i := range numbers {
+			numbers[i] = i
+		}
+		return clusterSubject(t, &simulate.Options{Budget: &simulate.Budget{}}, clusterYAML("web", policy, zoneYAML("a", "", numbers...)))
+	}
+
+	ring := subject("lb_policy: RING_HASH, ring_hash_lb_config: {minimum_ring_size: 8388608}", 2)
+	ring.Simulate = func(*simulate.Options) (*simulate.Result, error) { return nil, errors.New("a ring was built") }
+	if _, err := new(Plan).Run(t.Context(), slices.Repeat([]Subject{ring}, 6)); !errors.Is(err, lb.ErrLimit) || IsMistake(err) {
+		t.Errorf("got error %v for six of the largest rings", err)
+	}
+
+	_, err := (&Plan{Failures: Endpoint}).Run(t.Context(), []Subject{subject("lb_policy: MAGLEV", 400)})
+	if want := fmt.Sprint(" ", 400*2*lb.DefaultTableSize, " "); !errors.Is(err, lb.ErrLimit) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v for the tables of 400 failures", err)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -113,5 +114,5 @@ func (e recheckError) Unwrap() error { return e.error }
 
 // IsMistake reports whether an error of Plan.Run means that the plan or the what-ifs do not fit the subjects.
 func IsMistake(err error) bool {
-	return err != nil && !errors.Is(err, ErrLimit) && !errors.As(err, new(recheckError))
+	return err != nil && !errors.Is(err, lb.ErrLimit) && !errors.As(err, new(recheckError))
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -46,7 +47,7 @@ func (o *Outcome) compareWeightings(ctx context.Context, scope *assertion.Scope,
 	}
 
 	result, resultContext, err := o.plan.rerun(ctx, s, *s.Options.WithLocalityWeights())
-	if errors.Is(err, ErrLimit) { // fewer failures are alike with the weights
+	if errors.Is(err, lb.ErrLimit) { // fewer failures are alike with the weights
 		return &WeightingError{name: r.Name, weighted: true, problem: "there are too many failures to check"}, nil
 	}
 	if err != nil || !hasShares(result) {

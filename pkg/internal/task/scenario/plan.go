@@ -59,6 +59,10 @@ type Outcome struct {
 // Run simulates the subjects and judges the results. A selector may match nothing in some of them, but it is an error if it
 // matches nothing in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
+	if err := checkTables(subjects); err != nil {
+		return nil, err
+	}
+
 	out, err := p.run(ctx, subjects)
 	if err != nil {
 		return nil, err
@@ -145,7 +149,7 @@ func (p *Plan) progressOf(step, steps int) func(float64) {
 
 // simulateAll computes the results and prepares their failure analyses, so that the limits apply before those start.
 func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome) (analyses []*analysis, err error) {
-	routes, rows, cost := 0, 0, 0.0
+	routes, rows := 0, 0
 	for i, s := range subjects {
 		s = s.prepared(ctx)
 		out.contexts[i] = contextOf(&s)
@@ -177,12 +181,10 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 		}
 
 		if p.Failures != "" && p.Sweep == nil && hasShares(result) {
-			a := p.newAnalysis(s, result)
-			analyses = append(analyses, a)
-			cost += a.cost()
+			analyses = append(analyses, p.newAnalysis(s, result))
 		}
 	}
-	return analyses, checkFailureCost(p.Failures, cost)
+	return analyses, checkFailureCost(p.Failures, analyses)
 }
 
 // prepared returns a copy of the subject that tolerates unmatched selectors and stops when ctx is done.

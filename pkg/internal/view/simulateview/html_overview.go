@@ -147,5 +147,8 @@ func healthyCell(r *simulate.Result) layout.Cell {
 	if lacksHealth(r) {
 		text = fmt.Sprintf("%d assumed", len(r.Endpoints)) // their health is unknown, which clients treat as healthy
 	}
+	if r.HealthyInCluster != nil {
+		return layout.NumberCell(text, *r.HealthyInCluster)
+	}
 	return layout.NumberCell(text, float64(count.healthy)/float64(max(len(r.Endpoints), 1)))
 }

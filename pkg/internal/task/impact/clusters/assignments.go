@@ -20,6 +20,10 @@ import (
 
 // CompareAssignments compares each pair of assignments, and returns what the later stages need to know about them.
 func (c *Comparer) CompareAssignments() (match.ClusterEffects, error) {
+	if err := c.checkTables(); err != nil {
+		return match.ClusterEffects{}, err
+	}
+
 	wait := parallel.Go(c.WorkAhead) // the loop below changes the comparison, and so takes one pair at a time
 	defer wait()
 	for i, u := range c.updates {
