@@ -121,7 +121,7 @@ func TestFailureBesideReportFiles(t *testing.T) {
 		{[]string{"validate", in.rejected}, 1, false},
 		{[]string{"validate", in.rejected, "-q"}, 0, false},
 		{[]string{"validate", in.rejected, "-o=text"}, 0, false},
-		{[]string{"validate", in.sound, in.missing}, 1, true},
+		{[]string{"validate", in.sound, in.missing}, 1, false},
 		{[]string{"simulate", in.rejected}, 1, false},
 		{[]string{"simulate", in.sound, "--rps=10", "--capacity=5"}, 1, false},
 		{[]string{"simulate", in.missing}, 1, true},
@@ -149,7 +149,7 @@ func TestFailureBesideReportFiles(t *testing.T) {
 	}
 }
 
-func TestIncompleteValidationWritesNewReports(t *testing.T) {
+func TestIncompleteValidationWritesItsReports(t *testing.T) {
 	t.Parallel()
 	in := newOutcomeInputs(t)
 	for _, inputs := range [][]string{{in.sound, in.missing}, {in.missing}, {in.sound, "--name=absent"}} {
@@ -157,11 +157,11 @@ func TestIncompleteValidationWritesNewReports(t *testing.T) {
 			fresh := filepath.Join(t.TempDir(), "report")
 			old := saveIn(t, t.TempDir(), "report", "earlier")
 			args := append([]string{"validate", "-o", format + "=" + fresh, "-o", format + "=" + old}, inputs...)
-			expectRun(t, exit.Failure, "note: "+regexp.QuoteMeta(old), args...)
+			expectRun(t, exit.Failure, "absent", args...)
 
-			for file, want := range map[string]string{fresh: "absent", old: "earlier"} {
-				if report, err := os.ReadFile(file); err != nil || !strings.Contains(string(report), want) {
-					t.Errorf("%q: want %q in %s, got %v:\n%s", args, want, file, err, report)
+			for _, file := range []string{fresh, old} {
+				if report, err := os.ReadFile(file); err != nil || !strings.Contains(string(report), "absent") {
+					t.Errorf("%q: want the gap in %s, got %v:\n%s", args, file, err, report)
 				}
 			}
 		}
