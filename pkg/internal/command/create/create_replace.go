@@ -133,10 +133,7 @@ func (o *createOptions) write(ctx context.Context, env *console.Process, c *crea
 	if o.allowInvalid {
 		tolerance = rewrite.AnyErrors
 	}
-	if c.target.Version != eds.V3 {
-		f.AllowOldVersion()
-	}
-	verdict, remarks := o.judge(f, withoutPositions(f.Parse(c.data)), tolerance)
+	verdict, remarks := o.judge(f, f.WithoutOldTypes(withoutPositions(f.Parse(c.data))), tolerance)
 	c.printFindings(env, slices.Concat(verdict.Errors, verdict.Warnings))
 
 	var refusal error

@@ -1,6 +1,7 @@
 package hostfield
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // Setting is a field with the value that a user gave it.
@@ -85,16 +87,21 @@ func CheckDistinct(settings []Setting) error {
 }
 
 // keyInValue matches a KEY= within a value, but not the padding that ends base64.
-var keyInValue = regexp.MustCompile(`[,;\s][A-Za-z_][\w./-]*\s*:?=|[A-Za-z_][\w./-]*:?=[^=]`)
+var keyInValue = regexp.MustCompile(`[,;\s]([A-Za-z_][\w./-]*)\s*:?=|([A-Za-z_][\w./-]*):?=[^=]`)
 
-// CheckSingle refuses a typed value of an envoy.lb label that seems to hold a second label. It quotes no part of the value, which
-// may be secret.
+// CheckSingle refuses a typed value of an envoy.lb label that seems to hold a second label.
 func (s Setting) CheckSingle() error {
-	if s.Label.Namespace != SubsetNamespace || s.exact != nil || !keyInValue.MatchString(s.Text) {
+	found := keyInValue.FindStringSubmatch(s.Text)
+	if found == nil || s.Label.Namespace != SubsetNamespace || s.exact != nil {
 		return nil
 	}
+
+	key := cmp.Or(found[1], found[2])
+	if redact.IsSecretHeader(s.Label.Key) { // the key is a part of its value
+		key = "KEY"
+	}
 	return hint.With(fmt.Errorf("the value of %s seems to hold a second label", s.Name),
-		"to set two labels, put a comma between them, and give a new key the prefix metadata.envoy.lb.",
+		"to set two labels, put a comma between them, and write "+IntendedLabel(key).Field().Name+" for the second",
 		`to keep it as one value, write it as a JSON string after ":="`)
 }
 

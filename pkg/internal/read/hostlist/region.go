@@ -2,7 +2,6 @@ package hostlist
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -31,13 +30,18 @@ func RegionOfZone(groups []*endpointv3.LocalityLbEndpoints, zone string, peer *c
 	return longest
 }
 
-// NamesOtherRegion reports whether a zone is not named after a region, although it has the form of a zone that is named after its own.
-// That holds for eu-west-1a beside us-east-1a, but not for "edge".
-func NamesOtherRegion(groups []*endpointv3.LocalityLbEndpoints, zone, region string) bool {
-	return !isNamedAfter(zone, region) && slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool {
-		l := g.GetLocality()
-		return isNamedAfter(l.GetZone(), l.GetRegion()) && l.GetZone() != l.GetRegion() && formOf(l.GetZone()) == formOf(zone)
-	})
+// NamesOtherRegion reports whether a zone has the form of a peer that is named after its numbered region, but is named after
+// none of the peers' regions. That holds for eu-west-1a beside us-east-1a, but not for "edge", nor for rack-7 beside eastus-1.
+func NamesOtherRegion(peers []*endpointv3.LocalityLbEndpoints, zone string) (isAlike bool) {
+	for _, peer := range peers {
+		l := peer.GetLocality()
+		if isNamedAfter(zone, l.GetRegion()) {
+			return false
+		}
+		isModel := isNamedAfter(l.GetZone(), l.GetRegion()) && strings.ContainsAny(l.GetRegion(), digits)
+		isAlike = isAlike || isModel && formOf(l.GetZone()) == formOf(zone)
+	}
+	return isAlike
 }
 
 var (

@@ -108,33 +108,34 @@ func (p *syncPlan) weightOfNewGroup(group *endpointv3.LocalityLbEndpoints, hosts
 // newPlace returns the place of a host that fits no group. That is the one that sync would choose, unless it would have to guess,
 // or would leave priority 0 empty.
 func (p *syncPlan) newPlace(h *hostlist.Host) (hostlist.Place, error) {
-	place, primary := p.withRegion(h.Place), hostlist.Place{Priority: new(uint32(0))}
 	candidates := p.possiblePlaces(h.Place, p.old.GetEndpoints())
-	hasPrimary := slices.ContainsFunc(p.old.GetEndpoints(), primary.Matches)
-	if len(candidates) == 1 && hasPrimary {
+	hasPrimary := slices.ContainsFunc(p.old.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == 0 })
+	if len(candidates) == 1 && hasPrimary && !isAbroad(h.Place, p.groupsIn(regionOf(candidates[0]))) {
 		locality := candidates[0].GetLocality()
-		place = hostlist.Place{
+		return hostlist.Place{
 			Region: new(locality.GetRegion()), Zone: new(locality.GetZone()), SubZone: new(locality.GetSubZone()), Priority: &candidates[0].Priority,
-		}
-	}
-	if h.Place.Region != nil || h.Place.Zone == nil {
-		return place, nil
+		}, nil
 	}
 
+	place := p.withRegion(h.Place)
 	group := completed(place, nil)
-	zone, region := *h.Place.Zone, regionOf(group)
-	if hostlist.NamesOtherRegion(p.groups, zone, region) {
-		err := choiceErrorf("the zone %q seems to belong to a region that the assignment does not have", zone)
+	peers := where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() == group.GetPriority() })
+	isKnownRegion := h.Place.Priority != nil && p.withRegionOfZone(h.Place, p.groups).Region != nil
+	if isAbroad(h.Place, peers) && !isKnownRegion {
+		zone := *h.Place.Zone
+		err := choiceErrorf("the zone %q seems to belong to a region that priority %d does not have", zone, group.GetPriority())
 		return place, hint.With(err, "give its region and priority too, as in HOST,region=REGION,zone="+zone+",priority=N")
 	}
-
-	inRegion := where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return regionOf(g) == region })
-	isOnStandby := region != "" && !slices.ContainsFunc(inRegion, primary.Matches)
-	if place.Priority == nil && hasPrimary && isOnStandby {
-		err := choiceErrorf("the zone %q belongs to the region %s, which has several priorities, but not priority 0", zone, region)
-		return place, hint.With(err, "give its priority too, as in HOST,zone="+zone+",priority=N")
-	}
 	return place, nil
+}
+
+func (p *syncPlan) groupsIn(region string) []*endpointv3.LocalityLbEndpoints {
+	return where(p.groups, func(g *endpointv3.LocalityLbEndpoints) bool { return regionOf(g) == region })
+}
+
+// isAbroad reports whether a place has no region, and a zone that is spelled like those of a region other than its peers'.
+func isAbroad(place hostlist.Place, peers []*endpointv3.LocalityLbEndpoints) bool {
+	return place.Region == nil && place.Zone != nil && hostlist.NamesOtherRegion(peers, *place.Zone)
 }
 
 // withRegion gives a place without a region that of its zone, or else the one that all groups of its priority share.

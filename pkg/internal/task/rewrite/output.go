@@ -9,7 +9,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // OpenOutputs returns the files that create or convert is about to replace with some contents, each with the clusters that use
@@ -70,8 +72,16 @@ func (f *File) IsInUse() bool {
 	return f.referrer != nil || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment || r.Cluster != nil })
 }
 
-// AllowOldVersion makes Review accept an output in the API version that the user has asked for, unless a bootstrap loads it.
-func (f *File) AllowOldVersion() { f.toleratesOldAPI = f.referrer == nil }
+// WithoutOldTypes returns a version of an output as if its type URLs were those of v3, because the user has asked for an older
+// API version. That does not hold if a bootstrap loads the file.
+func (f *File) WithoutOldTypes(version *eds.File) *eds.File {
+	if f.referrer != nil {
+		return version
+	}
+	current := *version
+	current.Resources = grouping.Map(version.Resources, oldapi.AsV3)
+	return &current
+}
 
 // concernsOutput is false for a finding in another file, and for one about the name of a file that nothing loads, which may be
 // renamed afterwards.

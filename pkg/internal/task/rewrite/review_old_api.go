@@ -61,7 +61,7 @@ func (f *File) validateTolerantly(version *eds.File) validate.Report {
 
 	wasCurrent := map[string]bool{}
 	for _, r := range f.Resources {
-		wasCurrent[r.Name] = !isOld(r) && !f.isOutput
+		wasCurrent[r.Name] = !isOld(r)
 	}
 	tolerated := *version
 	tolerated.Resources = grouping.Map(version.Resources, func(r *eds.Resource) *eds.Resource {
