@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -10,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -33,7 +35,11 @@ func (f *File) addEffects(r *Report, pairs []versions, proposal Proposal) (outag
 		}
 
 		j := judgement{versions: p, settings: proposal.Settings, maxLoad: proposal.MaxLoad, isAccepted: proposal.After == f.accepted}
-		if err := j.run(f); err != nil {
+		err := j.run(f)
+		if errors.Is(err, lb.ErrLimit) {
+			err = cmp.Or(j.findUnservedWithSmallTables(f), err)
+		}
+		if err != nil {
 			r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 		}
 		r.Notes = append(r.Notes, j.sessionNotes()...)

@@ -64,6 +64,21 @@ func (j *judgement) outage(f *File) *Refusal {
 	return nil
 }
 
+// findUnservedWithSmallTables is for a cluster whose hash tables are too large for its shares. Their size does not decide whether
+// requests are served.
+func (j *judgement) findUnservedWithSmallTables(f *File) error {
+	small := judgement{versions: j.versions, maxLoad: j.maxLoad, isAccepted: j.isAccepted}
+	small.settings = func(a *workspace.Assignment) *simulate.Options {
+		options := *j.settings(a)
+		options.SmallTables, options.Budget = true, nil
+		return &options
+	}
+
+	err := small.run(f)
+	j.unserved = small.unserved
+	return err
+}
+
 // isSpare reports whether the cluster of an assignment may lose all its hosts, in every proxy that has it.
 func (f *File) isSpare(a *workspace.Assignment) bool {
 	name := a.ClusterName()
