@@ -98,6 +98,7 @@ func TestChangeForAnUnlinkedProxy(t *testing.T) {
 		{"replaced", before, site("1", "4"), "pass x1"},
 		{"restored", before, site("1", "2", "3"), "pass x0.67"},
 		{"removed", before, site("1"), "review not-compared x2"},
+		{"degraded", before, site("1 health_status: DEGRADED", "2 health_status: DEGRADED"), "review not-compared x1"},
 		{"replaced with other labels", before, site("1", "4"+version("b")), "review not-compared x1"},
 	})
 }

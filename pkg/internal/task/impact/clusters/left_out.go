@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -53,7 +54,16 @@ func keepsCapacity(r *result.Result, p diff.Pair) bool {
 		return false
 	}
 
-	for _, growth := range grouping.Growth(hostsInService(p.Old), hostsInService(p.New), hostload.Host.Role) {
+	before, after := hostsInService(p.Old), hostsInService(p.New)
+	if !hasSuccessors(before, after) {
+		return false
+	}
+	isDegraded := func(h hostload.Host) bool { return h.GetHealthStatus() == corev3.HealthStatus_DEGRADED }
+	return hasSuccessors(slices.DeleteFunc(before, isDegraded), slices.DeleteFunc(after, isDegraded))
+}
+
+func hasSuccessors(before, after []hostload.Host) bool {
+	for _, growth := range grouping.Growth(before, after, hostload.Host.Role) {
 		if growth < 0 {
 			return false
 		}
