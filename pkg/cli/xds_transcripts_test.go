@@ -361,12 +361,14 @@ func (s *recordedServer) compare(stream grpc.ServerStream, e recordedEvent, delt
 }
 
 var (
-	debugPrefix = regexp.MustCompile(`goo\.gle/debug\w+\s*`)
-	blanks      = regexp.MustCompile(`\s+`)
+	debugPrefix    = regexp.MustCompile(`goo\.gle/debug\w+\s*`)
+	blanks         = regexp.MustCompile(`\s+`)
+	unknownPayload = regexp.MustCompile(`(no\.such\.Type")\s+value: "[^"]*"`)
 )
 
-// comparableText takes out of an error text what varies from run to run.
+// comparableText takes out of an error text what varies from run to run, and the payload of an unknown type, which only Envoy quotes.
 func comparableText(text string) string {
+	text = unknownPayload.ReplaceAllString(text, "$1")
 	text, cut := strings.CutSuffix(text, "...(truncated)")
 	text = strings.TrimSpace(blanks.ReplaceAllString(debugPrefix.ReplaceAllString(text, "DEBUG "), " "))
 	if cut {

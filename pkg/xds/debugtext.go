@@ -21,11 +21,11 @@ import (
 
 // debugText prints a message as C++ protobuf's DebugString does, which is what Envoy puts into its errors: fields by
 // number, two blanks a level, known Anys expanded, strings with octal escapes. The random prefix of newer releases
-// ("goo.gle/debugonly") is always the same here.
+// ("goo.gle/debugonly") is always the same here. Logs and recordings quote the text, so the message is redacted as for those.
 func debugText(m proto.Message) string {
 	var b strings.Builder
 	b.WriteString(debugMarker)
-	writeMessage(&b, m.ProtoReflect(), 0)
+	writeMessage(&b, redact.Recorded(m).ProtoReflect(), 0)
 	return b.String()
 }
 
@@ -143,7 +143,7 @@ const dumpMark = "<dump>"
 // and takes none of its clusters; otherwise it is the cluster's part of the error.
 func ClusterRefusalText(c *Cluster, text string) (full string, whole bool) {
 	if strings.HasPrefix(text, constraintText) {
-		return debugText(redact.Message(c.Message)) + ": " + text, true
+		return debugText(c.Message) + ": " + text, true
 	}
 	return strings.ReplaceAll(text, dumpMark, debugMarker), strings.HasPrefix(text, durationText)
 }
@@ -176,7 +176,7 @@ func DumpGRPC(r *eds.Resource, text string, at diag.Path) string {
 	}
 	dump := ""
 	if m := messageAt(r.Assignment.ProtoReflect(), at[:len(at)-1]); m != nil {
-		dump = strings.Join(strings.Fields(prototext.MarshalOptions{}.Format(m.Interface())), " ")
+		dump = strings.Join(strings.Fields(prototext.MarshalOptions{}.Format(redact.Recorded(m.Interface()))), " ")
 	}
 	return strings.ReplaceAll(text, dumpMark, dump)
 }

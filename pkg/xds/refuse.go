@@ -9,7 +9,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // refuse is what a client says of a response as a whole, before it looks into the resources.
@@ -33,7 +32,7 @@ func refuseSotW(r *response) error {
 		}
 		isOther := item.Any.GetTypeUrl() != r.typeURL
 		if isOther && !item.Wrapped && !r.isREST {
-			text := fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse %s", item.Any.GetTypeUrl(), r.typeURL, debugText(redact.Message(r.message)))
+			text := fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse %s", item.Any.GetTypeUrl(), r.typeURL, debugText(r.message))
 			return &DecodeError{i, text}
 		}
 		if isOther || item.Err != nil {
@@ -59,7 +58,7 @@ func (s *session) refuseDelta(r *response) error {
 			return fmt.Errorf("duplicate name %s found in the union of added+removed resources", name)
 		case added && !r.items[i].Heartbeat && r.items[i].Any.GetTypeUrl() != r.typeURL:
 			return fmt.Errorf("type URL %s embedded in an individual Any does not match the message-wide type URL %s in DeltaDiscoveryResponse %s",
-				r.items[i].Any.GetTypeUrl(), r.typeURL, debugText(redact.Message(r.message)))
+				r.items[i].Any.GetTypeUrl(), r.typeURL, debugText(r.message))
 		}
 		seen[name] = true
 	}
@@ -72,7 +71,7 @@ func (s *session) refuseDelta(r *response) error {
 }
 
 func unpackText(item *Resource, typeURL string) string {
-	return fmt.Sprintf("Unable to unpack as %s: %s", strings.TrimPrefix(typeURL, typePrefix), debugText(redact.Message(item.Any)))
+	return fmt.Sprintf("Unable to unpack as %s: %s", strings.TrimPrefix(typeURL, typePrefix), debugText(item.Any))
 }
 
 // DecodeError is what Envoy refuses a response for when it decodes the resource with an index.

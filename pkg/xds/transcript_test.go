@@ -208,9 +208,11 @@ func replay(t *testing.T, g *group) {
 
 var debugMark = regexp.MustCompile(`goo\.gle/debug\w+\s*`)
 var spaces = regexp.MustCompile(`\s+`)
+var unknownPayload = regexp.MustCompile(`(no\.such\.Type")\s+value: "[^"]*"`)
 
-// plainText takes out of an error text what varies from run to run.
+// plainText takes out of an error text what varies from run to run, and the payload of an unknown type, which only Envoy quotes.
 func plainText(s string) string {
+	s = unknownPayload.ReplaceAllString(s, "$1")
 	return strings.TrimSpace(spaces.ReplaceAllString(debugMark.ReplaceAllString(s, "DEBUG "), " "))
 }
 
