@@ -82,6 +82,19 @@ func TestWatchWithoutAnAnswer(t *testing.T) {
 	}
 }
 
+func TestWatchNeedsEveryName(t *testing.T) {
+	t.Parallel()
+	server := cartAndSearch().atAddress(t, ordinaryADS)
+
+	for _, transport := range []string{"--transport=sotw", "--transport=delta"} {
+		t.Run(transport, func(t *testing.T) {
+			t.Parallel()
+			expectRun(t, exit.Unanswered, "watch: no assignment was received", "watch", server, "cart", "typo", transport, "--for=1s")
+		})
+	}
+	expectRun(t, exit.OK, "cart", "watch", server, "cart", "typo", "--transport=delta", "--max-updates=1")
+}
+
 func TestStatusNotFoundIsAMissingName(t *testing.T) {
 	t.Parallel()
 	server, stop := serveStream(t, func(grpc.ServerStream) error { return status.Error(codes.NotFound, "no such cluster") })

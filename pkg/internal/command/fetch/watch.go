@@ -48,9 +48,9 @@ follow the update. watch reconnects if the connection is lost.
 ` + sourceHelp + `
 
 Ctrl-C, --for, --max-updates and --until end the watch with exit code 0. If it
-ends before the condition of --until holds, or never got an answer, it exits 4,
-or 130 after a signal. To gate a rollout, watch the proxy's admin port with
---until and --timeout.`,
+ends before the condition of --until holds, or never got an answer or a named
+assignment, it exits 4, or 130 after a signal. To gate a rollout, watch the
+proxy's admin port with --until and --timeout.`,
 		Example: `  edsctl watch 127.0.0.1:18000 web --for 30s -o json
   edsctl watch 127.0.0.1:9901 web --until 'healthy("zone=a") > 0' --timeout 60s
   edsctl watch --bootstrap envoy.yaml --record incident.rec

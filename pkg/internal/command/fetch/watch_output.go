@@ -3,6 +3,7 @@ package fetch
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -38,6 +39,9 @@ type watchOutput struct {
 	hasListing   bool // the source has answered a watch without names, so it may rightly have no assignment
 	blindSpots   blindSpotWarnings
 
+	arrived     map[string]bool // of the named assignments
+	hasAllNamed bool            // at some time, because a cluster that goes takes the name of its assignment with it
+
 	unusableTarget error // why --until is not tested yet
 }
 
@@ -53,12 +57,31 @@ func newWatchOutput(cmd *cobra.Command, env *console.Process, w *monitor.Watcher
 		stdout: env.Stdout, say: connect.NewRemarks(env, cmd, verbose), watcher: w, format: format,
 		options:    layout.Options{Color: console.UseColor(cmd, env, env.Stdout), Width: env.Width(env.Stdout)},
 		explained:  map[delivery.Cause]bool{},
+		arrived:    map[string]bool{},
 		blindSpots: blindSpotWarnings{stderr: env.Stderr, watcher: w},
 	}
 }
 
+func (o *watchOutput) noteUpdate(name string) {
+	o.hasUpdate = true
+	if !o.hasListing && !o.hasAllNamed {
+		o.arrived[name] = true
+		o.hasAllNamed = !slices.ContainsFunc(o.watcher.Names, func(name string) bool { return !o.arrived[name] })
+	}
+}
+
+// missingNames returns the named assignments that have never come.
+func (o *watchOutput) missingNames() []string {
+	if o.hasListing || o.hasAllNamed {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(o.watcher.Names), func(name string) bool { return o.arrived[name] })
+}
+
 func (o *watchOutput) write(ev monitor.Event) {
-	o.hasUpdate = o.hasUpdate || ev.Kind == monitor.Updated
+	if ev.Kind == monitor.Updated {
+		o.noteUpdate(ev.Name)
+	}
 	o.hasWrongType = o.hasWrongType || ev.Code == monitor.CodeWrongType
 	isForPrograms := ev.Kind == monitor.Connecting || ev.Kind == monitor.TimedOut
 	isHidden := isForPrograms && o.format != "ndjson"
