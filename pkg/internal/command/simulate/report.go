@@ -8,7 +8,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
@@ -38,6 +40,7 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 	err := errors.Join(
 		write(&result, outcome, notes),
 		r.warnIneffective(r.cmd, r.env, loaded.subjects, outcome),
+		undecidedError(outcome),
 	)
 	r.noteBesideCSV(r.env, outcome.Reported())
 	reportViolations(r.env, outcome)
@@ -48,6 +51,13 @@ func (r *simulateRun) report(loaded loadedSubjects, outcome *scenario.Outcome) e
 		gaps.Notes = notes.ForPeople
 	}
 	return r.finish(gaps, &result, err)
+}
+
+func undecidedError(outcome *scenario.Outcome) error {
+	if outcome.Undecided == nil {
+		return nil
+	}
+	return hint.With(exit.UsageError(outcome.Undecided), "pass --cluster, or say which case applies with --locality-weighted or --locality-weighted=false")
 }
 
 func (o *simulateOptions) printsTable() bool {
@@ -104,6 +114,9 @@ func (r *simulateRun) writeSweeps(result *output.Outcome, outcome *scenario.Outc
 func violationNotes(outcome *scenario.Outcome, word func(scenario.Violation) string) (notes []string) {
 	for _, v := range outcome.Violations {
 		notes = append(notes, "failed: "+word(v))
+	}
+	if outcome.Undecided != nil {
+		notes = append(notes, "undecided: "+outcome.Undecided.Error())
 	}
 	for _, v := range outcome.Warnings {
 		notes = append(notes, "warning: "+word(v))

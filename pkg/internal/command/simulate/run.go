@@ -151,10 +151,6 @@ func (r *simulateRun) runPlan(subjects []scenario.Subject) (*scenario.Outcome, e
 		// Some parts of a report are left out after an error, which a spent budget must not cause silently.
 		err = cmp.Or(r.settings.Budget.Check(0), err)
 	}
-	if open, ok := errors.AsType[*scenario.WeightingError](err); ok {
-		const advice = "pass --cluster, or say which case applies with --locality-weighted or --locality-weighted=false"
-		return nil, hint.With(exit.UsageError(open), advice)
-	}
 	if scenario.IsMistake(err) {
 		return nil, exit.UsageError(err)
 	}

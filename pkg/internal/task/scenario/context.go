@@ -67,6 +67,8 @@ type ResultContext struct {
 	ExceedsMaxFailed bool
 	// ExceedsAsSimulated is set if MaxFailed is exceeded even without any of the ranked failures.
 	ExceedsAsSimulated bool
+	// IsUndecided is set if the limits hold for only one weighting. The fields above then describe that without locality weights.
+	IsUndecided bool
 
 	usual *simulate.Result // see Subject.usual
 	// route names the route of the result, and limitedRoute the one that the capacity is about. Both are empty unless

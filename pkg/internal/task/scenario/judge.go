@@ -12,13 +12,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// judge sets Violations, Warnings, Failure and Unmatched.
+// judge sets Violations, Warnings, Failure, Undecided and Unmatched.
 func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	o.noteCheckedMode(subjects) // first, because assertions may read the notes
 
 	scope := o.scope()
-	var open error // the first answer that depends on the weighting
-	isFailureCertain := o.firstFailure() != ""
 	for i, r := range o.Results {
 		if !hasShares(r) {
 			continue
@@ -27,20 +25,17 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 		if err != nil {
 			return err
 		}
-		o.Violations = append(o.Violations, violations...)
 
 		disagreement, err := o.compareWeightings(ctx, scope, subjects[i], r, violations)
 		switch {
 		case err != nil:
 			return recheckError{err}
 		case disagreement != nil:
-			open = cmp.Or(open, error(disagreement))
-		case len(violations) > 0:
-			isFailureCertain = true
+			o.Undecided = cmp.Or(o.Undecided, disagreement)
+			o.contexts[i].IsUndecided = true
+		default:
+			o.Violations = append(o.Violations, violations...)
 		}
-	}
-	if open != nil && !isFailureCertain {
-		return open
 	}
 
 	warnings, err := o.busyViolations(ctx, subjects)
@@ -49,7 +44,9 @@ func (o *Outcome) judge(ctx context.Context, subjects []Subject) error {
 	}
 	o.Warnings = warnings
 	o.Failure = o.firstFailure()
-	if o.Failure == "" {
+	if o.Failure != "" {
+		o.Undecided = nil
+	} else if o.Undecided == nil {
 		o.Unmatched = o.unmatchedIn(scope)
 		o.notePartialFailures(subjects)
 		o.noteOtherArrivals(subjects)

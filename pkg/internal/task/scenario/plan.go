@@ -47,6 +47,8 @@ type Outcome struct {
 	Violations []Violation
 	Warnings   []Violation // they occur only under load, and do not fail the run
 	Failure    string      // names the first rejection or violation; empty if the run passes
+	// Undecided is set if the run has no Failure, and still does not pass.
+	Undecided *WeightingError
 	// Unmatched has the warnings of a run that passes, about assertions that may hold only because they found no endpoint.
 	Unmatched map[*assertion.Assertion][]string
 

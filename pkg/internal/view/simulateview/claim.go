@@ -17,6 +17,7 @@ const (
 	assertionIsFalse
 	overMaxFailed
 	overCapacity
+	limitIsUndecided
 
 	breakerIsClosed
 	requestsFail
@@ -49,7 +50,8 @@ const (
 	notSimulated
 )
 
-func (k claimKind) isBrokenLimit() bool { return k >= assertionIsFalse && k <= overCapacity }
+// isBrokenLimit includes a limit that may be broken, because that does not pass either.
+func (k claimKind) isBrokenLimit() bool { return k >= assertionIsFalse && k <= limitIsUndecided }
 
 // isLoss reports whether requests go on failing after the client has detected all that it can.
 func (k claimKind) isLoss() bool { return k >= requestsFail && k <= reachUnhealthy }
@@ -92,6 +94,8 @@ func (a *answer) chooseClaim() claim {
 // brokenLimit names the ranked failure that breaks a limit most, unless it is broken without any.
 func (a *answer) brokenLimit() (c claim, isBroken bool) {
 	switch {
+	case a.context.IsUndecided:
+		c.kind = limitIsUndecided
 	case len(a.context.FalseAssertions) > 0:
 		c.kind = assertionIsFalse
 	case a.context.ExceedsMaxFailed:

@@ -97,6 +97,8 @@ func (a *answer) statement(withRate bool) string {
 		return "over the limit: " + fate
 	case overCapacity:
 		return "over capacity: " + busiest
+	case limitIsUndecided:
+		return "undecided: the answer depends on whether the cluster uses locality weights"
 	case failUntilDetected:
 		return fate + " " + detectionPeriod(a.Result)
 	case withinCapacity:
@@ -241,6 +243,8 @@ func (a *answer) status() string {
 		return a.shareText(a.claim) + " " + a.fate().present + ", over the limit"
 	case overCapacity:
 		return "over capacity"
+	case limitIsUndecided:
+		return "undecided without its cluster"
 	case requestsFail:
 		if a.retriesAll() {
 			return share + " are retried"

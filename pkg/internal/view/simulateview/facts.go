@@ -340,7 +340,7 @@ func (s subject) limits() []string {
 	}
 
 	add := func(text string, kind claimKind, isBroken func(*answer) bool) {
-		if lead.claim.kind != kind && slices.ContainsFunc(s, isBroken) {
+		if lead.claim.kind != kind && lead.claim.kind != limitIsUndecided && slices.ContainsFunc(s, isBroken) {
 			text += " (exceeded)"
 		}
 		limits = append(limits, text)
