@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/load/loadedby"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
@@ -30,12 +31,12 @@ func OpenOutputs(ctx context.Context, c workspace.Config, contents map[string][]
 		}
 	}
 	slices.SortFunc(replaced, func(a, b *workspace.File) int { return cmp.Compare(a.Name, b.Name) })
-	nearby, err := neighboursOfOutputs(ctx, c.PathMap, contents, replaced)
+	nearby, err := loadedby.Neighbours(ctx, c.PathMap, contents, replaced)
 	if err != nil {
 		return nil, err
 	}
 
-	uses, referrers := workspace.UsesIn(nearby.Files), referrersIn(nearby.Files)
+	uses, referrers := workspace.UsesIn(nearby.Files), loadedby.ReferrersIn(nearby.Files)
 	files := map[string]*File{}
 	for name := range contents {
 		f := &File{ws: ws.WithClustersFor(name, uses), referrer: referrers[workspace.AbsPath(name)], isOutput: true, withRoutes: true}

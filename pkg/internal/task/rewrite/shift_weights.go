@@ -6,6 +6,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
+	"github.com/edsctl/edsctl/pkg/internal/engine/weightscale"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -21,7 +22,7 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 		}
 	}
 
-	byPriority := map[uint32][]weight{}
+	byPriority := map[uint32][]weightscale.Weight{}
 	for g, group := range cla.GetEndpoints() {
 		priority := group.GetPriority()
 		if !affected[priority] {
@@ -34,17 +35,17 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 			continue
 		}
 
-		if p.endpointWeights == nil && !scale(endpoints) {
+		if p.endpointWeights == nil && !weightscale.Scale(endpoints) {
 			return nil, false
 		}
 		// A locality without a weight gets no traffic, and must not start to.
 		if !p.keepsSplit && group.GetLoadBalancingWeight().GetValue() > 0 {
-			byPriority[priority] = append(byPriority[priority], weight{field: &group.LoadBalancingWeight, factor: growth, isSelected: growth != 1})
+			byPriority[priority] = append(byPriority[priority], weightscale.Weight{Field: &group.LoadBalancingWeight, Factor: growth, IsSelected: growth != 1})
 		}
 	}
 
 	for _, weights := range byPriority {
-		if !scale(weights) {
+		if !weightscale.Scale(weights) {
 			return nil, false
 		}
 	}
@@ -53,13 +54,13 @@ func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssig
 
 // weightsIn returns the weights of a group's endpoints with their factors, and the factor by which the group as a whole
 // grows unless it keeps its share.
-func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []weight, growth float64) {
+func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []weightscale.Weight, growth float64) {
 	factors := sides{rest: 1, selection: factor}
 	var totals sides
 	for i, e := range cla.Endpoints[g].GetLbEndpoints() {
 		side := p.side(selector.Ref{Group: g, Index: i})
-		endpoints = append(endpoints, weight{field: &e.LoadBalancingWeight, factor: factors[side], isSelected: side == selection})
-		totals[side] += float64(endpoints[i].value())
+		endpoints = append(endpoints, weightscale.Weight{Field: &e.LoadBalancingWeight, Factor: factors[side], IsSelected: side == selection})
+		totals[side] += float64(endpoints[i].Value())
 	}
 
 	parts := cmp.Or(shares, totals, sides{rest: 1})
@@ -67,7 +68,7 @@ func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, s
 	growth = 1 + selectedPart*(factor-1)
 	if p.keepsSplit {
 		for i := range endpoints {
-			endpoints[i].factor /= growth
+			endpoints[i].Factor /= growth
 		}
 	}
 	return endpoints, growth

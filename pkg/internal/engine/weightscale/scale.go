@@ -1,4 +1,5 @@
-package rewrite
+// Package weightscale turns factors for competing weights into whole numbers.
+package weightscale
 
 import (
 	"cmp"
@@ -10,39 +11,40 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
-// weight is a load_balancing_weight field and the factor to multiply it by.
-type weight struct {
-	field      **wrapperspb.UInt32Value
-	factor     float64
-	isSelected bool
+// Weight is a load_balancing_weight field and the factor to multiply it by.
+type Weight struct {
+	Field      **wrapperspb.UInt32Value
+	Factor     float64
+	IsSelected bool
 }
 
-func (w weight) value() uint32 { return max(1, (*w.field).GetValue()) }
+// Value is 1 for an absent weight.
+func (w Weight) Value() uint32 { return max(1, (*w.Field).GetValue()) }
 
 // weightSet is the competing weights that have one factor. They stay multiples of one unit, so their ratios do not change.
 type weightSet struct {
-	weights []weight
+	weights []Weight
 	unit    float64 // their greatest common divisor
 	size    float64 // their sum, in units
 	wanted  float64 // the unit times the factor
 }
 
-func newWeightSet(weights []weight) weightSet {
+func newWeightSet(weights []Weight) weightSet {
 	var divisor uint32
 	var sum float64
 	for _, w := range weights {
-		divisor = grouping.GCD(divisor, w.value())
-		sum += float64(w.value())
+		divisor = grouping.GCD(divisor, w.Value())
+		sum += float64(w.Value())
 	}
 
 	unit := float64(divisor)
-	return weightSet{weights: weights, unit: unit, size: sum / unit, wanted: unit * weights[0].factor}
+	return weightSet{weights: weights, unit: unit, size: sum / unit, wanted: unit * weights[0].Factor}
 }
 
 // largerFirst orders sets by the number of their weights, and then by their sum. Between equals, the selection comes last.
 func largerFirst(a, b weightSet) int {
 	isSelected := func(s weightSet) int {
-		if s.weights[0].isSelected {
+		if s.weights[0].IsSelected {
 			return 1
 		}
 		return 0
@@ -56,13 +58,13 @@ type rivalSets []weightSet
 // negligibleMiss covers the rounding errors of floating-point numbers.
 const negligibleMiss = 1e-12
 
-// scale gives competing weights the ratios of their factors, and reports whether they fit in 32 bits. It stays near the present
+// Scale gives competing weights the ratios of their factors, and reports whether they fit in 32 bits. It stays near the present
 // size of the weights, because hosts that are added later will have that size: 100, 100, 100 and 5 become 99, 99, 99 and 33.
-func scale(weights []weight) bool {
+func Scale(weights []Weight) bool {
 	if len(weights) == 0 {
 		return true
 	}
-	sets := rivalSets(grouping.Map(grouping.By(weights, func(w weight) float64 { return w.factor }), newWeightSet))
+	sets := rivalSets(grouping.Map(grouping.By(weights, func(w Weight) float64 { return w.Factor }), newWeightSet))
 	slices.SortStableFunc(sets, largerFirst)
 
 	smallest := sets.rounded(integerMultiplier(grouping.Map(sets, func(s weightSet) float64 { return s.wanted })))
@@ -129,8 +131,8 @@ func (sets rivalSets) write(units []float64) bool {
 
 	for i, s := range sets {
 		for _, w := range s.weights {
-			if value := uint32(float64(w.value()) / s.unit * units[i]); value != w.value() {
-				*w.field = wrapperspb.UInt32(value)
+			if value := uint32(float64(w.Value()) / s.unit * units[i]); value != w.Value() {
+				*w.Field = wrapperspb.UInt32(value)
 			}
 		}
 	}

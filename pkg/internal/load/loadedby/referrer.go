@@ -1,4 +1,5 @@
-package rewrite
+// Package loadedby finds the bootstraps and clusters that would load a file which is about to be written.
+package loadedby
 
 import (
 	"context"
@@ -23,18 +24,18 @@ type Referrer struct {
 	Clusters    []*workspace.Assignment // that would use the assignment, with their proxies
 }
 
-// FindReferrer returns a file nearby that would load an output file if that had some content. If there is none, the notes say
+// Find returns a file nearby that would load an output file if that had some content. If there is none, the notes say
 // what could not be searched.
-func FindReferrer(ctx context.Context, file string, pathMap []workspace.PathMapping, content []byte) (*Referrer, diag.Notes, error) {
-	nearby, err := neighboursOfOutputs(ctx, pathMap, map[string][]byte{file: content}, nil)
-	if found := referrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
+func Find(ctx context.Context, file string, pathMap []workspace.PathMapping, content []byte) (*Referrer, diag.Notes, error) {
+	nearby, err := Neighbours(ctx, pathMap, map[string][]byte{file: content}, nil)
+	if found := ReferrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
 		return found, nil, err
 	}
 	return nil, nearby.Notes, err
 }
 
-// neighboursOfOutputs returns the files that would load some contents, and those that pair with the replaced files by name.
-func neighboursOfOutputs(
+// Neighbours returns the files that would load some contents, and those that pair with the replaced files by name.
+func Neighbours(
 	ctx context.Context, pathMap []workspace.PathMapping, contents map[string][]byte, replaced []*workspace.File,
 ) (workspace.Neighbourhood, error) {
 	tree := unsaved.WithContents(input.Disk(nil), contents)
@@ -45,8 +46,8 @@ func neighboursOfOutputs(
 	return ws.NeighboursAmong(ctx, replaced, slices.Sorted(maps.Keys(contents))...), nil
 }
 
-// referrersIn returns the first referrer of each file that some files load, by its absolute path.
-func referrersIn(files []*workspace.File) map[string]*Referrer {
+// ReferrersIn returns the first referrer of each file that some files load, by its absolute path.
+func ReferrersIn(files []*workspace.File) map[string]*Referrer {
 	found := map[string]*Referrer{}
 	for _, f := range files {
 		for _, r := range f.Resources {
