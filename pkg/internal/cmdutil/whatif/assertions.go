@@ -15,7 +15,7 @@ import (
 )
 
 // CompileAssertions compiles the expressions of a flag, and refuses those with a mistake, which could hold by accident.
-func CompileAssertions(_ *console.Process, flag string, texts []string) ([]*assertion.Assertion, error) {
+func CompileAssertions(flag string, texts []string) ([]*assertion.Assertion, error) {
 	assertions, err := assertion.Compile(texts)
 	if err != nil {
 		hints := append(slices.Clip(hint.Of(err)),

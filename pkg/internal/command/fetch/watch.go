@@ -79,7 +79,7 @@ proxy's admin port with --until and --timeout.`,
 }
 
 func runWatch(cmd *cobra.Command, env *console.Process, o *watchOptions, args []string) error {
-	until, err := compileUntil(env, o.until)
+	until, err := compileUntil(o.until)
 	if err != nil {
 		return err
 	}
@@ -169,9 +169,9 @@ func (o *watchOptions) watchClient(ctx context.Context, env *console.Process, ou
 	return nil
 }
 
-func compileUntil(env *console.Process, expr string) ([]*assertion.Assertion, error) {
+func compileUntil(expr string) ([]*assertion.Assertion, error) {
 	if expr == "" {
 		return nil, nil
 	}
-	return whatif.CompileAssertions(env, "--until", []string{expr})
+	return whatif.CompileAssertions("--until", []string{expr})
 }

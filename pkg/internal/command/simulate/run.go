@@ -95,7 +95,7 @@ func newSimulateRun(cmd *cobra.Command, env *console.Process, o *simulateOptions
 		return nil, err
 	}
 
-	compiled, err := whatif.CompileAssertions(env, "--assert", o.assertions)
+	compiled, err := whatif.CompileAssertions("--assert", o.assertions)
 	if err != nil {
 		return nil, err
 	}
