@@ -18,7 +18,7 @@ static_resources:
               domains: ["*"]
               routes:
               - match: {prefix: /cart}
-                direct_response: {status: 503}
+                direct_response: {status: 500}
                 metadata:
                   filter_metadata:
                     envoy-gateway: {resources: [{kind: HTTPRoute, namespace: shop, name: cart}]}

@@ -182,6 +182,9 @@ func TestRoutesOfOneEnvironmentDoNotBlameAnother(t *testing.T) {
 	folders := func(prodHosts, stagingHosts string) project {
 		return project{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/prod.yaml": prodHosts, "eds/staging.yaml": stagingHosts}
 	}
+	unrelated := func(hosts string) project {
+		return project{"rds/a.yaml": prod, "rds/b.yaml": staging, "eds/north.yaml": hosts, "eds/south.yaml": v2}
+	}
 
 	for name, tt := range map[string]struct {
 		files   project
@@ -189,10 +192,12 @@ func TestRoutesOfOneEnvironmentDoNotBlameAnother(t *testing.T) {
 		emptyIn string
 		isNoted bool
 	}{
-		"folders":         {folders(v1, v2), ".", "", true},
-		"one folder":      {project{"routes-prod.yaml": prod, "routes-staging.yaml": staging, "eds-prod.yaml": v1, "eds-staging.yaml": v2}, ".", "", true},
-		"one label":       {project{"routes.yaml": prod, "routes-staging.yaml": staging, "eds.yaml": v1, "eds-staging.yaml": v2}, ".", "", true},
-		"common subset":   {folders(strings.ReplaceAll(v1, "v1", "v3"), v2), ".", "eds/prod.yaml", true},
+		"folders":         {folders(v1, v2), ".", "", false},
+		"own routes":      {folders(v1, v1), ".", "eds/staging.yaml", false},
+		"one folder":      {project{"routes-prod.yaml": prod, "routes-staging.yaml": staging, "eds-prod.yaml": v1, "eds-staging.yaml": v2}, ".", "", false},
+		"one label":       {project{"routes.yaml": prod, "routes-staging.yaml": staging, "eds.yaml": v1, "eds-staging.yaml": v2}, ".", "", false},
+		"unrelated names": {unrelated(v1), ".", "", true},
+		"common subset":   {unrelated(strings.ReplaceAll(v1, "v1", "v3")), ".", "eds/north.yaml", true},
 		"advice":          {folders(v1, v1), "eds/staging.yaml cds.yaml rds/staging.yaml", "eds/staging.yaml", false},
 		"one assignment":  {project{"rds/prod.yaml": prod, "rds/staging.yaml": staging, "eds/cart.yaml": v1}, ".", "eds/cart.yaml", false},
 		"one route table": {project{"rds.yaml": staging, "eds/north.yaml": v1, "eds/south.yaml": v2}, ".", "eds/north.yaml", false},
@@ -214,7 +219,7 @@ func TestRoutesOfOneEnvironmentDoNotBlameAnother(t *testing.T) {
 			}
 			isNoted := slices.ContainsFunc(v.Notes, func(n diag.Note) bool { return strings.HasPrefix(n.Text, "some subsets of cart are not checked") })
 			if !slices.Equal(emptyIn, strings.Fields(tt.emptyIn)) || isNoted != tt.isNoted {
-				t.Errorf("got %v and the notes %q, want a warning in %q, and a note: %t", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.isNoted)
+				t.Errorf("got %v and the notes %q, want a finding in %q, and a note: %t", summarize(v), v.Notes.Format(nil), tt.emptyIn, tt.isNoted)
 			}
 		})
 	}

@@ -3,7 +3,10 @@ package deployment
 import (
 	"slices"
 
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // ChecksAtRoute reports whether an input has the routes of a chain, and they are validated against the hosts of an assignment.
@@ -33,9 +36,11 @@ func (d *Deployment) IsSecondaryTestProxy(hosts *eds.Resource) bool {
 	}
 
 	cluster := hosts.ClusterName()
+	own := grouping.Set(d.Senders(cluster), func(s Sender) *routev3.Route { return s.Route })
+	isOtherRoute := func(s Sender) bool { return s.Route == nil || !own[s.Route] } // a listener and its RDS file are one proxy
 	return slices.ContainsFunc(d.set.Deployments, func(other *Deployment) bool {
 		theirs := other.Assignment(cluster)
-		isOtherProxy := len(other.Senders(cluster)) > 0 || other.Bootstrap != nil && !slices.Contains(d.receivers, other)
+		isOtherProxy := slices.ContainsFunc(other.Senders(cluster), isOtherRoute) || other.LacksRoutesTo(cluster) && !slices.Contains(d.receivers, other)
 		if theirs == nil || !isOtherProxy {
 			return false
 		}

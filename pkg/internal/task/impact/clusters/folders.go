@@ -5,7 +5,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -54,30 +53,4 @@ func sendsTo(p *side.Proxy, cluster string) bool {
 		return false
 	}
 	return p.MayCall(cluster) || !route.SelectedSubsets(p.Deployment, cluster, &simulate.Options{}).IsIdle()
-}
-
-// isOverlay reports whether an assignment is one of several for a cluster, which all get the requests of the same routes. The
-// comparison of those routes then knows no hosts.
-func isOverlay(s *side.Index, a *workspace.Assignment) bool {
-	routed := a.Deployment.Assignment(a.ClusterName())
-	if !side.IsPairedByName(a.Resource) || routed == nil || routed.Kind() != eds.KindCluster {
-		return false
-	}
-
-	base := a.Cluster.File
-	isOfOneEnvironment := func(d *deployment.Deployment) bool {
-		isCommon := shareFolder(d.File, base) && deployment.LabelOf(d.File).IsEmpty()
-		return !isCommon && deployment.NameOf(d.File) != deployment.NameOf(base)
-	}
-	if !s.HasFolderCluster(a.Resource) && slices.ContainsFunc(a.Deployment.UsersOf(a.ClusterName()), isOfOneEnvironment) {
-		return false
-	}
-	if shareFolder(a.File, base) || deployment.IsInCommonDirectory(base) {
-		return true
-	}
-
-	// Below a folder that has hosts of its own, a namesake is more likely an example or a fixture.
-	return !slices.ContainsFunc(s.Assignments, func(other workspace.Assignment) bool {
-		return other.NamedBy == a.NamedBy && shareFolder(other.File, base)
-	})
 }

@@ -58,7 +58,7 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 	}
 
 	compared := c.ComparedFlows
-	if isOverlay(c.New, u.NewUse) { // no compared route has shown its hosts, so only those of other hosts are skipped
+	if isOneOfSeveral(u.NewUse) { // no compared route has shown its hosts, so only those of other hosts are skipped
 		compared = routes.Meet(u.New).Unmet()
 	}
 	harms, err := u.routeHarms(compared, &c.HostLabels)
