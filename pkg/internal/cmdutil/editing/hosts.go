@@ -96,7 +96,7 @@ func (r *Request) setPlanner(verb, selection string, fields []string) planner {
 		if setsWeight && !r.Flags.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
-		e.statesOutage = slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Health })
+		e.statesOutage = slices.ContainsFunc(request.Settings, lowersHealth)
 		return e, nil
 	}
 }

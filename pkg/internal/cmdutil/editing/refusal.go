@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -43,11 +46,20 @@ func editAdvice(verdict rewrite.Verdict) (advice []string) {
 }
 
 // statesOutage reports whether a verb says by itself that requests may be left without a host. sync has a stricter judge of its
-// own, and set says so if it writes the health.
+// own, and set says so if it lowers the health.
 func statesOutage(verb []string) bool {
 	switch verb[0] {
 	case "drain", "remove":
 		return slices.Contains(verb[1:], "all")
 	}
 	return verb[0] == "sync"
+}
+
+// lowersHealth includes DEGRADED, because gRPC does not use such a host.
+func lowersHealth(s hostfield.Setting) bool {
+	if s.Name != hostfield.Health || s.Removes {
+		return false
+	}
+	health := corev3.HealthStatus(s.Value.Enum())
+	return health != corev3.HealthStatus_UNKNOWN && health != corev3.HealthStatus_HEALTHY
 }

@@ -21,10 +21,11 @@ const (
 	Assignments Content = "Envoy assignments"
 	Clusters    Content = "Envoy clusters"                // also in a bootstrap that has nothing else
 	Bootstrap   Content = "a bootstrap with its settings" // but no listeners
-	Listeners   Content = "Envoy listeners or routes"
+	Proxy       Content = "a bootstrap with listeners"
+	Routes      Content = "Envoy listeners or routes" // outside a bootstrap
 	Dump        Content = "a config dump"
 	Enclosing   Content = "a document around Envoy configuration"
-	Damaged     Content = "Envoy configuration that cannot be read"
+	Unread      Content = "Envoy configuration that cannot be read" // because it is damaged, or of a type such as secrets
 	Schema      Content = "a schema"
 	Unrelated   Content = "something other than Envoy configuration"
 )
@@ -38,6 +39,8 @@ var (
 	firstKey = regexp.MustCompile(`^\x{FEFF}?(?:[-\s\[{]|#.*\n)*["']?([@\w]+)["']?\s*[:{]`)
 
 	responseKey  = regexp.MustCompile(`^(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)$`)
+	bootstrapKey = regexp.MustCompile(`^(admin|node)$`)
+	envoyWord    = regexp.MustCompile(`type\.googleapis\.com/envoy\.|socket(_a|A)ddress`)
 	endpointWord = regexp.MustCompile(`lb_endpoints|lbEndpoints|ClusterLoadAssignment`)
 	proxyWord    = regexp.MustCompile(`(static|dynamic)(_r|R)esources|filter(_c|C)hains|virtual(_h|H)osts|load(_a|A)ssignment|eds(_c|C)luster`)
 )
@@ -63,10 +66,10 @@ func contentOf(name string, data []byte, written eds.Options) Content {
 	hasProblem := func(r *eds.Resource) bool {
 		return slices.ContainsFunc(slices.Concat(r.Problems, r.Around), func(p diag.Problem) bool { return !isHarmless(p.Rule) })
 	}
-	if !slices.ContainsFunc(f.Resources, hasProblem) {
-		return contentOfLoaded(f)
+	if content := contentOfLoaded(f); content != Unrelated && !slices.ContainsFunc(f.Resources, hasProblem) {
+		return content
 	}
-	return contentOfDamaged(data)
+	return contentOfUnread(data)
 }
 
 func isHarmless(rule string) bool {
@@ -78,8 +81,10 @@ func contentOfLoaded(f *eds.File) Content {
 	switch {
 	case len(resources) > 0 && convert.Encloses(f):
 		return Enclosing
-	case slices.ContainsFunc(f.Configs, hasListeners):
-		return Listeners
+	case slices.ContainsFunc(f.Bootstraps(), hasListeners):
+		return Proxy
+	case slices.ContainsFunc(f.Configs, isRouting):
+		return Routes
 	case slices.ContainsFunc(f.Bootstraps(), func(b *eds.Bootstrap) bool { return len(convert.BootstrapSettings(b.Message)) > 0 }):
 		return Bootstrap
 	case slices.ContainsFunc(resources, func(r *eds.Resource) bool { return r.Cluster != nil }):
@@ -90,21 +95,27 @@ func contentOfLoaded(f *eds.File) Content {
 	return Unrelated
 }
 
-func hasListeners(c *eds.Config) bool {
-	b, isBootstrap := c.Message.(*bootstrapv3.Bootstrap)
-	return !isBootstrap || len(b.GetStaticResources().GetListeners()) > 0 || b.GetDynamicResources().GetLdsConfig() != nil
+func hasListeners(b *eds.Bootstrap) bool {
+	return len(b.Message.GetStaticResources().GetListeners()) > 0 || b.Message.GetDynamicResources().GetLdsConfig() != nil
 }
 
-// contentOfDamaged goes by the words of a text that cannot be loaded. Damage is a common reason to write assignments again.
-func contentOfDamaged(data []byte) Content {
+func isRouting(c *eds.Config) bool {
+	_, isBootstrap := c.Message.(*bootstrapv3.Bootstrap)
+	return !isBootstrap
+}
+
+// contentOfUnread goes by the words of a text that cannot be loaded. Damage is a common reason to write assignments again.
+func contentOfUnread(data []byte) Content {
 	key := firstKey.FindSubmatch(data)
 	switch {
 	case key == nil, reportStart.Match(data):
 		return Unrelated
 	case proxyWord.Match(data):
-		return Damaged
+		return Unread
 	case responseKey.Match(key[1]) && endpointWord.Match(data):
 		return Assignments
+	case (responseKey.Match(key[1]) || bootstrapKey.Match(key[1])) && envoyWord.Match(data):
+		return Unread
 	}
 	return Unrelated
 }
