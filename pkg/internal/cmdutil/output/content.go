@@ -40,6 +40,7 @@ var (
 
 	responseKey  = regexp.MustCompile(`^(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)$`)
 	bootstrapKey = regexp.MustCompile(`^(admin|node)$`)
+	kustomizeKey = regexp.MustCompile(`(?m)^(kind|patches\w*|configMapGenerator):`) // such a file has "resources" too
 	envoyWord    = regexp.MustCompile(`type\.googleapis\.com/envoy\.|socket(_a|A)ddress`)
 	endpointWord = regexp.MustCompile(`lb_endpoints|lbEndpoints|ClusterLoadAssignment`)
 	proxyWord    = regexp.MustCompile(`(static|dynamic)(_r|R)esources|filter(_c|C)hains|virtual(_h|H)osts|load(_a|A)ssignment|eds(_c|C)luster`)
@@ -112,7 +113,7 @@ func contentOfUnread(data []byte) Content {
 		return Unrelated
 	case proxyWord.Match(data):
 		return Unread
-	case responseKey.Match(key[1]) && endpointWord.Match(data):
+	case responseKey.Match(key[1]) && endpointWord.Match(data) && !kustomizeKey.Match(data):
 		return Assignments
 	case (responseKey.Match(key[1]) || bootstrapKey.Match(key[1])) && envoyWord.Match(data):
 		return Unread

@@ -94,7 +94,7 @@ func (o *createOptions) spare(c *creation) error {
 		return err
 	}
 
-	names := grouping.Distinct(rewrite.AssignmentNames(c.replaced))
+	names := grouping.Distinct(namesIn(c.replaced))
 	others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == c.Name })
 	isRenamed := len(names) == 1 && c.asksFor != "" // the judge compares the new name with that of the cluster
 	if len(others) > 0 && !isRenamed {
@@ -111,6 +111,18 @@ func (o *createOptions) spare(c *creation) error {
 		}
 	}
 	return nil
+}
+
+// nameField captures a literal cluster_name.
+var nameField = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame["']?: *["']?([\w./|:-]+)["',}\s]`)
+
+// namesIn returns the names of a file's assignments. It goes by the text if that cannot be parsed, as with many templates.
+func namesIn(f *eds.File) []string {
+	if !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Absent }) {
+		return rewrite.AssignmentNames(f)
+	}
+	data, _ := os.ReadFile(f.Name) // only --force replaces a file that cannot be read
+	return grouping.Map(nameField.FindAllStringSubmatch(string(data), -1), func(m []string) string { return m[1] })
 }
 
 // write judges an assignment, and writes it if it may be.
