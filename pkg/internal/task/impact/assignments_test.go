@@ -43,7 +43,7 @@ func TestVerdictsOnSubsets(t *testing.T) {
 	}{
 		{"every route selects the other host", selecting, "pass", false},
 		{"one route falls back to all hosts", selecting + plain, "fail shift 50%", false},
-		{"no route selects a subset", plain, "fail shift health 50%", true},
+		{"no route selects a subset", plain, "fail shift 50%", true},
 	} {
 		hosts := group("", "1 metadata: "+stable, "2 health_status: HEALTHY")
 		before := proxyWith(c.routes, cluster("web", subsets, hosts))

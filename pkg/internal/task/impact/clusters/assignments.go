@@ -151,11 +151,11 @@ func (c *Comparer) judgeUpdate(r *result.Result, u *update) error {
 	switch {
 	case c.routesShowFailures(r, u):
 		u.subsets = allRoutes
-		applySubsets(r, u.subsets)
+		u.applySubsets(r)
 		reviewSubsetOrder(r, u)
 	case c.ComparesAll() && u.routes != nil:
 		u.subsets = c.subsetUseOf(u)
-		applySubsets(r, u.subsets)
+		u.applySubsets(r)
 		if !u.routes.areLent && u.routes.now.FilterChoosesAll() {
 			measure.DoubtSubsets(r, func(*diff.Traffic) bool { return measure.LacksOnlySubset(u.New) })
 		}

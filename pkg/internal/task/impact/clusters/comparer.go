@@ -39,6 +39,9 @@ type update struct {
 	isApplied     bool // Envoy has shares for both versions, and changes to the new one
 	inPlace       bool // Envoy accepts the new version and applies it to its existing hosts
 
+	// isJudgedByLabels is set if no route selects a subset, and judging each one alone shows all effects of the change.
+	isJudgedByLabels bool
+
 	judgedIn  []match.ProxyCluster // the clusters of the new side whose hosts were judged with it
 	regrouped map[string]bool      // see match.ClusterEffects
 	running   *eds.Resource        // the new version with the removed hosts that Envoy keeps, or nil if it keeps none

@@ -97,8 +97,8 @@ func (c *Comparer) recordSubsets(r *result.Result, u *update, groups []measure.H
 		u.regrouped[g.Subset] = result.ChangesFallback(g.Traffic)
 
 		isUnshown := !comparesRoutes || g.Origin == measure.LentRoutes || g.Traffic.KeysMoved != nil
-		if g.Origin == measure.Labels { // it may get no requests at all, so only its load and its loss count
-			isUnshown = filterChooses && u.regrouped[g.Subset]
+		if g.Origin == measure.Labels { // beside routed subsets it may get no requests at all, so only its load and its loss count
+			isUnshown = u.isJudgedByLabels || filterChooses && u.regrouped[g.Subset]
 		}
 		if isUnshown && u.subsets != routesNearby { // with such routes, every change has a review already
 			r.Subsets = append(r.Subsets, result.SubsetTraffic{Name: g.Subset, Traffic: g.Traffic})

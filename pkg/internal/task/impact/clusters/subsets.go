@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -98,12 +99,23 @@ func (u *update) selectsSubsets() bool { return u.routes != nil && len(u.after.M
 
 // mayHaveOtherRequests reports whether a filter, or a route that the input lacks, may select any subset.
 func (u *update) mayHaveOtherRequests() bool {
-	return !u.routes.showAllRequests() || u.routes.now.HasUnreadProxy()
+	return u.isJudgedByLabels || !u.routes.showAllRequests() || u.routes.now.HasUnreadProxy()
 }
 
 // labelledSubsets returns the subsets that have a host in service.
 func (u *update) labelledSubsets(r *eds.Resource) hostload.Subsets {
 	return hostload.LabelledSubsets(side.ClusterOf(r), hostsInService(r), u.after.EnvoyVersion)
+}
+
+// labelsShowAllSubsets reports whether labelledSubsets leaves out none that a request could select.
+func (u *update) labelsShowAllSubsets() bool {
+	if !u.isApplied || !u.showsPolicy() || !u.Routed.Old.HasSubsets() {
+		return false
+	}
+
+	config := eds.EnvoyPolicy(side.ClusterOf(u.Routed.Old), eds.NewestEnvoy)
+	isPerHost := func(s policy.SubsetSelector) bool { return s.SingleHostPerSubset }
+	return config.Subset != nil && !config.Subset.ListAsAny && !slices.ContainsFunc(config.Subset.Selectors, isPerHost)
 }
 
 func subsetsIn(selections route.Selections) hostload.Subsets {
@@ -128,12 +140,15 @@ func proxiesUsing(s *side.Index, a *workspace.Assignment, cluster string) []*sid
 }
 
 // applySubsets accounts for the fact that the shares of a cluster are those of requests without metadata.
-func applySubsets(r *result.Result, use subsetUse) {
-	switch use {
+func (u *update) applySubsets(r *result.Result) {
+	switch u.subsets {
 	case allRoutes: // the routes show the effect
 		r.Traffic = slices.DeleteFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && result.IsAccepted(&t) })
 	case subsetsUnknown:
-		markNotComputed(r)
+		u.isJudgedByLabels = r.ChangesOnlyMembers() && u.labelsShowAllSubsets()
+		if !u.isJudgedByLabels {
+			markNotComputed(r)
+		}
 		r.AddNotes(diag.Notef("subsets-unknown",
 			"no route in the input says which subsets requests select; use --metadata-match KEY=VALUE").About(r.Name))
 	case routesNearby:

@@ -99,7 +99,13 @@ func needsFactors(r *result.Result, t *diff.Traffic) bool {
 
 	shift := r.Shift(t)
 	isRedirected := len(t.After.Clusters) > 0 && shift.Redirected > max(0, t.Unavailable.Delta+t.Dropped.Delta)+result.Negligible
-	return isRedirected || shift.Share > result.Negligible && !result.MovesOf(t).NoHostGains()
+	if isRedirected {
+		return true
+	}
+	if r.OnlyAddsHosts() { // old hosts can gain a little even then, as when a hash ring is rebuilt
+		return false
+	}
+	return shift.Share > result.Negligible && !result.MovesOf(t).NoHostGains()
 }
 
 func (g HostGroup) newLoad(name string, t *diff.Traffic, load, byDefault hostload.Load) *result.HostLoad {

@@ -28,6 +28,11 @@ type hostMove struct {
 // latest returns the new version of a host, or else the old one.
 func (h hostMove) latest() *simulate.Endpoint { return cmp.Or(h.now, h.was) }
 
+// leaves reports whether a host that served is taken out, as by a drain or a new label. A standby that is relieved is not.
+func (h hostMove) leaves() bool {
+	return h.now == nil || hostload.IsDown(h.now.Health) || h.after == 0 && h.was.Priority == 0
+}
+
 // pool is a priority of a cluster, or a part of it.
 type pool struct {
 	cluster  string
@@ -105,7 +110,7 @@ func (m Moves) NoHostGains() bool {
 			busiestNewcomer = max(busiestNewcomer, h.after)
 		case h.after > h.before+Negligible:
 			return false
-		case h.now == nil || hostload.IsDown(h.now.Health):
+		case h.leaves():
 			hasLeavers = true
 		}
 		busiest = max(busiest, h.before)

@@ -51,6 +51,15 @@ func (r *Result) ChangesOnlyMembers() bool {
 	})
 }
 
+// OnlyAddsHosts reports whether there are computed changes, and each adds a host or restores its health.
+func (r *Result) OnlyAddsHosts() bool {
+	computed := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return c.Effect != diff.Computed })
+	return len(computed) > 0 && !slices.ContainsFunc(computed, func(c diff.Change) bool {
+		isRestored := c.Kind == diff.Health && (c.New == "HEALTHY" || c.New == "UNKNOWN")
+		return c.Kind != diff.Added && !isRestored
+	})
+}
+
 // MovesEndpoints reports whether a change adds or removes a host, or moves it to another locality or priority.
 func MovesEndpoints(c diff.Change) bool {
 	return c.Kind == diff.Added || c.Kind == diff.Removed || c.Kind == diff.Moved
