@@ -176,7 +176,7 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 func TestControlPlaneOfTheOtherInputIsContacted(t *testing.T) {
 	t.Parallel()
 	address := shopResources(socketListener).atAddress(t, ordinaryADS)
-	bootstrap := strings.TrimPrefix(bootstrapFor(t, address, ""), "--bootstrap=")
+	bootstrap := strings.TrimPrefix(overHTTP2(t, bootstrapFor(t, address, "")), "--bootstrap=")
 	expectRun(t, 0, "found a control plane", "validate", bootstrap, address, "-v")
 	expectRun(t, exit.Usage, "the proxy's control plane: write xds://", "why", bootstrap, address)
 }

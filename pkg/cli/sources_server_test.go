@@ -103,7 +103,7 @@ func TestServerIsLinkedWithItsBootstrap(t *testing.T) {
 		{base.with("80}}", "81}}").with(rdsSource, "route_config: {}"), "  listeners: [{" + socketListener + "}]", "simulate --route=shop/", 0, "192.0.2.2"},
 	} {
 		server := tt.resources.asServer(t, cacheInADSMode)
-		bootstrap := editBootstrap(t, bootstrapFor(t, server, tt.static), "{name: xds,", "{name: xds, http2_protocol_options: {},")
+		bootstrap := overHTTP2(t, bootstrapFor(t, server, tt.static))
 		expectRun(t, tt.code, tt.want, append(strings.Fields(tt.command), server, bootstrap)...)
 	}
 }

@@ -35,6 +35,13 @@ func editBootstrap(t *testing.T, flag string, oldNew ...string) string {
 	return "--bootstrap=" + saveIn(t, t.TempDir(), "envoy.yaml", strings.NewReplacer(oldNew...).Replace(string(text)))
 }
 
+// overHTTP2 lets the clusters of bootstrapFor reach a gRPC server.
+func overHTTP2(t *testing.T, flag string) string {
+	t.Helper()
+	const options = " http2_protocol_options: {},"
+	return editBootstrap(t, flag, "{name: xds,", "{name: xds,"+options, "{name: local,", "{name: local,"+options)
+}
+
 func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 	t.Parallel()
 	base := shopResources(socketListener)
@@ -66,7 +73,7 @@ func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			server := tt.resources.asServer(t, tt.kind)
-			args := append(strings.Fields(tt.command), server, bootstrapFor(t, server, tt.static))
+			args := append(strings.Fields(tt.command), server, overHTTP2(t, bootstrapFor(t, server, tt.static)))
 			if tt.code == exit.Unanswered {
 				expectAtTimeout(t, 2*time.Second, tt.code, tt.want, args...)
 			} else {
