@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -20,6 +22,15 @@ func Destination(env *console.Process, name string) (checkout.Destination, error
 	}
 	return to, nil
 }
+
+// isStream reports whether an output is a device, a pipe, or a descriptor of the process. A descriptor may lead to a log that
+// the shell has opened, which must not be replaced.
+func isStream(name string, info fs.FileInfo) bool {
+	isDescriptor := name == "/dev/stdout" || name == "/dev/stderr" || strings.HasPrefix(name, "/dev/fd/")
+	return isDescriptor || !info.Mode().IsRegular()
+}
+
+func openStream(name string) (*os.File, error) { return os.OpenFile(name, os.O_WRONLY|os.O_APPEND, 0) }
 
 // pendingFiles are output files that are not in their places yet.
 type pendingFiles struct {
@@ -38,8 +49,8 @@ func (p *pendingFiles) write(env *console.Process, name string, write func(io.Wr
 	info, err := os.Stat(name)
 	exists := err == nil
 	switch {
-	case exists && !info.Mode().IsRegular():
-		f, err := os.OpenFile(name, os.O_WRONLY, 0)
+	case exists && isStream(name, info):
+		f, err := openStream(name)
 		if err != nil {
 			return err
 		}

@@ -59,5 +59,5 @@ func holdsEnvoyConfig(file string) bool {
 
 func IsRegularFile(name string) bool {
 	info, err := os.Stat(name)
-	return err == nil && info.Mode().IsRegular()
+	return err == nil && !isStream(name, info)
 }

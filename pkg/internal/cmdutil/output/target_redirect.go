@@ -166,8 +166,8 @@ func (e *eventFile) open() error {
 	if err != nil {
 		return err
 	}
-	if info, statErr := os.Stat(e.name); statErr == nil && !info.Mode().IsRegular() {
-		e.file, err = os.OpenFile(e.name, os.O_WRONLY, 0)
+	if info, statErr := os.Stat(e.name); statErr == nil && isStream(e.name, info) {
+		e.file, err = openStream(e.name)
 		return err
 	}
 	dir, base, err := to.OpenDir()
