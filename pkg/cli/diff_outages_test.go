@@ -122,7 +122,7 @@ func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
 	const singleFiles = "old/eds.yaml new/eds.yaml"
 	forms := []string{"old new", "old/envoy.yaml new/envoy.yaml", singleFiles, "old lone/eds.yaml"}
 	gitForms := []string{"--base HEAD", "--base HEAD eds.yaml"}
-	lacksSpare := []string{"old lone/eds.yaml --scope assignments"} // that cluster looks removed
+	lacksSpare := []string{"old lone/eds.yaml", "old lone/eds.yaml --scope assignments"} // that cluster looks removed
 
 	for name, site := range map[string]struct {
 		subsetSite
@@ -133,8 +133,8 @@ func TestNoFormOfTheGatePassesAnOutage(t *testing.T) {
 		"no fallback":    {subsetSite{route: toBoth, cluster: noFallback}, "", []string{singleFiles}},
 		"any endpoint":   {subsetSite{route: toBoth, cluster: anyEndpoint}, "", []string{singleFiles}},
 		"default subset": {subsetSite{route: toV2, cluster: defaultV1}, "", []string{singleFiles}},
-		"mirror":         {subsetSite{route: mirrorsV2, cluster: noFallback}, "", slices.Concat(forms, gitForms, lacksSpare)},
-		"filter":         {subsetSite{route: toWeb, cluster: noFallback, filter: luaFilter}, "", slices.Concat(forms, gitForms)},
+		"mirror":         {subsetSite{route: mirrorsV2, cluster: noFallback}, "", lacksSpare},
+		"filter":         {subsetSite{route: toWeb, cluster: noFallback, filter: luaFilter}, "", nil},
 		"twin first":     {subsetSite{route: toBoth, cluster: noFallback, twin: "api"}, "v1", []string{singleFiles}},
 		"twin last":      {subsetSite{route: toBoth, cluster: noFallback, twin: "www"}, "v1", []string{singleFiles}},
 	} {
