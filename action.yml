@@ -14,7 +14,7 @@ inputs:
     description: A FAIL and a REVIEW both fail the step. With harm, only a FAIL does, so set it once a person has reviewed the change.
     default: ""
   max-load:
-    description: The highest factor by which the load of a host may rise. The default is 2 unless gate or max-shift is set, or the .edsctl.yaml of the base sets one of the three.
+    description: The highest factor by which the load of a host may rise. The default is 2 unless max-shift is set, or the .edsctl.yaml of the base sets either limit.
     default: ""
   max-shift:
     description: The largest share of a route's or cluster's traffic that may move, such as 10% for a canary step
@@ -119,8 +119,8 @@ runs:
         # As in edsctl, the settings are those of the base, so that a pull request cannot choose its own gate.
         in_base() { git show --end-of-options "$INPUT_BASE:$1" 2>/dev/null; }
         settings=$(in_base .edsctl.yaml || in_base .edsctl.yml || true)
-        setting='^([^#]*[[:space:]{,"'\''])?(gate|max-load|max-shift)["'\'' ]*:'
-        if [[ -z ${gate[*]:-} ]] && ! grep -qE "$setting" <<< "$settings"; then gate=(--max-load 2); fi
+        setting='^([^#]*[[:space:]{,"'\''])?(max-load|max-shift)["'\'' ]*:'
+        if [[ -z $INPUT_MAX_LOAD$INPUT_MAX_SHIFT ]] && ! grep -qE "$setting" <<< "$settings"; then gate+=(--max-load 2); fi
         summary="$RUNNER_TEMP/edsctl-diff.md"
         : > "$summary"
         status=0

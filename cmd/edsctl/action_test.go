@@ -135,10 +135,11 @@ git init -q -b main && commit "$0" "$1" && git checkout -q -b change && commit "
 		file, base, change string
 		wantDefault        bool
 	}{
-		{".edsctl.yaml", "flags:\n  gate: harm", "", false},
+		{".edsctl.yaml", "flags:\n  max-load: 3", "", false},
+		{".edsctl.yaml", "flags:\n  gate: harm", "", true},
 		{".edsctl.yml", "flags: {max-load: 2}", "", false},
 		{".edsctl.yaml", `{"flags":{"max-shift":"50%"}}`, "", false},
-		{".edsctl.yaml", "flags:\n  # gate: harm\n  fail-on: warning", "flags: {gate: harm}", true},
+		{".edsctl.yaml", "flags:\n  # max-load: 9\n  fail-on: warning", "flags: {max-load: 9}", true},
 		{".edsctl.yaml", "rules: {drop-overload-in-aggregate: 'off'}", "", true},
 	} {
 		cmd := exec.CommandContext(t.Context(), "bash", "-c", commitBoth, tt.file, tt.base, tt.change)
@@ -179,7 +180,7 @@ func TestActionPassesTheLimits(t *testing.T) {
 	t.Parallel()
 	for inputs, want := range map[string]string{
 		"":                                    "--max-load 2",
-		"INPUT_GATE=strict":                   "--gate strict",
+		"INPUT_GATE=harm":                     "--gate harm --max-load 2",
 		"INPUT_MAX_SHIFT=10%":                 "--max-shift 10%",
 		"INPUT_GATE=harm INPUT_MAX_LOAD=1.5":  "--gate harm --max-load 1.5",
 		"INPUT_MAX_SHIFT=5% INPUT_MAX_LOAD=2": "--max-load 2 --max-shift 5%",
