@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"slices"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -50,25 +49,7 @@ func keepsCapacity(r *result.Result, p diff.Pair) bool {
 	isOtherEdit := func(c diff.Change) bool {
 		return !slices.Contains([]diff.Kind{diff.Added, diff.Removed, diff.Health, diff.Cluster, diff.Bootstrap}, c.Kind)
 	}
-	if p.New == nil || slices.ContainsFunc(r.Changes, isOtherEdit) {
-		return false
-	}
-
-	before, after := hostsInService(p.Old), hostsInService(p.New)
-	if !hasSuccessors(before, after) {
-		return false
-	}
-	isDegraded := func(h hostload.Host) bool { return h.GetHealthStatus() == corev3.HealthStatus_DEGRADED }
-	return hasSuccessors(slices.DeleteFunc(before, isDegraded), slices.DeleteFunc(after, isDegraded))
-}
-
-func hasSuccessors(before, after []hostload.Host) bool {
-	for _, growth := range grouping.Growth(before, after, hostload.Host.Role) {
-		if growth < 0 {
-			return false
-		}
-	}
-	return true
+	return p.New != nil && !slices.ContainsFunc(r.Changes, isOtherEdit) && hostload.HaveSuccessors(hostsInService(p.Old), hostsInService(p.New))
 }
 
 func hostsInService(r *eds.Resource) []hostload.Host {

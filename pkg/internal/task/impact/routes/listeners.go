@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strings"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -18,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/measure"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
@@ -39,7 +39,7 @@ type chain struct {
 	config     *routev3.RouteConfiguration
 	rds        *hcmv3.Rds // nil unless it asks for its routes by name
 	tcp        *tcpv3.TcpProxy
-	corsFilter string     // see corsFilterOf
+	corsFilter string     // see protodiff.CORSFilterOf
 	at, routes side.Place // of the filter chain, and of its route configuration or TCP proxy
 	isDefault  bool
 	isSilent   bool
@@ -65,7 +65,7 @@ func listenersOf(s *side.Index, p *side.Proxy) (listeners []*listener) {
 			Outline: o, filters: linked.Filters, config: linked.Config, tcp: linked.TCP, at: l.at,
 			routes: l.at.Field("api_listener.api_listener.route_config"),
 		}
-		ch.corsFilter = corsFilterOf(linked.HTTP)
+		ch.corsFilter = protodiff.CORSFilterOf(linked.HTTP)
 		ch.rds = linked.HTTP.GetRds()
 		ch.isSilent = isSilent(linked)
 		if ch.filters != nil {
@@ -319,43 +319,13 @@ func (c *Comparer) addOrRemoveChain(removed, added *chain, was, now *listener) {
 	}
 	change := diff.Change{Kind: result.KindListenerAdded, Field: "filter_chains", Text: "filter chain added", Effect: diff.Computed}
 	for _, other := range was.chains {
-		if now.message.GetFilterChainMatcher() == nil && !added.isDefault && !separate(added.filters.GetFilterChainMatch(), other.filters.GetFilterChainMatch()) {
+		if now.message.GetFilterChainMatcher() == nil && !added.isDefault && !deployment.AreSeparate(added.filters.GetFilterChainMatch(), other.filters.GetFilterChainMatch()) {
 			change.Effect, change.Text = diff.NotComputed, "filter chain added; it may take connections from "+other.Name
 		}
 	}
 	r := result.New(added.Name, "", added.at.File, c.Located(change, side.Place{}, added.at))
 	r.Alias = added.alias
 	c.Add(r)
-}
-
-// separate reports whether it is certain that a new filter chain takes no connection from an old one. Envoy narrows the
-// chains one criterion at a time and never goes back, so a chain can block another without matching the connection itself.
-func separate(added, old *listenerv3.FilterChainMatch) bool {
-	if a, b := added.GetDestinationPort(), old.GetDestinationPort(); a != nil && b != nil && a.GetValue() != b.GetValue() {
-		return true
-	}
-	if len(added.GetServerNames()) == 0 || len(old.GetServerNames()) == 0 {
-		return false
-	}
-
-	for _, name := range added.GetServerNames() {
-		if slices.ContainsFunc(old.GetServerNames(), func(pattern string) bool { return matchesServerName(pattern, name) }) {
-			return false
-		}
-	}
-
-	earlier := func(m *listenerv3.FilterChainMatch) proto.Message { // the criteria that come before the server name
-		return &listenerv3.FilterChainMatch{DestinationPort: m.GetDestinationPort(), PrefixRanges: m.GetPrefixRanges()}
-	}
-	return proto.Equal(earlier(added), earlier(old))
-}
-
-func matchesServerName(pattern, name string) bool {
-	if strings.EqualFold(name, pattern) {
-		return true
-	}
-	suffix, isWildcard := strings.CutPrefix(strings.ToLower(pattern), "*")
-	return isWildcard && strings.HasSuffix(strings.ToLower(name), suffix)
 }
 
 // recordListeners records the listeners, some of which may be nil, with their routes.

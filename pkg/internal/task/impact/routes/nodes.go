@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
@@ -67,7 +68,7 @@ func (n node) children() (children []*node) {
 				continue
 			}
 			child := &node{Node: n.outline.Host(host), Message: host, at: n.at.Element("virtual_hosts", i)}
-			if !mixesCORS(m, host, n.corsFilter) {
+			if !protodiff.MixesCORS(m, host, n.corsFilter) {
 				child.corsFilter = n.corsFilter
 			}
 			children = append(children, child)

@@ -1,4 +1,4 @@
-package routes
+package protodiff
 
 import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -7,10 +7,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
-// corsFilterOf returns the name of the only CORS filter of a connection manager, or "". Routes without a connection manager
+// CORSFilterOf returns the name of the only CORS filter of a connection manager, or "". Routes without a connection manager
 // in the input are assumed to use the usual name. A disabled filter does not count, because only an entry under its name
 // turns it on.
-func corsFilterOf(manager *hcmv3.HttpConnectionManager) (name string) {
+func CORSFilterOf(manager *hcmv3.HttpConnectionManager) (name string) {
 	if manager == nil {
 		return "envoy.filters.http.cors"
 	}
@@ -26,11 +26,11 @@ func corsFilterOf(manager *hcmv3.HttpConnectionManager) (name string) {
 	return name
 }
 
-// mixesCORS reports whether a virtual host has policies in both the deprecated and the current form. Envoy ignores the
+// MixesCORS reports whether a virtual host has policies in both the deprecated and the current form. Envoy ignores the
 // deprecated ones of a route if any current one applies to it.
 //
 //nolint:staticcheck // deprecated, and in use
-func mixesCORS(config *routev3.RouteConfiguration, host *routev3.VirtualHost, filter string) bool {
+func MixesCORS(config *routev3.RouteConfiguration, host *routev3.VirtualHost, filter string) bool {
 	deprecated := host.GetCors() != nil
 	current := config.GetTypedPerFilterConfig()[filter] != nil || host.GetTypedPerFilterConfig()[filter] != nil
 	for _, r := range host.GetRoutes() {
