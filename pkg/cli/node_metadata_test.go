@@ -52,7 +52,7 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 		"a forward without TLS":      {metadata: withOdd, flags: "--authority=" + elsewhere, code: exit.Failure, says: "does not speak TLS.*--plaintext"},
 		"another server":             {metadata: withToken, sent: "label", says: `without its metadata "link.auth_token"`},
 		"doubtful metadata":          {metadata: withOdd, flags: "--plaintext", code: exit.Usage, says: `metadata "license" may be secret.* add --authority ` + elsewhere},
-		"another authority":          {metadata: withOdd, flags: "--plaintext --authority=192.0.2.81:18000", code: exit.Usage, says: "may be secret"},
+		"another authority":          {metadata: withOdd, flags: "--plaintext --authority=192.0.2.81:18000", code: exit.Usage, says: "use --authority " + elsewhere + " instead.* each group in a run of its own"},
 		"an authority from settings": {metadata: withOdd, flags: "--plaintext", variable: elsewhere, code: exit.Usage, says: "may be secret"},
 		"a value from a flag":        {metadata: withOdd, flags: "--plaintext --node-metadata=license=given-1", sent: "label given"},
 		"another node":               {metadata: withOdd, flags: "--plaintext --node-id=given-1", sent: "given"},
@@ -86,6 +86,50 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestMetadataThatTheGivenBootstrapHasToo(t *testing.T) {
+	t.Parallel()
+	const elsewhere = "192.0.2.80:18000"
+	nodeWith := func(token, license string) string {
+		return envoyNode("edge-7", envoyapi.NewestEnvoy, fmt.Sprintf(`"link": {"auth_token": %q}, "license": %q`, token, license))
+	}
+	node := nodeWith("secret-1", "doubtful-value-1")
+
+	for name, c := range map[string]struct {
+		given, says           string
+		isRefused, sendsToken bool
+	}{
+		"the same values": {given: node, sendsToken: true},
+		"another token":   {given: nodeWith("secret-2", "doubtful-value-1"), says: `without its metadata "link.auth_token"`},
+		"another license": {given: nodeWith("secret-1", "doubtful-value-2"), isRefused: true, says: `a --node-id other than "edge-7"`},
+	} {
+		for _, command := range []string{"why DUMP SERVER --node-id=edge-7", "status DUMP --against SERVER"} {
+			server, seen := serverForNodes(t, "edge-7")
+			_, dump := envoyWithBootstrap(t, bootstrapAt(node, elsewhere, "192.0.2.1:80"), node)
+			file := saveIn(t, t.TempDir(), "envoy.json", bootstrapAt(c.given, elsewhere, "192.0.2.1:80"))
+			line := strings.NewReplacer("DUMP", dump, "SERVER", server).Replace(command)
+
+			stdout, stderr, code := runMain(t, append(strings.Fields(line), "--plaintext", "--bootstrap", file)...)
+			if (code > exit.Findings) != c.isRefused || !matchesUnwrapped(c.says, stdout+stderr) {
+				t.Errorf("%s, %s: exit code %d, want %q in:\n%s%s", name, command, code, c.says, stdout, stderr)
+			}
+			if (seen.count("secret-1") > 0) != c.sendsToken || (seen.count("doubtful-value-1") == 0) != c.isRefused {
+				t.Errorf("%s, %s: the server got %s", name, command, seen.text())
+			}
+		}
+	}
+}
+
+func TestHeaderForALocalDNSTarget(t *testing.T) {
+	t.Parallel()
+	server, _ := serverForNodes(t, "edge-7")
+	target := strings.Replace(server, "xds://127.0.0.1", "dns:///localhost", 1)
+
+	_, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_PLAINTEXT": "true"}, "fetch", "--server", target, "--node-id=edge-7", "-H", "x-token: canary")
+	if code != exit.OK {
+		t.Errorf("exit code %d:\n%s", code, stderr)
 	}
 }
 

@@ -132,7 +132,8 @@ const (
 
 func (f *Flags) plaintextError(target, obstacle string) error {
 	remedy := connfail.Failure{HasTLSFlags: f.hasTLSFlags()}.UsePlaintext()
-	return hint.With(fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle), "to connect without TLS, "+remedy)
+	err := fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle)
+	return hint.With(err, append(f.unsetHints(), "to connect without TLS, "+remedy)...)
 }
 
 // AccessFlags returns the typed flags without which the server cannot be reached.

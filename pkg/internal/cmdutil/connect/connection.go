@@ -43,9 +43,9 @@ type connection struct {
 	server         Server
 	notes          []string // what the user should know
 	open           source.OpenChoices
-	envoyBootstrap []byte   // see bootstrapFile
-	servers        []string // those that the bootstrap names
-	hasDefaultNode bool     // nothing has given it an id
+	envoyBootstrap []byte // see bootstrapFile
+	given          givenBootstrap
+	hasDefaultNode bool // nothing has given it an id
 	security       security
 	hasFallenBack  bool // to plaintext
 
@@ -81,7 +81,7 @@ func (c Connector) proxyDial(env *console.Process, p peer) (xds.Dial, security, 
 	}
 	if target, _, err := xds.ParseServer(p.address); err == nil { // the resolver reports a bad address, and looks up pods
 		d.Target = target
-		return d, sec, sec.checkExposure(d, payload{fromFlags: hasHeaders(d)})
+		return d, sec, flags.checkExposure(sec, d, payload{fromFlags: hasHeaders(d)})
 	}
 	return d, sec, nil
 }
@@ -169,9 +169,9 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if err != nil {
 		return nil, err
 	}
-	servers := list.Servers()
+	given := givenBootstrap{servers: list.Servers(), node: b.Node}
 	if b.GRPC {
-		servers = []string{subscription.Address(b.Target)}
+		given.servers = []string{subscription.Address(b.Target)}
 	}
 	b = withoutForeignSettings(b, file.EnvoyText, server.Address)
 
@@ -232,7 +232,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 	if base.payload.fromBootstrap {
 		sent.fromBootstrap, sent.bootstrap = true, base.payload.bootstrap
 	}
-	if err := sec.checkExposure(o.Dial, sent); err != nil {
+	if err := c.checkExposure(sec, o.Dial, sent); err != nil {
 		return nil, err
 	}
 	hasFallenBack, err := c.mayFallBack(ctx, say, o.Dial, server.found, sec, sent)
@@ -253,7 +253,7 @@ func (c Connector) connection(ctx context.Context, env *console.Process, say *Re
 		b.Notes = append(b.Notes, fmt.Sprintf("Kuma allows one stream per node id: while edsctl is connected as %q, that proxy cannot reconnect", o.Node.GetId()))
 	}
 	return &connection{
-		Options: o, server: server, notes: append(nodeNotes, b.Notes...), open: open, envoyBootstrap: file.EnvoyText, servers: servers,
+		Options: o, server: server, notes: append(nodeNotes, b.Notes...), open: open, envoyBootstrap: file.EnvoyText, given: given,
 		hasDefaultNode: hasDefaultNode, security: sec, hasFallenBack: hasFallenBack, hasListenerTemplate: b.HasListenerTemplate,
 		lacksLDS: base.lacksLDS,
 	}, nil

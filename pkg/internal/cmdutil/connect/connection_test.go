@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -54,6 +55,19 @@ func TestNoPlaintextToAnotherMachine(t *testing.T) {
 			if isPlaintext != isLocal || namesFlag != (!isLocal && found != nil) {
 				t.Errorf("%s: plaintext is %t, with the error %v", target, isPlaintext, err)
 			}
+		}
+	}
+}
+
+func TestSpellingsOfThisMachine(t *testing.T) {
+	t.Parallel()
+	isDirect := connfail.WebProxy("http", "0.0.0.0:9901") == nil && connfail.WebProxy("https", "0.0.0.0:9901") == nil
+	for target, want := range map[string]bool{
+		"dns:///localhost:18000": true, "dns:///[::1]:18000": true, "0.0.0.0:9901": isDirect,
+		"dns:///xds.example:18000": false, "dns://192.0.2.53/localhost:18000": false, "dns:///unix:18000": false, "0.0.0.1:9901": false,
+	} {
+		if got := (security{encryption: noTLS}).mayExpose(withoutLocalResolver(target), payload{fromFlags: true}); got != want {
+			t.Errorf("%s may get a token without TLS: %t", target, got)
 		}
 	}
 }

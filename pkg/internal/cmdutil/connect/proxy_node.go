@@ -7,6 +7,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -40,9 +41,14 @@ type loan struct {
 	lacksLDS bool
 }
 
-// lend is the one place that decides what the server at target gets of a proxy's node. given are the servers of --bootstrap,
-// which count only if the proxy shows none.
-func (f *Flags) lend(proxy ProxyNode, target string, given []string) (loan, error) {
+// givenBootstrap is what --bootstrap contributes to a loan.
+type givenBootstrap struct {
+	servers []string     // they count only if the proxy shows none
+	node    *corev3.Node // the server may get all of it, so the connection has checked its exposure
+}
+
+// lend is the one place that decides what the server at target gets of a proxy's node.
+func (f *Flags) lend(proxy ProxyNode, target string, given givenBootstrap) (loan, error) {
 	public, private := redact.PublicNode(proxy.Node)
 	if len(private) == 0 { // which spares a fleet the decoding of its bootstraps
 		return loan{node: public}, nil
@@ -55,7 +61,7 @@ func (f *Flags) lend(proxy ProxyNode, target string, given []string) (loan, erro
 		whole.payload.bootstrap = plaintextHere
 	}
 	if len(own) == 0 {
-		own = given
+		own = given.servers
 	}
 	if slices.Contains(own, subscription.Address(target)) || slices.Contains(own, subscription.Address(f.typedValue("authority"))) {
 		return whole, nil
@@ -63,8 +69,12 @@ func (f *Flags) lend(proxy ProxyNode, target string, given []string) (loan, erro
 
 	var leftOut, doubtful []string
 	for _, key := range private {
+		parent, last := key.Path[:len(key.Path)-1], key.Path[len(key.Path)-1]
+		value := metadataAt(proxy.Node, parent)[last]
 		switch name := strings.Join(key.Path, "."); {
-		case slices.ContainsFunc(f.nodeMetadata, func(given nodeField) bool { return given.key == key.Path[0] }):
+		case slices.ContainsFunc(f.nodeMetadata, func(field nodeField) bool { return field.key == key.Path[0] }):
+		case proto.Equal(value, metadataAt(given.node, parent)[last]):
+			metadataAt(public, parent)[last] = proto.CloneOf(value)
 		case key.Privacy == redact.Doubtful:
 			doubtful = append(doubtful, name)
 		default:
@@ -72,9 +82,18 @@ func (f *Flags) lend(proxy ProxyNode, target string, given []string) (loan, erro
 		}
 	}
 	if len(doubtful) > 0 {
-		return loan{}, doubtfulMetadataError(proxy.Source, target, own, doubtful)
+		return loan{}, f.doubtfulMetadataError(proxy, target, own, doubtful)
 	}
 	return loan{node: public, leftOut: leftOut}, nil
+}
+
+// metadataAt returns the mapping at a path in a node's metadata, or nil.
+func metadataAt(node *corev3.Node, path []string) map[string]*structpb.Value {
+	fields := node.GetMetadata().GetFields()
+	for _, key := range path {
+		fields = fields[key].GetStructValue().GetFields()
+	}
+	return fields
 }
 
 // typedValue returns the value that a flag has on the command line, or "". A variable is for many runs, and so for many servers.
@@ -86,15 +105,22 @@ func (f *Flags) typedValue(name string) string {
 }
 
 // doubtfulMetadataError refuses to ask, because the answer without those keys could differ from the proxy's.
-func doubtfulMetadataError(proxy, target string, own, keys []string) error {
+func (f *Flags) doubtfulMetadataError(proxy ProxyNode, target string, own, keys []string) error {
 	const format = "%s is not known to be the control plane of %s, whose metadata %s may be secret, but may also decide the answer"
-	err := fmt.Errorf(format, target, proxy, phrase.QuotedList(keys, phrase.Many))
+	err := fmt.Errorf(format, target, proxy.Source, phrase.QuotedList(keys, phrase.Many))
 
-	declare := "if it is that control plane, pass the client's bootstrap with --bootstrap"
-	if len(own) > 0 {
+	var declare string
+	switch {
+	case len(own) == 0:
+		declare = "if it is that control plane, pass the client's bootstrap with --bootstrap"
+	case f.typedValue("authority") == "":
 		declare = fmt.Sprintf("if it leads to %s, as a forwarded port does, add --authority %s", own[0], cmdline.Quote(own[0]))
+	default: // other proxies may need the address that is declared now
+		const advice = "if it leads to %s, use --authority %s instead; only one counts, so if the proxies have different addresses for it, " +
+			"check each group in a run of its own"
+		declare = fmt.Sprintf(advice, own[0], cmdline.Quote(own[0]))
 	}
-	const otherwise = "otherwise give the values with --node-metadata KEY=VALUE, or ask as another node with --node-id"
+	otherwise := fmt.Sprintf("otherwise give the values with --node-metadata KEY=VALUE, or ask as another node, with a --node-id other than %q", proxy.GetId())
 	return source.ArgumentError{Err: hint.With(err, declare, otherwise)}
 }
 
@@ -118,7 +144,7 @@ func (c Connector) baseNode(b *xds.Bootstrap, target string) (_ loan, notes []st
 		return loan{}, []string{fmt.Sprintf("the control plane is not asked as %q, because Kuma could lock that proxy out", proxy.GetId())}, nil
 	}
 
-	lent, err := c.lend(*proxy, target, nil)
+	lent, err := c.lend(*proxy, target, givenBootstrap{})
 	if err != nil {
 		return loan{}, nil, err
 	}

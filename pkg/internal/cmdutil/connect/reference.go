@@ -34,7 +34,7 @@ func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, say *Rem
 	cp.IsFromBootstrap = server.Address == ""
 	cp.NodeID = f.typedValue("node-id")
 	cp.Lend = func(proxy string, node *corev3.Node, bootstrap []byte) (_ *corev3.Node, notes []string, err error) {
-		lent, err := f.lend(ProxyNode{Node: node, Bootstrap: bootstrap, Source: proxy}, conn.Dial.Target, conn.servers)
+		lent, err := f.lend(ProxyNode{Node: node, Bootstrap: bootstrap, Source: proxy}, conn.Dial.Target, conn.given)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -42,7 +42,7 @@ func (f *Flags) ControlPlane(ctx context.Context, env *console.Process, say *Rem
 			notes = []string{"the control plane was asked as the proxy" + lent.withoutMetadata()}
 		}
 		f.addMetadata(lent.node)
-		return lent.node, notes, conn.security.checkExposure(conn.Dial, lent.payload)
+		return lent.node, notes, f.checkExposure(conn.security, conn.Dial, lent.payload)
 	}
 	return cp, nil
 }

@@ -20,7 +20,7 @@ func (f *Flags) target(ctx context.Context, say *Remarks, server Server, b *xds.
 	case server.Address == "" && len(replicas) > 1:
 		return f.chooseReplica(ctx, say, replicas), nil
 	case server.Address == "":
-		return b.Target, nil
+		return withoutLocalResolver(b.Target), nil
 	case source.IsKubernetes(server.Address):
 		return server.Address, nil
 	}
@@ -29,7 +29,15 @@ func (f *Flags) target(ctx context.Context, say *Remarks, server Server, b *xds.
 	if err != nil {
 		return "", exit.Usagef("--server: value %q: %w", source.RedactURL(server.Address), err)
 	}
-	return target, nil
+	return withoutLocalResolver(target), nil
+}
+
+// withoutLocalResolver turns dns:///localhost:PORT into localhost:PORT, which gRPC resolves alike, and which probes and REST can use too.
+func withoutLocalResolver(target string) string {
+	if address := strings.TrimPrefix(target, "dns:///"); (source.Ref{Address: address}).IsLoopback() {
+		return address
+	}
+	return target
 }
 
 // chooseReplica returns the first address that can be reached. If none can, the request to the first explains why.
