@@ -65,9 +65,10 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 		at := v.Path.Field("virtual_hosts").Index(i)
 		r := r
 		r.isSpare = k.c.Deployment.SpareHosts().Has(rc.GetName(), host.GetName())
+		reached := sync.OnceValue(func() []bool { return route.Reached(host, k.runtime()) })
 		for j, entry := range host.GetRoutes() {
 			r.route = entry
-			r.isNeeded = func() bool { return !r.isSpare && isServed() && route.TakesRequests(host, j, r.runtime()) }
+			r.isNeeded = func() bool { return !r.isSpare && isServed() && reached()[j] }
 			r.placeholderResponse(at.Field("routes").Index(j))
 			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
 			k.routeSettings(rc, entry, at.Field("routes").Index(j))

@@ -10,23 +10,26 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
-// TakesRequests reports whether a route of a virtual host gets any. It does not if its runtime_fraction is 0, or if an earlier
-// route takes them all, as one does at the end of a rollout, when its fraction is 100%.
-func TakesRequests(host *routev3.VirtualHost, index int, runtime map[string]*structpb.Value) bool {
+// Reached reports, for each route of a virtual host, whether it gets any requests. It does not if its runtime_fraction is 0, or if
+// an earlier route takes them all, as one does at the end of a rollout, when its fraction is 100%.
+func Reached(host *routev3.VirtualHost, runtime map[string]*structpb.Value) []bool {
 	routes := host.GetRoutes()
-	if Fraction(routes[index], runtime) == 0 {
-		return false
+	sets := requestSets(routes)
+	for i, set := range sets {
+		set.partial = Fraction(routes[i], runtime) < 1
 	}
 
-	own := newRequestSet(routes[index])
-	return !slices.ContainsFunc(routes[:index], func(r *routev3.Route) bool {
-		if disjoint(r.GetMatch(), routes[index].GetMatch()) {
-			return false
-		}
-		earlier := newRequestSet(r)
-		earlier.partial = Fraction(r, runtime) < 1
-		return earlier.hides(own)
-	})
+	takers := newTakers(sets)
+	reached := make([]bool, len(routes))
+	for i, set := range sets {
+		reached[i] = Fraction(routes[i], runtime) > 0 && takers.first(set, i, (*requestSet).hides) == i
+	}
+	return reached
+}
+
+// isReached is Reached for one route of a proxy, with the runtime with which that starts.
+func isReached(d *deployment.Deployment, host *routev3.VirtualHost, index int) bool {
+	return d.ReachedRoutes(host, Reached)[index]
 }
 
 // SendsRequests reports whether one of the selections is certain to give requests to its subsets of an assignment.
@@ -37,7 +40,7 @@ func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
 	if slices.ContainsFunc(all.users, isTestProxy) {
 		return false
 	}
-	return s.host == nil || TakesRequests(s.host, s.index, all.runtime)
+	return s.host == nil || isReached(all.users[0], s.host, s.index)
 }
 
 // MayBeIdle reports whether the input has the routes of a cluster's proxies, and no request depends on the cluster. Mirrors and
@@ -52,7 +55,7 @@ func MayBeIdle(d *deployment.Deployment, cluster string) bool {
 	for _, user := range d.UsersOf(cluster) {
 		senders, runtime := user.Senders(cluster), user.Bootstrap.Runtime()
 		sends := func(s deployment.Sender) bool {
-			return weightOf(s, runtime) > 0 && (s.Route == nil || TakesRequests(s.Host, s.Index, runtime))
+			return weightOf(s, runtime) > 0 && (s.Route == nil || isReached(user, s.Host, s.Index))
 		}
 		mayHideRoute := len(senders) == 0 && user.HasUnknownRoutes()
 		if mayHideRoute || slices.ContainsFunc(senders, sends) || user.FilterNeeds(cluster) {

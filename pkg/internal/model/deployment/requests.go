@@ -2,9 +2,11 @@ package deployment
 
 import (
 	"slices"
+	"sync"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/anypb"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
@@ -29,6 +31,12 @@ func (d *Deployment) maySendRequests(cluster string) bool {
 		return true
 	}
 	return d.otherRequests().toAnyCluster || d.otherRequests().clusters[cluster]
+}
+
+// ReachedRoutes keeps what find says about the routes of a virtual host, because each of their clusters and subsets may ask.
+func (d *Deployment) ReachedRoutes(host *routev3.VirtualHost, find func(*routev3.VirtualHost, map[string]*structpb.Value) []bool) []bool {
+	once, _ := d.routing.reached.LoadOrStore(host, sync.OnceValue(func() []bool { return find(host, d.Bootstrap.Runtime()) }))
+	return once.(func() []bool)()
 }
 
 // FilterNeeds reports whether a filter refuses requests unless a cluster answers its calls.

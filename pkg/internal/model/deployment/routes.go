@@ -84,6 +84,8 @@ type routing struct {
 	findNeeded sync.Once
 	needed     map[string]bool
 
+	reached sync.Map // see ReachedRoutes
+
 	identify   sync.Once
 	controller *controlplane.Plane
 }
