@@ -31,7 +31,7 @@ type Baseline struct {
 
 	dir     string // absolute directory of the file
 	anyFile bool   // the names of files are no part of the identity
-	isExact bool   // the severity is a part of it
+	isExact bool   // an entry covers no finding of a higher severity
 }
 
 // Entry identifies one finding. It has no line and no message, so that it survives edits and new releases of edsctl.
@@ -189,6 +189,8 @@ func (b *Baseline) take(counts map[Entry]int, e Entry, f *diag.Finding) bool {
 // recorded what another client would do, and so must not hide the day on which the selected one fails.
 func (b *Baseline) severitiesFor(f *diag.Finding) []diag.Severity {
 	switch {
+	case b.isExact && f.Severity == diag.Warning: // a repair, such as moving the routes away, turns an outage into a warning
+		return []diag.Severity{diag.Warning, diag.Error}
 	case b.isExact:
 		return []diag.Severity{f.Severity}
 	case f.FailsRequests:

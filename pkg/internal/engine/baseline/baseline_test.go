@@ -104,4 +104,7 @@ func TestOnlyAComparisonCountsSeverity(t *testing.T) {
 	if introduced := baseline.Introduced(warnings, errs, nil, nil); len(introduced) != 1 {
 		t.Errorf("got the introduced findings %v, want the error", introduced)
 	}
+	if introduced := baseline.Introduced(errs, warnings, nil, nil); len(introduced) != 0 {
+		t.Errorf("got the introduced findings %v, want none for an error that has become a warning", introduced)
+	}
 }
