@@ -152,12 +152,22 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 		effect := fmt.Sprintf("its %d UNHEALTHY or DRAINING endpoints get traffic too", bad)
 		if w.failsOnPanic() {
 			effect = "its requests fail because of fail_traffic_on_panic"
-			problem.Envoy.Effect, problem.FailsRequests = new(diag.Drop), w.c.showsHosts(w.c.Resource)
+			problem.Envoy.Effect, problem.FailsRequests = new(diag.Drop), w.c.showsHosts(w.c.Resource) && w.panicMeetsRequests()
 		}
 		problem.Message = fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so %s",
 			p, percent, cfg.PanicThreshold, effect)
 		w.report(problem)
 	}
+}
+
+// panicMeetsRequests reports whether a panic of the whole cluster applies to its requests. A subset counts only its own hosts, so
+// it may be sound while any host is usable.
+func (w *walk) panicMeetsRequests() bool {
+	subsets := w.c.Policy(diag.Envoy).Find("subset")
+	if subsets == nil || subsets.Subset.Fallback == string(lbenvoy.AnyEndpoint) {
+		return true
+	}
+	return !slices.ContainsFunc(w.traffic.counts, func(c lbenvoy.Counts) bool { return c.Healthy+c.Degraded > 0 })
 }
 
 // failsOnPanic reports whether fail_traffic_on_panic is set for a policy that reads it.

@@ -16,9 +16,15 @@ func (w Warnings) Notes() (notes diag.Notes) {
 	var all diag.Notes
 	for _, file := range slices.Sorted(maps.Keys(w)) {
 		for _, f := range w[file] {
-			if f.Severity == diag.Warning { // the simulation reports an old error itself
-				all = append(all, diag.Notef(f.Rule, "the edit adds a warning: %s [%s]", f.Message, f.Rule).About(f.Resource))
+			if f.IsInvalid() { // the simulation reports an old error itself
+				continue
 			}
+
+			kind := "a warning"
+			if f.FailsRequests {
+				kind = "an outage"
+			}
+			all = append(all, diag.Notef(f.Rule, "the edit adds %s: %s [%s]", kind, f.Message, f.Rule).About(f.Resource))
 		}
 	}
 
@@ -26,7 +32,7 @@ func (w Warnings) Notes() (notes diag.Notes) {
 	for _, same := range grouping.By(grouping.Distinct(all), func(n diag.Note) string { return n.Code }) {
 		notes = append(notes, same[:min(len(same), perRule)]...)
 		if rule := same[0].Code; len(same) > perRule {
-			notes = append(notes, diag.Notef(rule, "the edit adds %d such warnings in all [%s]", len(same), rule))
+			notes = append(notes, diag.Notef(rule, "the edit adds %d such findings in all [%s]", len(same), rule))
 		}
 	}
 	return notes
