@@ -3,7 +3,6 @@ package eds
 import (
 	"fmt"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
@@ -179,10 +178,6 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 	res.Problems = append(res.Problems, p.problems...)
 	r.add(res)
 	res.Original = NewAssignment(p.version)
-	if m, ok := res.Original.(*endpointv3.ClusterLoadAssignment); ok && decode.PlainAssignment(b, m) {
-		res.Assignment, res.Name = m, m.GetClusterName()
-		return res
-	}
 	if err := proto.Unmarshal(b, res.Original); err != nil {
 		res.Absent = true
 		p := r.notUnpackable(decode.ErrorText(err))

@@ -135,9 +135,6 @@ func (d *Decoder) Decode(n document.Node, m proto.Message, more ...document.Node
 		}
 	}
 	// Everything on the wire was made for this descriptor; only a string that is not UTF-8 could be refused.
-	if a, ok := m.(*endpointv3.ClusterLoadAssignment); ok && PlainAssignment(d.out, a) {
-		return
-	}
 	unmarshal := proto.Unmarshal
 	if d.ShareMetadata {
 		unmarshal = unmarshalShared

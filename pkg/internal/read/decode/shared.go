@@ -19,20 +19,11 @@ func unmarshalShared(b []byte, m proto.Message) error {
 	}
 	const endpoints, lbEndpoints = 2, 2 // field numbers
 	shared := sharedMetadata{}
-	notPlain := false // once set, it saves the attempt on the other endpoints, which are likely to be similar
 	assignment.Reset()
 	return mergeExcept(b, assignment, endpoints, func(b []byte) error {
 		group := &endpointv3.LocalityLbEndpoints{}
 		assignment.Endpoints = append(assignment.Endpoints, group)
 		return mergeExcept(b, group, lbEndpoints, func(b []byte) error {
-			if !notPlain {
-				plain := newPlainEndpoint()
-				plain.read(plainReader{rest: b, failed: &notPlain}, shared)
-				if !notPlain {
-					group.LbEndpoints = append(group.LbEndpoints, &plain.LbEndpoint)
-					return nil
-				}
-			}
 			endpoint := &endpointv3.LbEndpoint{}
 			group.LbEndpoints = append(group.LbEndpoints, endpoint)
 			return shared.unmarshalEndpoint(b, endpoint)

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// The third endpoint is not plain, so the first two and the last two are read in different ways.
 func TestUnmarshalShared(t *testing.T) {
 	const address = `address {socket_address {address: "192.0.2.1" port_value: 80}}`
 	const text = `cluster_name: "web" policy {overprovisioning_factor {value: 100}} endpoints {priority: 1
