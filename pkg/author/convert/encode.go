@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
 
 // Formats lists the formats that are written, the default first.
@@ -20,7 +21,7 @@ func Formats() []eds.Format {
 type written interface {
 	json() (*literal.Value, error)
 	wire() ([]byte, error)
-	text(w *textWriter) error
+	text(w *textpb.Writer)
 }
 
 // message is a protobuf message of any API version.
@@ -32,7 +33,7 @@ func (m message) wire() ([]byte, error) {
 	return proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(m.Message)
 }
 
-func (m message) text(w *textWriter) error { return w.message(m.ProtoReflect()) }
+func (m message) text(w *textpb.Writer) { w.Message(m.ProtoReflect()) }
 
 // around is a message that holds others: the fields of base, and a field with the inner ones. All API versions give
 // these fields the same names and numbers, so the types of base are those of v3.
@@ -87,18 +88,13 @@ func (a around) wire() ([]byte, error) {
 	return out, nil
 }
 
-func (a around) text(w *textWriter) error {
+func (a around) text(w *textpb.Writer) {
 	if a.base != nil {
-		if err := w.message(a.base.ProtoReflect()); err != nil {
-			return err
-		}
+		w.Message(a.base.ProtoReflect())
 	}
 	for _, in := range a.inner {
-		if err := w.block(a.name, func() error { return in.text(w) }); err != nil {
-			return err
-		}
+		w.Block(a.name, func() { in.text(w) })
 	}
-	return nil
 }
 
 // typed is a message in an Any.
@@ -132,8 +128,8 @@ func (t typed) wire() ([]byte, error) {
 	return out, nil
 }
 
-func (t typed) text(w *textWriter) error {
-	return w.block("["+t.url+"]", func() error { return t.inner.text(w) })
+func (t typed) text(w *textpb.Writer) {
+	w.Block("["+t.url+"]", func() { t.inner.text(w) })
 }
 
 // encode writes messages in one output: documents of YAML, a JSON value (a list when there are several), JSON lines, or
@@ -188,11 +184,9 @@ func encodeProto(format eds.Format, m written) ([]byte, error) {
 	if format == eds.Binary {
 		return m.wire()
 	}
-	w := &textWriter{}
-	if err := m.text(w); err != nil {
-		return nil, err
-	}
-	return w.out, nil
+	w := &textpb.Writer{}
+	m.text(w)
+	return w.Bytes(), nil
 }
 
 // SeveralError tells that a format holds one message only.

@@ -1,2 +1,2 @@
-// Package textpb reads text protobuf and keeps the position of each field, which prototext does not.
+// Package textpb reads text protobuf with the position of each field, and writes it reproducibly. prototext does neither.
 package textpb
