@@ -44,5 +44,8 @@ func Quote(w string) string {
 	if w != "" && strings.IndexFunc(w, func(r rune) bool { return !plain(r) }) < 0 {
 		return w
 	}
+	if strings.Contains(w, "'") && !strings.ContainsAny(w, "\"$`\\!") {
+		return `"` + w + `"` // easier to read, as in a command that is itself an argument
+	}
 	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }

@@ -40,3 +40,14 @@ func FuzzSplit(f *testing.F) {
 		}
 	})
 }
+
+func TestQuote(t *testing.T) {
+	for word, want := range map[string]string{
+		"prod/a.yaml": "prod/a.yaml", "": "''", "my dir": "'my dir'",
+		"helm template 'my dir'": `"helm template 'my dir'"`, "it's $HOME": `'it'\''s $HOME'`,
+	} {
+		if got := Quote(word); got != want {
+			t.Errorf("Quote(%q) = %s, want %s", word, got, want)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -58,7 +59,7 @@ func (a *Advisor) Needs(name string, understood bool) (needs []Need) {
 	if chart == nil || len(a.topsOf(chart)) == 0 {
 		return nil
 	}
-	command := a.command(chart) + " -f " + quote(a.relative(path))
+	command := a.command(chart) + " -f " + cmdline.Quote(a.relative(path))
 	return []Need{{Kind: "values file", Path: a.relative(path), Commands: []string{command}, Dirs: []string{a.relative(chart.dir)}}}
 }
 
@@ -246,7 +247,7 @@ func (a *Advisor) knownKeys(chart *bundle, fields []k8s.Field) (n int) {
 }
 
 func (a *Advisor) command(b *bundle) string {
-	words := []string{"kustomize build", quote(a.relative(b.dir))}
+	words := []string{"kustomize build", cmdline.Quote(a.relative(b.dir))}
 	if b.isChart() {
 		words[0] = "helm template"
 	}
@@ -260,10 +261,3 @@ func (a *Advisor) command(b *bundle) string {
 }
 
 func (a *Advisor) relative(path string) string { return a.catalog.relative(path) }
-
-func quote(path string) string {
-	if strings.ContainsAny(path, " ()&;|<>") {
-		return `"` + path + `"`
-	}
-	return path
-}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
@@ -133,7 +134,7 @@ func changeIn(was, now *side.Index, name string) (at result.Uncompared, differs 
 }
 
 func (c *Comparer) reportUnrendered(u *unrendered) {
-	arguments := grouping.Map(u.Commands, func(command string) string { return "--render '" + command + "'" })
+	arguments := grouping.Map(u.Commands, func(command string) string { return "--render " + cmdline.Quote(command) })
 	how := phrase.List(arguments, phrase.Few)
 	if len(arguments) <= phrase.Few {
 		how = strings.Join(arguments, " ")
