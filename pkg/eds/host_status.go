@@ -29,11 +29,11 @@ const plainText Format = "text"
 
 // readHostText reads the text form of /clusters or istioctl's table. It returns false if the input is neither.
 func (r *reader) readHostText() bool {
-	if r.opts.Format != AutoFormat || r.opts.Shape != "" || !hoststatus.IsText(document.ToUTF8(r.src[:min(len(r.src), sniffLen)])) {
+	if r.opts.Format != AutoFormat || r.opts.Shape != "" || !hoststatus.IsText(r.src[:min(len(r.src), sniffLen)]) {
 		return false
 	}
 	r.file.Format = plainText
-	report, err := hoststatus.Parse(document.ToUTF8(r.src))
+	report, err := hoststatus.Parse(r.src)
 	if err != nil {
 		p := diag.Problem{Rule: "syntax", Message: err.Error()}
 		if syntax, ok := errors.AsType[*hoststatus.SyntaxError](err); ok {

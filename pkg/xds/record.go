@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -81,8 +82,8 @@ const recordingWait = 5 * time.Second
 
 // NewRecorder locks a recording for appending, and begins a run. The end of the context ends the wait for who reads a pipe.
 func NewRecorder(ctx context.Context, path string, h RecordHeader) (*Recorder, error) {
-	if holdsOther(path) {
-		return nil, fmt.Errorf("%s: the file exists and %w", path, ErrNoRecording)
+	if err := checkAppendable(path); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY|syscall.O_NONBLOCK, 0o600)
 	if errors.Is(err, syscall.ENXIO) {
@@ -127,20 +128,39 @@ func (r *Recorder) Begin(h RecordHeader) error {
 	return r.line(h)
 }
 
-// holdsOther tells whether there is a file that is neither empty nor a recording.
-func holdsOther(path string) bool {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-		return false
+// IsRecording reports whether path is a regular file with a recording. A pipe is not opened, because it can be read only once.
+func IsRecording(path string) bool { return hasHeader(plaintext.UTF8(headOf(path))) }
+
+// checkAppendable refuses a file that is neither empty nor a recording as edsctl writes it.
+func checkAppendable(path string) error {
+	switch head := headOf(path); {
+	case len(head) == 0, hasHeader(head):
+		return nil
+	case hasHeader(plaintext.UTF8(head)):
+		return fmt.Errorf("the file begins with a byte order mark, so it %w that can be continued", ErrNoRecording)
+	}
+	return fmt.Errorf("the file exists and %w", ErrNoRecording)
+}
+
+// hasHeader accepts any order of keys, because a tool such as jq may have sorted them.
+func hasHeader(text []byte) bool {
+	line, _, _ := bytes.Cut(text, []byte("\n"))
+	return bytes.HasPrefix(line, []byte("{")) && bytes.Contains(line, []byte(headerBegin[1:]))
+}
+
+// headOf returns the first bytes of a regular file. Whoever opens the file next reports any error.
+func headOf(path string) []byte {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return false // who opens it to write says why
+		return nil
 	}
-	defer f.Close()
-	head := make([]byte, len(headerBegin))
-	n, _ := io.ReadFull(f, head)
-	return string(head[:n]) != headerBegin
+	defer func() { _ = f.Close() }()
+
+	head, _ := io.ReadAll(io.LimitReader(f, 64<<10))
+	return head
 }
 
 // endsWithin tells whether the last line of a file was cut off.
@@ -228,32 +248,35 @@ func notBegun(line int) error {
 
 // isBegun tells whether a line may be the header of a run that was cut off.
 func isBegun(line []byte) bool {
-	return bytes.HasPrefix(line, []byte(headerBegin)) || strings.HasPrefix(headerBegin, string(bytes.TrimSpace(line)))
+	return hasHeader(line) || strings.HasPrefix(headerBegin, string(bytes.TrimSpace(line)))
 }
 
 // ReadRecording calls fn with every event of a recording, as Watch did when it was made: resources are decoded, and what
 // Envoy refuses of a response as a whole is in Refused. header is called at the begin of each run. A last line of a run
 // that was cut off is left out.
 func ReadRecording(in io.Reader, header func(RecordHeader) error, fn func(*Event) error) error {
-	r := bufio.NewReaderSize(in, 1<<20)
-	if first, err := r.Peek(1); err == nil && !bytes.Contains([]byte("{\n"), first) {
+	r := bufio.NewReaderSize(plaintext.NewReader(in), 1<<20)
+	if first, err := r.Peek(1); err == nil && !bytes.Contains([]byte("{\r\n"), first) {
 		return notBegun(1) // its line is not read: it may have no end
 	}
 	var run *replayed
 	var cut error // the line before was no JSON, which only the last of a run may be
 	for n := 1; ; n++ {
 		line, err := r.ReadBytes('\n')
-		atEnd := errors.Is(err, io.EOF)
-		if err != nil && !atEnd {
+		if err != nil && !errors.Is(err, io.EOF) {
 			return fmt.Errorf("read the recording: %w", err)
 		}
+		atEnd := err != nil && !json.Valid(line) // an editor may have removed the last newline
 		if atEnd && run == nil && !isBegun(line) {
 			return notBegun(n)
 		}
-		if atEnd {
-			return cut // of the last line itself nothing is said: complete lines end in a newline
+		if atEnd && bytes.Contains(line, []byte("}\r{")) {
+			return fmt.Errorf("line %d of the recording: lines must end with LF or CRLF, not with CR alone", n)
 		}
-		if len(line) <= 1 {
+		if atEnd {
+			return cut // the last line itself may have been cut off
+		}
+		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
 		var h RecordHeader
@@ -262,6 +285,9 @@ func ReadRecording(in io.Reader, header func(RecordHeader) error, fn func(*Event
 			if json.Unmarshal(line[at:], &h) != nil {
 				if run == nil && !isBegun(line) {
 					return notBegun(n)
+				}
+				if json.Valid(line) {
+					return fmt.Errorf("line %d of the recording: %w", n, err)
 				}
 				if cut == nil {
 					cut = fmt.Errorf("line %d of the recording is not a JSON object: %w", n, err)

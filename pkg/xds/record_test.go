@@ -111,6 +111,8 @@ func TestRecording(t *testing.T) {
 func TestReadRecordingErrors(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
+		`{"edsctl_recording":"1"}` + "\r{}\r":            "not with CR alone",
+		`{"edsctl_recording":"1","time":"today"}` + "\n": "line 1 of the recording: parsing time",
 		"{}\n":   "line 1: not an edsctl recording",
 		"a: b\n": "line 1: not an edsctl recording", "\x00\x01": "line 1: not an edsctl recording",
 		`{"edsctl_recording":"1"}` + "\nx\n" + `{"event":"note"}` + "\n":                "line 2 of the recording is not a JSON object",

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/rivo/uniseg"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 )
 
 // Width returns the number of columns that s takes. Colour sequences take none.
@@ -13,12 +15,10 @@ func Width(s string) int {
 		if s[i] >= ' ' && s[i] <= '~' {
 			continue
 		}
-		text, sequence, painted := strings.Cut(s, "\x1b[")
-		if !painted {
-			return uniseg.StringWidth(s)
+		if plain := escape.StripANSI(s); plain != s {
+			return Width(plain)
 		}
-		_, rest, _ := strings.Cut(sequence, "m")
-		return Width(text) + Width(rest)
+		return uniseg.StringWidth(s)
 	}
 	return len(s)
 }

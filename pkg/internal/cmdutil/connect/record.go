@@ -1,7 +1,6 @@
 package connect
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 
@@ -9,23 +8,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
-
-// recordingMark begins the first line of a recording.
-const recordingMark = `{"edsctl_recording":`
-
-func IsRecording(file string) bool {
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
-		return false // the next reader reports the error; a pipe can be read only once
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = f.Close() }()
-	head := make([]byte, len(recordingMark))
-	n, _ := f.Read(head)
-	return bytes.Equal(head[:n], []byte(recordingMark))
-}
 
 // ReadRecording returns the latest version of each assignment in a recording.
 func ReadRecording(file string) (*source.Snapshot, error) {

@@ -163,7 +163,7 @@ func (set *Set) readEach(sources []*source.Source, read func(say *connect.Remark
 	done := console.ReadingProgress(set.env, sources)
 	waiting := console.NewProgress(set.env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
-		if s := sources[i]; s.Kind != source.Path || s.Err != nil || connect.IsRecording(s.Name) {
+		if s := sources[i]; s.Kind != source.Path || s.Err != nil || xds.IsRecording(s.Name) {
 			in := &Live{Source: s}
 			in.ReadErr = read(&connect.Remarks{Cmd: set.cmd, Out: &in.notes, Progress: waiting}, i, in)
 			inputs[i] = in

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -20,7 +21,7 @@ const ruleEmptied = "file-empty"
 
 // isBlank reports whether a text has only white space, comments and the separators of documents.
 func isBlank(text []byte) bool {
-	for line := range bytes.Lines(bytes.TrimPrefix(text, []byte("\ufeff"))) {
+	for line := range bytes.Lines(plaintext.UTF8(text)) {
 		if line = bytes.TrimSpace(line); len(line) > 0 && line[0] != '#' && string(line) != "---" {
 			return false
 		}

@@ -11,6 +11,8 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 // Result is a cleaned input.
@@ -43,12 +45,14 @@ func Clean(data []byte, maxBytes int64) (Result, error) {
 		}
 		r = Result{text, []string{Compression}}
 	}
-	text := bytes.TrimPrefix(document.ToUTF8(r.Text), []byte("\ufeff"))
+	text := plaintext.UTF8(document.ToUTF8(r.Text)) // it may be YAML, for which Envoy accepts more encodings
 	if isBinary(text) {
 		return r, nil
 	}
 	r.update(text, Encoding)
-	r.update(withoutColours(r.Text), colours)
+	if bytes.IndexByte(r.Text, 0x1b) >= 0 { // saves two copies
+		r.update([]byte(escape.StripANSI(string(r.Text))), colours)
+	}
 	r.update(insideFences(r.Text), fences)
 	r.update(withoutProgress(r.Text), progress)
 	r.update(withoutLateMessages(r.Text), verbose)
@@ -83,18 +87,6 @@ func isBinary(data []byte) bool {
 	return bytes.ContainsFunc(data[:min(len(data), 512)], func(c rune) bool {
 		return c < ' ' && !bytes.ContainsRune([]byte("\a\t\n\r\x1b"), c)
 	})
-}
-
-// escapeSequence matches the sequences that set colours, move the cursor or set the window title.
-var escapeSequence = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b\n]*(\a|\x1b\\)|\(B)`)
-})
-
-func withoutColours(text []byte) []byte {
-	if bytes.IndexByte(text, 0x1b) < 0 {
-		return text
-	}
-	return escapeSequence().ReplaceAll(text, nil)
 }
 
 // insideFences keeps only the code blocks of a Markdown text. An indented fence is ignored, because it may be in a YAML string.

@@ -3,7 +3,7 @@ package capture
 import (
 	"bytes"
 
-	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 // Unpack only decompresses data and converts it to UTF-8, for a text of which every line matters, such as statistics. It returns nil for
@@ -12,7 +12,7 @@ func Unpack(data []byte, maxBytes int64) []byte {
 	if bytes.HasPrefix(data, []byte("\x1f\x8b\x08")) {
 		data, _ = gunzip(data, maxBytes)
 	}
-	data = bytes.TrimPrefix(document.ToUTF8(data), []byte("\ufeff"))
+	data = plaintext.UTF8(data)
 	data = bytes.ReplaceAll(data, []byte{0}, nil)
 	if isBinary(data) { // rotation by truncating leaves NUL bytes
 		return nil

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 )
 
 // entry is a message of a program's own log, which may continue on the following lines.
@@ -21,22 +23,19 @@ type entry struct {
 	match   []int
 }
 
-type linePatterns struct{ prefix, colour, field *regexp.Regexp }
+type linePatterns struct{ prefix, field *regexp.Regexp }
 
 var lines = sync.OnceValue(func() linePatterns {
 	return linePatterns{
 		// What docker compose, kubectl logs, journalctl and container runtimes put before each line.
 		prefix: regexp.MustCompile(`^(?:[\w.-]+ +\| |\[pod/\S+\] |\w{3} [ \d]\d [\d:]{8} \S+ \S+: )?(?:\d{4}-\S+\.\d{9}Z (?:std(?:out|err) F )?)?`),
-		colour: regexp.MustCompile(`\x1b\[[\d;]*m`),
 		field:  regexp.MustCompile(`^(?:[\s'}:]|[\w@]+(?:: | \{|:$))`),
 	}
 })
 
 // readLine reads one line, which was wrapped in depth JSON records.
 func (r *reader) readLine(at Place, line string, depth int) {
-	if strings.IndexByte(line, 0x1b) >= 0 {
-		line = lines().colour.ReplaceAllString(line, "")
-	}
+	line = escape.StripANSI(line)
 	line = strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\u00a0", " ") // as a web page or a chat keeps spaces
 	trimmed := strings.TrimSpace(line)
 	if trimmed == "" || trimmed[0] == '#' {

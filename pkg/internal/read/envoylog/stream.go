@@ -11,7 +11,7 @@ import (
 	"slices"
 	"sync"
 
-	"golang.org/x/text/encoding/unicode"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 const (
@@ -23,24 +23,13 @@ const (
 func unpack(src *bufio.Reader) (io.Reader, error) {
 	start, _ := src.Peek(3) // the next read returns the error
 	if !bytes.HasPrefix(start, []byte("\x1f\x8b\x08")) {
-		return fromUnicode(src), nil
+		return plaintext.NewReader(src), nil
 	}
 	text, err := gzip.NewReader(src)
 	if err != nil {
 		return nil, cutShort(err)
 	}
-	return fromUnicode(bufio.NewReader(text)), nil
-}
-
-func fromUnicode(src *bufio.Reader) io.Reader {
-	start, _ := src.Peek(3)
-	switch {
-	case bytes.HasPrefix(start, []byte("\xff\xfe")), bytes.HasPrefix(start, []byte("\xfe\xff")):
-		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(src)
-	case bytes.HasPrefix(start, []byte("\ufeff")):
-		_, _ = src.Discard(len(start))
-	}
-	return src
+	return plaintext.NewReader(text), nil
 }
 
 type documentPatterns struct{ export, indented *regexp.Regexp }

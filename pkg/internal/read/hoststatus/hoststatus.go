@@ -12,6 +12,8 @@ import (
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 // Report is the parsed content of one input.
@@ -30,9 +32,9 @@ type SyntaxError struct {
 
 func (e *SyntaxError) Error() string { return fmt.Sprintf("line %d: %v", e.Line, e.Err) }
 
-// Parse reads any of the supported forms from UTF-8 text. Unknown fields are ignored, since Envoy may be newer than edsctl.
+// Parse reads any of the supported forms. Unknown fields are ignored, since Envoy may be newer than edsctl.
 func Parse(src []byte) (*Report, error) {
-	src = bytes.TrimPrefix(src, []byte("\ufeff"))
+	src = plaintext.UTF8(src)
 	switch trimmed := bytes.TrimSpace(src); {
 	case bytes.HasPrefix(trimmed, []byte("{")):
 		return parseJSON(src)
@@ -53,7 +55,7 @@ var textStart = sync.OnceValue(func() *regexp.Regexp {
 
 // IsText reports whether src starts like the text form of /clusters or like istioctl's table.
 func IsText(src []byte) bool {
-	line := firstLine(bytes.TrimPrefix(src, []byte("\ufeff")))
+	line := firstLine(plaintext.UTF8(src))
 	return textStart().MatchString(line) || tableStart().MatchString(line)
 }
 

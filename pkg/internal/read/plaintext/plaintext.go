@@ -4,7 +4,9 @@ package plaintext
 
 import (
 	"fmt"
+	"io"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -12,14 +14,24 @@ import (
 
 var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
-// Decode returns data with LF line endings and without a byte order mark. UTF-16 is converted to UTF-8 if it has a byte
-// order mark. Other bytes are kept, even if they are not valid UTF-8.
-func Decode(data []byte) (string, error) {
-	decoded, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
-	if err != nil {
-		return "", err
+// NewReader returns the text of r without a byte order mark. UTF-16 is converted to UTF-8 if it has such a mark. Other bytes
+// are kept, even if they are not valid UTF-8.
+func NewReader(r io.Reader) io.Reader { return transform.NewReader(r, decoder()) }
+
+// UTF8 is NewReader for data in memory. The result may be data itself.
+func UTF8(data []byte) []byte {
+	if len(data) == 0 || data[0] < utf8.RuneSelf {
+		return data // saves the copy
 	}
-	text := lineEndings.Replace(string(decoded))
+	text, _, _ := transform.Bytes(decoder(), data) // damaged UTF-16 becomes U+FFFD, not an error
+	return text
+}
+
+func decoder() transform.Transformer { return unicode.BOMOverride(transform.Nop) }
+
+// Decode is UTF8 with LF line endings. It refuses binary data.
+func Decode(data []byte) (string, error) {
+	text := lineEndings.Replace(string(UTF8(data)))
 	if before, _, found := strings.Cut(text, "\x00"); found {
 		return "", fmt.Errorf("line %d: found a NUL byte: the file is binary, or UTF-16 without a byte order mark; save it as UTF-8 text", 1+strings.Count(before, "\n"))
 	}

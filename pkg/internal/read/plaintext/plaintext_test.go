@@ -1,9 +1,11 @@
 package plaintext
 
 import (
+	"io"
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 )
 
 var spellings = map[string]string{
@@ -40,4 +42,18 @@ func FuzzLines(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestReaderAgreesWithUTF8(t *testing.T) {
+	for data, want := range map[string]string{
+		"": "", "a": "a", "\ufeff": "", "\ufeffé\r\n": "é\r\n", "\xe9a": "\xe9a",
+		"\xff\xfe\xe9\x00": "é", "\xfe\xff\x00\xe9": "é", "\xff\xfea\x00b": "a\ufffd",
+	} {
+		if got := string(UTF8([]byte(data))); got != want {
+			t.Errorf("UTF8(%q) = %q, want %q", data, got, want)
+		}
+		if got, err := io.ReadAll(NewReader(iotest.OneByteReader(strings.NewReader(data)))); err != nil || string(got) != want {
+			t.Errorf("reading %q gives %q, %v; want %q", data, got, err, want)
+		}
+	}
 }
