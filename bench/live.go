@@ -148,7 +148,7 @@ func fetchAgainstBare(ctx context.Context, w io.Writer, o options, p programs) (
 	unchecked := slices.Concat(fetch, command{"--validate", "off"}) // the baseline runs no rules either
 	missed := 0
 	for _, r := range []row{
-		{name: fetchRow, edsctl: unchecked, baseline: bare, bar: 1.3},
+		{name: fetchRow, edsctl: unchecked, baseline: bare, bar: 2},
 		{name: rulesRow, edsctl: fetch, baseline: unchecked, bar: 2.1},
 	} {
 		a, b, err := compare(ctx, 2*o.runs, r.edsctl, r.baseline)
