@@ -44,7 +44,7 @@ func (d Dial) OpenAdmin() (get func(ctx context.Context, page string) ([]byte, e
 
 func (d *Dial) get(ctx context.Context, client *http.Client, base, page string) ([]byte, error) {
 	var at progress
-	req, err := http.NewRequestWithContext(at.traced(withDialDeadline(ctx)), http.MethodGet, base+page, nil)
+	req, err := http.NewRequestWithContext(at.traced(withDialDeadline(ctx), d.contact()), http.MethodGet, base+page, nil)
 	if err != nil {
 		return nil, err
 	}

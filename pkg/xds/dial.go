@@ -22,6 +22,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // Header is one header of every stream or poll. Its value may be a secret and is never printed.
@@ -63,8 +64,21 @@ type Dial struct {
 	// ReadFile reads the files above; nil: os.ReadFile. Its errors do not name the file.
 	ReadFile func(ctx context.Context, name string) ([]byte, error)
 
+	// Contact, if set, records how far the requests have come.
+	Contact *connfail.Contact
+	// OnPoll, if set, is told how long each REST poll took. It may be called concurrently.
+	OnPoll func(subs.Poll)
+
 	secrets  *secrets  // what is hidden in the server's texts
 	progress *progress // of the newest connection
+}
+
+// contact returns Contact, or a record that nobody reads.
+func (d *Dial) contact() *connfail.Contact {
+	if d.Contact == nil {
+		return &connfail.Contact{}
+	}
+	return d.Contact
 }
 
 // read reads a file; what is the noun in the error.
@@ -222,7 +236,7 @@ func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
 		grpc.WithTransportCredentials(tracedCredentials{creds, d.progress, serverName}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(int(d.maxMsgSize())), grpc.MaxCallSendMsgSize(64<<20)),
 		grpc.WithUserAgent(d.UserAgent),
-		grpc.WithStatsHandler(contactRecorder{}),
+		grpc.WithStatsHandler(contactRecorder{d.contact()}),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: timeout, Backoff: retries}),
 		grpc.WithInitialWindowSize(1 << 20), grpc.WithInitialConnWindowSize(1 << 20),

@@ -13,7 +13,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -194,7 +193,7 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 	case r.mayLookUpOverADS(in):
 		r.endLink(in.link)
 		r.looksUpOverADS = true
-		if r.mayAddNames(ctx) {
+		if r.mayAddNames() {
 			r.silence = time.After(lookUpAfter)
 		}
 		return nil
@@ -209,7 +208,7 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 		return nil // the server sends assignments on its CDS stream too
 	case in.resp.typeURL == r.session.edsURL && !r.waited:
 		if len(r.deferred) == 0 {
-			r.beginClusterWait(ctx)
+			r.beginClusterWait()
 		}
 		if r.deferred = append(r.deferred, in); len(r.deferred) < maxDeferred {
 			return nil
@@ -223,13 +222,13 @@ func (r *runner) awaitClusters(ctx context.Context, in incoming) error {
 }
 
 // beginClusterWait is called for the first assignment. That shows the server to be up, so the stream for clusters ends its backoff.
-func (r *runner) beginClusterWait(ctx context.Context) {
+func (r *runner) beginClusterWait() {
 	now := r.o.Now()
 	r.releaseAt = now.Add(r.o.ClusterWait)
 	for method := range r.retry {
 		r.retry[method] = now
 	}
-	connfail.ContactOf(ctx).AwaitsClusters.Store(true)
+	r.o.Dial.contact().AwaitsClusters.Store(true)
 }
 
 // mayLookUpOverADS reports whether the server has turned out to lack the CDS service, and ADS is left to try.
@@ -291,7 +290,7 @@ func (r *runner) dropLookup(ctx context.Context, l *link) error {
 	r.endLink(l)
 	r.dropped = r.session.lookup
 	r.session.lookup, r.session.cds = nil, nil
-	connfail.ContactOf(ctx).RefusesClusters.Store(true)
+	r.o.Dial.contact().RefusesClusters.Store(true)
 	return r.release(ctx)
 }
 
@@ -307,7 +306,7 @@ func (r *runner) restoreLookup() {
 func (r *runner) release(ctx context.Context) error {
 	deferred := r.deferred
 	r.deferred = nil
-	defer connfail.ContactOf(ctx).AwaitsClusters.Store(false)
+	defer r.o.Dial.contact().AwaitsClusters.Store(false)
 
 	for _, in := range deferred {
 		r.waited = true

@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"context"
 	"math/rand/v2"
 	"sync/atomic"
 	"time"
@@ -98,8 +99,12 @@ type Options struct {
 	Now  func() time.Time
 	Rand *rand.Rand
 
-	// Subscriptions is set by edsctl's own commands, and says what to ask for if no names are given. It must not change
-	// during the call. Other programs leave it nil, and get the assignments of all clusters.
+	// IsWithheld, if set, is called while a request for named assignments is unanswered. It blocks until it can report whether
+	// the server has them and waits for a request for more. An answer cancels ctx.
+	IsWithheld func(ctx context.Context, overADS bool) bool
+
+	// Subscriptions says what to ask for if no names are given; nil: the assignments of all clusters. It must not change
+	// during the call.
 	Subscriptions *subs.List
 
 	replaced *subs.List    // the Subscriptions that names have replaced, or nil

@@ -15,7 +15,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -262,7 +261,7 @@ func (p *poller) exchange(ctx context.Context, path string, state *pollState, na
 	}
 	timeout := p.o.RequestTimeout
 	isLookup := state == &p.cds && p.lookup.pending()
-	contact := connfail.ContactOf(ctx)
+	contact := p.o.Dial.contact()
 	if isLookup {
 		timeout = p.o.ClusterWait
 		contact.AwaitsClusters.Store(true)

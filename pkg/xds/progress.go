@@ -81,7 +81,7 @@ func (c tracedCredentials) Clone() credentials.TransportCredentials {
 }
 
 // traced is a context for one request of net/http, which tells how far it has come.
-func (p *progress) traced(ctx context.Context) context.Context {
+func (p *progress) traced(ctx context.Context, contact *connfail.Contact) context.Context {
 	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GetConn: func(string) { p.reach(dialing) },
 		ConnectDone: func(_, _ string, err error) {
@@ -91,20 +91,20 @@ func (p *progress) traced(ctx context.Context) context.Context {
 		},
 		GotConn: func(httptrace.GotConnInfo) {
 			p.reach(ready)
-			connfail.ContactOf(ctx).HasSent.Store(true)
+			contact.HasSent.Store(true)
 		},
 	})
 }
 
-// contactRecorder is the stats.Handler that records gRPC calls in their context's Contact.
-type contactRecorder struct{}
+// contactRecorder is the stats.Handler that records gRPC calls in a Contact.
+type contactRecorder struct{ contact *connfail.Contact }
 
-func (contactRecorder) HandleRPC(ctx context.Context, event stats.RPCStats) {
+func (r contactRecorder) HandleRPC(_ context.Context, event stats.RPCStats) {
 	switch event.(type) {
 	case *stats.OutHeader:
-		connfail.ContactOf(ctx).HasSent.Store(true)
+		r.contact.HasSent.Store(true)
 	case *stats.InHeader, *stats.InTrailer:
-		connfail.ContactOf(ctx).HasHeaders.Store(true)
+		r.contact.HasHeaders.Store(true)
 	}
 }
 

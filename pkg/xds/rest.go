@@ -126,7 +126,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 		return nil, err
 	}
 	var at progress
-	hr, err := http.NewRequestWithContext(at.traced(withDialDeadline(ctx)), http.MethodPost, url, bytes.NewReader(asked))
+	hr, err := http.NewRequestWithContext(at.traced(withDialDeadline(ctx), d.contact()), http.MethodPost, url, bytes.NewReader(asked))
 	if err != nil {
 		return nil, fmt.Errorf("request %q: %w", url, err)
 	}
@@ -139,7 +139,9 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	hr.URL.RawQuery = d.query()
 	start := time.Now()
 	trace := func() {
-		subs.TracePoll(ctx, subs.Poll{TypeURL: req.GetTypeUrl(), Names: req.GetResourceNames(), Took: time.Since(start)})
+		if d.OnPoll != nil {
+			d.OnPoll(subs.Poll{TypeURL: req.GetTypeUrl(), Names: req.GetResourceNames(), Took: time.Since(start)})
+		}
 	}
 	resp, err := client.Do(hr)
 	if err != nil {

@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -101,7 +100,7 @@ func (r *runner) run(ctx context.Context) (err error) {
 		}
 		r.inquiries.Wait()
 		r.disconnect()
-		connfail.ContactOf(ctx).AwaitsClusters.Store(false)
+		r.o.Dial.contact().AwaitsClusters.Store(false)
 	}()
 	for ctx.Err() == nil {
 		if err := r.reopen(ctx); err != nil {
@@ -328,7 +327,7 @@ func (r *runner) send(ctx context.Context, out outgoing) error {
 func (r *runner) tick(ctx context.Context) error {
 	now := r.o.Now()
 	if len(r.deferred) > 0 && !now.Before(r.releaseAt) {
-		connfail.ContactOf(ctx).IgnoresClusters.Store(true)
+		r.o.Dial.contact().IgnoresClusters.Store(true)
 		if err := r.release(ctx); err != nil {
 			return err
 		}

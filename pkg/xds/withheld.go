@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -18,15 +17,15 @@ type inquiry struct {
 }
 
 // mayAddNames reports whether the caller allows more assignments to be requested than it has named.
-// Only state-of-the-world streams need that, and a program that calls this package directly never allows it.
-func (r *runner) mayAddNames(ctx context.Context) bool {
-	return r.session.proxy != nil && !r.session.delta && connfail.ContactOf(ctx).IsWithheld != nil
+// Only state-of-the-world streams need that.
+func (r *runner) mayAddNames() bool {
+	return r.session.proxy != nil && !r.session.delta && r.o.IsWithheld != nil
 }
 
 // suspectLink returns the stream for assignments if it is unanswered and Envoy would request more on it, or else nil.
-func (r *runner) suspectLink(ctx context.Context) *link {
+func (r *runner) suspectLink() *link {
 	s := r.session
-	if r.heard || len(r.deferred) > 0 || s.addsNames || !r.mayAddNames(ctx) {
+	if r.heard || len(r.deferred) > 0 || s.addsNames || !r.mayAddNames() {
 		return nil
 	}
 	if given, others := s.sharedNames(); len(given) < len(s.fixed) || len(others) == 0 {
@@ -37,7 +36,7 @@ func (r *runner) suspectLink(ctx context.Context) *link {
 
 // inquire starts an inquiry when a stream becomes suspect, and cancels it when that is over.
 func (r *runner) inquire(ctx context.Context) {
-	suspect := r.suspectLink(ctx)
+	suspect := r.suspectLink()
 	if suspect == r.inquiry.link {
 		return
 	}
@@ -53,7 +52,7 @@ func (r *runner) inquire(ctx context.Context) {
 	confirmed, overADS := make(chan struct{}), r.ads
 	r.inquiry = inquiry{link: suspect, cancel: cancel, confirmed: confirmed}
 	r.inquiries.Go(func() {
-		if connfail.ContactOf(ctx).IsWithheld(ctx, overADS) {
+		if r.o.IsWithheld(ctx, overADS) {
 			close(confirmed)
 		}
 	})

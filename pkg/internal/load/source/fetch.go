@@ -25,7 +25,7 @@ import (
 // requests of that attempt.
 func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 	call := &fetchCall{server: s, output: &fetchOutput{server: s}}
-	ctx, call.polls = s.checkPolls(ctx, call.output.warnOfSlowPoll)
+	call.polls = s.checkPolls(call.output.warnOfSlowPoll)
 	return s.search(ctx, onEvent, call.ask)
 }
 
@@ -65,7 +65,7 @@ func (c *fetchCall) attempt(ctx context.Context, onEvent handler) (*Fetched, err
 		server: s, list: s.Proxy.Subscriptions, onEvent: onEvent, output: c.output, polls: c.polls,
 		set: &served.Set{}, requests: newRequests(), listing: shareListing(s.requestListing),
 	}
-	s.contact.IsWithheld = s.withholdingCheck(f.listing.get)
+	s.IsWithheld = s.withholdingCheck(f.listing.get)
 
 	err := f.fetch(ctx)
 	return &f.Fetched, err

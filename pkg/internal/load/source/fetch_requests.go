@@ -165,7 +165,7 @@ func (f *fetch) run(ctx context.Context, ask func(context.Context, handler) (*xd
 // them, it calls stop once that list shows that they will not come.
 func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc) {
 	r := f.requests
-	names := r.awaitStall(ctx, listAssignmentsAfter)
+	names := f.awaitStall(ctx, listAssignmentsAfter)
 	if names == nil {
 		return
 	}
@@ -180,7 +180,7 @@ func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 	f.listAssignments(ctx, names[0], lastChance)
 	close(listed)
-	if f.server.IsRunning && !slices.ContainsFunc(r.awaitStall(ctx, lastChance), r.mayCome) {
+	if f.server.IsRunning && !slices.ContainsFunc(f.awaitStall(ctx, lastChance), r.mayCome) {
 		stop(context.DeadlineExceeded)
 	}
 }

@@ -20,8 +20,8 @@ type asker func(context.Context, xds.Options, handler) (*xds.Tracker, error)
 
 // Watch is xds.Watch for the client's subscriptions.
 func (s *Server) Watch(ctx context.Context, onEvent handler) error {
-	ctx, polls := s.checkPolls(ctx, s.OnSlowPoll)
-	s.contact.IsWithheld = s.withholdingCheck(s.requestListing)
+	polls := s.checkPolls(s.OnSlowPoll)
+	s.IsWithheld = s.withholdingCheck(s.requestListing)
 	watch := func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
 		return nil, xds.Watch(ctx, s.withWaits(ctx, o, s.Names), s.Names, func(ev *xds.Event) error {
 			if err := cmp.Or(s.checkNodeIsFree(ev), s.checkAgentStream(ev)); err != nil {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -22,11 +21,11 @@ func (s *Server) restProbe() xds.Options {
 	return o
 }
 
-// isHeldBeforeREST reports whether the streams under ctx wait in a proxy that stands before a REST server. nginx passes a
+// isHeldBeforeREST reports whether the server's streams wait in a proxy that stands before a REST server. nginx passes a
 // request on only when it has ended, which a stream never does. An idle gRPC server sends no headers either, so only a
 // discovery response to the probe counts.
 func isHeldBeforeREST(ctx context.Context, probe xds.Options) bool {
-	contact := connfail.ContactOf(ctx)
+	contact := probe.Dial.Contact
 	for hasSent := false; !hasSent; hasSent = contact.HasSent.Load() {
 		if !sleep(ctx, heldAfter-slowGreetingWait) || contact.HasHeaders.Load() {
 			return false

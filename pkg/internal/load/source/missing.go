@@ -16,7 +16,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -97,14 +96,14 @@ func (r *requests) names() []string {
 
 // awaitStall returns the pending names once nothing has happened for some time, or nil when ctx ends. Assignments that wait
 // for their clusters have not stalled.
-func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string {
+func (f *fetch) awaitStall(ctx context.Context, quiet time.Duration) []string {
 	const steps = 4
 	for last, idle := 0, 0; sleep(ctx, quiet/steps); {
-		names, progress := r.pending()
+		names, progress := f.requests.pending()
 		if idle++; progress != last {
 			last, idle = progress, 1
 		}
-		if idle >= steps && len(names) > 0 && !connfail.ContactOf(ctx).AwaitsClusters.Load() {
+		if idle >= steps && len(names) > 0 && !f.server.AwaitsClusters() {
 			return names
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -40,7 +39,7 @@ type attempt struct {
 // search calls ask for each protocol that the server's refusals leave possible, and leaves the server at the protocol of the
 // result. With Reconnect it starts over if none works.
 func (s *Server) search(ctx context.Context, onEvent handler, ask func(context.Context, handler) (*Fetched, error)) (*Fetched, error) {
-	ctx = connfail.WithContact(ctx, &s.contact)
+	s.Dial.Contact = &s.contact
 	q := &search{server: s, protocols: s.protocols(), oneStream: s.Proxy.Subscriptions.OneStream, ask: ask, onEvent: onEvent}
 	for pause := firstSearchPause; ; pause = min(2*pause, maxSearchPause) {
 		result := q.tryEach(ctx)

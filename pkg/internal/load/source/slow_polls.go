@@ -2,7 +2,6 @@ package source
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -29,17 +28,18 @@ type pollKey struct {
 	name string
 }
 
-// checkPolls returns a context under which polls are checked, if a bootstrap says how long the proxy waits.
-func (s *Server) checkPolls(ctx context.Context, warn func(text string)) (context.Context, *slowPolls) {
+// checkPolls has the polls checked from now on, if a bootstrap says how long the proxy waits.
+func (s *Server) checkPolls(warn func(text string)) *slowPolls {
 	l := s.Proxy.Subscriptions.Clone()
 	p := &slowPolls{list: l, warn: warn, timeouts: map[pollKey]time.Duration{}, warned: map[served.Type]bool{}}
 	if s.Proxy.config == nil || s.OnSlowPoll == nil {
-		return ctx, p
+		return p
 	}
 	p.expect(served.Clusters, l.Clusters)
 	p.expect(served.Assignments, l.Assignments...)
 	p.expect(served.Listeners, l.Listeners)
-	return subscription.WithPollTrace(ctx, p.check), p
+	s.Dial.OnPoll = p.check
+	return p
 }
 
 func (p *slowPolls) expect(t served.Type, entries ...subscription.Entry) {

@@ -75,7 +75,7 @@ func (s *Server) asksAsNewEnvoy() bool {
 	return isOnlyForEnvoy && !s.IsRunning
 }
 
-// withholdingCheck returns the value for connfail.Contact.IsWithheld.
+// withholdingCheck returns the value for xds.Options.IsWithheld.
 func (s *Server) withholdingCheck(list lister) func(context.Context, bool) bool {
 	if !s.namesAreSelection() {
 		return nil

@@ -1,7 +1,6 @@
 package subscription
 
 import (
-	"context"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -24,19 +23,4 @@ type Poll struct {
 	TypeURL string
 	Names   []string
 	Took    time.Duration // until the whole response had arrived
-}
-
-type pollTraceKey struct{}
-
-// WithPollTrace returns a context under which the REST client reports each poll, in the manner of net/http/httptrace.
-// report may be called concurrently.
-func WithPollTrace(ctx context.Context, report func(Poll)) context.Context {
-	return context.WithValue(ctx, pollTraceKey{}, report)
-}
-
-// TracePoll reports a poll to the context's trace, if it has one.
-func TracePoll(ctx context.Context, p Poll) {
-	if report, ok := ctx.Value(pollTraceKey{}).(func(Poll)); ok {
-		report(p)
-	}
 }
