@@ -117,7 +117,7 @@ func hidden(r *lint.Rule, o options) string {
 		return fmt.Sprintf("gone since 1.%d", since)
 	}
 	for _, client := range diag.Clients {
-		if !slices.Equal(r.Stages[client], []string{"-"}) {
+		if !slices.Equal(r.Stages[client], []diag.Stage{"-"}) {
 			return ""
 		}
 	}

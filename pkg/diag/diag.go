@@ -109,18 +109,27 @@ type Verdict struct {
 	Message string
 }
 
+// Stage is a place in a client's order of checks, such as "07-pgv". The stages of one client sort in that order.
+type Stage string
+
+// Says returns the override for a problem that a client finds in this stage. The message is the client's own, and may be empty.
+func (s Stage) Says(message string) Override { return Override{Stage: s, Message: message} }
+
+// With returns the override for a problem that has an effect in this stage.
+func (s Stage) With(effect Effect) Override { return Override{Stage: s, Effect: &effect} }
+
 // Outcome is what one client does with what a problem or a finding is about.
 type Outcome struct {
 	Effect  Effect
 	Message string // the text that a user will find in the client's log; may be empty
-	Stage   string // where in the client's own order it decides ("07-pgv"); "-" or "": never
+	Stage   Stage  // where in the client's own order it decides; "-" or "": never
 }
 
 // Override changes the outcome that the registry gives to a problem for one client. Zero fields keep the registry's.
 type Override struct {
 	Effect  *Effect
 	Message string
-	Stage   string // one of the alternatives of a stage "a|b"
+	Stage   Stage // one of the alternatives of a stage "a|b"
 }
 
 // Problem is what a producer (decoder, PGV row, check) reports; the registry adds effects, severity and stage.

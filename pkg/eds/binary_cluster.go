@@ -54,7 +54,7 @@ func staged(problems []diag.Problem, p placement) []diag.Problem {
 func unknownFirst(problems []diag.Problem) []diag.Problem {
 	for i := range problems {
 		if decode.RefusesBootstrap(problems[i]) {
-			problems[i].Envoy.Stage = string(stage.UnknownName)
+			problems[i].Envoy.Stage = stage.UnknownName
 		}
 	}
 	return problems

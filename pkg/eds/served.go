@@ -60,7 +60,7 @@ func (r *reader) servedClusters(clusters []*anypb.Any) {
 		if c, inline := r.wireCluster(a.GetValue(), p); c != nil {
 			if p.version == V3 { // who asks for an older API is not speaking for today's Envoy
 				for _, packed := range r.packedProblems(c.Message) {
-					packed.Envoy.Stage = string(stage.ClusterType) // an extension is unpacked only when its cluster is built
+					packed.Envoy.Stage = stage.ClusterType // an extension is unpacked only when its cluster is built
 					c.Problems = append(c.Problems, packed)
 				}
 			}

@@ -72,7 +72,7 @@ func (r *reader) syntax(err error, format Format) {
 }
 
 // syntaxStage returns the stage in which Envoy finds a syntax error of a rule.
-func syntaxStage(rule string, format Format) stage.Stage {
+func syntaxStage(rule string, format Format) diag.Stage {
 	switch {
 	case rule == "json-bom":
 		return stage.OfRule

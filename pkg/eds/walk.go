@@ -135,7 +135,7 @@ func (r *reader) tail(p diag.Problem) {
 		r.broken(p)
 		return
 	}
-	p.Envoy.Stage = string(stage.Never) // it does not touch those that were read
+	p.Envoy.Stage = stage.Never // it does not touch those that were read
 	for _, res := range r.file.Resources {
 		res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
 	}

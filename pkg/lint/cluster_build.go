@@ -23,42 +23,42 @@ var clusterBuildRules = []string{
 // The places in the order of Envoy. The registry has the first for all of these rules; they are finer here because the
 // load balancer is built after the hosts, and the subscription after the drop_overloads.
 const (
-	stageTwice     stage.Stage = "10-0-twice"       // cds_api_helper.cc, onConfigUpdate, before a cluster is made
-	stageHostname  stage.Stage = "10-a-hostname"    // cluster_factory_impl.cc, ClusterFactoryImplBase::create
-	stageResolvers stage.Stage = "10-a-resolvers"   // the same, selectDnsResolver
-	stageConfig    stage.Stage = "10-a-z-config"    // cluster_factory_impl.h, ConfigurableClusterFactoryBase::createClusterImpl
-	stageSocket    stage.Stage = "10-b-a-socket"    // upstream_impl.cc, ClusterInfoImpl and what is read for it, in this order
-	stageProtocols stage.Stage = "10-b-b-protocols" // the same
-	stageHTTP      stage.Stage = "10-b-c-http"      // the same
-	stageBreakers  stage.Stage = "10-b-d-breakers"  // the same
-	stageBind      stage.Stage = "10-b-e-bind"      // the same
-	stageRefresh   stage.Stage = "10-b-f-refresh"   // upstream_impl.h, prepareDnsRefreshStrategy, in the constructors of DNS clusters
-	stageThrown    stage.Stage = "10-c-thrown"      // ClusterInfoImpl, exceptions; they matter for the DNS types only
-	stageRequests  stage.Stage = "10-ca-requests"   // ClusterInfoImpl
-	stageType      stage.Stage = stage.ClusterType  // cluster_factory_impl.cc, the type's factory, then upstream_impl.cc, ClusterInfoImpl
-	stageFilters   stage.Stage = "10-d-filters"     // the same, the filters of the network
-	stageSource    stage.Stage = "11-source"        // after 11-policy: the subscription of an EDS cluster (eds.cc, the constructor)
-	stageChecks    stage.Stage = "12-x-checks"      // after 12-host: ClusterFactoryImplBase::create, when the cluster is made
-	stageOutlier   stage.Stage = "12-y-outlier"     // the same
-	stageDuplicate stage.Stage = "13-duplicate"     // after 13-cluster: cluster_manager_impl.cc, loadCluster
-	stageProvided  stage.Stage = "13-f-provided"    // cluster_manager_impl.cc, loadCluster, before the load balancers
-	stageGap       stage.Stage = "13-g-gap"         // the same, the host sets of a load balancer
-	stageBalancer  stage.Stage = "13-load-balancer" // the same, thread-aware load balancers
-	stageLocal     stage.Stage = "13-local-cluster" // the same, init, when all clusters are there
-	stageWorker    stage.Stage = "13-worker"        // the same, when a cluster is ready and the workers make their load balancers
-	stageApply     stage.Stage = "14-apply"
+	stageTwice     diag.Stage = "10-0-twice"       // cds_api_helper.cc, onConfigUpdate, before a cluster is made
+	stageHostname  diag.Stage = "10-a-hostname"    // cluster_factory_impl.cc, ClusterFactoryImplBase::create
+	stageResolvers diag.Stage = "10-a-resolvers"   // the same, selectDnsResolver
+	stageConfig    diag.Stage = "10-a-z-config"    // cluster_factory_impl.h, ConfigurableClusterFactoryBase::createClusterImpl
+	stageSocket    diag.Stage = "10-b-a-socket"    // upstream_impl.cc, ClusterInfoImpl and what is read for it, in this order
+	stageProtocols diag.Stage = "10-b-b-protocols" // the same
+	stageHTTP      diag.Stage = "10-b-c-http"      // the same
+	stageBreakers  diag.Stage = "10-b-d-breakers"  // the same
+	stageBind      diag.Stage = "10-b-e-bind"      // the same
+	stageRefresh   diag.Stage = "10-b-f-refresh"   // upstream_impl.h, prepareDnsRefreshStrategy, in the constructors of DNS clusters
+	stageThrown    diag.Stage = "10-c-thrown"      // ClusterInfoImpl, exceptions; they matter for the DNS types only
+	stageRequests  diag.Stage = "10-ca-requests"   // ClusterInfoImpl
+	stageType      diag.Stage = stage.ClusterType  // cluster_factory_impl.cc, the type's factory, then upstream_impl.cc, ClusterInfoImpl
+	stageFilters   diag.Stage = "10-d-filters"     // the same, the filters of the network
+	stageSource    diag.Stage = "11-source"        // after 11-policy: the subscription of an EDS cluster (eds.cc, the constructor)
+	stageChecks    diag.Stage = "12-x-checks"      // after 12-host: ClusterFactoryImplBase::create, when the cluster is made
+	stageOutlier   diag.Stage = "12-y-outlier"     // the same
+	stageDuplicate diag.Stage = "13-duplicate"     // after 13-cluster: cluster_manager_impl.cc, loadCluster
+	stageProvided  diag.Stage = "13-f-provided"    // cluster_manager_impl.cc, loadCluster, before the load balancers
+	stageGap       diag.Stage = "13-g-gap"         // the same, the host sets of a load balancer
+	stageBalancer  diag.Stage = "13-load-balancer" // the same, thread-aware load balancers
+	stageLocal     diag.Stage = "13-local-cluster" // the same, init, when all clusters are there
+	stageWorker    diag.Stage = "13-worker"        // the same, when a cluster is ready and the workers make their load balancers
+	stageApply     diag.Stage = "14-apply"
 )
 
 // The places in the order of grpc-go within 00-cluster (unmarshal_cds.go).
 const (
-	grpcStageName      stage.Stage = "00-a-name"
-	grpcStagePolicy    stage.Stage = "00-b-policy"    // lb_policy
-	grpcStageMatches   stage.Stage = "00-b-transport" // transport_socket_matches, transport_socket
-	grpcStageOutlier   stage.Stage = "00-b-u-outlier" // outlier_detection
-	grpcStageExtension stage.Stage = "00-c-extension" // load_balancing_policy
-	grpcStageLRS       stage.Stage = "00-c-lrs"
-	grpcStageType      stage.Stage = "00-c-type"
-	grpcStageSecurity  stage.Stage = "00-d-security" // certificate providers, when the rest is read (cluster_resource_type.go)
+	grpcStageName      diag.Stage = "00-a-name"
+	grpcStagePolicy    diag.Stage = "00-b-policy"    // lb_policy
+	grpcStageMatches   diag.Stage = "00-b-transport" // transport_socket_matches, transport_socket
+	grpcStageOutlier   diag.Stage = "00-b-u-outlier" // outlier_detection
+	grpcStageExtension diag.Stage = "00-c-extension" // load_balancing_policy
+	grpcStageLRS       diag.Stage = "00-c-lrs"
+	grpcStageType      diag.Stage = "00-c-type"
+	grpcStageSecurity  diag.Stage = "00-d-security" // certificate providers, when the rest is read (cluster_resource_type.go)
 )
 
 // clusterBuild reports what makes Envoy or gRPC refuse the cluster around the assignment.
@@ -129,23 +129,23 @@ func (b *build) problem(rule string, at diag.Path, message string) *diag.Problem
 }
 
 // envoy records that Envoy refuses the cluster, with its text.
-func (b *build) envoy(when stage.Stage, rule string, at diag.Path, message, says string) {
+func (b *build) envoy(when diag.Stage, rule string, at diag.Path, message, says string) {
 	b.envoyEffect(diag.Reject, when, rule, at, message, says)
 }
 
 // envoyEffect records what Envoy does, with its text.
-func (b *build) envoyEffect(effect diag.Effect, when stage.Stage, rule string, at diag.Path, message, says string) {
+func (b *build) envoyEffect(effect diag.Effect, when diag.Stage, rule string, at diag.Path, message, says string) {
 	p := b.problem(rule, at, message)
 	if *p.Envoy.Effect == diag.None {
-		p.Envoy = diag.Override{Effect: &effect, Message: says, Stage: string(when)}
+		p.Envoy = diag.Override{Effect: &effect, Message: says, Stage: when}
 	}
 }
 
 // grpc records what gRPC does, with its text.
-func (b *build) grpc(effect diag.Effect, when stage.Stage, rule string, at diag.Path, message, says string) {
+func (b *build) grpc(effect diag.Effect, when diag.Stage, rule string, at diag.Path, message, says string) {
 	p := b.problem(rule, at, message)
 	if *p.GRPC.Effect == diag.None {
-		p.GRPC = diag.Override{Effect: &effect, Message: says, Stage: string(when)}
+		p.GRPC = diag.Override{Effect: &effect, Message: says, Stage: when}
 	}
 }
 

@@ -31,7 +31,7 @@ func clusterDurations(c *Context, report func(diag.Problem)) {
 
 // durationStage places a duration beside endpoint_stale_after, whose stage is 06-duration: Envoy goes through the fields as
 // they are declared.
-func durationStage(c *Context, at diag.Path) stage.Stage {
+func durationStage(c *Context, at diag.Path) diag.Stage {
 	if at[0].Name != "cluster" {
 		return "06-b-localities"
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // refusal is something in the cluster that Envoy throws an exception about, in the words for users and in Envoy's.
@@ -31,7 +30,7 @@ func (r *refusal) below(at diag.Path) *refusal {
 }
 
 // refuse reports what Envoy refuses about the cluster in a place of its order, nothing for nil.
-func (b *build) refuse(when stage.Stage, r *refusal) {
+func (b *build) refuse(when diag.Stage, r *refusal) {
 	if r != nil {
 		b.envoy(when, "cluster-constraint", r.at, r.message, r.says)
 	}

@@ -31,7 +31,7 @@ var configRules = []string{
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
-const stageListeners stage.Stage = "15-config"
+const stageListeners diag.Stage = "15-config"
 
 // Config checks a bootstrap, listener or route configuration; c.Resource is the entry of its eds.Config. clusters has
 // the names of all static and dynamic clusters of the proxy, or is nil if they are not all known.
@@ -85,10 +85,10 @@ type configCheck struct {
 	c        *Context
 	report   func(diag.Problem)
 	clusters map[string]bool
-	static   bool        // the part is in the bootstrap
-	stage    stage.Stage // of its problems
-	prefix   string      // that Envoy puts before its errors
-	lenient  bool        // Envoy may never look at the part, so its mistakes are only warnings
+	static   bool       // the part is in the bootstrap
+	stage    diag.Stage // of its problems
+	prefix   string     // that Envoy puts before its errors
+	lenient  bool       // Envoy may never look at the part, so its mistakes are only warnings
 
 	enclosing  proto.Message           // the innermost extension around the part, or nil
 	inListener *listenerv3.Listener    // the last one that the walk has entered, or nil
@@ -114,7 +114,7 @@ func (k configCheck) reject(p diag.Problem, says string) {
 		k.warn(p)
 		return
 	}
-	p.Envoy = diag.Override{Effect: new(diag.Reject), Stage: string(k.stage), Message: k.prefix + says}
+	p.Envoy = diag.Override{Effect: new(diag.Reject), Stage: k.stage, Message: k.prefix + says}
 	k.report(p)
 }
 

@@ -8,11 +8,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // stagePoll is where the first poll of a REST source ends, after Envoy has loaded its configuration.
-const stagePoll stage.Stage = "16-poll"
+const stagePoll diag.Stage = "16-poll"
 
 const (
 	zeroDelayWords = "a refresh_delay below 1ms crashes Envoy after its first poll"
@@ -59,7 +58,7 @@ func (k configCheck) needsDelay(source *corev3.ConfigSource, at diag.Path) {
 		k.warn(p)
 		return
 	}
-	p.Envoy = diag.Override{Effect: new(diag.Crash), Stage: string(stagePoll), Message: zeroDelayCrash}
+	p.Envoy = diag.Override{Effect: new(diag.Crash), Stage: stagePoll, Message: zeroDelayCrash}
 	k.report(p)
 }
 

@@ -86,7 +86,7 @@ func (w *walk) scopedHealthCheck(check *endpointv3.Endpoint_HealthCheckConfig, m
 func (w *walk) healthCheckSays(text string) diag.Override {
 	if w.dns {
 		says := EnvoySays("EnvoyException in c-ares callback: " + text)
-		says.Stage = string(stageApply)
+		says.Stage = stageApply
 		return says
 	}
 	return EnvoySays(text)

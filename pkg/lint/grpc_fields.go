@@ -9,12 +9,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // grpcFields checks fields of the cluster that grpc-go limits more than Envoy.
 func (b *build) grpcFields() {
-	refuse := func(when stage.Stage, field, message, says string) {
+	refuse := func(when diag.Stage, field, message, says string) {
 		b.grpc(diag.Reject, when, "cluster-constraint", inCluster(field), message, says)
 	}
 	b.grpcTransport()

@@ -8,13 +8,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // grpcTransport reports what gRPC rejects about transport security: any transport_socket_matches, a transport_socket that
 // it cannot use, or a certificate provider that its bootstrap lacks.
 func (b *build) grpcTransport() {
-	refuse := func(when stage.Stage, at diag.Path, message, says string) {
+	refuse := func(when diag.Stage, at diag.Path, message, says string) {
 		b.grpc(diag.Reject, when, "cluster-constraint", at, message, says)
 	}
 	if len(b.m.GetTransportSocketMatches()) > 0 {

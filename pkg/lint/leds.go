@@ -146,7 +146,7 @@ func ledsAPI(c *Context, api *corev3.ApiConfigSource, hasADS bool, refuse func(s
 	switch api.GetApiType() {
 	case corev3.ApiConfigSource_DEPRECATED_AND_UNAVAILABLE_DO_NOT_USE:
 		says := EnvoySays(apiTypeUnset)
-		says.Stage = string(stage.UnknownField)
+		says.Stage = stage.UnknownField
 		refuse("api_type must be set: its default is no longer allowed", says)
 	case corev3.ApiConfigSource_DELTA_GRPC:
 		if len(api.GetGrpcServices()) == 0 && len(api.GetClusterNames()) == 0 {

@@ -176,7 +176,7 @@ func staleAfter(c *Context, report func(diag.Problem)) {
 		return
 	}
 	says := EnvoySays(reason)
-	says.Stage = string(stage.Duration)
+	says.Stage = stage.Duration
 	report(diag.Problem{
 		Rule: "stale-after-not-positive", Path: diag.Path{}.Field("policy.endpoint_stale_after"),
 		Message: "endpoint_stale_after must be more than 0s and at most 9223372035s, got " + durationText(c.Resource.Assignment), Envoy: says,

@@ -70,13 +70,13 @@ func grpcClusterConstraint(c *Context, path diag.Path) diag.Override {
 	reject, none := diag.Reject, diag.None
 	switch {
 	case len(path) == 1 && path[0].Name == "name":
-		return diag.Override{Effect: &reject, Message: "empty resource name in Cluster resource", Stage: string(grpcStageName)}
+		return diag.Override{Effect: &reject, Message: "empty resource name in Cluster resource", Stage: grpcStageName}
 	case path.String() == "least_request_lb_config.choice_count" && m.GetLbPolicy() == clusterv3.Cluster_LEAST_REQUEST:
 		text := fmt.Sprintf("Cluster_LeastRequestLbConfig.ChoiceCount must be >= 2, got: %v", m.GetLeastRequestLbConfig().GetChoiceCount().GetValue())
-		return diag.Override{Effect: &reject, Message: text, Stage: string(grpcStagePolicy)}
+		return diag.Override{Effect: &reject, Message: text, Stage: grpcStagePolicy}
 	}
 	if field, says, _ := grpcOutliers(m.GetOutlierDetection()); field != "" && path.String() == "outlier_detection."+field {
-		return diag.Override{Effect: &reject, Message: says, Stage: string(grpcStageOutlier)}
+		return diag.Override{Effect: &reject, Message: says, Stage: grpcStageOutlier}
 	}
 	return diag.Override{Effect: &none}
 }

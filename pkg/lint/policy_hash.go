@@ -91,7 +91,7 @@ func gapCrash(c *Context, report func(diag.Problem)) {
 	switch c.ClusterType() {
 	case TypeEDS:
 	case TypeStatic:
-		says.Stage = string(stageGap)
+		says.Stage = stageGap
 	default:
 		return
 	}

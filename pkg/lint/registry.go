@@ -25,13 +25,13 @@ type Rule struct {
 	ID       string
 	Producer Producer
 	Summary  string
-	Stages   [len(diag.Clients)][]string   // by client: where in its own order the rule decides; alternatives; "-": never
-	Effects  [len(diag.Clients)]Expression // by client
-	Severity diag.Severity                 // for --client envoy, when the strongest effect applies
-	Departs  bool                          // the severity does not follow from the effects
-	Needs    string                        // least context: cla, cluster, bootstrap, source, update
-	Since    string                        // first Envoy version ("1.29", "1.32.3"); empty: always or unknown
-	Spec     string                        // the rule's page in the repository
+	Stages   [len(diag.Clients)][]diag.Stage // by client: where in its own order the rule decides; alternatives; "-": never
+	Effects  [len(diag.Clients)]Expression   // by client
+	Severity diag.Severity                   // for --client envoy, when the strongest effect applies
+	Departs  bool                            // the severity does not follow from the effects
+	Needs    string                          // least context: cla, cluster, bootstrap, source, update
+	Since    string                          // first Envoy version ("1.29", "1.32.3"); empty: always or unknown
+	Spec     string                          // the rule's page in the repository
 }
 
 //go:embed rules.tsv
@@ -79,12 +79,19 @@ func parseTable(text string) ([]Rule, error) {
 	return rules, nil
 }
 
+func parseStages(alternatives string) (stages []diag.Stage) {
+	for name := range strings.SplitSeq(alternatives, "|") {
+		stages = append(stages, diag.Stage(name))
+	}
+	return stages
+}
+
 func parseRow(f []string) (Rule, error) {
 	if len(f) != len(columns) {
 		return Rule{}, fmt.Errorf("has %d columns, not %d", len(f), len(columns))
 	}
 	r := Rule{ID: f[0], Producer: Producer(f[1]), Summary: f[2], Needs: f[8], Since: f[9], Spec: "docs/rules/" + f[0] + ".md"}
-	r.Stages[diag.Envoy], r.Stages[diag.GRPC] = strings.Split(f[3], "|"), strings.Split(f[5], "|")
+	r.Stages[diag.Envoy], r.Stages[diag.GRPC] = parseStages(f[3]), parseStages(f[5])
 	var err error
 	if r.Effects[diag.Envoy], err = parseExpression(f[4]); err != nil {
 		return Rule{}, err

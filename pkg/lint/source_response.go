@@ -106,12 +106,12 @@ func (d *delivery) duplicate() {
 		p.Envoy = stage.Delta.Says(fmt.Sprintf("duplicate name %s found in the union of added+removed resources", name))
 		p.Message = fmt.Sprintf("the name %q is both added and removed", name)
 	case d.c.Source == eds.FromSotW && d.r.Index != first:
-		p.Envoy.Stage = string(stage.Watch)
+		p.Envoy.Stage = stage.Watch
 	case d.c.Source == eds.FromSotW:
 		if isInFile := d.r.Sent == nil; isInFile {
 			return // the other copies have the finding
 		}
-		p.Envoy.Stage = string(stage.Never) // Envoy uses this copy, and it is the only one that most commands keep
+		p.Envoy.Stage = stage.Never // Envoy uses this copy, and it is the only one that most commands keep
 	default:
 		p.Envoy = stage.EDS.Says(d.wrongCount())
 	}
@@ -185,7 +185,7 @@ func (d *delivery) names() {
 			p.GRPC.Effect = new(diag.None) // gRPC takes the name from the resource
 		}
 		if d.c.Source == eds.FromDelta {
-			p.Envoy.Stage = string(stage.Delta) // what nobody asked for is not looked into
+			p.Envoy.Stage = stage.Delta // what nobody asked for is not looked into
 		}
 		d.report(p)
 		return
@@ -204,7 +204,7 @@ func (d *delivery) mismatch(got string) {
 		Message: fmt.Sprintf("cluster_name is %q, but the EDS cluster asks for %q", got, d.want),
 		Envoy:   EnvoySays(fmt.Sprintf("Unexpected EDS cluster (expecting %s): %s", d.want, got)),
 		// gRPC goes by the name in the resource, whatever the wrapper or the response calls it, and sees no other.
-		GRPC: diag.Override{Effect: new(diag.Drop), Stage: string(stage.Watch), Message: fmt.Sprintf("assignment %q was not requested", got)},
+		GRPC: diag.Override{Effect: new(diag.Drop), Stage: stage.Watch, Message: fmt.Sprintf("assignment %q was not requested", got)},
 	}
 	d.report(p)
 }

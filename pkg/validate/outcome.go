@@ -53,7 +53,7 @@ func (u *ruler) apply(p produced) (ruled, bool) {
 	}
 	aboutListener := u.config != nil && r.outcomes[diag.GRPC].Effect != diag.None
 	if !c.GRPCReads() && !aboutSurroundings(p.Path) && !aboutListener {
-		r.outcomes[diag.GRPC] = diag.Outcome{Stage: string(stage.Never)}
+		r.outcomes[diag.GRPC] = diag.Outcome{Stage: stage.Never}
 	}
 	return r, r.rule.Departs || r.outcomes[diag.Envoy].Effect != diag.None || r.outcomes[diag.GRPC].Effect != diag.None
 }
@@ -76,7 +76,7 @@ func outcome(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) d
 		effect = *o.Effect
 	}
 	out := diag.Outcome{Effect: effect, Stage: o.Stage}
-	if stage.Of(out) == stage.OfRule {
+	if out.Stage == stage.OfRule {
 		out.Stage = chooseStage(c, r.rule.Stages[client], effect)
 	}
 	if effect == diag.None || o.Message == "" {
@@ -90,12 +90,12 @@ func outcome(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) d
 }
 
 // chooseStage chooses among the alternatives of a rule's stage.
-func chooseStage(c *lint.Context, alternatives []string, effect diag.Effect) string {
+func chooseStage(c *lint.Context, alternatives []diag.Stage, effect diag.Effect) diag.Stage {
 	if len(alternatives) == 1 {
 		return alternatives[0]
 	}
 	last := alternatives[len(alternatives)-1]
-	if stage.Stage(last) == stage.Never { // decides only where it rejects
+	if last == stage.Never { // decides only where it rejects
 		if effect >= diag.Reject {
 			return alternatives[0]
 		}
@@ -132,17 +132,17 @@ func frame(c *lint.Context, r *ruled, o *diag.Outcome) string {
 	case o.Effect < diag.Reject:
 	case strings.HasPrefix(o.Message, deprecated):
 		return strings.TrimPrefix(o.Message, deprecated)
-	case stage.Of(*o) == stage.Constraints:
+	case o.Stage == stage.Constraints:
 		return "Proto constraint validation failed (" + o.Message + ")"
 	case r.Rule == "eds-ads-not-configured": // thrown while the response is read, so that it is not about one cluster
-	case o.Effect == diag.Reject && stage.Of(*o).BuildsCluster() && refusesCDS(c, r, stage.Of(*o)):
+	case o.Effect == diag.Reject && stage.BuildsCluster(o.Stage) && refusesCDS(c, r, o.Stage):
 		return "Error adding/updating cluster(s) " + c.ClusterName() + ": " + o.Message
 	}
 	return o.Message
 }
 
 // refusesCDS tells whether a refusal in a stage refuses a cluster that came by CDS.
-func refusesCDS(c *lint.Context, r *ruled, at stage.Stage) bool {
+func refusesCDS(c *lint.Context, r *ruled, at diag.Stage) bool {
 	if c.InLoadAssignment() {
 		return c.Source == eds.FromCDS
 	}
@@ -150,6 +150,6 @@ func refusesCDS(c *lint.Context, r *ruled, at stage.Stage) bool {
 }
 
 // aboutCluster tells whether a problem of an assignment that comes by EDS is one of the cluster that asks for it.
-func aboutCluster(r *ruled, at stage.Stage) bool {
+func aboutCluster(r *ruled, at diag.Stage) bool {
 	return aboutSurroundings(r.Path) || at == stage.ClusterType
 }

@@ -204,7 +204,7 @@ func (m member) fault(kind coverage.Kind, judged *Resource) *Fault {
 		return nil
 	}
 
-	at := stage.Of(own.Cause.Clients[diag.Envoy])
+	at := own.Cause.Clients[diag.Envoy].Stage
 	switch {
 	case m.resource.Cluster != nil && subject.OwnIsAboutCluster != (kind == coverage.Cluster):
 		return nil
@@ -224,7 +224,7 @@ func dependsOnTemplate(r *eds.Resource, f *diag.Finding) bool {
 }
 
 // checksUnrequested reports whether a resource that nobody requested gets as far as a stage. In delta, it is never decoded.
-func checksUnrequested(source eds.Source, at stage.Stage) bool {
+func checksUnrequested(source eds.Source, at diag.Stage) bool {
 	if source == eds.FromDelta {
 		return at < stage.Unpack
 	}

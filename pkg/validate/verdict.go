@@ -23,7 +23,7 @@ type decisiveProblems struct {
 func (d *decisiveProblems) consider(c *lint.Context, r *ruled) {
 	d.overLimit = d.overLimit || r.Rule == "limit-exceeded"
 	for _, client := range diag.Clients {
-		if out := r.outcomes[client]; !stage.Of(out).Decides() || out.Effect < diag.Drop {
+		if out := r.outcomes[client]; !stage.Decides(out.Stage) || out.Effect < diag.Drop {
 			continue
 		}
 		if o := orderOf(c, client, r); d.first[client] == nil || o.compare(d.order[client]) < 0 {
@@ -101,7 +101,7 @@ func appliesToGRPC(c *lint.Context) bool {
 // order is the place of a finding in a client's order of checks. Within one place it is that of production.
 type order struct {
 	phase    int // 0: the cluster, before there is an assignment
-	stage    string
+	stage    diag.Stage
 	at       diag.Position // of what JSON is read for, from its beginning to its end
 	locality int           // gRPC's stages 06 run locality by locality, 06d to 06g endpoint by endpoint
 	endpoint int
@@ -114,7 +114,7 @@ func (a order) compare(b order) int {
 }
 
 // coarse is the stage without the letter of gRPC's stages 06.
-func (a order) coarse() string {
+func (a order) coarse() diag.Stage {
 	if a.perLocality() {
 		return "06"
 	}
@@ -127,10 +127,10 @@ func (a order) perLocality() bool {
 
 func orderOf(c *lint.Context, client diag.Client, r *ruled) order {
 	o := order{phase: 1, stage: r.outcomes[client].Stage}
-	if r.in != c || !c.InLoadAssignment() && aboutCluster(r, stage.Stage(o.stage)) {
+	if r.in != c || !c.InLoadAssignment() && aboutCluster(r, o.stage) {
 		o.phase = 0 // without its cluster nobody asks for the assignment
 	}
-	if n := r.in.Resource.Node; strings.HasPrefix(o.stage, "00") && n.IsValid() && n.Document().Format == document.JSON {
+	if n := r.in.Resource.Node; strings.HasPrefix(string(o.stage), "00") && n.IsValid() && n.Document().Format == document.JSON {
 		o.at = r.Span.Start
 	}
 	if !o.perLocality() {

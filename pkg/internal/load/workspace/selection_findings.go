@@ -224,7 +224,7 @@ func firstRefusal(findings []diag.Finding, index int, client diag.Client) covera
 	var first *diag.Finding
 	for _, f := range findings {
 		outcome := f.Clients[client]
-		decides := f.ResourceIndex == index && outcome.Effect >= diag.Drop && stage.Of(outcome).Decides()
+		decides := f.ResourceIndex == index && outcome.Effect >= diag.Drop && stage.Decides(outcome.Stage)
 		isEarlier := first == nil || outcome.Stage < first.Clients[client].Stage
 		if decides && isEarlier {
 			first = &f

@@ -16,7 +16,10 @@ const (
 )
 
 // problemKind groups the problems of which only the first can decide a verdict.
-type problemKind struct{ rule, stage string }
+type problemKind struct {
+	rule  string
+	stage diag.Stage
+}
 
 // abridge drops the texts of a repeated problem once the file has used up maxProblemBytes. The problem still counts.
 func (d *Decoder) abridge(p *diag.Problem) {

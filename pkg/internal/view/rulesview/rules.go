@@ -59,8 +59,8 @@ func ruleEffect(r *lint.Rule, client diag.Client) jsonRuleEffect {
 		out.Effects = append(out.Effects, jsonClause{c.Effect.String(), c.Qualifiers})
 	}
 	for _, name := range r.Stages[client] {
-		if stage.Stage(name) != stage.Never {
-			out.Stages = append(out.Stages, name)
+		if name != stage.Never {
+			out.Stages = append(out.Stages, string(name))
 		}
 	}
 	return out

@@ -108,7 +108,7 @@ func storesDrops(pair diff.Pair, cause *diag.Finding) bool {
 		return false
 	}
 	rule := lint.Lookup(cause.Rule)
-	isAfterDrops := func(at string) bool { return stage.Stage(at) == stage.Host || stage.Stage(at) == stage.AllHosts }
+	isAfterDrops := func(at diag.Stage) bool { return at == stage.Host || at == stage.AllHosts }
 	return rule != nil && slices.ContainsFunc(rule.Stages[diag.Envoy], isAfterDrops)
 }
 
