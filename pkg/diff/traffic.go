@@ -16,11 +16,11 @@ import (
 
 // Traffic is what a change does under one client. Shares are those of the simulation; Delta is after minus before.
 type Traffic struct {
-	Client     string `json:"client"`
-	OldVerdict string `json:"old_verdict"`
-	NewVerdict string `json:"new_verdict"`
-	OldMessage string `json:"old_message,omitempty"`
-	NewMessage string `json:"new_message,omitempty"`
+	Client     string           `json:"client"`
+	OldVerdict diag.VerdictKind `json:"old_verdict"`
+	NewVerdict diag.VerdictKind `json:"new_verdict"`
+	OldMessage string           `json:"old_message,omitempty"`
+	NewMessage string           `json:"new_message,omitempty"`
 	// OldCause and NewCause are the findings that decided the verdicts, as in the result of simulate.
 	OldCause, NewCause *diag.Finding `json:"-"`
 	// Kept: the client refuses the new assignment and goes on with the old one, so that nothing moves.
@@ -167,7 +167,7 @@ func (t *Traffic) Modes() []*Traffic {
 // keepsOld tells whether the client goes on with the old assignment because it refuses or ignores the update (eds.cc,
 // onConfigUpdate; A88). A bootstrap is no update: it is read when Envoy starts, which then fails.
 func keepsOld(p Pair, was, now *simulate.Result) bool {
-	return was.Accepted() && (now.Verdict == string(diag.Rejected) || now.Verdict == string(diag.Ignored)) && p.New.Source != eds.FromBootstrap
+	return was.Accepted() && (now.Verdict == diag.Rejected || now.Verdict == diag.Ignored) && p.New.Source != eds.FromBootstrap
 }
 
 // keptTraffic is the traffic of the old assignment on both sides.
@@ -246,10 +246,10 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	t.AsDocumented = oldapi.WasFollowed(t.notes)
 
 	// A rejected version balances nothing, and its policy may only be the default in place of a misspelt name.
-	switch rejected := string(diag.Rejected); {
-	case now.Verdict == rejected && was.Accepted():
+	switch {
+	case now.Verdict == diag.Rejected && was.Accepted():
 		t.Policy = cmp.Or(was.Policy, now.Policy)
-	case was.Verdict == rejected && now.Accepted(): // Policy is the new one already
+	case was.Verdict == diag.Rejected && now.Accepted(): // Policy is the new one already
 	case was.Policy != now.Policy:
 		t.OldPolicy = was.Policy
 	}

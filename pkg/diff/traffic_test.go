@@ -92,11 +92,11 @@ func TestRejection(t *testing.T) {
 	t.Parallel()
 	valid, invalid := zone("a", host(1, "")), zone("a", host(1, "load_balancing_weight: 0"))
 	update := traffic(t, web(valid), web(invalid))
-	if !update.Kept || update.NewVerdict != string(diag.Rejected) || len(update.Endpoints) != 0 || update.After.Endpoints[0].Share != 1 {
+	if !update.Kept || update.NewVerdict != diag.Rejected || len(update.Endpoints) != 0 || update.After.Endpoints[0].Share != 1 {
 		t.Errorf("rejected update: got %+v", update)
 	}
 	start := traffic(t, bootstrap(staticCluster("web", "", valid)), bootstrap(staticCluster("web", "", invalid)))
-	if start.Kept || start.NewVerdict != string(diag.Rejected) || len(start.Endpoints) != 1 || start.Endpoints[0].Shift != shift(1, 0) {
+	if start.Kept || start.NewVerdict != diag.Rejected || len(start.Endpoints) != 1 || start.Endpoints[0].Shift != shift(1, 0) {
 		t.Errorf("rejected bootstrap: got %+v", start)
 	}
 	if repair := traffic(t, web(invalid), web(valid)); repair.Kept || len(repair.Endpoints) != 1 || repair.Endpoints[0].Shift != shift(0, 1) {

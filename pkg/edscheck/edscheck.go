@@ -175,7 +175,7 @@ func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *
 	if err := report.Err(); err != nil {
 		return nil, err
 	}
-	if result.Verdict == string(diag.NotApplicable) {
+	if result.Verdict == diag.NotApplicable {
 		return result, nil
 	}
 	return nil, fmt.Errorf("cannot simulate %q: %s", r.Name, result.Message)

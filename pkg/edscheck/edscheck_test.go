@@ -146,7 +146,7 @@ func TestPrintedReportOmitsTheOtherClient(t *testing.T) {
 
 func TestFromResourceWithoutOptions(t *testing.T) {
 	t.Parallel()
-	for port, want := range map[uint32]string{80: "accept", 70000: "reject"} {
+	for port, want := range map[uint32]diag.VerdictKind{80: diag.Accept, 70000: diag.Rejected} {
 		result, err := simulate.FromResource(eds.FromProto(orders(zone("a", 1, "192.0.2.1", port)), nil), diag.Envoy, nil)
 		if err != nil || result.Verdict != want {
 			t.Errorf("port %d: got %+v, %v; want %s", port, result, err, want)

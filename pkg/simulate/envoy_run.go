@@ -47,7 +47,7 @@ func (s *run) envoy() error {
 	}
 	config := eds.EnvoyPolicy(s.cluster(), s.version())
 	if why := unmodelled(&config); why != "" {
-		s.result.Verdict, s.result.Message, s.result.Cause = string(diag.Unknown), why, nil
+		s.result.Verdict, s.result.Message, s.result.Cause = diag.Unknown, why, nil
 		s.withoutShares()
 		return nil
 	}
@@ -138,7 +138,7 @@ func hasUnhealthy(cla *endpointv3.ClusterLoadAssignment) bool {
 // refuse is for what the model refuses without a verdict that says so, or in spite of one that was forced.
 func (s *run) refuse(message string) {
 	if s.result.Accepted() {
-		s.result.Verdict, s.result.Message = string(diag.Rejected), message
+		s.result.Verdict, s.result.Message = diag.Rejected, message
 	}
 	s.withoutShares()
 }

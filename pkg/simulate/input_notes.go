@@ -62,7 +62,7 @@ func policyUnknown(r *eds.Resource, version int) bool {
 // refuseUndecoded ends a run without figures, even a forced one: they would rest on a zero that the user never wrote.
 func (s *run) refuseUndecoded(p diag.Problem) {
 	if s.result.Accepted() {
-		s.result.Verdict, s.result.Message = string(diag.Rejected), p.Message
+		s.result.Verdict, s.result.Message = diag.Rejected, p.Message
 	}
 	s.result.Unavailable = 1
 	s.result.note("undecoded", "no shares are computed, because %s cannot be decoded: %s", p.Path, p.Message)

@@ -183,7 +183,7 @@ func TestUnmodelledPolicies(t *testing.T) {
 		"load_aware_locality > " + anyV + " > load_aware_locality > round_robin",
 	} {
 		r := nestedResult(t, cla, policies, Options{})
-		if r.Verdict != string(diag.Unknown) || !strings.HasPrefix(r.Message, "cannot simulate the policy chain") || len(r.Endpoints) > 0 {
+		if r.Verdict != diag.Unknown || !strings.HasPrefix(r.Message, "cannot simulate the policy chain") || len(r.Endpoints) > 0 {
 			t.Errorf("%s: verdict %s, message %q, shares %q", policies, r.Verdict, r.Message, sharesText(r))
 		}
 	}

@@ -28,8 +28,8 @@ type Result struct {
 	// Unit is "connections" if shares are of a TCP proxy's new connections, and "mixed" if routes use the cluster too.
 	Unit Unit `json:"unit,omitempty"`
 
-	Verdict string `json:"verdict"`
-	Message string `json:"message"` // the client's; empty for accept
+	Verdict diag.VerdictKind `json:"verdict"`
+	Message string           `json:"message"` // the client's; empty for accept
 	// Cause is the finding that decided the verdict. It is nil unless Options.Judge found one.
 	Cause *diag.Finding `json:"-"`
 	// Method says how the shares were found: analytic, exact enumeration or exact hash space.
@@ -300,7 +300,7 @@ type Step struct {
 }
 
 // Accepted tells whether the client takes the assignment, so that the shares are those of its traffic.
-func (r *Result) Accepted() bool { return r.Verdict == "accept" }
+func (r *Result) Accepted() bool { return r.Verdict == diag.Accept }
 
 // UsesPanic reports whether some requests go to the endpoints of a priority that is in panic.
 func (r *Result) UsesPanic() bool {

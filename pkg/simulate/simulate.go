@@ -52,7 +52,7 @@ func (s *run) simulateModelled(r *eds.Resource) (*Result, error) {
 		s.noteCluster(r)
 	}
 	switch {
-	case s.result.Verdict == string(diag.NotApplicable): // nothing to say about traffic
+	case s.result.Verdict == diag.NotApplicable: // nothing to say about traffic
 	case len(r.UndecodedValues()) > 0:
 		s.refuseUndecoded(r.UndecodedValues()[0])
 	case !s.result.Accepted() && !o.Force, r.Kind() == eds.KindWarming:

@@ -132,7 +132,7 @@ type upstream struct {
 func newComposite(split *Split, client diag.Client, o *Options, around *eds.Resource) *composite {
 	c := &composite{o: o, client: client, set: o.Clusters, clusters: map[string]*upstream{}, result: &Result{
 		Name: split.Name, File: split.File, Line: split.Line, Client: client.String(), Route: split.Route,
-		Verdict: string(diag.Accept), Method: "analytic", Notes: append([]string{}, split.Notes...),
+		Verdict: diag.Accept, Method: "analytic", Notes: append([]string{}, split.Notes...),
 		LocalReply: split.LocalReply, Unavailable: split.Unavailable, Untraced: split.Untraced,
 		Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{}, ZoneAware: ZoneAware{Mode: "off"},
 		cla: &endpointv3.ClusterLoadAssignment{}, advice: o.Advice,
@@ -152,7 +152,7 @@ func newComposite(split *Split, client diag.Client, o *Options, around *eds.Reso
 		c.result.Steps = slices.Clone(split.Steps)
 	}
 	if v := split.Verdict; v != nil {
-		c.result.Verdict, c.result.Message = string(v.Kind), v.Message
+		c.result.Verdict, c.result.Message = v.Kind, v.Message
 	}
 	return c
 }
@@ -347,7 +347,7 @@ func (c *composite) withoutShares() *Result {
 	r := c.result
 	r.Drops, r.Priorities, r.Endpoints, r.Clusters, r.Keys, r.Sample = []Drop{}, []Priority{}, []Endpoint{}, nil, nil, nil
 	r.Dropped, r.LocalReply, r.Untraced, r.Unavailable, r.Outcome = 0, 0, 0, 1, nil
-	if r.Verdict == string(diag.NotApplicable) {
+	if r.Verdict == diag.NotApplicable {
 		r.Unavailable = 0
 	}
 	return r

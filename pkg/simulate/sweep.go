@@ -85,7 +85,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 	options := *o
 	options.HashKeys, options.Requests, options.Explain = nil, 0, false
 	first, err := simulate(&options)
-	if err != nil || !first.Accepted() && (!o.Force || first.Verdict == string(diag.NotApplicable)) {
+	if err != nil || !first.Accepted() && (!o.Force || first.Verdict == diag.NotApplicable) {
 		return nil, first, err
 	}
 	if len(first.Clusters) == 0 && first.Fleet == nil {

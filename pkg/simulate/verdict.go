@@ -13,16 +13,16 @@ const unknownPolicy = "it uses a third-party load balancing policy, which is not
 
 // judge asks for the client's verdict and writes it into the result.
 func (s *run) judge() {
-	s.result.Verdict = string(diag.Accept)
+	s.result.Verdict = diag.Accept
 	if s.resource.Kind() == eds.KindWarming {
 		return
 	}
 	if s.client == diag.Envoy && s.kind != kindNoEndpoints && policyUnknown(s.resource, s.version()) {
-		s.result.Verdict, s.result.Message = string(diag.NotApplicable), unknownPolicy
+		s.result.Verdict, s.result.Message = diag.NotApplicable, unknownPolicy
 		return
 	}
 	if s.kind == kindNoEndpoints {
-		s.result.Verdict = string(diag.NotApplicable)
+		s.result.Verdict = diag.NotApplicable
 		s.result.Message = "a cluster of type " + s.result.Cluster.Type + " does not use an endpoint assignment"
 		return
 	}
@@ -58,11 +58,11 @@ func (o *Options) probesWeights() bool {
 }
 
 func (r *Result) setVerdict(d coverage.Decision) {
-	r.Verdict, r.Message, r.Cause = string(d.Kind), d.Message, d.Cause
+	r.Verdict, r.Message, r.Cause = d.Kind, d.Message, d.Cause
 }
 
 func (r *Result) decision() coverage.Decision {
-	return coverage.Decision{Verdict: diag.Verdict{Kind: diag.VerdictKind(r.Verdict), Message: r.Message}, Cause: r.Cause}
+	return coverage.Decision{Verdict: diag.Verdict{Kind: r.Verdict, Message: r.Message}, Cause: r.Cause}
 }
 
 // checkConstraints is the fallback for options that cannot judge: Envoy rejects endpoints that violate the API's constraints.
@@ -72,7 +72,7 @@ func (s *run) checkConstraints() {
 	}
 	for _, group := range s.assignment().GetEndpoints() {
 		if err := group.Validate(); err != nil {
-			s.result.Verdict, s.result.Message = string(diag.Rejected), err.Error()
+			s.result.Verdict, s.result.Message = diag.Rejected, err.Error()
 			return
 		}
 	}

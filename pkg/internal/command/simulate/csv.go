@@ -32,7 +32,7 @@ func (o *simulateOptions) noteBesideCSV(env *console.Process, results []*simulat
 // csvNotes accounts for the requests that are in no endpoint's row, and adds the result's own notes.
 func csvNotes(r *simulate.Result) (notes []string) {
 	if !r.Accepted() {
-		verdict := r.Verdict + ": " + eventview.Reason(obstacle.Describe(r))
+		verdict := string(r.Verdict) + ": " + eventview.Reason(obstacle.Describe(r))
 		return append([]string{strings.TrimSuffix(verdict, ": ")}, r.Notes...)
 	}
 

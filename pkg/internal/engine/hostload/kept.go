@@ -38,7 +38,7 @@ func (u *Update) ShowKept(r *diff.Result, old *eds.Resource, before, after *simu
 }
 
 func acceptedByEnvoy(t diff.Traffic) bool {
-	return t.Client == diag.Envoy.String() && t.NewVerdict == string(diag.Accept)
+	return t.Client == diag.Envoy.String() && t.NewVerdict == diag.Accept
 }
 
 // addKeptShares corrects the rows of the kept hosts, which the comparison takes for removed. They are the last endpoints.

@@ -151,7 +151,7 @@ func Advice(f *diag.Finding) string {
 
 // SetVerdict replaces the verdict of a result, with its message and its cause.
 func SetVerdict(r *simulate.Result, d coverage.Decision) {
-	r.Verdict, r.Message, r.Cause = string(d.Kind), d.Message, d.Cause
+	r.Verdict, r.Message, r.Cause = d.Kind, d.Message, d.Cause
 }
 
 // Describe says why a client does not accept the configuration of a result: with the message, place and hint of the finding,

@@ -23,7 +23,7 @@ func firstRoute(t *testing.T, tree ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	words := []string{r.Verdict, fmt.Sprint(r.Unavailable)}
+	words := []string{string(r.Verdict), fmt.Sprint(r.Unavailable)}
 	for _, n := range r.TypedNotes() {
 		words = append(words, n.Code)
 	}

@@ -135,7 +135,7 @@ func TestRequestsAreDividedAmongTheCallers(t *testing.T) {
 func TestOneRejectionRejectsTheFleet(t *testing.T) {
 	t.Parallel()
 	r := shared(t, subject(cluster("web", "", group("/a", "load_balancing_weight: 0", 1)), simulate.Options{}), "/a=1")
-	if r.Verdict != string(diag.Rejected) || r.Fleet != nil {
+	if r.Verdict != diag.Rejected || r.Fleet != nil {
 		t.Errorf("got %+v", r)
 	}
 }

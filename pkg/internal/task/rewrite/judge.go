@@ -93,7 +93,7 @@ func (j *judgement) run(f *File) error {
 			return err
 		}
 		if kind := verdicts[v.client].Kind; kind != diag.Accept && kind != diag.NotApplicable {
-			effect.NewVerdict = string(kind)
+			effect.NewVerdict = kind
 		}
 		if setAside != nil {
 			effect.AddNotes(obstacle.Note(setAside))

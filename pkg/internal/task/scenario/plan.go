@@ -115,7 +115,7 @@ func (p *Plan) run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 		return nil, errors.New("--capacity: no request can be traced to an endpoint; run without --capacity to see why")
 	}
 	decided := func(r *simulate.Result) bool {
-		return r.Untraced < 1-tolerance && r.Verdict != string(diag.NotApplicable)
+		return r.Untraced < 1-tolerance && r.Verdict != diag.NotApplicable
 	}
 	if p.MaxFailed != nil && !slices.ContainsFunc(out.Results, decided) {
 		return nil, errors.New("--max-failed: no request can be traced to an endpoint; run without --max-failed to see why")
@@ -361,7 +361,7 @@ func hasShares(r *simulate.Result) bool { return r.Accepted() || len(r.Endpoints
 
 // Rejected reports whether the client would not use the configuration behind a result.
 func Rejected(r *simulate.Result) bool {
-	return !r.Accepted() && r.Verdict != string(diag.NotApplicable)
+	return !r.Accepted() && r.Verdict != diag.NotApplicable
 }
 
 // HasWhatIfs reports whether the options change the configuration, so that there is a before and an after.

@@ -86,8 +86,8 @@ func TestPlanErrors(t *testing.T) {
 	inZoneC := func(o simulate.Options) Subject { return subjectWith(o, locality("locality: {zone: c}", 1)) }
 	failC, sweepC := failing(t, "zone=c"), Plan{Sweep: selecting(t, "zone=c")}
 	plain, limit := twoZones(simulate.Options{}), Plan{MaxFailed: new(0.1)}
-	untraced := returning(simulate.Result{Verdict: string(diag.Accept), Untraced: 1})
-	unused, rejected := returning(simulate.Result{Verdict: string(diag.NotApplicable)}), returning(simulate.Result{Verdict: string(diag.Rejected)})
+	untraced := returning(simulate.Result{Verdict: diag.Accept, Untraced: 1})
+	unused, rejected := returning(simulate.Result{Verdict: diag.NotApplicable}), returning(simulate.Result{Verdict: diag.Rejected})
 	for _, tt := range []struct {
 		name     string
 		plan     Plan
@@ -119,7 +119,7 @@ func TestPlanErrors(t *testing.T) {
 
 func TestSweep(t *testing.T) {
 	t.Parallel()
-	out := runPlan(t, Plan{Sweep: selecting(t, "zone=a")}, twoZones(simulate.Options{}), returning(simulate.Result{Verdict: string(diag.Rejected)}))
+	out := runPlan(t, Plan{Sweep: selecting(t, "zone=a")}, twoZones(simulate.Options{}), returning(simulate.Result{Verdict: diag.Rejected}))
 	if len(out.Results) != 2 || len(out.NotSwept) != 1 || len(out.Sweeps) != 1 || out.Sweeps[0].Selected != 3 || len(out.Sweeps[0].Points) != 4 {
 		t.Errorf("got %+v", out)
 	}
@@ -152,7 +152,7 @@ func TestProgress(t *testing.T) {
 func TestNotesOnTheLimitsOfAGate(t *testing.T) {
 	t.Parallel()
 	result := func(mode string, untraced float64, fleet *simulate.Fleet) Subject {
-		r := simulate.Result{Verdict: string(diag.Accept), Untraced: untraced, Fleet: fleet, Endpoints: []simulate.Endpoint{{Share: 1 - untraced}}}
+		r := simulate.Result{Verdict: diag.Accept, Untraced: untraced, Fleet: fleet, Endpoints: []simulate.Endpoint{{Share: 1 - untraced}}}
 		r.ZoneAware.Mode = mode
 		return returning(r)
 	}

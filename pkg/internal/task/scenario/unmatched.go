@@ -13,7 +13,7 @@ import (
 
 // unmatchedChanges returns an error for each what-if, or member of its list, that selects no endpoint in any result.
 func unmatchedChanges(results []*simulate.Result) error {
-	results = slices.DeleteFunc(slices.Clone(results), func(r *simulate.Result) bool { return r.Verdict == string(diag.NotApplicable) })
+	results = slices.DeleteFunc(slices.Clone(results), func(r *simulate.Result) bool { return r.Verdict == diag.NotApplicable })
 	if len(results) == 0 {
 		return nil
 	}

@@ -154,12 +154,12 @@ func (b brief) tables(moving []*gate.Subject) (page layout.Blocks) {
 
 // verdictNotes says what a client does with the two versions, where no reason does.
 func verdictNotes(t *diff.Traffic) diag.Notes {
-	switch accept := string(diag.Accept); {
+	switch {
 	case t.Kept:
 		return diag.Notes{{Code: "update-refused", Text: report.VerdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", "")}}
-	case t.NewVerdict == string(diag.NotApplicable):
+	case t.NewVerdict == diag.NotApplicable:
 		return diag.Notes{{Code: "not-applicable", Text: report.VerdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}}
-	case t.NewVerdict == accept && t.OldVerdict != accept:
+	case t.NewVerdict == diag.Accept && t.OldVerdict != diag.Accept:
 		return diag.Notes{{Code: "old-refused", Text: report.VerdictSentence(t.Client, t.OldVerdict, "the old version", "") + " for an error that the change removes"}}
 	}
 	return nil

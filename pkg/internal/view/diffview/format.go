@@ -171,18 +171,18 @@ func verdictShift(t *diff.Traffic) string {
 	now := report.VerdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
 	isUpgraded := t.After != nil && slices.Contains([]eds.APIVersion{eds.V2, eds.V3Alpha}, eds.APIVersion(t.After.APIVersion))
 	isOldAPI := isUpgraded || t.AsDocumented
-	if isOldAPI && t.NewVerdict == string(diag.Accept) { // today's client may still reject it
+	if isOldAPI && t.NewVerdict == diag.Accept { // today's client may still reject it
 		now = "The new version is valid for its API"
 	}
 
-	switch accept := string(diag.Accept); {
-	case t.OldVerdict == accept && t.NewVerdict == accept:
+	switch {
+	case t.OldVerdict == diag.Accept && t.NewVerdict == diag.Accept:
 		return ""
 	case t.OldVerdict == t.NewVerdict:
 		return report.VerdictSentence(t.Client, t.NewVerdict, "both versions", t.NewMessage)
 	case t.Kept:
 		return report.VerdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", t.NewMessage)
-	case t.OldVerdict == accept:
+	case t.OldVerdict == diag.Accept:
 		return now
 	}
 	return strings.TrimSuffix(now, ".") + ". " + was

@@ -49,7 +49,7 @@ func (d *Diff) groups(o layout.Options) diffGroups {
 }
 
 func ShowsEffect(t diff.Traffic) bool {
-	neverHasShares := t.OldVerdict == string(diag.NotApplicable) && t.NewVerdict == t.OldVerdict
+	neverHasShares := t.OldVerdict == diag.NotApplicable && t.NewVerdict == t.OldVerdict
 	hasVerdict := verdictShift(&t) != "" && !neverHasShares
 	return hasVerdict || MovedTraffic(&t) > 0 || movesOnlyUnderLoad(&t)
 }

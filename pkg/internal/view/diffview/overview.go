@@ -52,7 +52,7 @@ func changeProblem(r *diff.Result) (worst problem) {
 	for i := range r.Traffic {
 		for _, t := range r.Traffic[i].Modes() {
 			var p problem
-			switch verdict := diag.VerdictKind(t.NewVerdict); {
+			switch verdict := t.NewVerdict; {
 			case verdict != diag.Accept && verdict != diag.NotApplicable:
 				p = problem{kind: isRefused, status: simulateview.RefusalStatus(t.NewVerdict), details: layout.OneLine(verdictShift(t))}
 			case t.Before != nil && t.After != nil && losesMore(t):

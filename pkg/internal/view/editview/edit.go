@@ -88,14 +88,14 @@ func editDetails(r *rewrite.Report, verbose bool) (page layout.Blocks) {
 }
 
 func movesTraffic(e *rewrite.Effect) bool {
-	return e.NewVerdict == string(diag.Accept) && slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return diffview.ShowsEffect(*t) })
+	return e.NewVerdict == diag.Accept && slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return diffview.ShowsEffect(*t) })
 }
 
 // editNotes returns the notes of one file and of its effects.
 func editNotes(r *rewrite.Report) []report.NotedPart {
 	all := []report.NotedPart{{File: r.File, Notes: report.PartNotes(r.Notes)}}
 	for _, e := range layout.PointersTo(r.Effects) {
-		if e.NewVerdict != string(diag.Accept) {
+		if e.NewVerdict != diag.Accept {
 			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
 			all = append(all, report.NotedPart{Notes: []report.PartNote{{Note: unknown}}})
 		} else if movesTraffic(e) {

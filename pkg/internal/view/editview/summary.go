@@ -30,7 +30,7 @@ func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
 	var moved float64
 	var worst hostload.Loss
 	for _, e := range layout.PointersTo(effects) {
-		if e.Assignment != name || e.NewVerdict != string(diag.Accept) {
+		if e.Assignment != name || e.NewVerdict != diag.Accept {
 			continue
 		}
 		for _, t := range e.Modes() {

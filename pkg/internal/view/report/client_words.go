@@ -27,9 +27,9 @@ func VerdictSpan(v diag.VerdictKind) layout.Span {
 func ClientTitle(client string) string { return phrase.Client(client) }
 
 // VerdictSentence says what a client does with an object such as "this assignment".
-func VerdictSentence(client, verdict, object, message string) string {
+func VerdictSentence(client string, verdict diag.VerdictKind, object, message string) string {
 	format := "%s accepts %s"
-	switch diag.VerdictKind(verdict) {
+	switch verdict {
 	case diag.Accept:
 	case diag.Rejected:
 		format = "%s rejects %s"

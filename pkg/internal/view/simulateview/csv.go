@@ -64,7 +64,7 @@ func simulationCSV(w io.Writer, s *Simulation, _ layout.Options) error {
 		}
 		for j := range r.Endpoints {
 			e := &r.Endpoints[j]
-			row := []string{r.Name, r.File, r.Client, r.Verdict, e.Address, e.Path, strconv.FormatUint(uint64(e.Priority), 10),
+			row := []string{r.Name, r.File, r.Client, string(r.Verdict), e.Address, e.Path, strconv.FormatUint(uint64(e.Priority), 10),
 				e.Locality.Region, e.Locality.Zone, e.Locality.SubZone, e.Health, e.Class, strconv.FormatUint(uint64(e.Weight), 10), number(e.Share)}
 			if s.Before != nil {
 				row = append(row, number(before[keyOf(e)]))

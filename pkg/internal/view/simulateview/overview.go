@@ -137,7 +137,7 @@ func refusalBlocks(rows []*answer, stated *objection) (page layout.Blocks) {
 	var refusals []report.Remark
 	for _, a := range rows {
 		if f := a.refusal; f != nil && !f.is(stated) && !f.readsLike(stated) {
-			refusals = append(refusals, report.Remark{Note: diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, Part: a.name()})
+			refusals = append(refusals, report.Remark{Note: diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: string(a.Verdict)}).Rule, Text: f.String()}, Part: a.name()})
 		}
 	}
 

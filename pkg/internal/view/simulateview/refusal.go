@@ -28,7 +28,7 @@ type objection struct {
 // refusalOf returns nil if the client accepts the configuration of a result.
 func refusalOf(r *simulate.Result, context scenario.ResultContext, o layout.Options) *objection {
 	switch {
-	case r.Verdict == string(diag.NotApplicable):
+	case r.Verdict == diag.NotApplicable:
 		statement := report.VerdictSentence(r.Client, r.Verdict, "this configuration", "")
 		return &objection{kind: notSimulated, statement: statement, status: "not simulated", reasons: []string{r.Message}}
 	case !r.Accepted():
@@ -54,7 +54,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o layout.Opti
 	}
 
 	grpcDiffers := ""
-	isOwnError := r.Cause != nil && r.Verdict != string(diag.Unknown)
+	isOwnError := r.Cause != nil && r.Verdict != diag.Unknown
 	if isOwnError && r.Cause.Rule == "drop-overloads-multiple" { // its hint recommends the shares that follow
 		f.reasons = []string{"it supports only one drop category"}
 		f.notes, grpcDiffers = nil, "gRPC supports several categories"
@@ -83,11 +83,11 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o layout.Opti
 	return f
 }
 
-func RefusalStatus(verdict string) string {
-	if verdict == string(diag.Rejected) {
+func RefusalStatus(verdict diag.VerdictKind) string {
+	if verdict == diag.Rejected {
 		return "rejected"
 	}
-	return "verdict: " + verdict
+	return "verdict: " + string(verdict)
 }
 
 // hintNotes returns the hint of a finding, which may be nil, with its place.
@@ -109,7 +109,7 @@ func causeText(r *simulate.Result) string {
 func afterRejection(r *simulate.Result, context scenario.ResultContext) string {
 	client := report.ClientTitle(r.Client)
 	switch {
-	case r.Verdict != string(diag.Rejected):
+	case r.Verdict != diag.Rejected:
 		return ""
 	case r.Client == diag.GRPC.String():
 		client += " client"
@@ -126,7 +126,7 @@ func afterRejection(r *simulate.Result, context scenario.ResultContext) string {
 // wayToShares names the flags that give shares to a result that has none.
 func wayToShares(r *simulate.Result, flags string) string {
 	switch {
-	case hasShares(r), r.Verdict == string(diag.Unknown):
+	case hasShares(r), r.Verdict == diag.Unknown:
 		return ""
 	case slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == "undecoded" }):
 		return "even --force needs values that can be decoded"

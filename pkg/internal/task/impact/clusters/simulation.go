@@ -61,7 +61,7 @@ func stillRejected(traffic []diff.Traffic, table match.ErrorTable) (first *diff.
 		if result.IsAccepted(&t) {
 			continue
 		}
-		rejectsBoth := t.OldVerdict == string(diag.Rejected) && t.NewVerdict == t.OldVerdict
+		rejectsBoth := t.OldVerdict == diag.Rejected && t.NewVerdict == t.OldVerdict
 		if !rejectsBoth || table.StopsTraffic(result.ClientOf(&t), t.NewCause, t.OldCause) {
 			return nil
 		}
@@ -116,7 +116,7 @@ func storesDrops(pair diff.Pair, cause *diag.Finding) bool {
 // load balancer.
 func lacksShares(traffic []diff.Traffic) bool {
 	return slices.ContainsFunc(traffic, func(t diff.Traffic) bool {
-		return t.NewVerdict == string(diag.NotApplicable) && (t.Client == diag.Envoy.String() || len(traffic) == 1)
+		return t.NewVerdict == diag.NotApplicable && (t.Client == diag.Envoy.String() || len(traffic) == 1)
 	})
 }
 

@@ -60,7 +60,7 @@ func (c *Comparer) addRejection(r *result.Result, p result.FilePair, client diag
 	if level == result.Review {
 		version = result.BothVersions
 	}
-	text := result.RejectionText(client.String(), string(diag.Rejected), version, f.Message)
+	text := result.RejectionText(client.String(), diag.Rejected, version, f.Message)
 	change := diff.Change{
 		Kind: result.KindFile, Field: result.ReasonRejected, Text: text,
 		Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line,

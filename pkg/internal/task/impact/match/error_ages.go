@@ -191,7 +191,7 @@ type ReportedError struct {
 
 // SetAside lists an old error in the report. The first of each file also gets a note.
 func SetAside(report *result.Report, client diag.Client, f *diag.Finding) {
-	message := result.RejectionText(client.String(), string(diag.Rejected), result.BothVersions, f.Message)
+	message := result.RejectionText(client.String(), diag.Rejected, result.BothVersions, f.Message)
 	shared := result.SharedError{Rule: f.Rule, Message: message, File: f.File, Line: f.Span.Start.Line, Advice: obstacle.Advice(f)}
 	if !slices.ContainsFunc(report.SetAside, func(other result.SharedError) bool { return other.File == f.File }) {
 		report.Notes.Add(obstacle.Note(f))

@@ -78,9 +78,9 @@ const (
 )
 
 // RejectionText words a client's verdict on TheNewVersion or BothVersions, with the first line of its message.
-func RejectionText(client, verdict, version, message string) string {
+func RejectionText(client string, verdict diag.VerdictKind, version, message string) string {
 	name := map[string]string{diag.Envoy.String(): "Envoy", diag.GRPC.String(): "gRPC"}[client]
-	action := cmp.Or(map[string]string{string(diag.Rejected): "rejects", string(diag.Ignored): "ignores"}[verdict], "may not accept")
+	action := cmp.Or(map[diag.VerdictKind]string{diag.Rejected: "rejects", diag.Ignored: "ignores"}[verdict], "may not accept")
 	first, _, _ := strings.Cut(phrase.ClientMessage(message), "\n")
 	return strings.TrimSuffix(fmt.Sprintf("%s %s %s: %s", name, action, version, first), ": ")
 }

@@ -23,17 +23,17 @@ func ClientOf(t *diff.Traffic) diag.Client {
 
 // IsAccepted reports whether the client uses the new version, or has no use for either.
 func IsAccepted(t *diff.Traffic) bool {
-	return t.NewVerdict == string(diag.Accept) || t.NewVerdict == string(diag.NotApplicable)
+	return t.NewVerdict == diag.Accept || t.NewVerdict == diag.NotApplicable
 }
 
 // EnvoyAcceptsBoth reports whether some traffic is Envoy's, and Envoy accepts both versions.
 func EnvoyAcceptsBoth(t diff.Traffic) bool {
-	return t.Client == diag.Envoy.String() && t.OldVerdict == string(diag.Accept) && t.NewVerdict == string(diag.Accept)
+	return t.Client == diag.Envoy.String() && t.OldVerdict == diag.Accept && t.NewVerdict == diag.Accept
 }
 
 // IsNewlyRejected reports whether it is certain that a client rejects the new version, in a way that it did not before.
 func IsNewlyRejected(t diff.Traffic) bool {
-	return !IsAccepted(&t) && t.NewVerdict != t.OldVerdict && t.NewVerdict != string(diag.Unknown)
+	return !IsAccepted(&t) && t.NewVerdict != t.OldVerdict && t.NewVerdict != diag.Unknown
 }
 
 // IsRejected reports whether any client does not accept the new version.

@@ -117,7 +117,7 @@ func (c *Comparer) newLoss(t newTarget) (targetLoss, error) {
 
 // lossAt also counts the requests to a cluster with an empty EDS file, which a simulation leaves untraced.
 func lossAt(p *side.Proxy, outcome *simulate.Result, client diag.Client) targetLoss {
-	if outcome.Verdict == string(diag.Unknown) {
+	if outcome.Verdict == diag.Unknown {
 		return targetLoss{}
 	}
 

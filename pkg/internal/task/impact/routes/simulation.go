@@ -24,7 +24,7 @@ import (
 // out unless one stops the traffic, and those of the listener and its routes if both versions are rejected.
 func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client) (before, after *simulate.Result, err error) {
 	old, current := c.proxies.Old, c.proxies.New
-	after = &simulate.Result{Name: was.Name, Verdict: string(diag.Accept), Unavailable: 1}
+	after = &simulate.Result{Name: was.Name, Verdict: diag.Accept, Unavailable: 1}
 	if now != nil {
 		stops := func() bool { return isStopped(c.proxies, now, client, c.Errors) }
 		if after, err = followFlow(current, now, client, old.Routing.Rejects(was, client), stops); err != nil {
@@ -106,7 +106,7 @@ func rejectedClusterReason(p match.ProxyPair, was *node, cluster string, f *diag
 	at := diff.Change{File: f.File, Line: f.Span.Start.Line}
 	reason := result.NewReason(result.ReasonRejected, f.File, at, result.TheSubject+" sends requests to "+cluster)
 	if !measure.IsAboutEmptyFile(f) {
-		reason.Message += ", of which " + result.RejectionText(t.Client, string(diag.Rejected), result.BothVersions, f.Message)
+		reason.Message += ", of which " + result.RejectionText(t.Client, diag.Rejected, result.BothVersions, f.Message)
 		return reason.ForReview(result.CheckProxiesAccept)
 	}
 
@@ -121,7 +121,7 @@ func rejectedClusterReason(p match.ProxyPair, was *node, cluster string, f *diag
 
 // isRejected reports whether a client has a use for the configuration of a result, but does not accept it.
 func isRejected(r *simulate.Result) bool {
-	return !r.Accepted() && r.Verdict != string(diag.NotApplicable)
+	return !r.Accepted() && r.Verdict != diag.NotApplicable
 }
 
 // withoutClusterErrors returns options under which a client accepts every cluster.
