@@ -174,7 +174,7 @@ func TestReleasedJSONTags(t *testing.T) {
 	var lines []string
 	sources := os.DirFS("../../pkg")
 	for output, patterns := range map[string]string{
-		"events": "internal/view/eventview/*.go", "diff": "internal/view/diffview/*.go",
+		"events": "internal/view/eventview/*.go internal/task/reload/source.go", "diff": "internal/view/diffview/*.go",
 		"validate":  "internal/view/validateview/*.go internal/view/report/json.go",
 		"recording": "xds/record*.go", "version": "cli/version.go",
 		"simulate": "internal/view/simulateview/*.go", "rules": "internal/view/rulesview/*.go",

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -39,22 +40,22 @@ func TestServeSubscribed(t *testing.T) {
 func TestServeChange(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
-		state ServeState
-		want  string
+		change reload.Change
+		want   string
 	}{
-		{ServeState{Kept: []KeptBack{{Name: "x.yaml", Reason: "why", Part: true}}}, "skipped part of x.yaml (not served): why\n"},
-		{ServeState{Kept: []KeptBack{{Name: "x", Reason: "why", Serving: true}}}, "skipped x (serving the last good version): why\n"},
-		{ServeState{KeptOver: []string{"a", "x.yaml"}}, "no longer skipped: a, x.yaml\n"},
-		{ServeState{ProblemOver: "d: gone"}, "resolved: d: gone\n"},
-		{ServeState{}, ""},
+		{reload.Change{Kept: []reload.KeptBack{{Name: "x.yaml", Reason: "why", Part: true}}}, "skipped part of x.yaml (not served): why\n"},
+		{reload.Change{Kept: []reload.KeptBack{{Name: "x", Reason: "why", Serving: true}}}, "skipped x (serving the last good version): why\n"},
+		{reload.Change{KeptOver: []string{"a", "x.yaml"}}, "no longer skipped: a, x.yaml\n"},
+		{reload.Change{ProblemOver: "d: gone"}, "resolved: d: gone\n"},
+		{reload.Change{}, ""},
 	}
 	for _, tt := range tests {
 		var b strings.Builder
-		if err := ServeChange(&b, "text", &tt.state, Options{}); err != nil {
+		if err := ServeChange(&b, "text", &ServeState{Change: tt.change}, Options{}); err != nil {
 			t.Fatal(err)
 		}
-		if b.String() != tt.want || tt.state.Changed() != (tt.want != "") {
-			t.Errorf("%+v: %q, changed %t", tt.state, b.String(), tt.state.Changed())
+		if b.String() != tt.want || tt.change.IsNews() != (tt.want != "") {
+			t.Errorf("%+v: %q, changed %t", tt.change, b.String(), tt.change.IsNews())
 		}
 	}
 }

@@ -216,9 +216,6 @@ type ServeState = eventview.ServeState
 // ServeFinding is a part of an update that a connected Envoy does not apply.
 type ServeFinding = eventview.ServeFinding
 
-// KeptBack is an assignment that is not pushed, with the reason.
-type KeptBack = eventview.KeptBack
-
 // ServeChange writes a change of what is served.
 func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 	return eventview.ServeChange(w, format, s, layout.Options(o))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/xds"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -19,7 +20,7 @@ func TestEventsShowNoSecrets(t *testing.T) {
 			return ServeEvent(w, format, &serve.Event{Kind: serve.Nacked, Message: message}, Options{})
 		},
 		"kept back": func(w io.Writer, format string) error {
-			return ServeChange(w, format, &ServeState{Kept: []KeptBack{{Name: "web", Reason: message}}}, Options{})
+			return ServeChange(w, format, &ServeState{Change: reload.Change{Kept: []reload.KeptBack{{Name: "web", Reason: message}}}}, Options{})
 		},
 		"watch": func(w io.Writer, format string) error {
 			return Watch(w, format, &WatchLine{Event: "disconnected", Text: message}, Options{})

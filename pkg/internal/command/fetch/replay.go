@@ -24,7 +24,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
-	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -112,7 +111,7 @@ func runReplay(cmd *cobra.Command, env *console.Process, o *replayOptions, path 
 func (o *replayOptions) reportEnd(say *connect.Remarks, w *monitor.Watcher, printed *monitor.Problems) error {
 	w.Checker.CheckEnd(w.Names)
 	v := validationOf(w.Checker)
-	past := validateview.Past(printed.End(w, &v.Report))
+	past := printed.End(w, &v.Report)
 
 	needsVerdict := past.Errors > 0 || len(v.Resources) > 0 && !past.IsCalm()
 	return o.reportOn(v.After(past), say, w.Checker, diag.Info, needsVerdict)

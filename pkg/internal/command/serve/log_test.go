@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -20,7 +21,7 @@ func TestServeFullStandardOutput(t *testing.T) {
 	t.Parallel()
 	var stderr strings.Builder
 	log := &serveLog{env: console.NewProcess(&console.Env{Stdout: fullDisk{}, Stderr: &stderr}), format: "ndjson"}
-	log.state(eventview.ServeState{Served: []string{"a"}})
+	log.state(eventview.ServeState{Change: reload.Change{Served: []string{"a"}}})
 	log.event(serve.Event{})
 	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("ends with %v", err)

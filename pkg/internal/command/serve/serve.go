@@ -143,8 +143,8 @@ func runServe(cmd *cobra.Command, env *console.Process, o *serveOptions, args []
 		defer cancel() // a server that no longer follows its files would mislead
 		watchErr = files.Run(ctx, func() {
 			reloaded := source.Reload(ctx)
-			if next := serveState(reloaded); next.Changed() {
-				show.state(next)
+			if reloaded.IsNews() {
+				show.state(serveState(reloaded))
 			}
 			printNotes(env, reloaded.Notes)
 		})
@@ -162,24 +162,18 @@ func printNotes(env *console.Process, notes diag.Notes) {
 }
 
 func serveState(s reload.State) eventview.ServeState {
-	out := eventview.ServeState{
-		Served: s.Served, Added: s.Added, Updated: s.Updated, Removed: s.Removed, Emptied: s.Emptied, Held: s.Held,
-		KeptOver: s.KeptOver, Problem: s.Problem, ProblemOver: s.ProblemOver, WeightsIgnored: s.WeightsIgnored,
-	}
+	out := eventview.ServeState{Change: s.Change}
 	for _, u := range s.Unapplied {
 		out.Findings = append(out.Findings, eventview.ServeFinding{
 			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: editing.Remedy(&u.Finding, u.Assignment, editing.PlainEdit),
 		})
-	}
-	for _, k := range s.Kept {
-		out.Kept = append(out.Kept, eventview.KeptBack(k))
 	}
 	return out
 }
 
 // nothingToServe is the error at the start for files without an assignment, and where there is no file whose change could
 // bring a good one.
-func nothingToServe(args []string, kept []eventview.KeptBack, nothing bool) error {
+func nothingToServe(args []string, kept []reload.KeptBack, nothing bool) error {
 	errs := []error{fmt.Errorf("serve: no assignment found in %s", phrase.QuotedList(args, phrase.Many))}
 	if !nothing {
 		errs[0] = fmt.Errorf("serve: nothing in %s can be served, and no file is watched", phrase.QuotedList(args, phrase.Many))

@@ -61,6 +61,9 @@ type Ending struct {
 	IsLooping        bool     // the server still resends the same content
 }
 
+// IsCalm reports whether there is nothing to add to the final findings.
+func (e Ending) IsCalm() bool { return e.Errors+e.Warnings+len(e.Stalled) == 0 && !e.IsLooping }
+
 // End compares the problems with the watcher's last state and the final report.
 func (p *Problems) End(w *Watcher, final *validate.Report) Ending {
 	end := Ending{IsLooping: p.loops > 0 && w.isRepeating()}

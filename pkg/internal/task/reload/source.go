@@ -34,14 +34,23 @@ type Config struct {
 	Now     func() time.Time // nil: the system's clock
 }
 
-// State says what is served and what has changed since the previous load.
+// State is the result of a load.
 type State struct {
+	Change
+
+	Unapplied []Unapplied // of the updated assignments
+	Notes     diag.Notes  // new ones about the inputs
+
+	problem pathProblem // new or not
+}
+
+// Change says what is served and what has changed since the previous load.
+type Change struct {
 	Served, Added, Updated, Removed []string
 
 	Emptied []string // the updated assignments that have lost all their hosts
 	Held    []string // newly held back, because their file is missing or may be unfinished
 
-	Unapplied []Unapplied // of the updated assignments
 	// WeightsIgnored are the added and updated assignments whose locality weights Envoy ignores for lack of a cluster.
 	WeightsIgnored []string
 
@@ -49,18 +58,19 @@ type State struct {
 	KeptOver []string   // no longer kept back
 	// Problem is a new problem with the paths themselves, and ProblemOver one that has been resolved.
 	Problem, ProblemOver string
+}
 
-	Notes diag.Notes // new ones about the inputs
-
-	problem pathProblem // new or not
+// IsNews reports whether there is anything to push or to say.
+func (c *Change) IsNews() bool {
+	return len(c.Added)+len(c.Updated)+len(c.Removed)+len(c.Kept)+len(c.KeptOver)+len(c.Held) > 0 || c.Problem != "" || c.ProblemOver != ""
 }
 
 // KeptBack is an assignment or file that is not pushed.
 type KeptBack struct {
-	Name    string
-	Reason  string
-	Serving bool // its last good version is still served
-	Part    bool // the rest of the file is served
+	Name    string `json:"name"` // an assignment or a file
+	Reason  string `json:"reason"`
+	Serving bool   `json:"serving"`        // the last good version is served
+	Part    bool   `json:"part,omitempty"` // the rest of the file is served
 }
 
 // Source loads the files and remembers what it published. It is not safe for concurrent use.
@@ -243,7 +253,7 @@ func (s *Source) Reload(ctx context.Context) State {
 		s.holds, s.recheck = nil, time.Time{} // or a hold that has ended would be rechecked without pause
 		names := assignmentNames(s.good)
 		problem := pathProblem{cause: oneLine(err), stillServing: len(names) > 0}
-		state = State{Served: names, Problem: problem.String(), problem: problem}
+		state = State{Change: Change{Served: names, Problem: problem.String()}, problem: problem}
 	}
 	switch {
 	case state.problem == s.problem:
@@ -271,7 +281,7 @@ func (s *Source) heldBy(file string) []string {
 
 // compare tells what changed against what was served before.
 func (s *Source) compare(next map[string]servedAssignment, r *round) State {
-	state := State{Served: assignmentNames(next)}
+	state := State{Change: Change{Served: assignmentNames(next)}}
 	for _, name := range state.Served {
 		old := s.good[name]
 		switch {

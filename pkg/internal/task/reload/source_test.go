@@ -1,7 +1,6 @@
 package reload
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -16,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -205,11 +203,11 @@ func TestSource(t *testing.T) {
 				if isHeld := len(state.Held) > 0; isHeld != st.isHeld {
 					t.Errorf("step %d: holds %q", i, state.Held)
 				}
-				log := told(t, &state)
+				log := told(&state)
 				if st.isHeld {
 					now = now.Add(holdTime)
 					state = s.Reload(t.Context())
-					log = append(log, told(t, &state)...)
+					log = append(log, told(&state)...)
 				}
 				if err != nil {
 					t.Fatal(err)
@@ -332,24 +330,32 @@ func shown(list []serve.Assignment) string {
 	return strings.Join(out, " ")
 }
 
-// told is the log of a change. Of a finding only its rule is left: the texts are those of validate.
-func told(t *testing.T, s *State) []string {
-	t.Helper()
-	shown := render.ServeState{Added: s.Added, Updated: s.Updated, Removed: s.Removed, KeptOver: s.KeptOver, Problem: s.Problem, ProblemOver: s.ProblemOver}
-	for _, k := range s.Kept {
-		shown.Kept = append(shown.Kept, render.KeptBack(k))
-	}
-	var b bytes.Buffer
-	if err := render.ServeChange(&b, "text", &shown, render.Options{}); err != nil {
-		t.Fatal(err)
-	}
-	var lines []string
-	for line := range strings.Lines(b.String()) {
-		line = strings.TrimSuffix(line, "\n")
-		if before, after, ok := strings.Cut(line, " reject it: "); ok {
-			line = before + " reject it: " + after[strings.LastIndex(after, "["):]
+// told describes a change. Of a finding only its rule is left: the texts are those of validate.
+func told(s *State) (lines []string) {
+	tell := func(what string, subjects ...string) {
+		if text := strings.Join(subjects, ", "); text != "" {
+			lines = append(lines, what+" "+text)
 		}
-		lines = append(lines, line)
 	}
+
+	tell("added", s.Added...)
+	tell("updated", s.Updated...)
+	tell("removed", s.Removed...)
+	tell("no longer skipped:", s.KeptOver...)
+	for _, k := range s.Kept {
+		name, fate, reason := k.Name, "not served", k.Reason
+		if k.Part {
+			name = "part of " + name
+		}
+		if k.Serving {
+			fate = "serving the last good version"
+		}
+		if before, after, ok := strings.Cut(reason, " reject it: "); ok {
+			reason = before + " reject it: " + after[strings.LastIndex(after, "["):]
+		}
+		tell("skipped", fmt.Sprintf("%s (%s): %s", name, fate, reason))
+	}
+	tell("resolved:", s.ProblemOver)
+	tell("problem:", s.Problem)
 	return lines
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -18,24 +19,12 @@ import (
 // ServeFormats names the formats of ServeEvent and ServeChange, the default first.
 func ServeFormats() []string { return []string{"text", "ndjson"} }
 
-// ServeState is what a management server serves, and what changed.
+// ServeState is a change of what is served, with what the command adds to it.
 type ServeState struct {
-	Address string // set once, at the start
-	TLS     bool
-	Served  []string
-	Added   []string
-	Updated []string
-	Removed []string
-	Kept    []KeptBack
-	// KeptOver names what was told in Kept before and is not kept back any more; ProblemOver is the Problem that is none now.
-	KeptOver    []string
-	Problem     string
-	ProblemOver string
-	Findings    []ServeFinding // about Updated
-	// WeightsIgnored names the assignments whose default cluster makes Envoy ignore their locality weights.
-	WeightsIgnored []string
-	Emptied        []string // the updated assignments that have lost all their hosts
-	Held           []string // what is not pushed yet, because its file is missing or may be unfinished
+	reload.Change
+	Address  string // set once, at the start
+	TLS      bool
+	Findings []ServeFinding // about Updated
 }
 
 // ServeFinding is a part of an update that a connected Envoy does not apply.
@@ -47,36 +36,23 @@ type ServeFinding struct {
 	Hint     string `json:"hint,omitempty"`
 }
 
-// KeptBack is an assignment that is not pushed, with the reason.
-type KeptBack struct {
-	Name    string
-	Reason  string
-	Serving bool // its last good version is still served
-	Part    bool // of a file of which the rest is served
-}
-
-// Changed tells whether there is anything to push or to say.
-func (s *ServeState) Changed() bool {
-	return len(s.Added)+len(s.Updated)+len(s.Removed)+len(s.Kept)+len(s.KeptOver)+len(s.Held) > 0 || s.Problem != "" || s.ProblemOver != ""
-}
-
 type serveStateJSON struct {
-	FormatVersion  string         `json:"format_version"`
-	Event          string         `json:"event"` // always "serving"
-	Address        string         `json:"address,omitempty"`
-	TLS            bool           `json:"tls,omitempty"`
-	Served         int            `json:"served"` // the number of assignments
-	Added          []string       `json:"added,omitempty"`
-	Updated        []string       `json:"updated,omitempty"`
-	Removed        []string       `json:"removed,omitempty"`
-	Kept           []keptJSON     `json:"kept_back,omitempty"`                // what was skipped
-	KeptOver       []string       `json:"kept_back_over,omitempty"`           // no longer skipped
-	Problem        string         `json:"problem,omitempty"`                  // a new problem with the paths
-	ProblemOver    string         `json:"problem_over,omitempty"`             // a resolved one
-	Findings       []ServeFinding `json:"findings,omitempty"`                 // changes that Envoy does not apply
-	WeightsIgnored []string       `json:"locality_weights_ignored,omitempty"` // by their default cluster
-	Emptied        []string       `json:"emptied,omitempty"`                  // updated, and now without hosts
-	Held           []string       `json:"held,omitempty"`                     // not pushed yet, because the file is missing or may be unfinished
+	FormatVersion  string            `json:"format_version"`
+	Event          string            `json:"event"` // always "serving"
+	Address        string            `json:"address,omitempty"`
+	TLS            bool              `json:"tls,omitempty"`
+	Served         int               `json:"served"` // the number of assignments
+	Added          []string          `json:"added,omitempty"`
+	Updated        []string          `json:"updated,omitempty"`
+	Removed        []string          `json:"removed,omitempty"`
+	Kept           []reload.KeptBack `json:"kept_back,omitempty"`                // what was skipped
+	KeptOver       []string          `json:"kept_back_over,omitempty"`           // no longer skipped
+	Problem        string            `json:"problem,omitempty"`                  // a new problem with the paths
+	ProblemOver    string            `json:"problem_over,omitempty"`             // a resolved one
+	Findings       []ServeFinding    `json:"findings,omitempty"`                 // changes that Envoy does not apply
+	WeightsIgnored []string          `json:"locality_weights_ignored,omitempty"` // by their default cluster
+	Emptied        []string          `json:"emptied,omitempty"`                  // updated, and now without hosts
+	Held           []string          `json:"held,omitempty"`                     // not pushed yet, because the file is missing or may be unfinished
 }
 
 // ServeChange writes a change of what is served.
@@ -85,7 +61,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o layout.Options) er
 	if format == "ndjson" {
 		return writeLine(w, serveStateJSON{
 			"1", "serving", s.Address, s.TLS, len(s.Served), s.Added, s.Updated, s.Removed,
-			keptAsJSON(s.Kept), s.KeptOver, s.Problem, s.ProblemOver, s.Findings, s.WeightsIgnored, s.Emptied, s.Held,
+			s.Kept, s.KeptOver, s.Problem, s.ProblemOver, s.Findings, s.WeightsIgnored, s.Emptied, s.Held,
 		})
 	}
 	p := layout.Palette(o.Color)
@@ -143,21 +119,6 @@ func ServeChange(w io.Writer, format string, s *ServeState, o layout.Options) er
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-type keptJSON struct {
-	Name    string `json:"name"` // an assignment or a file
-	Reason  string `json:"reason"`
-	Serving bool   `json:"serving"`        // the last good version is served
-	Part    bool   `json:"part,omitempty"` // the rest of the file is served
-}
-
-func keptAsJSON(list []KeptBack) []keptJSON {
-	var out []keptJSON
-	for _, k := range list {
-		out = append(out, keptJSON(k))
-	}
-	return out
 }
 
 type serveEventJSON struct {

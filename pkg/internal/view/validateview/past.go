@@ -7,21 +7,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
-// Past is what the events of a recording have shown, apart from the findings at its end.
-type Past struct {
-	Errors, Warnings int      // that are over
-	Stalled          []string // the assignments that still have no endpoints
-	IsLooping        bool     // the server still resends the same content
-}
-
-// IsCalm reports whether there is nothing to add to the findings.
-func (p Past) IsCalm() bool { return p.Errors+p.Warnings+len(p.Stalled) == 0 && !p.IsLooping }
-
 // After returns the validation as the end of a recording.
-func (v *Validation) After(past Past) *Validation {
+func (v *Validation) After(past monitor.Ending) *Validation {
 	end := *v
 	end.past = &past
 	return &end

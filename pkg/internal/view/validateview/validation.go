@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/report"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -35,7 +36,7 @@ type Validation struct {
 	// Identities has, for each of Findings, what identifies it to GitLab. The edsctl command sets it; other programs leave it nil.
 	Identities []string
 
-	past        *Past // nil unless the report is about the end of a recording
+	past        *monitor.Ending // nil unless the report is about the end of a recording
 	omitsEnding bool
 }
 
