@@ -87,8 +87,8 @@ type Options struct {
 	// requests are served, and not for the exact shares of hosts.
 	SmallTables bool
 	// OnlySubset, if set, lets Envoy's result leave out the hosts that the metadata match does not select. Its shares, verdict and
-	// notes stay the same, but it has no hash table, and its priorities and localities do not count every host. It saves edsctl's
-	// own simulations the work for a cluster's other subsets; other programs leave it nil.
+	// notes stay the same, but it has no hash table, and its priorities and localities do not count every host. It saves the
+	// work for a cluster's other subsets.
 	OnlySubset *labelindex.Cache
 
 	// tables of one step of a sweep are used again by the next.

@@ -62,7 +62,7 @@ type Resource struct {
 	Verdicts   [len(diag.Clients)]diag.Verdict
 	// Kind is the short name of the message, such as "Listener", if the entry is for an eds.Config; otherwise empty.
 	Kind string
-	// Subjects say what each verdict applies to and which finding decided it, for the edsctl command.
+	// Subjects say what each verdict applies to and which finding decided it.
 	Subjects [len(diag.Clients)]coverage.Subject
 
 	// AsDocumented is set if Verdicts are those of clients that implement all of the original API.

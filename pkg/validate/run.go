@@ -47,7 +47,7 @@ type Options struct {
 	// CustomTypes are the message types that the proxy's build adds to Envoy: full names, or prefixes that end in "*".
 	CustomTypes []string
 
-	// Deployments links resources across files. The edsctl command sets it; other programs leave it nil.
+	// Deployments, if set, links resources across files.
 	Deployments *deployment.Set
 
 	// Responses has the other resources of the responses that are judged. If it is nil, only those of the run count.

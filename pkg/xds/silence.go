@@ -23,7 +23,7 @@ type Silence struct {
 	Came  string
 	Cause string
 	Try   []Attempt
-	// Causes has the alternatives in Cause with their kinds, the likeliest first, for the edsctl command.
+	// Causes has the alternatives in Cause with their kinds, the likeliest first.
 	Causes []delivery.Cause
 }
 

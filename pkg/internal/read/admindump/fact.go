@@ -117,7 +117,7 @@ const (
 	PollsFailed     // some REST polls, and the pages do not show whether the last one did
 )
 
-// Names are what the commands call a fact. All of them are released.
+// Names are what the commands call a fact. They appear in JSON, so they must not change.
 type Names struct {
 	Rule   string // of validate, and the code of simulate's note; empty if the fact is only a limit or a remark
 	Reason string // of status

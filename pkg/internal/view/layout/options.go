@@ -27,6 +27,6 @@ type Options struct {
 	Verbose  bool   // show the whole message of a client, every host and every note
 	Version  string // of edsctl, for formats that name the tool
 	FailOn   string // the value of --fail-on, for formats that tell failures
-	// Outcome is how the run ended. Every format names its gaps. The edsctl command sets it; other programs leave it nil.
+	// Outcome, if set, is how the run ended. Every format names its gaps.
 	Outcome *outcome.Run
 }

@@ -23,7 +23,7 @@ func simulationJSON(w io.Writer, s *Simulation, o layout.Options) error {
 	return report.WriteJSON(w, jsonSimulation{report.FormatVersion, o.Gaps(), s.Results, s.Before, withUnread(s.Notes, o)})
 }
 
-// withUnread adds the unread inputs to the notes, for the programs that look for them there.
+// withUnread adds the unread inputs to the notes, which are documented to say what the input lacks.
 func withUnread(notes []string, o layout.Options) []string {
 	notes = slices.Clip(notes)
 	for _, g := range o.Gaps() {

@@ -19,7 +19,7 @@ type Simulation struct {
 	Before []*simulate.Result
 	// Notes name what is missing from Results, such as a cluster whose endpoints are not in the input.
 	Notes []string
-	// Context completes the formats for people. The edsctl command sets it; other programs leave it zero.
+	// Context completes the formats for people.
 	Context scenario.Context
 }
 

@@ -27,13 +27,13 @@ type Validation struct {
 	// RepositoryPath returns the path of a file from the root of its repository, which GitHub and GitLab need in order to
 	// find it. It may be nil.
 	RepositoryPath func(file string) string
-	// Coverage says what kinds of configuration were checked. The edsctl command sets it; other programs leave it zero.
+	// Coverage says what kinds of configuration were checked.
 	Coverage coverage.Summary
 	// AssumedDirectory is set if the current directory was checked because no input was given.
 	AssumedDirectory bool
 	// HasBareFile is set if a file has a bare assignment, and a bootstrap that was not found may load it.
 	HasBareFile bool
-	// Identities has, for each of Findings, what identifies it to GitLab. The edsctl command sets it; other programs leave it nil.
+	// Identities, if set, has for each of Findings what identifies it to GitLab.
 	Identities []string
 
 	past        *monitor.Ending // nil unless the report is about the end of a recording

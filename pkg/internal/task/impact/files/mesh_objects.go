@@ -127,7 +127,7 @@ func (m meshChange) isHarmless() bool {
 
 func (m meshChange) result() *result.Result {
 	either := cmp.Or(m.New, m.Old)
-	name := either.file // released approvals name it
+	name := either.file // approvals that users have stored name it
 	if rendering.IsName(name) {
 		name += "/" + either.Kind + "/" + either.Ref()
 	}

@@ -11,8 +11,7 @@ import (
 
 // Subject is an assignment, cluster, listener, route or file, as people are told of it.
 type Subject struct {
-	// Label is its display name. Programs reach the field through render.Diff, so it keeps that name.
-	Label  string
+	Label  string // its display name
 	Result *diff.Result
 	// Cluster is set for an assignment that is compared under several clusters or proxies.
 	Cluster string

@@ -16,7 +16,7 @@ func isStaticIn(b *eds.Bootstrap, a workspace.Assignment) bool {
 	return b != nil && a.Cluster != nil && len(b.Named(a.Cluster.Message.GetName())) > 0
 }
 
-// isSavedStatic reports whether fetch saved a cluster from a bootstrap. Older releases did not record that, but the bootstrap
+// isSavedStatic reports whether fetch saved a cluster from a bootstrap. A saved file may not record that, but the bootstrap
 // with which the server is asked now shows it.
 func isSavedStatic(a workspace.Assignment, served []workspace.Assignment) bool {
 	if a.Dumped == nil {
