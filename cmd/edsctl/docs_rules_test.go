@@ -14,9 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/edsctl/edsctl/pkg/cli"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lint"
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 const (
@@ -88,8 +88,12 @@ func ruleIndex(t *testing.T) string {
 func ruleProperty(t *testing.T, r *lint.Rule, name string) string {
 	t.Helper()
 	var explained strings.Builder
-	if err := render.RuleExplanations(&explained, []lint.Rule{*r}); err != nil {
-		t.Fatal(err)
+	env := cli.Env{
+		Stdin: strings.NewReader(""), Stdout: &explained, Stderr: t.Output(),
+		Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist },
+	}
+	if code := cli.Main(t.Context(), env, []string{"rules", r.ID}); code != 0 {
+		t.Fatalf("edsctl rules %s exits with %d", r.ID, code)
 	}
 	return regexp.MustCompile(`(?m)^  ` + name + ` +(.*)`).FindStringSubmatch(explained.String())[1]
 }

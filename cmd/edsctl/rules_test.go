@@ -16,7 +16,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/cli"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lint"
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 const lintInputs = "../../testdata/lint"
@@ -205,9 +204,11 @@ func checkExplanation(t *testing.T, rule *lint.Rule) {
 		}
 
 		paragraph, _, _ := strings.Cut(rest, "\n\n")
-		effects := render.EffectInWords(rule, client)
-		if strings.Contains(effects, "_DNS") && !strings.Contains(description+paragraph, "DNS") {
-			t.Errorf("the explanation of %s lacks the exception for %s: %s", rule.ID, client, effects)
+		for _, clause := range rule.Effects[client] {
+			isAboutDNS := slices.Contains(clause.Qualifiers, lint.TypeStrictDNS) || slices.Contains(clause.Qualifiers, lint.TypeLogicalDNS)
+			if isAboutDNS && !strings.Contains(description+paragraph, "DNS") {
+				t.Errorf("the explanation of %s lacks the exception for %s: %s", rule.ID, client, clause.Qualifiers)
+			}
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	apiv2 "github.com/envoyproxy/go-control-plane/envoy/api/v2"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/genproto/googleapis/api/annotations"
 	"google.golang.org/protobuf/proto"
@@ -13,7 +14,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"github.com/edsctl/edsctl/pkg/api/apitest"
-	apiv2 "github.com/edsctl/edsctl/pkg/api/envoy/api/v2"
 	apiv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
 	discoveryv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/service/discovery/v3alpha"
 )

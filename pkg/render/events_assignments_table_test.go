@@ -1,4 +1,4 @@
-package render
+package view_test
 
 import (
 	"strings"
@@ -9,6 +9,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
 func TestAssignmentsTableFitsTheWidth(t *testing.T) {
@@ -22,7 +24,7 @@ func TestAssignmentsTableFitsTheWidth(t *testing.T) {
 		}
 	}
 	cla := &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{group("us-east-1a", "192.0.2.1"), group("us-east-1b", "192.0.2.2")}}
-	list := []Assignment{{Name: "outbound|80||web", Version: "7", Resource: &eds.Resource{Assignment: cla}}}
+	list := []eventview.Assignment{{Name: "outbound|80||web", Version: "7", Resource: &eds.Resource{Assignment: cla}}}
 	for width, want := range map[int]string{
 		0: `NAME              VERSION  PRIORITY  LOCALITY              ADDRESS       HEALTH   WEIGHT  LOCALITY-WEIGHT
 outbound|80||web  7        0         us-east-1/us-east-1a  192.0.2.1:80  UNKNOWN  -       3
@@ -42,7 +44,7 @@ outbound|80||web, version 7
 `,
 	} {
 		var got strings.Builder
-		if err := Assignments(&got, "table", list, Options{Width: width}); err != nil || got.String() != want {
+		if err := eventview.Assignments(&got, "table", list, layout.Options{Width: width}); err != nil || got.String() != want {
 			t.Errorf("width %d: %v, got\n%swant\n%s", width, err, got.String(), want)
 		}
 	}

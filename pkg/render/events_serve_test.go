@@ -1,4 +1,4 @@
-package render
+package view_test
 
 import (
 	"strings"
@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -27,7 +29,7 @@ func TestServeSubscribed(t *testing.T) {
 			Time: time.Unix(0, 0).UTC(), Names: tt.names, Removed: tt.removed,
 		}
 		var b strings.Builder
-		if err := ServeEvent(&b, "text", &ev, Options{}); err != nil {
+		if err := eventview.ServeEvent(&b, "text", &ev, layout.Options{}); err != nil {
 			t.Fatal(err)
 		}
 		if got := strings.TrimSpace(b.String()); got != "00:00:00.000 "+tt.want {
@@ -51,7 +53,7 @@ func TestServeChange(t *testing.T) {
 	}
 	for _, tt := range tests {
 		var b strings.Builder
-		if err := ServeChange(&b, "text", &ServeState{Change: tt.change}, Options{}); err != nil {
+		if err := eventview.ServeChange(&b, "text", &eventview.ServeState{Change: tt.change}, layout.Options{}); err != nil {
 			t.Fatal(err)
 		}
 		if b.String() != tt.want || tt.change.IsNews() != (tt.want != "") {

@@ -1,4 +1,4 @@
-package render
+package view_test
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
+	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/xds"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -17,16 +19,16 @@ func TestEventsShowNoSecrets(t *testing.T) {
 	const message = `bad header {"key":"x-api-key","value":"CANARY"} for https://user:CANARY@example.com`
 	writers := map[string]func(w io.Writer, format string) error{
 		"NACK": func(w io.Writer, format string) error {
-			return ServeEvent(w, format, &serve.Event{Kind: serve.Nacked, Message: message}, Options{})
+			return eventview.ServeEvent(w, format, &serve.Event{Kind: serve.Nacked, Message: message}, layout.Options{})
 		},
 		"kept back": func(w io.Writer, format string) error {
-			return ServeChange(w, format, &ServeState{Change: reload.Change{Kept: []reload.KeptBack{{Name: "web", Reason: message}}}}, Options{})
+			return eventview.ServeChange(w, format, &eventview.ServeState{Change: reload.Change{Kept: []reload.KeptBack{{Name: "web", Reason: message}}}}, layout.Options{})
 		},
 		"watch": func(w io.Writer, format string) error {
-			return Watch(w, format, &WatchLine{Event: "disconnected", Text: message}, Options{})
+			return eventview.Watch(w, format, &eventview.WatchLine{Event: "disconnected", Text: message}, layout.Options{})
 		},
 		"CSDS": func(w io.Writer, _ string) error {
-			return ClientConfigs(w, []xds.ClientConfig{{Resources: []xds.ClientResource{{Error: message}}}}, nil, Options{})
+			return eventview.ClientConfigs(w, []xds.ClientConfig{{Resources: []xds.ClientResource{{Error: message}}}}, nil, layout.Options{})
 		},
 	}
 	for name, write := range writers {

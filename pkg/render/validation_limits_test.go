@@ -1,15 +1,17 @@
-package render
+package view_test
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 )
 
 // repeated returns n identical warnings, an info that concerns only gRPC, and an error.
-func repeated(n int) *Validation {
-	v := &Validation{Files: 1, Clients: []diag.Client{diag.Envoy}}
+func repeated(n int) *validateview.Validation {
+	v := &validateview.Validation{Files: 1, Clients: []diag.Client{diag.Envoy}}
 	for i := range n {
 		v.Findings = append(v.Findings, diag.Finding{Rule: "port-zero", Severity: diag.Warning, File: "a", Span: spanAt(i+1, 1, i+1, 2), ResourceIndex: -1, Message: "AGAIN", Fingerprint: "f"})
 	}
@@ -26,22 +28,22 @@ func TestFormatsAgreeAboutOtherClients(t *testing.T) {
 		name     string
 		about    diag.Client
 		selected []diag.Client
-		options  Options
+		options  layout.Options
 		want     bool
 	}{
-		{"gRPC was not selected", diag.GRPC, envoy, Options{}, false},
-		{"Envoy was not selected", diag.Envoy, grpc, Options{}, false},
-		{"verbose", diag.GRPC, envoy, Options{Verbose: true}, false},
-		{"selected", diag.GRPC, grpc, Options{}, true},
-		{"both selected", diag.GRPC, diag.Clients[:], Options{}, true},
-		{"show all", diag.GRPC, envoy, Options{ShowAll: true}, true},
-		{"infos fail the run", diag.GRPC, envoy, Options{FailOn: "info"}, false},
+		{"gRPC was not selected", diag.GRPC, envoy, layout.Options{}, false},
+		{"Envoy was not selected", diag.Envoy, grpc, layout.Options{}, false},
+		{"verbose", diag.GRPC, envoy, layout.Options{Verbose: true}, false},
+		{"selected", diag.GRPC, grpc, layout.Options{}, true},
+		{"both selected", diag.GRPC, diag.Clients[:], layout.Options{}, true},
+		{"show all", diag.GRPC, envoy, layout.Options{ShowAll: true}, true},
+		{"infos fail the run", diag.GRPC, envoy, layout.Options{FailOn: "info"}, false},
 	} {
 		info := diag.Finding{Rule: "locality-missing", Severity: diag.Info, File: "a", ResourceIndex: -1, Message: "OTHER"}
 		info.Clients[tt.about].Effect = diag.Reject
-		v := &Validation{Files: 1, Clients: tt.selected}
+		v := &validateview.Validation{Files: 1, Clients: tt.selected}
 		v.Findings = []diag.Finding{info}
-		for _, format := range ValidationFormats() {
+		for _, format := range validateview.Formats() {
 			var b strings.Builder
 			if err := v.Write(&b, format, tt.options); err != nil {
 				t.Fatal(err)
@@ -57,23 +59,23 @@ func TestFindingsShown(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name, format string
-		options      Options
+		options      layout.Options
 		warnings     int
 		want         map[string]int // occurrences in the output
 	}{
-		{"folded", "text", Options{}, 20, map[string]int{"AGAIN": 3, "17 more warnings of this kind, starting at line 4": 1, "20 warnings.": 1, "OTHER": 0, "--client all": 0}},
-		{"verbose", "text", Options{Verbose: true}, 0, map[string]int{"OTHER": 0, "--client all": 1}},
-		{"all", "text", Options{ShowAll: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
-		{"failing info", "text", Options{FailOn: "info"}, 0, map[string]int{"OTHER": 0}},
-		{"quiet", "text", Options{Quiet: true}, 20, map[string]int{"LAST": 1, "\n": 1}},
-		{"complete JSON", "json", Options{Quiet: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
-		{"annotations", "github", Options{}, 20, map[string]int{"::warning ": 10, "::error ": 1, "AGAIN": 20, "OTHER": 0, "--client all": 1}},
-		{"fingerprints", "gitlab", Options{}, 2, map[string]int{`"f"`: 1, `"f-2"`: 1}},
-		{"folded comment", "markdown", Options{}, 2000, map[string]int{"LAST": 1, "AGAIN": 3, "1997 more warnings": 1}},
-		{"comment size", "markdown", Options{Verbose: true}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
-		{"quiet results", "sarif", Options{Quiet: true}, 2, map[string]int{"AGAIN": 2, "omitted": 0}},
-		{"quiet test cases", "junit", Options{Quiet: true}, 2, map[string]int{"AGAIN": 2}},
-		{"results", "sarif", Options{}, 25_000, map[string]int{`"ruleId"`: 25_000, "LAST": 1, "1 finding omitted": 1}},
+		{"folded", "text", layout.Options{}, 20, map[string]int{"AGAIN": 3, "17 more warnings of this kind, starting at line 4": 1, "20 warnings.": 1, "OTHER": 0, "--client all": 0}},
+		{"verbose", "text", layout.Options{Verbose: true}, 0, map[string]int{"OTHER": 0, "--client all": 1}},
+		{"all", "text", layout.Options{ShowAll: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
+		{"failing info", "text", layout.Options{FailOn: "info"}, 0, map[string]int{"OTHER": 0}},
+		{"quiet", "text", layout.Options{Quiet: true}, 20, map[string]int{"LAST": 1, "\n": 1}},
+		{"complete JSON", "json", layout.Options{Quiet: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
+		{"annotations", "github", layout.Options{}, 20, map[string]int{"::warning ": 10, "::error ": 1, "AGAIN": 20, "OTHER": 0, "--client all": 1}},
+		{"fingerprints", "gitlab", layout.Options{}, 2, map[string]int{`"f"`: 1, `"f-2"`: 1}},
+		{"folded comment", "markdown", layout.Options{}, 2000, map[string]int{"LAST": 1, "AGAIN": 3, "1997 more warnings": 1}},
+		{"comment size", "markdown", layout.Options{Verbose: true}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
+		{"quiet results", "sarif", layout.Options{Quiet: true}, 2, map[string]int{"AGAIN": 2, "omitted": 0}},
+		{"quiet test cases", "junit", layout.Options{Quiet: true}, 2, map[string]int{"AGAIN": 2}},
+		{"results", "sarif", layout.Options{}, 25_000, map[string]int{`"ruleId"`: 25_000, "LAST": 1, "1 finding omitted": 1}},
 	} {
 		var b strings.Builder
 		if err := repeated(tt.warnings).Write(&b, tt.format, tt.options); err != nil {

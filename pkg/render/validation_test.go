@@ -1,4 +1,4 @@
-package render
+package view_test
 
 import (
 	"os"
@@ -14,6 +14,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/view/layout"
+	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -40,12 +42,12 @@ func spanAt(line, column, endLine, endColumn int) diag.Span {
 }
 
 // sample has one of everything: both clients, a finding without place, one over several lines, a hostile text.
-func sample() *Validation {
+func sample() *validateview.Validation {
 	lines := map[int]string{
 		9:  "        load_balancing_weight: 0",
 		12: "\t\"health\": \"日本\", wieght: 3",
 	}
-	return &Validation{
+	return &validateview.Validation{
 		Files: 3, Skipped: 1, Clients: diag.Clients[:],
 		Line: func(file string, line int) (string, bool) {
 			text, ok := lines[line]
@@ -103,10 +105,10 @@ func sample() *Validation {
 }
 
 func TestValidationFormats(t *testing.T) {
-	for _, format := range ValidationFormats() {
+	for _, format := range validateview.Formats() {
 		t.Run(format, func(t *testing.T) {
 			var b strings.Builder
-			if err := sample().Write(&b, format, Options{Version: "1.2.3"}); err != nil {
+			if err := sample().Write(&b, format, layout.Options{Version: "1.2.3"}); err != nil {
 				t.Fatal(err)
 			}
 			golden(t, "validation."+format, b.String())
@@ -116,13 +118,13 @@ func TestValidationFormats(t *testing.T) {
 
 func TestValidationTextInColour(t *testing.T) {
 	var b strings.Builder
-	if err := sample().Write(&b, "text", Options{Color: true}); err != nil {
+	if err := sample().Write(&b, "text", layout.Options{Color: true}); err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "validation.colour", b.String())
 	plain := stripANSI(b.String())
 	b.Reset()
-	if err := sample().Write(&b, "text", Options{}); err != nil {
+	if err := sample().Write(&b, "text", layout.Options{}); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(b.String(), plain); diff != "" {
@@ -143,9 +145,9 @@ func stripANSI(s string) string {
 }
 
 func TestValidationOfNothing(t *testing.T) {
-	for _, format := range ValidationFormats() {
+	for _, format := range validateview.Formats() {
 		var b strings.Builder
-		if err := (&Validation{Clients: diag.Clients[:1]}).Write(&b, format, Options{}); err != nil {
+		if err := (&validateview.Validation{Clients: diag.Clients[:1]}).Write(&b, format, layout.Options{}); err != nil {
 			t.Errorf("%s: %v", format, err)
 		}
 		golden(t, "nothing."+format, b.String())
@@ -178,10 +180,10 @@ func sarifSchema(t *testing.T) *jsonschema.Schema {
 
 func TestSARIFIsValid(t *testing.T) {
 	schema := sarifSchema(t)
-	omitted := &Validation{Report: validate.Report{Omitted: []validate.Omitted{{Severity: diag.Error, Lines: []int{1}}}}}
-	for name, v := range map[string]*Validation{"sample": sample(), "nothing": {}, "omitted": omitted} {
+	omitted := &validateview.Validation{Report: validate.Report{Omitted: []validate.Omitted{{Severity: diag.Error, Lines: []int{1}}}}}
+	for name, v := range map[string]*validateview.Validation{"sample": sample(), "nothing": {}, "omitted": omitted} {
 		var b strings.Builder
-		if err := v.Write(&b, "sarif", Options{Version: "1.2.3"}); err != nil {
+		if err := v.Write(&b, "sarif", layout.Options{Version: "1.2.3"}); err != nil {
 			t.Fatal(err)
 		}
 		doc, err := jsonschema.UnmarshalJSON(strings.NewReader(b.String()))
@@ -195,7 +197,7 @@ func TestSARIFIsValid(t *testing.T) {
 }
 
 func TestUnknownFormat(t *testing.T) {
-	err := sample().Write(&strings.Builder{}, "xml", Options{})
+	err := sample().Write(&strings.Builder{}, "xml", layout.Options{})
 	if want := `unknown output format "xml": must be one of text, json, sarif, junit, github, gitlab, markdown`; err == nil || err.Error() != want {
 		t.Errorf("error %v, want %s", err, want)
 	}

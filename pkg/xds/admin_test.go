@@ -24,7 +24,7 @@ func readFile(t *testing.T, path string) []byte {
 }
 
 // hostLines has one line for each endpoint.
-func hostLines(a *Admin) []string {
+func hostLines(a *applied.Admin) []string {
 	var out []string
 	for _, x := range a.Assignments {
 		for _, g := range x.Resource.Assignment.GetEndpoints() {

@@ -7,7 +7,7 @@
 //
 // Start with [Fetch], which waits until each name has been answered once, or with [Watch], which follows the updates. Both
 // pass everything that happens to a callback as an [Event]. An error that the callback returns for a response can become the
-// NACK's error_detail. [ReadAdmin] asks a running Envoy what it has applied.
+// NACK's error_detail.
 //
 // The protocol is implemented by state machines without I/O (session.go, sotw.go and delta.go), which take messages and the
 // time, and return requests.

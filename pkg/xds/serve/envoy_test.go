@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -192,7 +193,9 @@ func TestEnvoy(t *testing.T) {
 				t.Errorf("the bad assignment was refused %d times, want once", n)
 			}
 
-			live, err := xds.ReadAdmin(t.Context(), xds.Dial{Target: e.admin, Plaintext: true}, []string{"a"})
+			get, done := xds.Dial{Target: e.admin, Plaintext: true}.OpenAdmin()
+			defer done()
+			live, _, err := applied.Read(e.admin, func(page string) ([]byte, error) { return get(t.Context(), page) }, []string{"a"})
 			if err != nil {
 				t.Fatal(err)
 			}

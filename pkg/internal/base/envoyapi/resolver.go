@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	_ "github.com/envoyproxy/go-control-plane/envoy/api/v2"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
@@ -17,7 +18,6 @@ import (
 	_ "google.golang.org/protobuf/types/known/apipb"
 	_ "google.golang.org/protobuf/types/known/fieldmaskpb"
 
-	_ "github.com/edsctl/edsctl/pkg/api/envoy/api/v2"
 	_ "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
 )
 

@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -64,7 +65,9 @@ func TestBadReplies(t *testing.T) {
 				})
 				report := run(t, []Source{bad, good}, Options{})
 				checkReport(t, report, "unreachable in_sync")
-				_, fetchErr := xds.ReadAdmin(t.Context(), bad.Dial, nil)
+				get, done := bad.Dial.OpenAdmin()
+				defer done()
+				_, _, fetchErr := applied.Read(bad.Dial.Target, func(page string) ([]byte, error) { return get(t.Context(), page) }, nil)
 				for _, err := range []error{report.Proxies[0].Err, fetchErr} {
 					if err == nil || !strings.Contains(err.Error(), tt.want) || strings.Contains(err.Error(), "CANARY") {
 						t.Errorf("got the error %v, want one with %q and no secret", err, tt.want)

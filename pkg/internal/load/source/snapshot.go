@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -63,7 +64,7 @@ type Snapshot struct {
 type Held struct {
 	xds.Resource
 	// Admin is set if the source is an Envoy.
-	Admin *xds.AdminAssignment
+	Admin *applied.AdminAssignment
 	// shared are further clusters that use the same assignment.
 	shared []*clusterv3.Cluster
 }
@@ -148,7 +149,7 @@ func FromTracker(t *xds.Tracker) *Snapshot {
 }
 
 // FromAdmin returns the assignments that an Envoy has applied.
-func FromAdmin(admin *xds.Admin) *Snapshot {
+func FromAdmin(admin *applied.Admin) *Snapshot {
 	s := &Snapshot{}
 	for i := range admin.Assignments {
 		a := &admin.Assignments[i]
