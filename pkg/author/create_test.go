@@ -165,7 +165,7 @@ func TestLocalityWeights(t *testing.T) {
 	t.Parallel()
 	var specs []*EndpointSpec
 	for _, text := range []string{"10.0.0.1:80,zone=a", "10.0.0.2:80,zone=a", "10.0.0.3:80,locality=r/b/s"} {
-		spec, err := ParseEndpoint(text)
+		spec, err := parseEndpoint(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,7 +3,6 @@ package author
 import (
 	"fmt"
 	"strconv"
-	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -20,23 +19,6 @@ type EndpointSpec struct {
 	Place    Place
 	// LocalityWeight of a locality that is made for it; nil: none.
 	LocalityWeight *uint32
-}
-
-// EndpointKeys are the keys of an endpoint spec.
-func EndpointKeys() []string { return hostlist.Keys() }
-
-// ParseEndpoint reads "10.0.0.1:80,weight=2,zone=a,priority=1,health=DRAINING,hostname=h,metadata.envoy.lb.version=v1".
-// The address is HOST:PORT, [IPv6]:PORT or unix:PATH.
-func ParseEndpoint(spec string) (*EndpointSpec, error) {
-	host, err := hostlist.ParseSpec(spec)
-	if err != nil {
-		return nil, err
-	}
-	if host.NeedsPort {
-		address, _, _ := strings.Cut(spec, ",")
-		return nil, fmt.Errorf("address %q must have the form HOST:PORT, [IPv6]:PORT or unix:PATH", address)
-	}
-	return specOfHost(host), nil
 }
 
 // CheckText refuses what a string of the API cannot hold.

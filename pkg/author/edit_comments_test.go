@@ -49,7 +49,7 @@ func TestEditComments(t *testing.T) {
 	}
 	short := strings.NewReplacer(names...)
 	add := func(s string) Verb {
-		e, err := ParseEndpoint(s)
+		e, err := parseEndpoint(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -145,7 +145,7 @@ func TestEditCommentsAboveField(t *testing.T) {
 func TestEditCommentsOfNull(t *testing.T) {
 	t.Parallel()
 	const item = "  lb_endpoints:\n  - endpoint:\n      address:\n        socket_address:\n          address: 192.0.2.1\n          port_value: 80\n"
-	spec, err := ParseEndpoint("192.0.2.1:80")
+	spec, err := parseEndpoint("192.0.2.1:80")
 	if err != nil {
 		t.Fatal(err)
 	}

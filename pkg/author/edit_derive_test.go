@@ -13,7 +13,7 @@ import (
 func TestDerivedChanges(t *testing.T) {
 	t.Parallel()
 	endpoint := func(spec string) *endpointv3.LbEndpoint {
-		parsed, err := ParseEndpoint(spec)
+		parsed, err := parseEndpoint(spec)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -54,7 +54,7 @@ func normalized(message document.Node, field string) bool {
 func exchanges(t *testing.T, r *eds.Resource) []exchange {
 	cla := r.Assignment
 	all := mustSelect(t, "all")
-	spec, err := ParseEndpoint("192.0.2.254:4321,priority=97,zone=nowhere")
+	spec, err := parseEndpoint("192.0.2.254:4321,priority=97,zone=nowhere")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -71,7 +71,7 @@ endpoints:
 func TestEditBlock(t *testing.T) {
 	t.Parallel()
 	spec := func(s string) *EndpointSpec {
-		e, err := ParseEndpoint(s)
+		e, err := parseEndpoint(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -152,7 +152,7 @@ func TestEditQuoted(t *testing.T) {
 			texts = append(texts, f)
 		}
 	}
-	add, err := ParseEndpoint("192.0.2.250:80,zone=x,hostname=h,metadata.envoy.lb.version=v1")
+	add, err := parseEndpoint("192.0.2.250:80,zone=x,hostname=h,metadata.envoy.lb.version=v1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -188,7 +188,7 @@ endpoints:
 		{"192.0.2.1:80,zone=a,health=DRAINING", `+ - {"locality":{"zone":"a"},"lb_endpoints":[{"endpoint":{"address":{"socket_address":{"address":"192.0.2.1","port_value":80}}},"health_status":"DRAINING"}]}` + "\n"},
 		{"192.0.2.1:80,zone=b,health=DRAINING", "+   'lb_endpoints':\n+   - 'endpoint':\n+       'address':\n+         'socket_address': {'address':'192.0.2.1','port_value':80}\n+     'health_status': 'DRAINING'\n"},
 	} {
-		spec, err := ParseEndpoint(tt.spec)
+		spec, err := parseEndpoint(tt.spec)
 		if err != nil {
 			t.Fatal(err)
 		}

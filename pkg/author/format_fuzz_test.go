@@ -25,7 +25,7 @@ func FuzzFormat(f *testing.F) {
 	for _, t := range barePairs() {
 		f.Add([]byte(t))
 	}
-	spec, err := ParseEndpoint("192.0.2.254:4321,priority=97,zone=nowhere,hostname=h")
+	spec, err := parseEndpoint("192.0.2.254:4321,priority=97,zone=nowhere,hostname=h")
 	if err != nil {
 		f.Fatal(err)
 	}

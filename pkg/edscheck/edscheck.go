@@ -3,6 +3,8 @@
 // simulations do not follow the subsets that routes select. To simulate a subset, set MetadataMatch in Options.WhatIf.
 //
 // The functions do not modify their arguments and are safe for concurrent use.
+//
+// Only the names that docs/guide/library.md shows keep working in later releases. Any other may change or go.
 package edscheck
 
 import (
@@ -20,7 +22,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -39,7 +40,7 @@ type Options struct {
 	// AsDocumented stands for a client that implements all of the original API: several drop categories, named endpoints and
 	// disable_overprovisioning. A known cluster still decides whether locality weights count.
 	AsDocumented bool
-	// WhatIf holds further inputs of a simulation, such as failed endpoints or the caller's locality. Its Check, EnvoyVersion
+	// WhatIf holds further inputs of a simulation, such as failed endpoints or the caller's locality. Its Judge, EnvoyVersion
 	// and Getenv fields are replaced.
 	WhatIf *simulate.Options
 }
@@ -158,9 +159,7 @@ func (o Options) simulate(r *eds.Resource, validation validate.Options, whatIf *
 	if r.Kind() != eds.KindAssignment && !r.Unreadable && !simulate.WithoutEndpoints(r) {
 		return nil, fmt.Errorf("cluster %q has no assignment", r.Cluster.Message.GetName())
 	}
-	validator := obstacle.Validator{Options: validation, Source: r.Source}
-	options := validator.SimulationOptions(whatIf)
-	options.Check, options.Judge = nil, validator.Whole
+	options := SimulationOptions(r, validation, whatIf)
 	result, err := simulate.FromResource(r, o.Client, options)
 	if err != nil {
 		return nil, err

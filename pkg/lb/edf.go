@@ -97,18 +97,3 @@ func (s *EDF) down() {
 		i = least
 	}
 }
-
-// WeightShares is the long-run share of each entry: its part of the sum. All are 0 when the sum is 0.
-func WeightShares(weights []float64) []float64 {
-	sum := 0.0
-	for _, w := range weights {
-		sum += w
-	}
-	shares := make([]float64, len(weights))
-	if sum > 0 {
-		for i, w := range weights {
-			shares[i] = w / sum
-		}
-	}
-	return shares
-}

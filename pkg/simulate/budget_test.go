@@ -74,7 +74,7 @@ func TestSweepIsRefusedBeforeItsFirstStep(t *testing.T) {
 
 	o := &Options{Budget: &Budget{}}
 	o.Budget.spent.Store(maxTableEntries - 3*size)
-	_, _, err = RunSweep(large, diag.Envoy, o, all)
+	_, _, err = RunSweep(inEnvoy(large), o, all)
 	if left := maxTableEntries - o.Budget.spent.Load(); !errors.Is(err, lb.ErrLimit) || left != 2*size {
 		t.Errorf("got error %v with %d entries left", err, left)
 	}

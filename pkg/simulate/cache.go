@@ -49,8 +49,8 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	if c == nil || s.arrival.aggregate != nil || s.o.Requests > 0 {
 		return s.simulate(r)
 	}
-	in := runInput{*s.o, s.o.Check != nil || s.o.Judge != nil, s.client, s.arrival.Target, s.rate, s.o.OnlySubset != nil}
-	in.options.Check, in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil, nil
+	in := runInput{*s.o, s.o.Judge != nil, s.client, s.arrival.Target, s.rate, s.o.OnlySubset != nil}
+	in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil
 	in.options.Judge, in.options.MayBeElsewhere, in.options.OnlySubset, in.options.Budget = nil, nil, nil, nil
 	in.target.Share, in.target.Why = 0, ""
 	if !s.o.wantsOutcome() {

@@ -4,16 +4,11 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 func TestCacheSimulatesEachArrivalOnce(t *testing.T) {
-	clusters := staticClusters{firstCluster(t, memberYAML("s", "HH", "lb_subset_config: {fallback_policy: ANY_ENDPOINT, subset_selectors: [{keys: [v]}]}", ""))}
-	runs := 0
-	o := Options{Clusters: clusters, Cache: &Cache{}, Check: func(*eds.Resource) [len(diag.Clients)]diag.Verdict {
-		runs++
-		return [...]diag.Verdict{{Kind: diag.Accept}, {Kind: diag.Accept}}
-	}}
+	cluster := firstCluster(t, memberYAML("s", "HH", "lb_subset_config: {fallback_policy: ANY_ENDPOINT, subset_selectors: [{keys: [v]}]}", ""))
+	o := Options{Clusters: staticClusters{cluster}, Cache: &Cache{}}
 	failOne := []Change{{Kind: Fail, Count: new(1)}}
 	for _, c := range []struct {
 		target  Target
@@ -32,6 +27,7 @@ func TestCacheSimulatesEachArrivalOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		runs := len(o.Cache.results[cluster]) // each run adds one
 		if got := percentages(r); got != c.want || runs != c.runs || r.Priorities[0].Localities[0].Share != c.target.Share {
 			t.Errorf("%+v: got %s and %+v after %d runs, want %s after %d", c.target, got, r.Priorities[0].Localities, runs, c.want, c.runs)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -107,10 +108,7 @@ func loadCase(t *testing.T, file, name string) *eds.Resource {
 // simulateCase simulates with the verdicts of validate.
 func simulateCase(t *testing.T, r *eds.Resource, client diag.Client, o simulate.Options) *simulate.Result {
 	t.Helper()
-	o.Check = func(r *eds.Resource) [len(diag.Clients)]diag.Verdict {
-		return validate.Run([]*eds.Resource{r}, validate.Options{}).Resources[0].Verdicts
-	}
-	result, err := simulate.FromResource(r, client, &o)
+	result, err := simulate.FromResource(r, client, edscheck.SimulationOptions(r, validate.Options{}, &o))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,9 +1,6 @@
 package simulate
 
 import (
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
@@ -81,16 +78,6 @@ func (o *Options) documentedNote(rule, text string) diag.Note {
 // offersDocumented reports whether notes should suggest AsDocumented. Other commands report those errors as findings.
 func (o *Options) offersDocumented() bool {
 	return o.Advice[diag.NeedsDocumented] != "" && !o.AsDocumented && !o.Force
-}
-
-// withAssignment returns a copy of a resource with another assignment. An original in an older API stays.
-func withAssignment(r *eds.Resource, cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
-	out := *r
-	out.Assignment = cla
-	if r.Original == proto.Message(r.Assignment) {
-		out.Original = cla
-	}
-	return &out
 }
 
 func (s *run) exceedsDropLimit() bool {

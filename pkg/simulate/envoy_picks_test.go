@@ -85,7 +85,7 @@ func (s *pickScenario) model(t *testing.T, version int) *envoy.Model {
 	in := envoyInput(message(t, s.Assignment, &endpointv3.ClusterLoadAssignment{}), c)
 	if s.Before != nil {
 		before := envoyInput(message(t, s.Before, &endpointv3.ClusterLoadAssignment{}), c)
-		in = envoy.Update(before, in, envoy.Checking{
+		in = afterUpdate(before, in, healthChecking{
 			Active: len(s.cluster.GetHealthChecks()) > 0, IgnoreOnRemoval: s.cluster.GetIgnoreHealthOnHostRemoval(),
 		})
 	}

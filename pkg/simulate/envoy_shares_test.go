@@ -94,7 +94,7 @@ func TestEnvoySharesVectors(t *testing.T) {
 				}
 				return
 			}
-			r, err := envoy.Compute(in)
+			r, err := computeInput(in)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -122,7 +122,7 @@ func (s *envoyScenario) check(t *testing.T, r *envoy.Result, in envoy.Input, che
 		// A first assignment that is refused leaves an empty cluster.
 		in.Drops, in.DropLimitPercent, in.Groups = nil, nil, nil
 		var err error
-		if r, err = envoy.Compute(in); err != nil {
+		if r, err = computeInput(in); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -231,4 +231,13 @@ func (o *envoyObserved) members(t *testing.T, r *envoy.Result) {
 			t.Errorf("membership_%s is %d, want %d", strings.TrimSpace(name), got[name], want)
 		}
 	}
+}
+
+// computeInput gives the expected traffic of an input.
+func computeInput(in envoy.Input) (*envoy.Result, error) {
+	m, err := envoy.Build(in)
+	if err != nil {
+		return nil, err
+	}
+	return m.Compute(), nil
 }

@@ -9,7 +9,6 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 // minorVersion reads "1.36".
@@ -94,7 +93,7 @@ func (s *envoyScenario) checkVersion(t *testing.T, version string, checked *shar
 	c := s.context(t)
 	c.version = minorVersion(t, version)
 	in := envoyInput(message(t, s.Assignment, &endpointv3.ClusterLoadAssignment{}), c)
-	r, err := envoy.Compute(in)
+	r, err := computeInput(in)
 	if err != nil {
 		t.Fatal(err)
 	}

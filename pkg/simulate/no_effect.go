@@ -24,11 +24,7 @@ func (s *run) noteIneffective(loaded *eds.Resource) {
 	if s.client == diag.GRPC {
 		config = eds.GRPCPolicy(cmp.Or(s.arrival.aggregate, s.cluster()))
 	}
-	if s.o.probesWeights() {
-		s.probeWeights()
-	} else {
-		s.noteIgnoredWeights()
-	}
+	s.noteIgnoredWeights()
 	s.noteOverprovisioning(loaded)
 	if s.lacksHashPolicy() {
 		const text = "no route to this cluster has a hash_policy, so each request gets a random hash and no key is tied to an endpoint"

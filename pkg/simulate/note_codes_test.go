@@ -15,7 +15,6 @@ func TestReleasedNoteCodes(t *testing.T) {
 		first    = "{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, load_balancing_weight: 3}"
 		second   = "{endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}}"
 		hosts    = "endpoints: [{lb_endpoints: [" + first + ", " + second + "]}]"
-		zones    = "endpoints: [{locality: {zone: a}, load_balancing_weight: 9, lb_endpoints: [" + first + "]}, {locality: {zone: b}, load_balancing_weight: 1, lb_endpoints: [" + second + "]}]"
 		twoDrops = hosts + ", policy: {drop_overloads: [{category: a, drop_percentage: {numerator: 1}}, {category: b, drop_percentage: {numerator: 2}}]}"
 		plain    = hosts + ", policy: {drop_overloads: [{category: a, drop_percentage: 60}]}"
 	)
@@ -28,14 +27,12 @@ func TestReleasedNoteCodes(t *testing.T) {
 		options              Options
 		want                 []string
 	}{
-		"two drops":                {assignment: twoDrops, want: []string{"drop-categories"}},
-		"two documented drops":     {assignment: twoDrops, options: Options{AsDocumented: true}, want: []string{"as-documented"}},
-		"plain percentage":         {assignment: plain, want: []string{"plain-percentage"}},
-		"documented percentage":    {assignment: plain, options: Options{AsDocumented: true}, want: []string{"as-documented"}},
-		"undetected failure":       {assignment: hosts, options: Options{Changes: []Change{failure}}, want: []string{"unmonitored"}},
-		"ignored endpoint weights": {settings: "lb_policy: RANDOM,", assignment: hosts, want: []string{"weights-ignored"}},
-		"ignored locality weights": {assignment: zones, want: []string{"weights-ignored"}},
-		"used endpoint weights":    {assignment: hosts},
+		"two drops":             {assignment: twoDrops, want: []string{"drop-categories"}},
+		"two documented drops":  {assignment: twoDrops, options: Options{AsDocumented: true}, want: []string{"as-documented"}},
+		"plain percentage":      {assignment: plain, want: []string{"plain-percentage"}},
+		"documented percentage": {assignment: plain, options: Options{AsDocumented: true}, want: []string{"as-documented"}},
+		"undetected failure":    {assignment: hosts, options: Options{Changes: []Change{failure}}, want: []string{"unmonitored"}},
+		"used endpoint weights": {assignment: hosts},
 	} {
 		text := "static_resources: {clusters: [{name: a, " + c.settings + " load_assignment: {cluster_name: a, " + c.assignment + "}}]}"
 		loaded := eds.NewLoader(eds.Options{}).Load("envoy.yaml", []byte(text), true)

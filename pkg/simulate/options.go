@@ -17,13 +17,10 @@ import (
 // Options are everything that a simulation takes beside the resource. The zero value simulates the resource as it is
 // under the newest Envoy, and checks only the API's constraints.
 type Options struct {
-	// Check judges a resource for both clients, indexed by diag.Client; if nil, only the API's constraints are checked.
-	// It is for other programs, which get one from edscheck.SimulationOptions.
-	Check func(*eds.Resource) [len(diag.Clients)]diag.Verdict
-	// Judge takes the place of a nil Check, and also supplies Result.Cause. edsctl's own simulations get their verdicts
-	// from it; other programs leave it nil.
+	// Judge gives both clients' verdicts on a resource; if it is nil, only the API's constraints are checked.
+	// edscheck.SimulationOptions sets it.
 	Judge func(*eds.Resource) coverage.Decisions
-	// AssumeAccepted skips both, for a caller that has the verdict already.
+	// AssumeAccepted skips the checks, for a caller that has the verdict already.
 	AssumeAccepted bool
 
 	EnvoyVersion int // minor version: 40 is 1.40; 0 is the newest

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -76,12 +75,8 @@ type SweepLocality struct {
 // RunSweep fails 0 to 100 % of the endpoints that a selector picks, on top of the options' own changes. Which endpoints
 // fail first: see Change.Count. The assignment must be accepted, or the options force it; otherwise the result says why and
 // the sweep is nil. The result is also there when the selector matches nothing, which is an error.
-func RunSweep(r *eds.Resource, client diag.Client, o *Options, s selector.Selector) (*Sweep, *Result, error) {
-	return RunSweepFunc(func(o *Options) (*Result, error) { return FromResource(r, client, o) }, o, s)
-}
-
-// RunSweepFunc is like RunSweep, but gets each result from a function, which may simulate a route or a fleet.
-func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s selector.Selector) (*Sweep, *Result, error) {
+// Each result comes from simulate, which may follow a route or a fleet.
+func RunSweep(simulate func(*Options) (*Result, error), o *Options, s selector.Selector) (*Sweep, *Result, error) {
 	options := *o
 	options.HashKeys, options.Requests, options.Explain = nil, 0, false
 	first, err := simulate(&options)

@@ -22,7 +22,7 @@ func TestSweepUsesTablesAgain(t *testing.T) {
 	for _, policy := range []string{"ring_hash", "maglev"} {
 		cluster := parsed(t, `{"name": "c", "type": "EDS", "load_balancing_policy": `+chain(policy)+`}`, &clusterv3.Cluster{})
 		r := &eds.Resource{Name: "c", Source: eds.FromSotW, Assignment: cla, Original: cla, Cluster: &eds.Cluster{Message: cluster}}
-		sweep, _, err := RunSweep(r, diag.Envoy, &Options{}, first)
+		sweep, _, err := RunSweep(inEnvoy(r), &Options{}, first)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,4 +44,8 @@ func largest(r *Result) (share float64) {
 		share = max(share, e.Share)
 	}
 	return share
+}
+
+func inEnvoy(r *eds.Resource) func(*Options) (*Result, error) {
+	return func(o *Options) (*Result, error) { return FromResource(r, diag.Envoy, o) }
 }

@@ -41,20 +41,12 @@ func (o *Options) decide(r *eds.Resource, client diag.Client) (d coverage.Decisi
 	switch {
 	case o.AssumeAccepted:
 		d.Kind = diag.Accept
-	case o.Check != nil:
-		d.Verdict = o.Check(r)[client]
 	case o.Judge != nil:
 		d = o.Judge(r)[client]
 	default:
 		return d, false
 	}
 	return d, true
-}
-
-// probesWeights reports whether a simulation must find out for itself which weights a client ignores. Judge supplies them with
-// its verdict, and a caller that skips the checks has them already.
-func (o *Options) probesWeights() bool {
-	return !o.AssumeAccepted && (o.Check != nil || o.Judge == nil)
 }
 
 func (r *Result) setVerdict(d coverage.Decision) {

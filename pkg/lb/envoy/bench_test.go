@@ -28,7 +28,7 @@ func BenchmarkCompute(b *testing.B) {
 		in := largeInput(100_000, policy)
 		b.Run(string(policy), func(b *testing.B) {
 			for b.Loop() {
-				if _, err := Compute(in); err != nil {
+				if _, err := computeInput(in); err != nil {
 					b.Fatal(err)
 				}
 			}

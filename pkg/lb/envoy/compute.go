@@ -10,15 +10,6 @@ type tally struct {
 	panicPicks  float64
 }
 
-// Compute gives the expected traffic of an input. Errors: see Build.
-func Compute(in Input) (*Result, error) {
-	m, err := Build(in)
-	if err != nil {
-		return nil, err
-	}
-	return m.Compute(), nil
-}
-
 // Compute gives the expected traffic. Each part of it is a product of independent choices (drop, priority, locality,
 // endpoint), except where one number decides two of them (random) or all (hash policies).
 func (m *Model) Compute() *Result {

@@ -176,7 +176,7 @@ func checkLocalityWRR(t *testing.T, v *lbVector) {
 	for i, w := range in.Weights {
 		effective = append(effective, effectiveWeight(w, in.Eligible[i], in.Total[i]-in.Excluded[i], in.Factor))
 	}
-	shares := lb.WeightShares(effective)
+	shares := weightShares(effective)
 	if want.Scheduler == "none" || want.Share == nil {
 		if slices.Max(effective) != 0 {
 			t.Errorf("effective weights %v, want no scheduler", effective)
@@ -311,4 +311,19 @@ func (in Input) build(t *testing.T) *Model {
 		t.Fatal(err)
 	}
 	return m
+}
+
+// weightShares is the long-run share of each entry: its part of the sum. All are 0 when the sum is 0.
+func weightShares(weights []float64) []float64 {
+	sum := 0.0
+	for _, w := range weights {
+		sum += w
+	}
+	shares := make([]float64, len(weights))
+	if sum > 0 {
+		for i, w := range weights {
+			shares[i] = w / sum
+		}
+	}
+	return shares
 }

@@ -70,11 +70,7 @@ type Outcome struct {
 
 // Evaluate applies assertions to a result. Errors: an expression cannot be computed, for instance because the selector
 // of a share matches nothing.
-func Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome, error) {
-	return new(Scope).Evaluate(assertions, r)
-}
-
-// Evaluate is like the function of that name, but a selector that has matched within the scope may match nothing in r.
+// A selector that has matched within the scope may match nothing in r.
 func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome, error) {
 	if len(assertions) == 0 {
 		return nil, nil

@@ -54,7 +54,7 @@ func TestEvaluate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			out, err := Evaluate(compiled, result(t))
+			out, err := new(Scope).Evaluate(compiled, result(t))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -96,7 +96,7 @@ func TestEvaluateErrors(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Evaluate(compiled, result(t)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := new(Scope).Evaluate(compiled, result(t)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}
@@ -111,6 +111,6 @@ func FuzzCompile(f *testing.F) {
 		if err != nil {
 			return
 		}
-		_, _ = Evaluate(compiled, result(t))
+		_, _ = new(Scope).Evaluate(compiled, result(t))
 	})
 }

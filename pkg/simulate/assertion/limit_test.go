@@ -60,7 +60,7 @@ func TestComparisonsAtTheLimit(t *testing.T) {
 
 		for hosts := uint32(1); hosts <= 50; hosts++ {
 			r := simulateZones(t, nil, zoneOf("a", "192.0.2.1", l.part, hosts), zoneOf("b", "192.0.2.2", l.whole-l.part, 1+rnd.Uint32N(50)))
-			outcomes, err := Evaluate(assertions, r)
+			outcomes, err := new(Scope).Evaluate(assertions, r)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -97,7 +97,7 @@ func TestComparisonsAtTheLimitOfADrop(t *testing.T) {
 			policy := &endpointv3.ClusterLoadAssignment_Policy{
 				DropOverloads: []*endpointv3.ClusterLoadAssignment_Policy_DropOverload{{Category: "lb", DropPercentage: drop}},
 			}
-			outcomes, err := Evaluate(assertions, simulateZones(t, policy, zoneOf("a", "192.0.2.1", 1, 1+rnd.Uint32N(50))))
+			outcomes, err := new(Scope).Evaluate(assertions, simulateZones(t, policy, zoneOf("a", "192.0.2.1", 1, 1+rnd.Uint32N(50))))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -24,7 +24,7 @@ func TestReplaceKeepsACL(t *testing.T) {
 	if err := unix.Setxattr(path, aclAttribute, []byte(acl), 0); err != nil {
 		t.Skipf("the file system has no ACLs: %v", err)
 	}
-	if err := Replace(t.Context(), path, nil, []byte("new")); err != nil {
+	if err := replace(t.Context(), path, nil, []byte("new")); err != nil {
 		t.Fatal(err)
 	}
 	got := make([]byte, len(acl))
@@ -42,7 +42,7 @@ func TestReplaceIgnoresDefaultACL(t *testing.T) {
 	if err := unix.Setxattr(filepath.Dir(path), "system.posix_acl_default", []byte(acl), 0); err != nil {
 		t.Skipf("the file system has no ACLs: %v", err)
 	}
-	if err := Replace(t.Context(), path, nil, []byte("new")); err != nil {
+	if err := replace(t.Context(), path, nil, []byte("new")); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := unix.Getxattr(path, aclAttribute, nil); !hasNoACL(err) {

@@ -34,7 +34,7 @@ func Lock(ctx context.Context, path string, onWait func()) (unlock func(), err e
 		unlock := func() { _ = lock.Close() }
 		locked, err := lock.TryLock()
 		switch {
-		case errors.Is(err, errors.ErrUnsupported): // on such a file system, Replace still detects most conflicts
+		case errors.Is(err, errors.ErrUnsupported): // on such a file system, ReplaceIn still detects most conflicts
 			return unlock, nil
 		case err != nil:
 			return nil, fserror.Bare(err)

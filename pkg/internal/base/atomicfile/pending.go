@@ -5,7 +5,6 @@ package atomicfile
 import (
 	"io/fs"
 	"os"
-	"path/filepath"
 	"syscall"
 
 	"github.com/google/renameio/v2"
@@ -16,12 +15,8 @@ import (
 // Pending is a file that stands beside its place until it is complete and on disk.
 type Pending = renameio.PendingFile
 
-// NewPending begins a file that is to come to path. It has the permissions of the one that is there.
-func NewPending(path string) (*Pending, error) {
-	return renameio.NewPendingFile(path, renameio.WithTempDir(filepath.Dir(path)), renameio.WithPermissions(0o644), renameio.WithExistingPermissions())
-}
-
-// NewPendingIn is NewPending for a name in a directory, which must stay open until the file is in place.
+// NewPendingIn begins a file that is to get a name in a directory, which must stay open until the file is in place. It has
+// the permissions of the file that is there.
 func NewPendingIn(dir *os.Root, name string) (*Pending, error) {
 	return renameio.NewPendingFile(name, renameio.WithRoot(dir), renameio.WithPermissions(0o644), renameio.WithExistingPermissions())
 }

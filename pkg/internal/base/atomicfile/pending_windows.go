@@ -17,19 +17,15 @@ type Pending struct {
 	moved bool
 }
 
-// NewPending begins a file that is to come to path.
-func NewPending(path string) (*Pending, error) {
-	name := fmt.Sprintf(".%s%d", filepath.Base(path), rand.Int64()) // as on other systems, for Sweeper
-	f, err := os.OpenFile(filepath.Join(filepath.Dir(path), name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+// NewPendingIn begins a file that is to get a name in a directory.
+func NewPendingIn(dir *os.Root, name string) (*Pending, error) {
+	path := filepath.Join(dir.Name(), name)
+	temporary := fmt.Sprintf(".%s%d", filepath.Base(path), rand.Int64()) // as on other systems, for Sweeper
+	f, err := os.OpenFile(filepath.Join(filepath.Dir(path), temporary), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	return &Pending{File: f, path: path}, nil
-}
-
-// NewPendingIn is NewPending for a name in a directory.
-func NewPendingIn(dir *os.Root, name string) (*Pending, error) {
-	return NewPending(filepath.Join(dir.Name(), name))
 }
 
 // CloseAtomicallyReplace puts the file into its place. Windows refuses that while another program, such as Envoy or a virus

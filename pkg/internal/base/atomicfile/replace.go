@@ -18,24 +18,9 @@ import (
 // ErrChanged tells that a file is not any more what was read.
 var ErrChanged = errors.New("the file was modified by another process after it was read")
 
-// Replace puts data into the place of a file that held old: a new file beside it, complete and on disk, that is
-// renamed. At any moment the old or the new content is there. See KeepAccess for its owner; where path is a symbolic link, what
-// it leads to is replaced. A file that is not writable is an error, and nothing is written when the context has ended.
-// Errors name no path.
-func Replace(ctx context.Context, path string, old, data []byte) error {
-	path, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		return fserror.Bare(err)
-	}
-	dir, err := os.OpenRoot(filepath.Dir(path))
-	if err != nil {
-		return fserror.Bare(err)
-	}
-	defer func() { _ = dir.Close() }()
-	return ReplaceIn(ctx, dir, filepath.Base(path), old, data)
-}
-
-// ReplaceIn is Replace for a file in a directory. The name must not be a link.
+// ReplaceIn puts data into the place of a file that held old: a new file beside it, complete and on disk, that is
+// renamed. At any moment the old or the new content is there. See KeepAccess for its owner. The name must not be a link.
+// A file that is not writable is an error, and nothing is written when the context has ended. Errors name no path.
 func ReplaceIn(ctx context.Context, dir *os.Root, name string, old, data []byte) error {
 	f, err := stage(dir, name, data)
 	if err != nil {

@@ -36,7 +36,7 @@ func versions() [2][]byte {
 func writeForEver(path string) {
 	v := versions()
 	for i := 0; ; i++ {
-		if err := Replace(context.Background(), path, v[i%2], v[(i+1)%2]); err != nil {
+		if err := replace(context.Background(), path, v[i%2], v[(i+1)%2]); err != nil {
 			fmt.Println(err)
 			os.Exit(1)
 		}
@@ -115,7 +115,12 @@ func TestSweep(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	abandoned, err := NewPending(path)
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = root.Close() }()
+	abandoned, err := NewPendingIn(root, filepath.Base(path))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,20 +131,27 @@ func TestSweep(t *testing.T) {
 	}
 }
 
+// replace calls ReplaceIn for a path.
+func replace(ctx context.Context, path string, old, data []byte) error {
+	dir, err := os.OpenRoot(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }()
+	return ReplaceIn(ctx, dir, filepath.Base(path), old, data)
+}
+
 func TestReplace(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	path, link := filepath.Join(dir, "real", "a.yaml"), filepath.Join(dir, "link.yaml")
-	for _, err := range []error{os.Mkdir(filepath.Dir(path), 0o755), os.WriteFile(path, []byte("old"), 0o600), os.Chmod(path, 0o664), os.Symlink("real/a.yaml", link)} {
+	path := filepath.Join(dir, "real", "a.yaml")
+	for _, err := range []error{os.Mkdir(filepath.Dir(path), 0o755), os.WriteFile(path, []byte("old"), 0o600), os.Chmod(path, 0o664)} {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := Replace(t.Context(), link, []byte("old"), []byte("new")); err != nil {
+	if err := replace(t.Context(), path, []byte("old"), []byte("new")); err != nil {
 		t.Fatal(err)
-	}
-	if info, err := os.Lstat(link); err != nil || info.Mode()&fs.ModeSymlink == 0 {
-		t.Errorf("the link is no link any more: %v", err)
 	}
 	got, _ := os.ReadFile(path)
 	if info, _ := os.Stat(path); string(got) != "new" || info.Mode().Perm() != 0o664 {
@@ -149,7 +161,7 @@ func TestReplace(t *testing.T) {
 		if err := os.Chown(path, 1234, 2345); err != nil {
 			t.Fatal(err)
 		}
-		if err := Replace(t.Context(), path, []byte("new"), []byte("newer")); err != nil {
+		if err := replace(t.Context(), path, []byte("new"), []byte("newer")); err != nil {
 			t.Fatal(err)
 		}
 		info, _ := os.Stat(path)
@@ -157,22 +169,22 @@ func TestReplace(t *testing.T) {
 			t.Errorf("the owner is %d:%d", s.Uid, s.Gid)
 		}
 	}
-	if err := Replace(t.Context(), path, []byte("what it was long ago"), []byte("x")); !errors.Is(err, ErrChanged) {
+	if err := replace(t.Context(), path, []byte("what it was long ago"), []byte("x")); !errors.Is(err, ErrChanged) {
 		t.Errorf("a changed file: %v", err)
 	}
 	before, _ := os.ReadFile(path)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := Replace(ended, path, before, []byte("x")); !errors.Is(err, context.Canceled) {
+	if err := replace(ended, path, before, []byte("x")); !errors.Is(err, context.Canceled) {
 		t.Errorf("interrupted: %v", err)
 	}
 	if err := os.Chmod(path, 0o444); err != nil {
 		t.Fatal(err)
 	}
-	if err := Replace(t.Context(), path, before, []byte("x")); err == nil || err.Error() != "the file is read-only" {
+	if err := replace(t.Context(), path, before, []byte("x")); err == nil || err.Error() != "the file is read-only" {
 		t.Errorf("a read-only file: %v", err)
 	}
-	if err := Replace(t.Context(), dir, nil, []byte("x")); err == nil || err.Error() != "not a regular file" {
+	if err := replace(t.Context(), dir, nil, []byte("x")); err == nil || err.Error() != "not a regular file" {
 		t.Errorf("a folder: %v", err)
 	}
 	if entries, _ := os.ReadDir(filepath.Dir(path)); len(entries) != 1 {

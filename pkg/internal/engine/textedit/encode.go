@@ -33,17 +33,3 @@ func EncodeJSON(l *literal.Value, pretty bool) ([]byte, error) {
 	out.WriteByte('\n')
 	return out.Bytes(), nil
 }
-
-// YAMLFromJSON writes a JSON document as YAML in block style, the keys in their order. Errors: data is not JSON.
-func YAMLFromJSON(data []byte) ([]byte, error) {
-	doc, err := document.ParseJSON(data, document.Limits{MaxBytes: len(data)})
-	if err != nil {
-		return nil, err
-	}
-	l, err := literal.FromNode(doc.Root)
-	if err != nil {
-		return nil, err
-	}
-	s := &style{eol: "\n", step: 2}
-	return []byte(strings.Join(s.inBlock(l, document.Node{}, 0), "\n") + "\n"), nil
-}

@@ -2,11 +2,15 @@ package textedit
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 	sigsyaml "sigs.k8s.io/yaml"
+
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 )
 
 // TestYAMLFromJSON keeps the order of the keys and every value, as another library reads them.
@@ -26,7 +30,7 @@ list:
   - " \u2028\u0007\u007fé"
 empty: {}
 `
-	got, err := YAMLFromJSON([]byte(in))
+	got, err := yamlFromJSON([]byte(in))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +39,7 @@ empty: {}
 	}
 	sameInYAML(t.Errorf, []byte(in))
 	for _, bad := range []string{"", "{", "a: 1"} {
-		if out, err := YAMLFromJSON([]byte(bad)); err == nil {
+		if out, err := yamlFromJSON([]byte(bad)); err == nil {
 			t.Errorf("%q gives %q", bad, out)
 		}
 	}
@@ -57,7 +61,7 @@ func TestYAMLFromJSONAnyStrings(t *testing.T) {
 }
 
 func sameInYAML(errorf func(string, ...any), in []byte) {
-	text, err := YAMLFromJSON(in)
+	text, err := yamlFromJSON(in)
 	if err != nil {
 		errorf("%s: %v", in, err)
 		return
@@ -80,4 +84,18 @@ func TestQuoteEscapesBidirectionalControls(t *testing.T) {
 	if got, want := Quote("ü\u202e"), `"ü\u202e"`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+// yamlFromJSON writes a JSON document as YAML in block style, the keys in their order. Errors: data is not JSON.
+func yamlFromJSON(data []byte) ([]byte, error) {
+	doc, err := document.ParseJSON(data, document.Limits{MaxBytes: len(data)})
+	if err != nil {
+		return nil, err
+	}
+	l, err := literal.FromNode(doc.Root)
+	if err != nil {
+		return nil, err
+	}
+	s := &style{eol: "\n", step: 2}
+	return []byte(strings.Join(s.inBlock(l, document.Node{}, 0), "\n") + "\n"), nil
 }

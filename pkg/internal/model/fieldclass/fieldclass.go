@@ -28,8 +28,6 @@ const (
 
 var classNames = [...]string{Irrelevant: "irrelevant", Requests: "requests", Shares: "shares", Modelled: "modelled"}
 
-func (c Class) String() string { return classNames[c] }
-
 //go:embed fields.txt
 var tableText string
 

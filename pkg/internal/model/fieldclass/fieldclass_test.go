@@ -174,3 +174,5 @@ func TestMarkedFieldsExist(t *testing.T) {
 		}
 	}
 }
+
+func (c Class) String() string { return classNames[c] }

@@ -12,20 +12,29 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
+
+// parseEndpoint reads a spec such as "10.0.0.1:80,weight=2,zone=a".
+func parseEndpoint(t *testing.T, spec string) *author.EndpointSpec {
+	t.Helper()
+	h, err := hostlist.ParseSpec(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Write(h.Endpoint, hostfield.Surroundings{})
+	return &author.EndpointSpec{Endpoint: h.Endpoint, Place: author.Place(h.Place), LocalityWeight: h.LocalityWeight}
+}
 
 // build makes an assignment from endpoint specs without addresses, separated by spaces.
 func build(t *testing.T, specs string) *endpointv3.ClusterLoadAssignment {
 	t.Helper()
 	c := author.Creation{Name: "a"}
 	for i, keys := range strings.Fields(specs) {
-		spec, err := author.ParseEndpoint(fmt.Sprintf("10.0.0.%d:80,locality_weight=1,%s", i+1, keys))
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Endpoints = append(c.Endpoints, spec)
+		c.Endpoints = append(c.Endpoints, parseEndpoint(t, fmt.Sprintf("10.0.0.%d:80,locality_weight=1,%s", i+1, keys)))
 	}
 	cla, err := author.Create(&c)
 	if err != nil {

@@ -33,11 +33,7 @@ func fileOf(t *testing.T, hosts, cluster string) string {
 	c := author.Creation{Name: "a"}
 	for host := range strings.FieldsSeq(hosts) {
 		number, keys, _ := strings.Cut(host, ",")
-		spec, err := author.ParseEndpoint(strings.TrimSuffix("10.0.0."+number+":80,"+keys, ","))
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Endpoints = append(c.Endpoints, spec)
+		c.Endpoints = append(c.Endpoints, parseEndpoint(t, strings.TrimSuffix("10.0.0."+number+":80,"+keys, ",")))
 	}
 	cla, err := author.Create(&c)
 	if err != nil {

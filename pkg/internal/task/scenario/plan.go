@@ -335,7 +335,7 @@ func (p *Plan) measureUndetected(s *Subject, result *simulate.Result, resultCont
 func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
 	const longestSweep = 102 // the state before, then one run per percent
 	runs := 0.0
-	sweep, first, err := simulate.RunSweepFunc(func(o *simulate.Options) (*simulate.Result, error) {
+	sweep, first, err := simulate.RunSweep(func(o *simulate.Options) (*simulate.Result, error) {
 		progress(runs / longestSweep)
 		runs++
 		return s.Simulate(o)

@@ -1,22 +1,25 @@
-package envoy
+package simulate
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
+
+	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
-// Checking is how a cluster checks the health of its endpoints itself.
-type Checking struct {
+// healthChecking is how a cluster checks the health of its endpoints itself.
+type healthChecking struct {
 	// Active: the cluster has health_checks, and they pass.
 	Active bool
 	// IgnoreOnRemoval is ignore_health_on_host_removal.
 	IgnoreOnRemoval bool
 }
 
-// Update returns the input that a fresh Envoy would have to get to be in the state of one that had before and then got
+// afterUpdate returns the input that a fresh Envoy would have to get to be in the state of one that had before and then got
 // after by EDS (eds.cc, upstream_impl.cc updateDynamicHostList). Policy and surroundings are those of after.
-// It is provided for library users only: no command calls it, because package lint has its own rules for updates.
+// The recorded picks after an update need it.
 //
 //   - A priority changes only if an endpoint came, went or differs in weight, class, metadata, hostname or locality, or if
 //     a locality weight or one of the two policy values differs. If nothing but the order or UNHEALTHY and DRAINING
@@ -24,7 +27,7 @@ type Checking struct {
 //   - With active health checks an endpoint that is gone stays while they pass, at the end of its priority, unless its
 //     last health was UNHEALTHY or TIMEOUT. That alone is no change either.
 //   - Before 1.39 a new hostname of a known address was not noticed.
-func Update(before, after Input, checking Checking) Input {
+func afterUpdate(before, after envoy.Input, checking healthChecking) envoy.Input {
 	old, now := byPriority(before.Groups), byPriority(after.Groups)
 	policy := before.OverprovisioningFactor != after.OverprovisioningFactor || before.WeightedPriorityHealth != after.WeightedPriorityHealth
 	if after.Version != 0 && after.Version < 39 {
@@ -42,17 +45,17 @@ func Update(before, after Input, checking Checking) Input {
 	out.Groups = nil
 	// A priority that is gone still exists, and may keep endpoints.
 	for p := range max(len(old), len(now)) {
-		was, is := at(old, p), at(now, p)
-		var kept []Group
+		was, is := levelAt(old, p), levelAt(now, p)
+		var kept []envoy.Group
 		if checking.Active && !checking.IgnoreOnRemoval {
 			kept = retained(was, addresses)
 		}
 		is = slices.Concat(is, kept)
 		switch {
-		case !policy && same(was, is):
+		case !policy && sameLevel(was, is):
 			out.Groups = append(out.Groups, was...)
 		case len(is) == 0:
-			out.Groups = append(out.Groups, Group{Priority: uint32(p)})
+			out.Groups = append(out.Groups, envoy.Group{Priority: uint32(p)})
 		default:
 			out.Groups = append(out.Groups, is...)
 		}
@@ -60,7 +63,7 @@ func Update(before, after Input, checking Checking) Input {
 	return out
 }
 
-func at(levels [][]Group, p int) []Group {
+func levelAt(levels [][]envoy.Group, p int) []envoy.Group {
 	if p < len(levels) {
 		return levels[p]
 	}
@@ -68,17 +71,17 @@ func at(levels [][]Group, p int) []Group {
 }
 
 // byPriority sorts groups into levels, without the copies of an address.
-func byPriority(groups []Group) [][]Group {
-	var levels [][]Group
+func byPriority(groups []envoy.Group) [][]envoy.Group {
+	var levels [][]envoy.Group
 	seen := map[string]bool{}
 	for _, g := range groups {
-		for uint32(len(levels)) <= g.Priority && g.Priority <= MaxPriority {
+		for uint32(len(levels)) <= g.Priority && g.Priority <= envoy.MaxPriority {
 			levels = append(levels, nil)
 		}
-		if g.Priority > MaxPriority {
+		if g.Priority > envoy.MaxPriority {
 			continue
 		}
-		var kept []Endpoint
+		var kept []envoy.Endpoint
 		for i := range g.Endpoints {
 			if address := g.Endpoints[i].Address; !seen[address] {
 				seen[address] = true
@@ -91,15 +94,15 @@ func byPriority(groups []Group) [][]Group {
 	return levels
 }
 
-// known is what an update compares an endpoint by.
-type known struct {
-	endpoint Endpoint
-	locality Locality
+// knownHost is what an update compares an endpoint by.
+type knownHost struct {
+	endpoint envoy.Endpoint
+	locality envoy.Locality
 }
 
-func same(was, is []Group) bool {
-	weights, hosts := summary(was)
-	newWeights, newHosts := summary(is)
+func sameLevel(was, is []envoy.Group) bool {
+	weights, hosts := summarizeLevel(was)
+	newWeights, newHosts := summarizeLevel(is)
 	if !maps.Equal(weights, newWeights) || len(hosts) != len(newHosts) {
 		return false
 	}
@@ -114,15 +117,15 @@ func same(was, is []Group) bool {
 	return true
 }
 
-func summary(groups []Group) (weights map[Locality]uint32, hosts map[string]known) {
-	weights, hosts = map[Locality]uint32{}, map[string]known{}
+func summarizeLevel(groups []envoy.Group) (weights map[envoy.Locality]uint32, hosts map[string]knownHost) {
+	weights, hosts = map[envoy.Locality]uint32{}, map[string]knownHost{}
 	for i := range groups {
 		g := &groups[i]
 		if g.Locality != nil && g.Weight > 0 {
 			weights[*g.Locality] = g.Weight
 		}
 		for j := range g.Endpoints {
-			hosts[g.Endpoints[j].Address] = known{g.Endpoints[j], g.locality()}
+			hosts[g.Endpoints[j].Address] = knownHost{g.Endpoints[j], *cmp.Or(g.Locality, &envoy.Locality{})}
 		}
 	}
 	return weights, hosts
@@ -130,12 +133,12 @@ func summary(groups []Group) (weights map[Locality]uint32, hosts map[string]know
 
 // retained are the endpoints of a level that EDS removed and active checks keep; their localities have no weight of their
 // own any more.
-func retained(was []Group, present map[string]bool) []Group {
-	var kept []Group
+func retained(was []envoy.Group, present map[string]bool) []envoy.Group {
+	var kept []envoy.Group
 	for _, g := range was {
 		g.Weight = 0
-		g.Endpoints = slices.DeleteFunc(slices.Clone(g.Endpoints), func(e Endpoint) bool {
-			return present[e.Address] || e.Health == Unhealthy || e.Health == Timeout
+		g.Endpoints = slices.DeleteFunc(slices.Clone(g.Endpoints), func(e envoy.Endpoint) bool {
+			return present[e.Address] || e.Health == envoy.Unhealthy || e.Health == envoy.Timeout
 		})
 		if len(g.Endpoints) > 0 {
 			kept = append(kept, g)
@@ -145,7 +148,7 @@ func retained(was []Group, present map[string]bool) []Group {
 }
 
 // keepHostnames gives endpoints that were known before their old hostname.
-func keepHostnames(old, now [][]Group) [][]Group {
+func keepHostnames(old, now [][]envoy.Group) [][]envoy.Group {
 	names := map[string]string{}
 	for _, groups := range old {
 		for i := range groups {

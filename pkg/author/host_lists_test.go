@@ -6,8 +6,38 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
+
+// parseEndpoint reads a spec such as "10.0.0.1:80,weight=2,zone=a".
+func parseEndpoint(spec string) (*EndpointSpec, error) {
+	host, err := hostlist.ParseSpec(spec)
+	if err != nil {
+		return nil, err
+	}
+	return specOfHost(host), nil
+}
+
+// parseTable reads a list of hosts, and returns it with their specs.
+func parseTable(text string) (*hostlist.List, []*EndpointSpec, error) {
+	list, err := hostlist.Parse([]byte(text))
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := list.FillPort(""); err != nil {
+		return nil, nil, err
+	}
+	return list, grouping.Map(list.Hosts, specOfHost), nil
+}
+
+// specOfHost completes a host of which no cluster or neighbour is known.
+func specOfHost(h *hostlist.Host) *EndpointSpec {
+	h.Write(h.Endpoint, hostfield.Surroundings{})
+	return &EndpointSpec{Endpoint: h.Endpoint, Place: Place(h.Place), LocalityWeight: h.LocalityWeight}
+}
 
 func TestReadTable(t *testing.T) {
 	t.Parallel()
@@ -21,7 +51,6 @@ func TestReadTable(t *testing.T) {
 		}, ""},
 		{"tab, address with port", "address\thostname\n10.0.0.1:80\th\n[::1]:80\t\n", []string{"priority 0: 10.0.0.1:80 h, [::1]:80"}, ""},
 		{"quotes", "address,metadata.envoy.lb.version\n10.0.0.1:80,\"a,b\"\n", []string{"priority 0: 10.0.0.1:80"}, ""},
-		{"empty", "", nil, "the table is empty"},
 		{"no address", "port,weight\n", nil, `line 1: expected a header with an "address" column`},
 		{"unknown column", "address,wieght\n", nil, `unknown column "wieght"`},
 		{"twice", "address,address\n", nil, "both give the address"},
@@ -33,7 +62,7 @@ func TestReadTable(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			specs, err := ReadTable(strings.NewReader(tt.text))
+			_, specs, err := parseTable(tt.text)
 			if tt.err != "" {
 				if err == nil || !strings.Contains(err.Error(), tt.err) {
 					t.Fatalf("error %v, want %q", err, tt.err)
@@ -67,31 +96,14 @@ var savedTables = []struct {
 func TestParseTableAsSaved(t *testing.T) {
 	t.Parallel()
 	for _, tt := range savedTables {
-		table, err := ParseTable([]byte(tt.text))
+		list, specs, err := parseTable(tt.text)
 		if err != nil {
 			t.Errorf("%s: %v", tt.name, err)
 			continue
 		}
-		got := summary(t, table.Endpoints)
-		if !slices.Equal(got, []string{"priority 0, locality /a: 10.0.0.1:80"}) || table.Lines[0] != tt.line || len(table.Notes) != tt.notes {
-			t.Errorf("%s: got %q on lines %v with notes %q", tt.name, got, table.Lines, table.Notes)
+		got, line := summary(t, specs), list.Hosts[0].Line
+		if !slices.Equal(got, []string{"priority 0, locality /a: 10.0.0.1:80"}) || line != tt.line || len(list.Notes) != tt.notes {
+			t.Errorf("%s: got %q on line %d with notes %v", tt.name, got, line, list.Notes)
 		}
 	}
-}
-
-func FuzzParseTable(f *testing.F) {
-	for _, tt := range savedTables {
-		f.Add(tt.text)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		table, err := ParseTable([]byte(text))
-		if err != nil {
-			return
-		}
-		for _, spec := range table.Endpoints {
-			if _, err := proto.Marshal(spec.Endpoint); err != nil {
-				t.Error(err)
-			}
-		}
-	})
 }
