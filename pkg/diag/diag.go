@@ -1,5 +1,7 @@
 // Package diag is the vocabulary of reporting: positions, paths, severities, effects, findings and verdicts.
 // It has no I/O and imports none of the project's packages.
+//
+// Only the names that docs/guide/library.md shows keep working in later releases. Any other may change or go.
 package diag
 
 import (

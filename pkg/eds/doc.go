@@ -6,4 +6,6 @@
 //
 // To read a file, create a loader with [NewLoader] and call [Loader.Load]. The [File] that it returns has a [Resource] for each
 // assignment, which the other packages take as their input. [FromProto] makes a Resource from messages.
+//
+// Only the names that docs/guide/library.md shows keep working in later releases. Any other may change or go.
 package eds

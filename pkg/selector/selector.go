@@ -2,6 +2,8 @@
 // sub_zone=s, locality=r/z, address=10.0.0.0/24, hostname=h, health=DEGRADED, metadata.envoy.lb.version=v1, combined with
 // "," (and). An address or a locality needs no key, any other key is an envoy.lb label, and KEY!=VALUE picks the other
 // endpoints. Several terms of one kind, such as zone=a,zone=b, are a list, which matches any of its members.
+//
+// Only the names that docs/guide/library.md shows keep working in later releases. Any other may change or go.
 package selector
 
 import (

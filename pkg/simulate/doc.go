@@ -7,4 +7,6 @@
 // For a resource that package eds has loaded, start with [FromResource]. [FromSplit] simulates the clusters behind a route,
 // and [RunSweep] fails more and more endpoints. Give them the options from edscheck.SimulationOptions; otherwise they check
 // only the API's constraints.
+//
+// Only the names that docs/guide/library.md shows keep working in later releases. Any other may change or go.
 package simulate

@@ -6,6 +6,8 @@
 //
 // For input that package eds has loaded, start with [RunFile], which checks a whole file, or with [Run], which checks only
 // assignments and their clusters. [Update] says which parts of a new version a running Envoy does not apply.
+//
+// Only the names that docs/guide/library.md shows keep working in later releases. Any other may change or go.
 package validate
 
 import (
