@@ -6,6 +6,7 @@ GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 GREMLINS ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
 ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GOVULNCHECK ?= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0
+DEADCODE ?= $(GO) run golang.org/x/tools/cmd/deadcode@v0.53.0
 GO_LICENSES ?= github.com/google/go-licenses/v2@v2.0.1
 VERSION ?= $(shell sed -n 's/^var version = "\(.*\)"$$/\1/p' cmd/edsctl/version.go)
 COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
@@ -69,6 +70,7 @@ test-browser: build
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
+	sh .ci/check-dead-code '$(DEADCODE)'
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
 	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(CORPUS_TESTS)' $(RACE)
 
