@@ -20,7 +20,7 @@ var codeTables = []struct{ title, intro, dir, block string }{
 			"- If edsctl does not compute the effect of a field, a change to it is a REVIEW, and the kind is the field's name. For example,\n" +
 			"  lowering a timeout or a circuit breaker is a REVIEW, although raising one passes. A change to `lb_policy` or `hash_policy` is\n" +
 			"  a FAIL if it loses session affinity. If the input does not show whether the cluster's routes have a `hash_policy`, there may be\n" +
-			"  no affinity to lose, so the change gets only an advisory REVIEW.\n" +
+			"  no affinity to lose, so the change gets only a REVIEW.\n" +
 			"- For a [new warning](gate.md#new-warnings), the kind is the id of its rule.",
 		dir:   "pkg/internal/task/impact/result",
 		block: "The kinds of reasons.",

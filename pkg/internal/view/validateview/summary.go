@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -78,11 +79,39 @@ func (v *Validation) summary(omitted omissions) layout.Spans {
 
 	text := layout.Plain(v.checked() + ": " + found + ".")
 	text = append(text, v.closingVerdicts()...)
+	for _, client := range v.Clients {
+		text = append(text, v.outage(client)...)
+	}
 
 	if n := v.countFixable(); n > 0 {
 		text = append(text, layout.Span{Text: " --fix can repair " + escape.Count(n, "finding") + "."})
 	}
 	return append(text, v.howToShow(omitted)...)
+}
+
+// outage says that a client fails requests, which its acceptance alone would hide.
+func (v *Validation) outage(client diag.Client) layout.Spans {
+	var names []string
+	hasOutage := false
+	for i := range v.Findings {
+		f := &v.Findings[i]
+		if !f.FailsRequests || f.Clients[client].Effect != diag.Drop {
+			continue
+		}
+		hasOutage = true
+		if f.Resource != "" {
+			names = append(names, escape.Line(report.Shortened(f.Resource, report.MaxName)))
+		}
+	}
+
+	title := report.ClientTitle(client.String())
+	switch {
+	case len(names) > 0:
+		return layout.Plain(fmt.Sprintf(" %s fails requests to %s.", title, phrase.Names(grouping.Distinct(names))))
+	case hasOutage:
+		return layout.Plain(" " + title + " fails requests.")
+	}
+	return nil
 }
 
 // howToShow names the flags that show the omitted findings.
