@@ -23,6 +23,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 // Header is one header of every stream or poll. Its value may be a secret and is never printed.
@@ -81,7 +82,7 @@ func (d *Dial) contact() *connfail.Contact {
 	return d.Contact
 }
 
-// read reads a file; what is the noun in the error.
+// read reads a text file; what is the noun in the error.
 func (d *Dial) read(ctx context.Context, what, name string) ([]byte, error) {
 	read := d.ReadFile
 	if read == nil {
@@ -94,7 +95,7 @@ func (d *Dial) read(ctx context.Context, what, name string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %s: %w", what, name, err)
 	}
-	return data, nil
+	return plaintext.UTF8(data), nil
 }
 
 // DefaultKeepalive is gRPC's own for xDS: servers close connections that are probed more often than they allow, which is

@@ -27,6 +27,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/inputs"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/output"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/internal/task/reload"
 	"github.com/edsctl/edsctl/pkg/internal/view/eventview"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -212,7 +213,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the key of the server's certificate: %s: %w", o.key, err)
 	}
-	pair, err := tls.X509KeyPair(cert, key)
+	pair, err := tls.X509KeyPair(plaintext.UTF8(cert), plaintext.UTF8(key))
 	if err != nil {
 		return nil, fmt.Errorf("read the server's certificate: %w", err)
 	}
@@ -223,7 +224,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 			return nil, fmt.Errorf("read the clients' CA certificate: %s: %w", o.clientCA, err)
 		}
 		cfg.ClientCAs = x509.NewCertPool()
-		if !cfg.ClientCAs.AppendCertsFromPEM(pem) {
+		if !cfg.ClientCAs.AppendCertsFromPEM(plaintext.UTF8(pem)) {
 			return nil, fmt.Errorf("read the clients' CA certificate: %q contains no PEM certificate", o.clientCA)
 		}
 		cfg.ClientAuth = tls.RequireAndVerifyClientCert
