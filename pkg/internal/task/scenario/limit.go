@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -45,8 +46,6 @@ func checkTables(subjects []Subject) error {
 
 // checkFailureCost refuses analyses that would simulate too many endpoints, or build too many hash tables.
 func checkFailureCost(d Domain, analyses []*analysis) error {
-	const advice = "choose one cluster or route with --name or --route, or fail larger domains"
-
 	var endpoints, entries float64
 	var budget *simulate.Budget
 	for _, a := range analyses {
@@ -58,10 +57,27 @@ func checkFailureCost(d Domain, analyses []*analysis) error {
 
 	if endpoints > maxFailureCost {
 		const format = "%w: --failures %s would simulate %.0f endpoints in total, and the limit is %d; %s"
-		return fmt.Errorf(format, lb.ErrLimit, d, endpoints, maxFailureCost, advice)
+		return fmt.Errorf(format, lb.ErrLimit, d, endpoints, maxFailureCost, cheaperFailures(d, analyses))
 	}
 	if err := budget.Check(int64(entries)); err != nil {
-		return fmt.Errorf("%w; --failures %s builds them for each failure, so %s", err, d, advice)
+		return fmt.Errorf("%w; --failures %s builds them for each failure, so %s", err, d, cheaperFailures(d, analyses))
 	}
 	return nil
+}
+
+// cheaperFailures advises on analyses that cost too much. Choosing one helps only if there are others, and it fits alone.
+func cheaperFailures(d Domain, analyses []*analysis) string {
+	advice := "simulate one failure at a time, without --failures"
+	if d == Endpoint {
+		advice = "use --failures zone, or " + advice
+	}
+
+	canChoose := slices.ContainsFunc(analyses, func(a *analysis) bool {
+		fits := a.cost() <= maxFailureCost && a.subject.Options.Budget.Check(int64(a.cost()*a.tableEntriesPerEndpoint())) == nil
+		return fits && a.subject.Name != analyses[0].subject.Name
+	})
+	if canChoose {
+		return "choose one cluster or route with --name or --route, or " + advice
+	}
+	return advice
 }
