@@ -110,7 +110,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	}
 
 	name := cmp.Or(o.Path(), input.Stdin)
-	refusals, err := o.check(cmd, env, c, map[string][]byte{name: out.Data})
+	refusals, err := o.check(cmd, env, c, in, map[string][]byte{name: out.Data})
 	if err != nil {
 		return err
 	}
@@ -325,7 +325,7 @@ func (o *convertOptions) splitInto(cmd *cobra.Command, env *console.Process, c c
 		return fmt.Errorf("%s: %w", o.split, err)
 	}
 
-	refusals, err := o.check(cmd, env, c, contents)
+	refusals, err := o.check(cmd, env, c, in, contents)
 	if err != nil {
 		return err
 	}

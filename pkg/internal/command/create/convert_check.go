@@ -17,7 +17,9 @@ import (
 )
 
 // check prints what is wrong with some results, and returns the refusals by file. It fails if a file must not be replaced.
-func (o *convertOptions) check(cmd *cobra.Command, env *console.Process, c convert.Conversion, contents map[string][]byte) (map[string]error, error) {
+func (o *convertOptions) check(
+	cmd *cobra.Command, env *console.Process, c convert.Conversion, in []convert.Input, contents map[string][]byte,
+) (map[string]error, error) {
 	config, err := o.OpenFiles(cmd, env).ProjectConfig()
 	if err != nil {
 		return nil, err
@@ -28,6 +30,7 @@ func (o *convertOptions) check(cmd *cobra.Command, env *console.Process, c conve
 		return nil, err
 	}
 
+	copiesClusters := slices.ContainsFunc(in, hasCluster)
 	refusals := map[string]error{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		f := files[name]
@@ -35,6 +38,11 @@ func (o *convertOptions) check(cmd *cobra.Command, env *console.Process, c conve
 		if !o.Force {
 			replacement := output.Replacement{File: name, Data: contents[name], Written: written, Own: ownContents(after)}
 			if err := replacement.Check(); err != nil {
+				return nil, err
+			}
+		}
+		if !o.Force && !copiesClusters && len(f.Data) > 0 { // then no earlier run has written a cluster's settings
+			if err := spareClusterSettings(name, eds.NewLoader(eds.Options{}).Load(name, f.Data, false)); err != nil {
 				return nil, err
 			}
 		}
@@ -52,6 +60,10 @@ func (o *convertOptions) check(cmd *cobra.Command, env *console.Process, c conve
 		printRemarks(env, remarks)
 	}
 	return refusals, nil
+}
+
+func hasCluster(in convert.Input) bool {
+	return slices.ContainsFunc(in.File.Resources, func(r *eds.Resource) bool { return r.Cluster != nil })
 }
 
 // ownContents returns what an earlier conversion may have written, before its flags changed or its source lost a setting.

@@ -100,14 +100,18 @@ func (o *createOptions) spare(c *creation) error {
 	if len(others) > 0 && !isRenamed {
 		return output.Spare(o.File, "the endpoints of "+phrase.Names(others))
 	}
+	return spareClusterSettings(o.File, c.replaced, syncAdvice)
+}
 
-	for _, r := range c.replaced.Resources {
+// spareClusterSettings refuses to replace a file whose clusters have more than one that is made for a bare assignment.
+func spareClusterSettings(name string, replaced *eds.File, advice ...string) error {
+	for _, r := range replaced.Resources {
 		if r.Cluster == nil {
 			continue
 		}
 		if settings := convert.ClusterSettings(r.Cluster.Message); len(settings) > 0 {
 			holds := fmt.Sprintf("settings of the cluster %q (%s)", r.ClusterName(), strings.Join(settings, ", "))
-			return output.Spare(o.File, holds, syncAdvice)
+			return output.Spare(name, holds, advice...)
 		}
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/edsfile"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -184,7 +185,8 @@ func (c clusterOwners) attachTo(resources, fallback []*eds.Resource, p Profile, 
 		owners := slices.DeleteFunc(slices.Clone(c[cmp.Or(r.NamedBy, r).Name]), isForTwin)
 		switch {
 		case allUseFile && len(resources) == 1 && lacksCluster(r):
-			owners = slices.Concat(owners, c.askingForOtherThan(r.Name))
+			readsOtherFile := func(owner *eds.Resource) bool { return edsfile.ReadsOther(owner, r.File) }
+			owners = slices.Concat(owners, slices.DeleteFunc(c.askingForOtherThan(r.Name), readsOtherFile))
 		case len(owners) == 0 && r.Cluster == nil:
 			owners = fallback
 		}

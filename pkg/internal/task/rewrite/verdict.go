@@ -7,6 +7,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/edsfile"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // Tolerance says which errors the user has allowed a new version to have.
@@ -61,7 +63,7 @@ type Refusal struct {
 // Every edit, create and convert ends here, so the same update gets the same answer however it was made.
 func (f *File) Judge(r *Report, p Proposal) Verdict {
 	verdict := f.Review(p.After, p.Tolerance)
-	pairs := f.pairs(p.After)
+	pairs := where(f.pairs(p.After), func(v versions) bool { return v.now != nil || !f.isCopyOf(v.was) })
 	outage := cmp.Or(f.addEffects(r, pairs, p), f.removedCluster(pairs, p.After), f.emptyDestination(p.After))
 	if p.StatesOutage {
 		outage = nil
@@ -81,6 +83,11 @@ func (f *File) Judge(r *Report, p Proposal) Verdict {
 		verdict.Refusal = nil
 	}
 	return verdict
+}
+
+// isCopyOf reports whether the cluster of an assignment reads another file, and so does not miss it in this one.
+func (f *File) isCopyOf(a *workspace.Assignment) bool {
+	return f.referrer == nil && !a.Embedded && a.Cluster != nil && a.Cluster.File != f.Name && edsfile.ReadsOther(a.Resource, f.Name)
 }
 
 // warningCodes are for the refusals that were overridden, and of which no finding or other warning tells.
