@@ -47,7 +47,7 @@ func sample() *validateview.Validation {
 		9:  "        load_balancing_weight: 0",
 		12: "\t\"health\": \"日本\", wieght: 3",
 	}
-	return &validateview.Validation{
+	v := &validateview.Validation{
 		Files: 3, Skipped: 1, Clients: diag.Clients[:],
 		Line: func(file string, line int) (string, bool) {
 			text, ok := lines[line]
@@ -102,6 +102,8 @@ func sample() *validateview.Validation {
 			},
 		},
 	}
+	v.Resources[0].Subjects[diag.Envoy].Cause = &v.Findings[0]
+	return v
 }
 
 func TestValidationFormats(t *testing.T) {

@@ -41,7 +41,6 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 		byLine, byResource := sitesOf(f, f.ResourceIndex)
 		reported[byLine], reported[byResource] = true, true
 		stated[statementOf(f)] = f.Span.IsKnown()
-		reported[findingSite{rule: f.Rule, resource: f.ResourceIndex}] = true
 		if f.Rule == "template-unrendered" && f.Severity == diag.Error { // it stands for the errors that placeholders cause
 			templates[f.File] = true
 		}
@@ -60,11 +59,7 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 			case verdict.Kind == diag.Unknown && cause == nil: // no finding explains it
 			case quiet, verdict.Kind == diag.Accept, verdict.Kind == diag.NotApplicable:
 				continue
-			case cause == nil: // other programs make reports without causes
-				if reported[findingSite{rule: verdict.Rule, resource: i}] {
-					continue
-				}
-			default:
+			case cause != nil:
 				byLine, byResource := sitesOf(cause, i)
 				isReported := reported[byLine] || reported[byResource] || stated[statementOf(cause)]
 				if isReported || templates[cause.File] || omittedRules[cause.Rule] {
