@@ -112,7 +112,7 @@ func (s *fieldScenario) run(ctx context.Context, o options, address string, port
 
 // namesField reports whether a note has one of the fields as a whole word.
 func namesField(r *simulate.Result, fields []string) bool {
-	words := strings.FieldsFunc(strings.Join(r.Notes, " "), func(c rune) bool { return strings.ContainsRune(" ,;:()", c) })
+	words := strings.FieldsFunc(strings.Join(r.Notes.Format(nil), " "), func(c rune) bool { return strings.ContainsRune(" ,;:()", c) })
 	return slices.ContainsFunc(fields, func(field string) bool { return slices.Contains(words, field) })
 }
 

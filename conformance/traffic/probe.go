@@ -120,7 +120,7 @@ func (s *routedScenario) compare(ctx context.Context, o options, client string, 
 			return outcomes, err
 		}
 		if !expected.Accepted() || expected.Untraced > 0 {
-			return outcomes, fmt.Errorf("%s %q: no prediction: %s %q", s.name, p, expected.Message, expected.Notes)
+			return outcomes, fmt.Errorf("%s %q: no prediction: %s %q", s.name, p, expected.Message, expected.Notes.Format(nil))
 		}
 		out := outcome{scenario: &scenario{name: fmt.Sprintf("%s %q", s.name, p)}, expected: expected, counts: map[string]int{}, requests: o.requests / 20}
 		if hasOneOutcome(expected) {

@@ -150,6 +150,9 @@ func (p *jsonPage) describe(f file, expr ast.Expr, path string) string {
 }
 
 func (p *jsonPage) describeNamed(d *declaration, path string) string {
+	if d.file.dir == "pkg/diag" && d.Name.Name == "Note" { // it marshals as text
+		return "string"
+	}
 	if _, ok := d.Type.(*ast.StructType); ok {
 		if p.titles[d.TypeSpec] == "" {
 			p.titles[d.TypeSpec] = p.command + ": " + path

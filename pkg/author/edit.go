@@ -28,31 +28,24 @@ type Verb struct {
 	AsDocumented bool
 }
 
-// Step is one pass of a verb. The messages tell the user what changes, and what was deliberately left alone.
+// Step is one pass of a verb. The notes tell the user what changes, and what was deliberately left alone.
 type Step func(cla *endpointv3.ClusterLoadAssignment) (*Outcome, error)
 
 // Outcome is what a step does to an assignment. In a step of another package, Want may add, remove and move endpoints and
 // localities, or else change their fields, except for typed_filter_metadata.
 type Outcome struct {
-	Want     *endpointv3.ClusterLoadAssignment
-	Messages []string
+	Want  *endpointv3.ClusterLoadAssignment
+	Notes diag.Notes
 	// Predecessors maps endpoints that Want adds to the old ones whose settings they copy. They get their comments too.
 	// One that stands in the place of its predecessor keeps all the text that they have in common.
 	Predecessors map[*endpointv3.LbEndpoint]selector.Ref
 
 	changes     textedit.Changes
-	needsOldAPI bool       // the changes write a field that v3 does not have
-	notes       diag.Notes // behind Messages
+	needsOldAPI bool // the changes write a field that v3 does not have
 }
 
-// AddNotes appends to Messages.
-func (o *Outcome) AddNotes(notes ...diag.Note) {
-	if len(o.notes) != len(o.Messages) { // only then, because an edit of many hosts adds a note for each
-		o.notes = o.notes.Behind(o.Messages)
-	}
-	o.notes = append(o.notes, notes...)
-	o.Messages = append(o.Messages, diag.Notes(notes).Format(nil)...)
-}
+// AddNotes appends to Notes.
+func (o *Outcome) AddNotes(notes ...diag.Note) { o.Notes = append(o.Notes, notes...) }
 
 // Edited is the result of an edit.
 type Edited struct {
@@ -65,14 +58,9 @@ type Edited struct {
 
 // Change says what an edit did to one assignment.
 type Change struct {
-	Name     string
-	Messages []string
-
-	notes diag.Notes // behind Messages
+	Name  string
+	Notes diag.Notes // only those about a host have a subject, which is its address
 }
-
-// TypedNotes returns the note behind each entry of Messages. Only notes about a host have a subject, which is its address.
-func (c *Change) TypedNotes() diag.Notes { return c.notes.Behind(c.Messages) }
 
 // Load reads a file: the same way before and after the edit.
 type Load func(data []byte) *eds.File
@@ -130,7 +118,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step, asDoc
 			}
 		}
 		if o.changes.IsEmpty() {
-			if len(o.Messages) > 0 {
+			if len(o.Notes) > 0 {
 				e.note(r.Name, o)
 			}
 			continue
@@ -183,8 +171,7 @@ func (e *Edited) note(name string, o *Outcome) {
 		e.Changes = append(e.Changes, Change{Name: name})
 	}
 	c := &e.Changes[e.noted[name]]
-	c.Messages = append(c.Messages, o.Messages...)
-	c.notes = append(c.notes, o.notes.Behind(o.Messages)...)
+	c.Notes = append(c.Notes, o.Notes...)
 }
 
 // pending collects the patches of one pass, in terms of the outermost file.

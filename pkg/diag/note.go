@@ -1,11 +1,12 @@
 package diag
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
 
-// Note states an assumption or a limit of a result.
+// Note states an assumption or a limit of a result. In JSON it is one string.
 type Note struct {
 	// Code identifies the kind of note, such as "no-cluster". Programs test it instead of the text.
 	Code string
@@ -15,6 +16,8 @@ type Note struct {
 	Text string
 	// Needs is the input that would resolve the note, if there is one.
 	Needs Input
+	// Advice says how to supply that input, if the caller that asked for the result has told.
+	Advice string
 	// File is the input that the note is about, if any, and At the position in it, if known.
 	File string
 	At   Position
@@ -84,10 +87,19 @@ func (n Note) Format(advice Advice) string {
 	case n.File != "":
 		text = n.File + ": " + text
 	}
-	if how := advice[n.Needs]; how != "" {
+	if how := cmp.Or(advice[n.Needs], n.Advice); how != "" {
 		text += "; use " + how
 	}
 	return text
+}
+
+// MarshalText returns the note as one line.
+func (n Note) MarshalText() ([]byte, error) { return []byte(n.Format(nil)), nil }
+
+// UnmarshalText reads a note from a report, which has only its text.
+func (n *Note) UnmarshalText(line []byte) error {
+	*n = Note{Text: string(line)}
+	return nil
 }
 
 // About returns the note with a subject in front of the one that it has.
@@ -128,29 +140,10 @@ func (list Notes) Format(advice Advice) []string {
 func (list Notes) WithAdvice(advice Advice) Notes {
 	advised := slices.Clone(list)
 	for i, n := range list {
-		if advice[n.Needs] != "" {
-			advised[i].Text = Note{Text: n.Text, Needs: n.Needs}.Format(advice)
-			advised[i].Needs = ""
+		if how := cmp.Or(advice[n.Needs], n.Advice); how != "" {
+			advised[i].Text = Note{Text: n.Text, Advice: how}.Format(nil)
+			advised[i].Needs, advised[i].Advice = "", ""
 		}
 	}
 	return advised
-}
-
-// Behind returns a note for each of the lines that were formatted from the list. The lines have the last word, because
-// programs may change or append them, and secrets are redacted only there.
-func (list Notes) Behind(lines []string) (notes Notes) {
-	notes = slices.Grow(notes, len(lines))
-	for i, line := range lines {
-		var n Note
-		if i < len(list) {
-			n = list[i]
-		}
-		if n.Format(nil) != line {
-			n.Text = line
-			n.Subject, n.File, n.At = "", "", Position{}
-			n.Skipped = ""
-		}
-		notes = append(notes, n)
-	}
-	return notes
 }

@@ -1,6 +1,7 @@
 package diag
 
 import (
+	"encoding/json"
 	"slices"
 	"testing"
 )
@@ -32,19 +33,21 @@ func TestNotesMergeIdenticalNotes(t *testing.T) {
 	}
 }
 
-func TestNotesBehindChangedLines(t *testing.T) {
+func TestNotesAreStringsInJSON(t *testing.T) {
 	t.Parallel()
 	list := Notes{
-		{Code: "no-cluster", Subject: "web", Text: "defaults are assumed", Needs: NeedsCluster},
-		{Code: "header", Subject: "web", Text: "the token is hunter2", Size: 2},
-	}.WithAdvice(Advice{NeedsCluster: "--cluster FILE"})
-	got := list.Behind([]string{"web: defaults are assumed; use --cluster FILE", "web: the token is [redacted]", "appended"})
-	want := Notes{
-		{Code: "no-cluster", Subject: "web", Text: "defaults are assumed; use --cluster FILE"},
-		{Code: "header", Text: "web: the token is [redacted]", Size: 2},
-		{Text: "appended"},
+		{Code: "no-cluster", Subject: "web", Text: "defaults are assumed", Needs: NeedsCluster, Advice: "--cluster FILE"},
+		{File: "eds.yaml", Text: "a field is ignored"},
 	}
-	if !slices.Equal(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
+	const want = `["web: defaults are assumed; use --cluster FILE","eds.yaml: a field is ignored"]`
+	for _, notes := range []Notes{list, list.WithAdvice(nil).WithAdvice(Advice{NeedsCluster: "it twice"})} {
+		if got, err := json.Marshal(notes); err != nil || string(got) != want {
+			t.Errorf("got %s and the error %v, want %s", got, err, want)
+		}
+	}
+
+	var read Notes
+	if err := json.Unmarshal([]byte(want), &read); err != nil || !slices.Equal(read.Format(nil), list.Format(nil)) {
+		t.Errorf("read %+v with the error %v", read, err)
 	}
 }

@@ -134,8 +134,8 @@ func TestUndecodableValuesAreNotedOnce(t *testing.T) {
 	t.Parallel()
 	broken := parse(t, withFields("load_balancing_weight: many, health_status: {}"))
 	r := diff.Compare(diff.Pair{Old: broken, New: parse(t, withFields("load_balancing_weight: 2"))})
-	if len(r.Notes) != 1 || !strings.Contains(r.Notes[0], "load_balancing_weight cannot be decoded") {
-		t.Errorf("got the notes %q", r.Notes)
+	if len(r.Notes) != 1 || !strings.Contains(r.Notes[0].Text, "load_balancing_weight cannot be decoded") {
+		t.Errorf("got the notes %q", r.Notes.Format(nil))
 	}
 }
 

@@ -91,22 +91,15 @@ type Result struct {
 	// Traffic is what the changes do, by client; empty when nothing changed, or there is only one version.
 	Traffic []Traffic `json:"traffic"`
 	// Notes name what could not be compared, because the form of one input does not show it, and the state of a running proxy.
-	Notes []string `json:"notes,omitempty"`
+	Notes diag.Notes `json:"notes,omitempty"`
 	// Callers are the sidecars and gateways of a mesh that have these changes. The diff command sets it if it compares several.
 	Callers []string `json:"callers,omitempty"`
 
 	compared *comparison // nil when one side does not exist
-	notes    diag.Notes  // behind Notes
 }
 
 // AddNotes appends to Notes.
-func (r *Result) AddNotes(notes ...diag.Note) {
-	r.notes = append(r.TypedNotes(), notes...)
-	r.Notes = append(slices.Clip(r.Notes), diag.Notes(notes).Format(nil)...)
-}
-
-// TypedNotes returns the note behind each entry of Notes.
-func (r *Result) TypedNotes() diag.Notes { return r.notes.Behind(r.Notes) }
+func (r *Result) AddNotes(notes ...diag.Note) { r.Notes = append(slices.Clip(r.Notes), notes...) }
 
 // Same tells whether nothing differs.
 func (r *Result) Same() bool { return len(r.Changes) == 0 }

@@ -78,7 +78,7 @@ func TestNotesSayWhatWasNotCompared(t *testing.T) {
 	} {
 		other := parse(t, withFields(""))
 		other.Shape = shape
-		notes := diff.Compare(diff.Pair{Old: parse(t, withFields("")), New: other}).Notes
+		notes := diff.Compare(diff.Pair{Old: parse(t, withFields("")), New: other}).Notes.Format(nil)
 		if got, _, _ := strings.Cut(strings.Join(notes, "\n"), ":"); got != want {
 			t.Errorf("%v: got the notes %q, want %q", shape, notes, want)
 		}

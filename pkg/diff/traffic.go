@@ -29,7 +29,7 @@ type Traffic struct {
 	OldPolicy string `json:"old_policy,omitempty"` // where it is another one
 	// Unit is as in the result of simulate.
 	Unit  simulate.Unit `json:"unit,omitempty"`
-	Notes []string      `json:"notes,omitempty"`
+	Notes diag.Notes    `json:"notes,omitempty"`
 	// AsDocumented is set if the shares follow the API's documentation where the client does not.
 	AsDocumented bool `json:"-"`
 
@@ -54,18 +54,10 @@ type Traffic struct {
 	// Before and After hold the complete distributions, including what does not move. Only their shares, verdicts, API versions
 	// and the notes that name the files they used are set.
 	Before, After *simulate.Result `json:"-"`
-
-	notes diag.Notes // behind Notes
 }
 
 // AddNotes appends to Notes.
-func (t *Traffic) AddNotes(notes ...diag.Note) {
-	t.notes = append(t.TypedNotes(), notes...)
-	t.Notes = append(slices.Clip(t.Notes), diag.Notes(notes).Format(nil)...)
-}
-
-// TypedNotes returns the note behind each entry of Notes.
-func (t *Traffic) TypedNotes() diag.Notes { return t.notes.Behind(t.Notes) }
+func (t *Traffic) AddNotes(notes ...diag.Note) { t.Notes = append(slices.Clip(t.Notes), notes...) }
 
 // Threshold is the least difference of a share that is listed for endpoints that did not change themselves: what two
 // decimals in percent show.
@@ -134,9 +126,9 @@ func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Opti
 // weighMissingCluster makes the note about a missing cluster routine, unless the shares depend on one of its settings.
 func (t *Traffic) weighMissingCluster() {
 	matters := t.LocalityWeighted != nil || t.Before.UsesPanic() || t.After.UsesPanic()
-	for i, n := range t.notes {
+	for i, n := range t.Notes {
 		if n.Code == "no-cluster" {
-			t.notes[i].Routine = !matters
+			t.Notes[i].Routine = !matters
 		}
 	}
 }
@@ -179,7 +171,7 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Before: distribution(was), After: distribution(was), OldCause: was.Cause, NewCause: now.Cause,
 	}
 	t.AddNotes(comparedNotes(was)...)
-	t.AsDocumented = oldapi.WasFollowed(t.notes)
+	t.AsDocumented = oldapi.WasFollowed(t.Notes)
 	if was.HasPick() {
 		t.KeysMoved = new(0.0)
 	}
@@ -192,7 +184,7 @@ func distribution(r *simulate.Result) *simulate.Result {
 		Name: r.Name, Verdict: r.Verdict, Dropped: r.Dropped, Unavailable: r.Unavailable, LocalReply: r.LocalReply, Untraced: r.Untraced,
 		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints, ZoneAware: r.ZoneAware, APIVersion: r.APIVersion,
 	}
-	for _, note := range r.TypedNotes() {
+	for _, note := range r.Notes {
 		if note.Source != "" {
 			shares.AddNotes(note)
 		}
@@ -215,7 +207,7 @@ func (r *Result) changedAddresses() map[string]bool {
 // effect, which say nothing about a change.
 func comparedNotes(r *simulate.Result, omitted ...string) diag.Notes {
 	omitted = append(omitted, "weights-ignored", "hash-ineffective")
-	return slices.DeleteFunc(r.AdvisedNotes(), func(n diag.Note) bool { return slices.Contains(omitted, n.Code) })
+	return slices.DeleteFunc(r.Notes.WithAdvice(nil), func(n diag.Note) bool { return slices.Contains(omitted, n.Code) })
 }
 
 // withOneMissingCluster keeps the fuller note about a missing cluster if only one version has locality weights.
@@ -239,11 +231,11 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	}
 	// A circuit breaker of zero in the old version would read as an outage of the new one.
 	for _, note := range withOneMissingCluster(slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now))) {
-		if !slices.Contains(t.Notes, note.Format(nil)) {
+		if !slices.Contains(t.Notes.Format(nil), note.Format(nil)) {
 			t.AddNotes(note)
 		}
 	}
-	t.AsDocumented = oldapi.WasFollowed(t.notes)
+	t.AsDocumented = oldapi.WasFollowed(t.Notes)
 
 	// A rejected version balances nothing, and its policy may only be the default in place of a misspelt name.
 	switch {

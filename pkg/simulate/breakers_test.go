@@ -43,9 +43,9 @@ func TestBreakerNotes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		notes := strings.Join(r.Notes, "\n")
+		notes := strings.Join(r.Notes.Format(nil), "\n")
 		if !strings.Contains(notes, c.want) || strings.Contains(notes, "max_") != (c.want != "") {
-			t.Errorf("%s: got notes %q, want %q", name, r.Notes, c.want)
+			t.Errorf("%s: got notes %q, want %q", name, r.Notes.Format(nil), c.want)
 		}
 	}
 }

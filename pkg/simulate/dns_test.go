@@ -57,7 +57,7 @@ func TestNamesOfAddresses(t *testing.T) {
 			t.Fatal(err)
 		}
 		if sharesText(result) != sharesText(want) || len(result.Notes) > 0 {
-			t.Errorf("%s: shares %q, want %q; notes %q", policy, sharesText(result), sharesText(want), result.Notes)
+			t.Errorf("%s: shares %q, want %q; notes %q", policy, sharesText(result), sharesText(want), result.Notes.Format(nil))
 		}
 	}
 }
@@ -88,7 +88,7 @@ func TestHoleOfNames(t *testing.T) {
 		}
 		result, err := FromResource(inCluster(t, cluster, cla), diag.Envoy, &Options{})
 		if err != nil || len(result.Notes) != notes {
-			t.Errorf("%s: notes %q, %v", cluster, result.Notes, err)
+			t.Errorf("%s: notes %q, %v", cluster, result.Notes.Format(nil), err)
 		}
 	}
 }

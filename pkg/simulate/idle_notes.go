@@ -17,9 +17,7 @@ func (s *run) dropIdleNotes() {
 	if s.o.RPS == 0 && len(s.o.Changes) == 0 { // rates and partial failures depend on the number of addresses
 		idle = append(idle, "unresolved")
 	}
-	notes := s.result.TypedNotes()
-	s.result.Notes = []string{}
-	s.result.AddNotes(slices.DeleteFunc(slices.Clone(notes), func(n diag.Note) bool { return slices.Contains(idle, n.Code) })...)
+	s.result.Notes = slices.DeleteFunc(slices.Clone(s.result.Notes), func(n diag.Note) bool { return slices.Contains(idle, n.Code) })
 }
 
 // hasNothingToDivide reports whether the assignment has one endpoint, or one healthy endpoint in each priority.

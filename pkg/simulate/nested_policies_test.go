@@ -168,7 +168,7 @@ func TestLocalityOverHash(t *testing.T) {
 				t.Errorf("%s%s: shares %q, want %q", around, hash, got, want)
 			}
 			if got, want := fmt.Sprint(r.Keys, r.Policy), fmt.Sprint(plain.Keys, plain.Policy); got != want || len(r.Notes) != len(plain.Notes)+strings.Count(around, ">") {
-				t.Errorf("%s%s: keys and policy %s, want %s; notes %q", around, hash, got, want, r.Notes)
+				t.Errorf("%s%s: keys and policy %s, want %s; notes %q", around, hash, got, want, r.Notes.Format(nil))
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func TestReleasedNoteCodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, n := range r.TypedNotes() {
+		for _, n := range r.Notes {
 			if n.Code != "undecoded" {
 				got = append(got, n.Code)
 			}

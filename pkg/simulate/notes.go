@@ -14,32 +14,14 @@ const (
 	codeSubsetPanic    = "subset-panic"
 )
 
-// AddNotes adds the notes that the result does not have yet. Their text in Notes includes Options.Advice.
+// AddNotes adds the notes that the result does not have yet, with Options.Advice for their inputs.
 func (r *Result) AddNotes(notes ...diag.Note) {
-	r.notes = r.TypedNotes()
+	r.Notes = slices.Clip(r.Notes) // copies of a result share the list
 	for _, n := range notes {
-		if r.notes.Add(n) {
-			r.Notes = append(r.Notes, r.FormatNote(n))
-		}
+		n.Advice = r.advice[n.Needs]
+		r.Notes.Add(n)
 	}
 }
-
-// TypedNotes returns the note behind each entry of Notes. An entry that was appended directly has only a text.
-func (r *Result) TypedNotes() diag.Notes {
-	notes := slices.Clip(r.notes[:min(len(r.notes), len(r.Notes))])
-	for _, text := range r.Notes[len(notes):] {
-		notes = append(notes, diag.Note{Text: text})
-	}
-	return notes
-}
-
-// AdvisedNotes is like TypedNotes, but the texts include Options.Advice and any change that was made to Notes.
-func (r *Result) AdvisedNotes() diag.Notes {
-	return r.TypedNotes().WithAdvice(r.advice).Behind(r.Notes)
-}
-
-// FormatNote returns a note as it appears in Notes.
-func (r *Result) FormatNote(n diag.Note) string { return n.Format(r.advice) }
 
 // IsAboutCluster reports whether the subject of a note is one of the result's Clusters.
 func (r *Result) IsAboutCluster(n diag.Note) bool {
@@ -70,7 +52,7 @@ func clusterSubject(name string) string { return "cluster " + name }
 
 // mergeCommonNotes replaces a note that every cluster has with one that names none of them.
 func (r *Result) mergeCommonNotes() {
-	notes := r.TypedNotes()
+	notes := r.Notes
 	subjects := make(map[string]bool, len(r.Clusters))
 	for _, c := range r.Clusters {
 		subjects[clusterSubject(c.Name)] = true
@@ -85,7 +67,7 @@ func (r *Result) mergeCommonNotes() {
 			clusters[common(n)]++
 		}
 	}
-	r.Notes = []string{}
+	r.Notes = diag.Notes{}
 	for _, n := range notes {
 		if n.Subject != "" && len(r.Clusters) > 1 && clusters[common(n)] == len(r.Clusters) {
 			n = common(n)

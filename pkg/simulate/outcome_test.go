@@ -86,8 +86,8 @@ func TestOutcomeOfRetries(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := fmt.Sprintf("%.4g %.4g", r.Outcome.Success, r.Outcome.AttemptsPerRequest)
-		if got != c.want || math.Abs(r.Outcome.Success+r.Outcome.Failed-1) > 1e-12 || !strings.Contains(strings.Join(r.Notes, "\n"), c.note) {
-			t.Errorf("%s: got %s, %v failed and notes %q; want %s and %q", c.name, got, r.Outcome.Failed, r.Notes, c.want, c.note)
+		if got != c.want || math.Abs(r.Outcome.Success+r.Outcome.Failed-1) > 1e-12 || !strings.Contains(strings.Join(r.Notes.Format(nil), "\n"), c.note) {
+			t.Errorf("%s: got %s, %v failed and notes %q; want %s and %q", c.name, got, r.Outcome.Failed, r.Notes.Format(nil), c.want, c.note)
 		}
 	}
 }

@@ -33,8 +33,8 @@ type Result struct {
 	// Cause is the finding that decided the verdict. It is nil unless Options.Judge found one.
 	Cause *diag.Finding `json:"-"`
 	// Method says how the shares were found: analytic, exact enumeration or exact hash space.
-	Method string   `json:"method"`
-	Notes  []string `json:"notes"` // what was assumed
+	Method string     `json:"method"`
+	Notes  diag.Notes `json:"notes"` // what was assumed
 
 	// WhatIfs states how the simulation departs from the input. The caller sets it, in its own terms.
 	WhatIfs []string `json:"what_ifs,omitempty"`
@@ -81,7 +81,6 @@ type Result struct {
 	// Missed are the changes that select no endpoint (Options.Optional), in their order.
 	Missed []Missed `json:"-"`
 
-	notes   diag.Notes // behind Notes
 	advice  diag.Advice
 	routing *routing // see Rerun
 

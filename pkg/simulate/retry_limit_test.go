@@ -41,7 +41,7 @@ func TestRefusedRetries(t *testing.T) {
 			t.Fatal(err)
 		}
 		if want := c.share * (1 + 0.5*(1-c.refused)); math.Abs(r.Outcome.AttemptsPerRequest-want) > 1e-3 {
-			t.Errorf("%s: got %v attempts, want %v; notes: %q", name, r.Outcome.AttemptsPerRequest, want, r.Notes)
+			t.Errorf("%s: got %v attempts, want %v; notes: %q", name, r.Outcome.AttemptsPerRequest, want, r.Notes.Format(nil))
 		}
 	}
 }

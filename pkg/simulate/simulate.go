@@ -134,7 +134,7 @@ func (s *run) prepare(r *eds.Resource) error {
 	}
 	s.result = &Result{
 		Name: r.Name, File: r.File, Line: r.Span(nil).Start.Line, Client: s.client.String(), APIVersion: string(r.APIVersion),
-		Method: "analytic", Notes: []string{}, Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{},
+		Method: "analytic", Notes: diag.Notes{}, Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{},
 		ZoneAware: ZoneAware{Mode: "off"}, Missed: what.missed, cla: selectable(changed), advice: s.o.Advice,
 	}
 	s.result.AddNotes(what.notes...)

@@ -34,9 +34,8 @@ type Split struct {
 	// Filters names the filters that the requests pass, and that are assumed neither to answer nor to reroute them.
 	Filters []string
 
-	Notes      []string
-	TypedNotes diag.Notes // listed after Notes
-	Steps      []Step
+	Notes diag.Notes
+	Steps []Step
 }
 
 // Target is a share of the requests that is sent to a cluster. A cluster may be the target of several shares.
@@ -132,12 +131,12 @@ type upstream struct {
 func newComposite(split *Split, client diag.Client, o *Options, around *eds.Resource) *composite {
 	c := &composite{o: o, client: client, set: o.Clusters, clusters: map[string]*upstream{}, result: &Result{
 		Name: split.Name, File: split.File, Line: split.Line, Client: client.String(), Route: split.Route,
-		Verdict: diag.Accept, Method: "analytic", Notes: append([]string{}, split.Notes...),
+		Verdict: diag.Accept, Method: "analytic", Notes: diag.Notes{},
 		LocalReply: split.LocalReply, Unavailable: split.Unavailable, Untraced: split.Untraced,
 		Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{}, ZoneAware: ZoneAware{Mode: "off"},
 		cla: &endpointv3.ClusterLoadAssignment{}, advice: o.Advice,
 	}}
-	c.result.AddNotes(split.TypedNotes...)
+	c.result.AddNotes(split.Notes...)
 	if o.wantsOutcome() {
 		c.result.Outcome = &Outcome{Detection: []Detection{}}
 	}

@@ -128,7 +128,7 @@ func (a *arrival) subsetName() string {
 // addExplanations adds the notes and steps of an arrival.
 func (c *composite) addExplanations(u *upstream, a *arrival) {
 	r := c.result
-	for _, note := range a.result.TypedNotes() {
+	for _, note := range a.result.Notes {
 		switch {
 		case a.Share == 0 && (note.Code == codeRPCsFail || note.Code == codeOutcome):
 		case note.Code == codeOutcome:

@@ -74,7 +74,7 @@ func (c *composite) addSubset(u *upstream, a *arrival) {
 	c.addDetails(u, a)
 
 	subject := "subset " + a.subsetLabel()
-	for _, note := range part.TypedNotes() {
+	for _, note := range part.Notes {
 		if note.Code == codeSubsetPanic {
 			note = note.About(subject)
 		}

@@ -78,7 +78,7 @@ func TestAggregate(t *testing.T) {
 			if got := percentages(result); got != want {
 				t.Errorf("%s, %s: got %s, want %s", c.name, client, got, want)
 			}
-			if notes := strings.Join(result.Notes, "\n"); result.Unavailable == 0 && strings.Contains(notes, "UNAVAILABLE") {
+			if notes := strings.Join(result.Notes.Format(nil), "\n"); result.Unavailable == 0 && strings.Contains(notes, "UNAVAILABLE") {
 				t.Errorf("%s: no RPC fails, but the notes are %q", c.name, notes)
 			}
 		}
@@ -169,7 +169,7 @@ func TestFailoverNotes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(r.Notes, "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+		if got := strings.Join(r.Notes.Format(nil), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: got notes %q, want %q", fields, got, want)
 		}
 	}
@@ -182,8 +182,8 @@ func TestFailoverWithoutHealthSourceIsNoted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Contains(strings.Join(r.Notes, "\n"), "no health checks or outlier detection"); got != want {
-			t.Errorf("%q: got notes %q", fields, r.Notes)
+		if got := strings.Contains(strings.Join(r.Notes.Format(nil), "\n"), "no health checks or outlier detection"); got != want {
+			t.Errorf("%q: got notes %q", fields, r.Notes.Format(nil))
 		}
 	}
 }

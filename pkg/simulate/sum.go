@@ -7,6 +7,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 )
 
@@ -41,7 +42,7 @@ func (s *Sum) Add(r *Result, fraction float64) {
 		t.ZoneAware = ZoneAware{Mode: "mixed", Reason: "depends on the caller"}
 	}
 
-	for _, n := range r.TypedNotes() {
+	for _, n := range r.Notes {
 		if n.Code != codeSelectsNothing { // Result notes the changes that select nothing for every caller
 			t.AddNotes(n)
 		}
@@ -76,7 +77,7 @@ func (s *Sum) Add(r *Result, fraction float64) {
 func (s *Sum) start(r *Result) {
 	t := *r
 	t.Dropped, t.Unavailable, t.LocalReply, t.Untraced = 0, 0, 0, 0
-	t.Notes, t.Drops, t.Priorities, t.Clusters = []string{}, []Drop{}, []Priority{}, nil
+	t.Notes, t.Drops, t.Priorities, t.Clusters = diag.Notes{}, []Drop{}, []Priority{}, nil
 	t.Keys, t.Sample, t.Steps, t.pick, t.ring, t.routing = nil, nil, nil, nil, nil, nil
 	t.Labels = nil
 	t.Missed, t.Endpoints = slices.Clone(r.Missed), slices.Clone(r.Endpoints)

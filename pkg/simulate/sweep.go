@@ -25,21 +25,10 @@ type Sweep struct {
 	Priorities []uint32     `json:"priorities"`
 	Points     []SweepPoint `json:"points"`
 	// Clusters names the cluster of each entry of Priorities. It is set for routes and aggregate clusters.
-	Clusters []string `json:"clusters,omitempty"`
-	Notes    []string `json:"notes,omitempty"`
-	WhatIfs  []string `json:"what_ifs,omitempty"` // as in Result
-
-	notes diag.Notes // behind Notes
+	Clusters []string   `json:"clusters,omitempty"`
+	Notes    diag.Notes `json:"notes,omitempty"`
+	WhatIfs  []string   `json:"what_ifs,omitempty"` // as in Result
 }
-
-// AddNotes appends to Notes.
-func (s *Sweep) AddNotes(notes ...diag.Note) {
-	s.notes = append(s.TypedNotes(), notes...)
-	s.Notes = append(slices.Clip(s.Notes), diag.Notes(notes).Format(nil)...)
-}
-
-// TypedNotes returns the note behind each entry of Notes.
-func (s *Sweep) TypedNotes() diag.Notes { return s.notes.Behind(s.Notes) }
 
 // SweepPoint is the traffic with some endpoints failed.
 type SweepPoint struct {
@@ -106,8 +95,8 @@ func RunSweep(simulate func(*Options) (*Result, error), o *Options, s selector.S
 			out.Clusters = append(out.Clusters, p.Cluster)
 		}
 	}
-	out.AddNotes(first.AdvisedNotes()...)
-	seen := first.TypedNotes()
+	out.Notes = first.Notes.WithAdvice(nil)
+	seen := slices.Clip(first.Notes)
 	for _, n := range counts {
 		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: hostselect.Checked(s), Count: &n})
 		result, err := simulate(&options)
@@ -115,9 +104,9 @@ func RunSweep(simulate func(*Options) (*Result, error), o *Options, s selector.S
 			return nil, nil, err
 		}
 		out.Points = append(out.Points, sweepPoint(result, first.Priorities, selection, n))
-		for _, note := range result.TypedNotes() {
+		for _, note := range result.Notes {
 			if seen.Add(note) {
-				out.AddNotes(diag.Notes{note.About(fmt.Sprintf("with %d failed", n))}.WithAdvice(o.Advice)...)
+				out.Notes = append(out.Notes, diag.Notes{note.About(fmt.Sprintf("with %d failed", n))}.WithAdvice(o.Advice)...)
 			}
 		}
 	}

@@ -34,8 +34,8 @@ func TestUnmodelledSettingsAreNamed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(r.Notes, "\n"); !strings.Contains(got, want) || want == "" && got != "" {
-			t.Errorf("%s: got notes %q, want one with %q", fields, r.Notes, want)
+		if got := strings.Join(r.Notes.Format(nil), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: got notes %q, want one with %q", fields, r.Notes.Format(nil), want)
 		}
 	}
 }
@@ -85,8 +85,8 @@ func TestLookupFamily(t *testing.T) {
 		for _, e := range r.Endpoints {
 			got += map[bool]string{false: "4", true: "6"}[strings.HasPrefix(e.Address, "[")]
 		}
-		if noted := strings.Contains(fmt.Sprint(r.Notes), "dns_lookup_family"); got != c.want || noted != (len(got) < len(addresses)) {
-			t.Errorf("%s with %s: got families %q and notes %q, want %q", c.cluster, c.addresses, got, r.Notes, c.want)
+		if noted := strings.Contains(fmt.Sprint(r.Notes.Format(nil)), "dns_lookup_family"); got != c.want || noted != (len(got) < len(addresses)) {
+			t.Errorf("%s with %s: got families %q and notes %q, want %q", c.cluster, c.addresses, got, r.Notes.Format(nil), c.want)
 		}
 	}
 }

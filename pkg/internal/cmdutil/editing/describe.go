@@ -22,7 +22,7 @@ func (r *Request) Judge(e *Planned) Judged {
 	t := e.Target
 	report := &rewrite.Report{File: t.Name, Notes: slices.Concat(workspace.ClientNotes(t.File.File), t.contextNotes)}
 	for _, c := range e.Changes {
-		report.Changes = append(report.Changes, rewrite.Changes{Name: c.Name, Notes: c.TypedNotes()})
+		report.Changes = append(report.Changes, rewrite.Changes{Name: c.Name, Notes: c.Notes})
 	}
 	report.AddShares(e.shares)
 	if e.IsEmpty() {

@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
@@ -53,7 +54,7 @@ func (r *Request) runReplace(ctx context.Context, old, next string, use editCons
 
 	findNew := author.Verb{Steps: []author.Step{func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
 		_, err := selectors[1].Select(cla)
-		return &author.Outcome{Messages: []string{fmt.Sprintf("%s is already an endpoint, and %s is not", next, old)}}, err
+		return &author.Outcome{Notes: diag.Notes{{Text: fmt.Sprintf("%s is already an endpoint, and %s is not", next, old)}}}, err
 	}}}
 	confirm := func(t editTarget) (*Planned, error) { return r.plan(t, findNew) }
 	if r.applyTo(ctx, "replace", selectors[1:], confirm, use) != nil {

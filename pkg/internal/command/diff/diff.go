@@ -241,9 +241,7 @@ func runDiff(ctx context.Context, env *console.Process, r *diffRun) error {
 	if r.Verbose == 0 {
 		brief = new(*out)
 		notes := r.ShownNotes(impact.RelevantNotes(report, out.Gate, passes)).WithAdvice(r.shared.Advice)
-		brief.InputNotes = nil
-		brief.AddInputNotes(notes...)
-		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.Confidential)
+		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(notes, before, after), env.Confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
 	if err := r.outcome.WriteReports(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {

@@ -33,7 +33,7 @@ func (o *simulateOptions) noteBesideCSV(env *console.Process, results []*simulat
 func csvNotes(r *simulate.Result) (notes []string) {
 	if !r.Accepted() {
 		verdict := string(r.Verdict) + ": " + eventview.Reason(obstacle.Describe(r))
-		return append([]string{strings.TrimSuffix(verdict, ": ")}, r.Notes...)
+		return append([]string{strings.TrimSuffix(verdict, ": ")}, r.Notes.Format(nil)...)
 	}
 
 	add := func(share float64, fate string) {
@@ -45,5 +45,5 @@ func csvNotes(r *simulate.Result) (notes []string) {
 	add(r.Unavailable, "find no endpoint")
 	add(r.LocalReply, "are answered by the proxy")
 	add(r.Untraced, "are untraced")
-	return append(notes, r.Notes...)
+	return append(notes, r.Notes.Format(nil)...)
 }

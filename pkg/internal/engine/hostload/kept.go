@@ -12,7 +12,7 @@ import (
 )
 
 // KeptNote qualifies the shares of a cluster that still has removed hosts.
-const KeptNote = "these shares apply while the removed hosts pass their health checks"
+var KeptNote = diag.Note{Code: "hosts-kept", Text: "these shares apply while the removed hosts pass their health checks"}
 
 // ShowKept replaces Envoy's traffic in a comparison with that of the running version, which still has the kept hosts. It
 // returns the former traffic, which applies once they have stopped, or nil if it replaced nothing.

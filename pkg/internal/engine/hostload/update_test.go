@@ -118,7 +118,7 @@ func TestShowKept(t *testing.T) {
 			t.Errorf("got %q, %v; want %q", got, err, want)
 		}
 		if keeps := cluster == withChecks; (settled != nil) != keeps || slices.Contains(r.Traffic[0].Notes, KeptNote) != keeps {
-			t.Errorf("%s: got the settled traffic %v and the notes %q", cluster, settled, r.Traffic[0].Notes)
+			t.Errorf("%s: got the settled traffic %v and the notes %q", cluster, settled, r.Traffic[0].Notes.Format(nil))
 		}
 	}
 }

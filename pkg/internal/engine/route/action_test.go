@@ -64,7 +64,7 @@ func TestConditionsAtTheirLimits(t *testing.T) {
 func TestNoRouteNamesTheFailure(t *testing.T) {
 	t.Parallel()
 	for client, want := range map[diag.Client]string{diag.Envoy: "Envoy responds with 404", diag.GRPC: "gRPC fails with UNAVAILABLE"} {
-		if got := follow(t, client, anyHost(""), "h").TypedNotes[0].Text; got != "100% of the requests match no route of virtual host v; "+want {
+		if got := follow(t, client, anyHost(""), "h").Notes[0].Text; got != "100% of the requests match no route of virtual host v; "+want {
 			t.Errorf("%s: got %q", client, got)
 		}
 	}

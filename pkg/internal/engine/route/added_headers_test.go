@@ -27,8 +27,8 @@ func TestInvalidNameOfAnAddedHeader(t *testing.T) {
 		{onRoute(`response_headers_to_add: [{header: {key: "x a", value: b}}]`), "a=100", "clients may refuse"},
 	} {
 		s := follow(t, diag.Envoy, c.manager, "h")
-		if got := summary(s); got != c.want || !strings.Contains(fmt.Sprint(s.TypedNotes), c.note) || c.note == "" && len(s.TypedNotes) > 0 {
-			t.Errorf("%s: got %s and notes %v, want %s and %q", c.manager, got, s.TypedNotes, c.want, c.note)
+		if got := summary(s); got != c.want || !strings.Contains(fmt.Sprint(s.Notes), c.note) || c.note == "" && len(s.Notes) > 0 {
+			t.Errorf("%s: got %s and notes %v, want %s and %q", c.manager, got, s.Notes, c.want, c.note)
 		}
 	}
 }
@@ -36,7 +36,7 @@ func TestInvalidNameOfAnAddedHeader(t *testing.T) {
 func TestFragmentIsNoted(t *testing.T) {
 	t.Parallel()
 	s := follow(t, diag.Envoy, anyHost(`{match: {path: /x}, route: {cluster: a}}`), "h/x#y")
-	if summary(s) != "a=100" || len(s.TypedNotes) != 1 || s.TypedNotes[0].Code != "fragment" {
-		t.Errorf("got %s and notes %v", summary(s), s.TypedNotes)
+	if summary(s) != "a=100" || len(s.Notes) != 1 || s.Notes[0].Code != "fragment" {
+		t.Errorf("got %s and notes %v", summary(s), s.Notes)
 	}
 }

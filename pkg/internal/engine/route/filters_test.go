@@ -113,11 +113,11 @@ func TestFilters(t *testing.T) {
 	} {
 		s := follow(t, diag.Envoy, anyHost(c.routes)+", http_filters: ["+c.filters+"]", c.request)
 		named := strings.Join(s.Filters, ", ")
-		noted := slices.ContainsFunc(s.TypedNotes, func(n diag.Note) bool {
+		noted := slices.ContainsFunc(s.Notes, func(n diag.Note) bool {
 			return n.Code == "filters" && strings.HasSuffix(n.Text, ": "+named)
 		})
 		if noted != (named != "") {
-			t.Errorf("%s through %s: got the filters %q and the notes %v", c.request, c.filters, named, s.TypedNotes)
+			t.Errorf("%s through %s: got the filters %q and the notes %v", c.request, c.filters, named, s.Notes)
 		}
 		if got := summary(s); got != c.want || named != c.named {
 			t.Errorf("%s through %s to %s: got %s with filters %q, want %s with %q", c.request, c.filters, c.routes, got, named, c.want, c.named)
@@ -200,8 +200,8 @@ func TestStickyWeightsMentionPriorities(t *testing.T) {
 	const action = "host_rewrite_literal: x, weighted_clusters: {use_hash_policy: true, clusters: [{name: a, weight: 1}]}"
 	for priority, want := range []bool{false, true} {
 		s := splitOver(t, action, fmt.Sprintf("load_assignment: {endpoints: [{priority: %d}]}", priority), "h", "")
-		if codes(s) != "use_hash_policy" || strings.Contains(s.TypedNotes[0].Text, "priority") != want {
-			t.Errorf("priority %d: got notes %v", priority, s.TypedNotes)
+		if codes(s) != "use_hash_policy" || strings.Contains(s.Notes[0].Text, "priority") != want {
+			t.Errorf("priority %d: got notes %v", priority, s.Notes)
 		}
 	}
 }

@@ -198,7 +198,7 @@ func TestNotes(t *testing.T) {
 		`route_config: {virtual_hosts: [{domains: ["*"], matcher: {}}]}`: "matcher tree",
 		anyHost(`{match: {prefix: /}, route: {cluster: a, request_mirror_policies: [{cluster: shadow}]}}`): "mirrored to shadow",
 	} {
-		if notes := follow(t, diag.Envoy, manager, "h/").TypedNotes; !strings.Contains(fmt.Sprint(notes), want) {
+		if notes := follow(t, diag.Envoy, manager, "h/").Notes; !strings.Contains(fmt.Sprint(notes), want) {
 			t.Errorf("%s: no note contains %q: %v", manager, want, notes)
 		}
 	}
@@ -206,7 +206,7 @@ func TestNotes(t *testing.T) {
 
 func TestCredentialsInMatchersAreRedacted(t *testing.T) {
 	s := follow(t, diag.Envoy, anyHost(`{match: {prefix: /, headers: [{name: x-api-key, exact_match: hunter2}]}, route: {cluster: a}}`), "h/ x-api-key=hunter2")
-	if text := fmt.Sprint(s.Route, s.Steps, s.TypedNotes); strings.Contains(text, "hunter2") || summary(s) != "a=100" {
+	if text := fmt.Sprint(s.Route, s.Steps, s.Notes); strings.Contains(text, "hunter2") || summary(s) != "a=100" {
 		t.Errorf("got %s: %s", summary(s), text)
 	}
 }

@@ -20,7 +20,7 @@ const (
 
 func codes(s *simulate.Split) string {
 	var all []string
-	for _, n := range s.TypedNotes {
+	for _, n := range s.Notes {
 		all = append(all, n.Code)
 	}
 	return strings.Join(all, " ")

@@ -131,7 +131,7 @@ func (s *splitter) admits(e entry) bool {
 		s.Unavailable = 1
 		s.note("connection-closed", "listener %s closes the connection: %s", name, e.refusal)
 	default:
-		s.TypedNotes = append(s.TypedNotes, e.notes...)
+		s.Notes = append(s.Notes, e.notes...)
 		return true
 	}
 	s.Route.Listener, s.Route.RouteConfig = name, ""
@@ -329,7 +329,7 @@ func (s *splitter) note(code, format string, args ...any) { s.ask("", code, form
 func (s *splitter) ask(needs diag.Input, code, format string, args ...any) {
 	n := diag.Notef(code, format, args...)
 	n.Needs = needs
-	s.TypedNotes.Add(n)
+	s.Notes.Add(n)
 }
 
 func (s *splitter) step(format string, args ...any) {

@@ -176,7 +176,7 @@ func (all Selections) withFractions(s Selection) Selection {
 	if wide.dividesLike(s) {
 		return s
 	}
-	wide.notes = slices.DeleteFunc(split.TypedNotes, func(n diag.Note) bool { return n.Needs != diag.NeedsRuntime && n.Code != "shared-number" })
+	wide.notes = slices.DeleteFunc(split.Notes, func(n diag.Note) bool { return n.Needs != diag.NeedsRuntime && n.Code != "shared-number" })
 	return wide
 }
 

@@ -98,7 +98,7 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 		before.note(err.Error(), c.name)
 		return nil
 	}
-	for _, note := range result.Notes {
+	for _, note := range result.Notes.Format(nil) {
 		before.note(note, c.name)
 	}
 

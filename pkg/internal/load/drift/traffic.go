@@ -9,6 +9,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
@@ -44,7 +45,7 @@ func (s *snapshot) impact(c comparison) impact {
 	if err != nil {
 		return impact{notes: []string{err.Error()}}
 	}
-	notes := now.Notes
+	notes := now.Notes.Format(nil)
 	if !c.expected.detail.Has(eds.ShowsPlacement) && c.actual.detail.Has(eds.ShowsPlacement) {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
@@ -121,12 +122,12 @@ func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Re
 	}
 	switch {
 	case c.definition == nil:
-		result.Notes = []string{"traffic shares assume round robin with default settings, because the cluster's definition is unknown"}
+		result.Notes = diag.Notes{{Text: "traffic shares assume round robin with default settings, because the cluster's definition is unknown"}}
 	case !c.detail.Has(eds.ShowsPolicy) && usesLocalityWeights(c.definition, options.EnvoyVersion):
 		return nil, errors.New("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
 	}
 	if s.dynamicRuntime {
-		result.Notes = append(result.Notes, "traffic shares ignore runtime values from disk or RTDS")
+		result.AddNotes(diag.Note{Text: "traffic shares ignore runtime values from disk or RTDS"})
 	}
 	return result, nil
 }

@@ -334,7 +334,7 @@ func (p *Proxy) explainUntraced(split *simulate.Split) {
 	for _, t := range split.Targets {
 		r := p.Assignment(t.Cluster)
 		if text := s.ExplainUntraced(t.Cluster, r != nil); text != "" && (r == nil || r.Kind() == eds.KindCluster) {
-			split.TypedNotes.Add(diag.Note{Code: "istio-translation", Text: text})
+			split.Notes.Add(diag.Note{Code: "istio-translation", Text: text})
 		}
 	}
 }

@@ -60,7 +60,7 @@ func (p *Proxy) failWithoutAssignments(file *File, split *simulate.Split) {
 				continue
 			}
 			split.Unavailable += t.Share
-			split.TypedNotes.Add(diag.Note{Code: admindump.ResourceNotReceived, Text: c.Entry.Problems[0].Message})
+			split.Notes.Add(diag.Note{Code: admindump.ResourceNotReceived, Text: c.Entry.Problems[0].Message})
 		}
 		split.Targets = remaining
 	}
@@ -82,7 +82,7 @@ func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
 	if name, fatal := neededByChain(p.ChainOf(split), split, missing); fatal {
 		*split = *unavailable(split, missing[name])
 	} else if name != "" {
-		split.TypedNotes.Add(missing[name])
+		split.Notes.Add(missing[name])
 	}
 
 	remaining := split.Targets[:0]
@@ -93,7 +93,7 @@ func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
 			continue
 		}
 		split.Unavailable += t.Share
-		split.TypedNotes.Add(missing[name])
+		split.Notes.Add(missing[name])
 	}
 	split.Targets = remaining
 }
@@ -108,7 +108,7 @@ func neededByCluster(r *eds.Resource, missing map[string]diag.Note) (name string
 
 // unavailable returns a split of the same flow in which every request fails.
 func unavailable(split *simulate.Split, why diag.Note) *simulate.Split {
-	return &simulate.Split{Name: split.Name, File: split.File, Line: split.Line, Route: split.Route, Unavailable: 1, TypedNotes: diag.Notes{why}}
+	return &simulate.Split{Name: split.Name, File: split.File, Line: split.Line, Route: split.Route, Unavailable: 1, Notes: diag.Notes{why}}
 }
 
 // neededByChain returns a missing resource that a chain asks for, or "", and whether every request of the split fails without it.

@@ -98,7 +98,7 @@ func TestPairing(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			var got []string
 			for _, r := range simulateFiles(t, tt.files) {
-				switch notes := strings.Join(r.Notes, "\n"); {
+				switch notes := strings.Join(r.Notes.Format(nil), "\n"); {
 				case strings.Contains(notes, "ambiguous"):
 					got = append(got, "ambiguous")
 				case strings.Contains(notes, "no cluster was given"):

@@ -103,7 +103,7 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 		split.Verdict = &rejection.Verdict
 	}
 	if p.Bootstrap == nil && p.Complete() && slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return p.Assignment(t.Cluster) == nil }) {
-		split.TypedNotes.Add(diag.Note{Code: "no-bootstrap", Text: "the bootstrap is not in the input, and is assumed not to define the clusters that the CDS response lacks"})
+		split.Notes.Add(diag.Note{Code: "no-bootstrap", Text: "the bootstrap is not in the input, and is assumed not to define the clusters that the CDS response lacks"})
 	}
 	result, err := simulate.FromSplit(split, client, o)
 	if err == nil && rejection != nil {

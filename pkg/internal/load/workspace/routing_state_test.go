@@ -24,7 +24,7 @@ func firstRoute(t *testing.T, tree ...string) string {
 		t.Fatal(err)
 	}
 	words := []string{string(r.Verdict), fmt.Sprint(r.Unavailable)}
-	for _, n := range r.TypedNotes() {
+	for _, n := range r.Notes {
 		words = append(words, n.Code)
 	}
 	return strings.Join(words, " ")

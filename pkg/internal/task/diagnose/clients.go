@@ -141,7 +141,7 @@ func joinReports(envoy, grpc *Report) *Report {
 	joined.Causes = append(envoy.Causes, grpc.Causes...)
 	slices.SortStableFunc(joined.Causes, func(a, b *Cause) int { return a.Effect.rank() - b.Effect.rank() })
 	joined.Unchecked = union(envoy.Unchecked, grpc.Unchecked)
-	for _, n := range grpc.notes {
+	for _, n := range grpc.Notes {
 		joined.insertNote(len(joined.Notes), n)
 	}
 	return &joined

@@ -89,7 +89,7 @@ func (in *inputs) diagnose(ctx context.Context, q Question) (*Report, error) {
 	}
 
 	d := &diagnosis{
-		Question: q, Report: &Report{Causes: []*Cause{}, Unchecked: []Gap{}, Notes: []string{}}, inv: inv,
+		Question: q, Report: &Report{Causes: []*Cause{}, Unchecked: []Gap{}, Notes: diag.Notes{}}, inv: inv,
 		proxies: map[string]*proxy{}, causes: map[causeKey]*Cause{}, examined: map[string]bool{}, filters: map[string]bool{},
 	}
 	d.resolveName()

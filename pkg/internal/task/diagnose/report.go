@@ -15,23 +15,19 @@ type Report struct {
 	Unchecked []Gap    `json:"unchecked"`
 	// Traffic summarizes the access logs.
 	Traffic []*Traffic `json:"traffic,omitempty"`
-	Notes   []string   `json:"notes"`
+	Notes   diag.Notes `json:"notes"`
 
 	Cluster *Description `json:"-"` // may be nil
 
-	notes           diag.Notes // behind Notes
 	ignoredWeights  []weightWarning
 	hasClientStatus bool // an input is the saved status of a gRPC process
 }
 
-// TypedNotes returns the note behind each entry of Notes.
-func (r *Report) TypedNotes() diag.Notes { return r.notes.Behind(r.Notes) }
-
 // insertNote puts a note at an index, unless the report has it.
 func (r *Report) insertNote(i int, n diag.Note) {
-	if line := n.Format(nil); !slices.Contains(r.Notes, line) {
-		r.notes = slices.Insert(r.notes, i, n)
-		r.Notes = slices.Insert(r.Notes, i, line)
+	isSame := func(known diag.Note) bool { return known.Format(nil) == n.Format(nil) }
+	if !slices.ContainsFunc(r.Notes, isSame) {
+		r.Notes = slices.Insert(r.Notes, i, n)
 	}
 }
 

@@ -104,7 +104,7 @@ func runScenarios(t *testing.T, scenarios []scenario) {
 			s.checkCauses(t, report)
 			s.checkGaps(t, report)
 			s.checkAgreement(t, report)
-			checkText(t, strings.Join(report.Notes, "\n"), s.notes)
+			checkText(t, strings.Join(report.Notes.Format(nil), "\n"), s.notes)
 			if s.checked != (diagnose.Checked{}) && report.Checked != s.checked {
 				t.Errorf("checked %+v, want %+v", report.Checked, s.checked)
 			}

@@ -241,14 +241,14 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 	}
 
 	if result.Unavailable > split.Unavailable && (w.Name == "" || w.named[split.Name]) {
-		w.explainAggregates(result.TypedNotes(), from)
+		w.explainAggregates(result.Notes, from)
 	}
 	isAskedRequest := w.Request != nil && from.call == nil
 	if isAskedRequest || len(w.Causes) > before {
 		w.addAssumptions(result)
 	}
 
-	for _, n := range result.TypedNotes() { // ignored weights are findings, and so causes
+	for _, n := range result.Notes { // ignored weights are findings, and so causes
 		if w.needsNote(n) {
 			w.addNotes(n)
 		}
@@ -302,7 +302,7 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 		"upgrade_configs", "subset-fallback", "partial-input", "ignored-text", "circuit-breaker", "weights-ignored", "unresolved", "invalid-header", "socket-option",
 		"aggregate-unusable",
 	}
-	for _, n := range result.TypedNotes() {
+	for _, n := range result.Notes {
 		if n.Code == "no-cluster" && result.UsesPanic() { // the cluster may have another threshold
 			n.Routine = false
 		}

@@ -57,7 +57,7 @@ func (p *part) collect(split *simulate.Split) {
 
 // findsSubsets reports whether the cluster has every subset that the requests ask for.
 func (p *part) findsSubsets() bool {
-	fallsBack := slices.ContainsFunc(p.result.TypedNotes(), func(n diag.Note) bool { return n.Code == "subset-fallback" })
+	fallsBack := slices.ContainsFunc(p.result.Notes, func(n diag.Note) bool { return n.Code == "subset-fallback" })
 	return p.flow != nil && p.resource.HasSubsets() && !fallsBack
 }
 
@@ -247,7 +247,7 @@ func (w *walk) explainLosses(p *part) (named bool) {
 	if p.Unavailable > 0 {
 		named = w.explainUnavailable(p)
 	}
-	for _, n := range p.result.TypedNotes() {
+	for _, n := range p.result.Notes {
 		if n.Code == "socket-option" && (n.Subject == "" || n.Subject == "cluster "+p.Name) {
 			w.add(p.cause(socketOption, p.failure(), atCluster, fmt.Sprintf("cluster %q: %s", p.Name, n.Text), "lower the value; the times are in seconds",
 				Evidence{File: p.resource.Cluster.File, Line: p.resource.Cluster.Node.Span().Start.Line, Name: "upstream_connection_options.tcp_keepalive"}))

@@ -108,7 +108,7 @@ func (w *walk) addMissingMirrors(p *workspace.Proxy) {
 
 // explainWholeRoute adds what a route does to all its requests without a cluster being at fault.
 func (w *walk) explainWholeRoute(split *simulate.Split, from origin) {
-	if text := noteText(split.TypedNotes, route.HashedSplit); text != "" {
+	if text := noteText(split.Notes, route.HashedSplit); text != "" {
 		w.note(route.HashedSplit, "in %s, %s", from.flow.Name, text)
 	}
 	for _, m := range split.Route.Matches {

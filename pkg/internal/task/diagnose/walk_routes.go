@@ -256,7 +256,7 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 	}
 
 	explained := false
-	for _, n := range split.TypedNotes {
+	for _, n := range split.Notes {
 		switch {
 		case split.Unavailable == 0:
 			continue

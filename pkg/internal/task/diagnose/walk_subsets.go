@@ -42,7 +42,7 @@ func (w *walk) findServedSubset(t simulate.Target, r *eds.Resource, o simulate.O
 	if loss.Failed+loss.Draining > 0 || spills {
 		return nil
 	}
-	return &servedSubset{clusterUse{r, from.proxy, t.TCP}, result.TypedNotes()}
+	return &servedSubset{clusterUse{r, from.proxy, t.TCP}, result.Notes}
 }
 
 // examinedSubsets has the notes of each served subset that the walk has examined.

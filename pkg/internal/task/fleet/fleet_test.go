@@ -69,7 +69,7 @@ func summarize(r *simulate.Result) string {
 		words = append(words, fmt.Sprintf("%s>%s=%.0f", f.From, f.To, 100*f.Share))
 	}
 	words = append(words, fmt.Sprintf("cross=%.0f", 100*r.Fleet.CrossZone))
-	for _, n := range r.TypedNotes() {
+	for _, n := range r.Notes {
 		if !strings.HasPrefix(n.Text, "the node's locality has no effect") && !strings.HasPrefix(n.Text, "priorities differ") { // from simulate
 			words = append(words, n.Code)
 		}
@@ -109,7 +109,7 @@ func TestShared(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := simulated(t, mixed[0]); r.Fleet != nil || len(r.TypedNotes()) != 1 || r.TypedNotes()[0].Code != "no-callers" {
+	if r := simulated(t, mixed[0]); r.Fleet != nil || len(r.Notes) != 1 || r.Notes[0].Code != "no-callers" {
 		t.Errorf("a subject without callers gave %+v", r)
 	}
 }

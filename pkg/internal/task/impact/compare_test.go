@@ -111,9 +111,9 @@ func kindsOf(report *result.Report) string {
 func notesOf(report *result.Report) string {
 	notes := report.Notes.Format(nil)
 	for _, r := range report.Results {
-		notes = append(notes, r.Notes...)
+		notes = append(notes, r.Notes.Format(nil)...)
 		for _, traffic := range r.Traffic {
-			notes = append(notes, traffic.Notes...)
+			notes = append(notes, traffic.Notes.Format(nil)...)
 		}
 	}
 	return strings.Join(notes, "\n")

@@ -85,7 +85,7 @@ func TestEqualProxiesKeepTheirOwnResults(t *testing.T) {
 		results, traffic := routeTraffic(compareFiles(t, c.proxies(before), c.proxies(after)))
 		for i, r := range results {
 			text := filepath.Base(r.NewFile) + " from"
-			for _, note := range traffic[i].TypedNotes() {
+			for _, note := range traffic[i].Notes {
 				if note.Source != "" && strings.HasSuffix(note.Text, " from "+note.Source) {
 					text += " " + filepath.Base(note.Source)
 				}

@@ -37,7 +37,7 @@ func (w *Watcher) BlindSpots(name string) (spots []BlindSpot) {
 // hasSubsets reads the notes, which also cover the members of an aggregate cluster.
 func (v *version) hasSubsets() bool {
 	needsMetadata := func(n diag.Note) bool { return n.Needs == diag.NeedsMetadata }
-	return v.traffic != nil && slices.ContainsFunc(v.traffic.TypedNotes(), needsMetadata)
+	return v.traffic != nil && slices.ContainsFunc(v.traffic.Notes, needsMetadata)
 }
 
 func (v *version) hasHealthChecks() bool { return len(v.cluster().GetHealthChecks()) > 0 }

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -49,8 +50,7 @@ func (p *addPlan) take(step int, cla *endpointv3.ClusterLoadAssignment) (*author
 		added.group.Locality = cmp.Or(added.group.Locality, &corev3.Locality{})
 	}
 
-	outcome.Messages = nil
-	outcome.AddNotes(added.describe().About(addressOf(written)))
+	outcome.Notes = diag.Notes{added.describe().About(addressOf(written))}
 	return outcome, nil
 }
 

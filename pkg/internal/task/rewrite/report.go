@@ -67,7 +67,7 @@ func (r *Report) AddShares(outcomes []Traffic) {
 		share := diag.Notef("share", "share of %s: %s -> %s (%s)", move.Of, phrase.Share(move.Before), after, under)
 		shares = append(shares, Changes{result.Name, diag.Notes{share}})
 		if t.Mode != WeightedMode { // which repeats them
-			r.Notes = append(r.Notes, result.AdvisedNotes()...)
+			r.Notes = append(r.Notes, result.Notes.WithAdvice(nil)...)
 		}
 	}
 	r.Changes = append(shares, r.Changes...)

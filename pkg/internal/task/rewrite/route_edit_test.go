@@ -29,7 +29,7 @@ func TestShiftRoutes(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", tt.name, err)
 		}
-		if string(e.Data) != fmt.Sprintf(route, tt.after) || !slices.Equal(e.Changes[0].Messages, tt.messages) {
+		if string(e.Data) != fmt.Sprintf(route, tt.after) || !slices.Equal(e.Changes[0].Notes.Format(nil), tt.messages) {
 			t.Errorf("%s: got %v and\n%s", tt.name, e.Changes, e.Data)
 		}
 	}

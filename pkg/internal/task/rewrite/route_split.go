@@ -114,7 +114,7 @@ func (f *File) ShiftRoutes(cluster string, share float64, pick func(RouteSplit) 
 		}
 
 		patches = append(patches, more...)
-		edited.Changes = append(edited.Changes, author.Change{Name: fmt.Sprintf("%s:%d", f.Name, s.Line), Messages: s.describe(weights)})
+		edited.Changes = append(edited.Changes, author.Change{Name: fmt.Sprintf("%s:%d", f.Name, s.Line), Notes: s.describe(weights)})
 		f.gaining = append(f.gaining, s.gaining(weights)...)
 		splits[i].weights = weights
 	}
@@ -225,14 +225,14 @@ func shareAt(weights []int64, i int) float64 {
 	return float64(weights[i]) / float64(max(grouping.Sum(weights), 1))
 }
 
-func (s RouteSplit) describe(weights []int64) (messages []string) {
+func (s RouteSplit) describe(weights []int64) (notes diag.Notes) {
 	for i, w := range weights {
 		if before, after := shareAt(s.weights, i), shareAt(weights, i); w != s.weights[i] || differ(before, after) {
-			messages = append(messages, fmt.Sprintf("cluster %s: weight %d -> %d, share of the route %s -> %s", s.clusters[i], s.weights[i], w, phrase.Percent(before), phrase.Percent(after)))
+			notes = append(notes, diag.Note{Text: fmt.Sprintf("cluster %s: weight %d -> %d, share of the route %s -> %s", s.clusters[i], s.weights[i], w, phrase.Percent(before), phrase.Percent(after))})
 		}
 	}
 	if prefix := envoyjson.TextOf(s.node, "runtime_key_prefix"); prefix != "" {
-		messages = append(messages, fmt.Sprintf("runtime keys under %q override these weights", strings.TrimSuffix(prefix, ".")))
+		notes = append(notes, diag.Note{Text: fmt.Sprintf("runtime keys under %q override these weights", strings.TrimSuffix(prefix, "."))})
 	}
-	return messages
+	return notes
 }

@@ -202,7 +202,7 @@ func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, 
 }
 
 func (p *shiftProblem) unreachable(format string, args ...any) error {
-	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes, Subset: p.before.Subset}
+	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes.Format(nil), Subset: p.before.Subset}
 }
 
 func (p *shiftProblem) staysAt(share float64) error {

@@ -48,7 +48,7 @@ func checkRuns(t *testing.T, limit float64, cases []repeatedSync) {
 			}
 			text = string(edited.Data)
 			states = append(states, strings.Join(hostsOf(edited.File.Resources[0].Assignment), " "))
-			said = append(said, edited.Changes[0].Messages...)
+			said = append(said, edited.Changes[0].Notes.Format(nil)...)
 			for _, r := range s.Remarks {
 				said = append(said, r.Format(nil))
 				if r.IsWarning && !regexp.MustCompile(cmp.Or(c.says, "^$")).MatchString(r.Format(nil)) {

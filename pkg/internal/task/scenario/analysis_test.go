@@ -91,7 +91,7 @@ func expectLines(t *testing.T, got []string, want ...string) {
 }
 
 func noteCodes(r *simulate.Result) (codes []string) {
-	for _, n := range r.TypedNotes() {
+	for _, n := range r.Notes {
 		codes = append(codes, n.Code)
 	}
 	return codes

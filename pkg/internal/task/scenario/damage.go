@@ -56,7 +56,7 @@ func (m meter) simulateFault(f *fault, run func(simulate.Change) (*simulate.Resu
 		if kind == simulate.Fail {
 			d = m.damage(r, f)
 		}
-		d.unreported, notes = r.Outcome.Success, append(notes, r.TypedNotes()...)
+		d.unreported, notes = r.Outcome.Success, append(notes, r.Notes...)
 	}
 	return d, notes, nil
 }
@@ -141,7 +141,7 @@ func (p *partition) measure(base *simulate.Result, m meter) error {
 		if r.Outcome == nil {
 			return errors.New("cannot simulate failures: " + r.Message)
 		}
-		own[i], part.notes = m.damage(r, nil), r.TypedNotes()
+		own[i], part.notes = m.damage(r, nil), r.Notes
 		part.before, sum = sum, sum.plus(own[i])
 	}
 	sum = damage{}

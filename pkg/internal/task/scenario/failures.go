@@ -145,7 +145,7 @@ func IsAboutOutcome(n diag.Note) bool { return strings.HasPrefix(n.Code, "outcom
 // addNotes adds each new note once, for the first fault and cluster that it applies to.
 func (a *analysis) addNotes() {
 	seen := map[string]bool{}
-	for _, note := range a.base.TypedNotes() {
+	for _, note := range a.base.Notes {
 		seen[note.Text] = true
 	}
 	for i := range a.faults {

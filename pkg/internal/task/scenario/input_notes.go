@@ -35,8 +35,8 @@ func (o *Outcome) withoutRepeated(notes diag.Notes) diag.Notes {
 		return notes
 	}
 
-	for _, repeated := range o.Results[0].TypedNotes() {
-		repeated.File = o.Results[0].File
+	for _, repeated := range o.Results[0].Notes {
+		repeated.File, repeated.Advice = o.Results[0].File, ""
 		notes = slices.DeleteFunc(notes, func(note diag.Note) bool { return note == repeated })
 	}
 	return notes

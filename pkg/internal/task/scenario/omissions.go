@@ -43,7 +43,7 @@ func filterNotes(front *route.Front) diag.Notes {
 
 // DependsOnHashes reports whether the keys of requests choose between hosts.
 func DependsOnHashes(r *simulate.Result) bool {
-	isRandom := slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == "hash-ineffective" && n.Subject == "" })
+	isRandom := slices.ContainsFunc(r.Notes, func(n diag.Note) bool { return n.Code == "hash-ineffective" && n.Subject == "" })
 	if isRandom || len(r.Endpoints) < 2 {
 		return false
 	}
@@ -64,5 +64,5 @@ func reachesFailedHosts(r *simulate.Result, c *ResultContext) bool {
 }
 
 func mentionsRetries(r *simulate.Result) bool {
-	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return IsAboutOutcome(n) && n.Needs == diag.NeedsRoute })
+	return slices.ContainsFunc(r.Notes, func(n diag.Note) bool { return IsAboutOutcome(n) && n.Needs == diag.NeedsRoute })
 }

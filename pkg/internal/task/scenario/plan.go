@@ -307,7 +307,7 @@ func isUnselected(o *simulate.Options, r *simulate.Result) bool {
 func (p *Plan) measureUndetected(s *Subject, result *simulate.Result, resultContext *ResultContext) error {
 	lacksCluster := result.Cluster == nil && result.Route == nil
 	isShown := p.ForPeople && lacksCluster
-	if p.MaxFailed == nil && !isShown && !slices.ContainsFunc(result.TypedNotes(), IsAboutUnnoticedFailure) {
+	if p.MaxFailed == nil && !isShown && !slices.ContainsFunc(result.Notes, IsAboutUnnoticedFailure) {
 		return nil
 	}
 
@@ -349,7 +349,7 @@ func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
 		out.NotSwept = append(out.NotSwept, first)
 	default:
 		sweep.WhatIfs = p.WhatIfs
-		sweep.AddNotes(filterNotes(frontOf(s, first))...)
+		sweep.Notes = append(sweep.Notes, filterNotes(frontOf(s, first))...)
 		out.Sweeps = append(out.Sweeps, sweep)
 		out.Swept = append(out.Swept, first)
 	}

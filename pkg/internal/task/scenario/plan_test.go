@@ -172,7 +172,7 @@ func TestNotesOnTheLimitsOfAGate(t *testing.T) {
 		{Plan{}, result("direct", 0.5, nil), ""},
 	} {
 		var codes []string
-		for _, n := range runPlan(t, tt.plan, tt.subject).Results[0].TypedNotes() {
+		for _, n := range runPlan(t, tt.plan, tt.subject).Results[0].Notes {
 			codes = append(codes, n.Code)
 		}
 		if got := strings.Join(codes, " "); got != tt.want {

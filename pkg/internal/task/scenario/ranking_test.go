@@ -90,7 +90,7 @@ func TestLoadsIncludeRetriesOnlyIfEndpointsAreUnreachable(t *testing.T) {
 func TestFailureAnalysisStatesItsAssumption(t *testing.T) {
 	t.Parallel()
 	for want, s := range map[bool]Subject{true: twoZones(simulate.Options{}), false: subjectWith(simulate.Options{})} {
-		notes := runPlan(t, Plan{Failures: Zone}, s).Results[0].TypedNotes()
+		notes := runPlan(t, Plan{Failures: Zone}, s).Results[0].Notes
 		has := func(code string) bool {
 			return slices.ContainsFunc(notes, func(n diag.Note) bool { return n.Code == code })
 		}

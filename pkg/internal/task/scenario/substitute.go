@@ -33,7 +33,7 @@ func (p *Plan) substitute(ctx context.Context, s Subject, rejected *simulate.Res
 	if lacksName(rejected.Cause) {
 		found = p.runWithNames(ctx, s, false)
 	}
-	needsDocumented := slices.ContainsFunc(rejected.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsDocumented })
+	needsDocumented := slices.ContainsFunc(rejected.Notes, func(n diag.Note) bool { return n.Needs == diag.NeedsDocumented })
 	if needsDocumented && (found == nil || !hasShares(found.Result)) {
 		found = p.runWithNames(ctx, s, true)
 	}

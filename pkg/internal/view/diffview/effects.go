@@ -48,7 +48,7 @@ func movesInPart(t *diff.Traffic) bool {
 
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
 func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
-	remarks := d.inputNotes.Behind(d.InputNotes)
+	remarks := slices.Clone(d.InputNotes)
 	isStated := b.reasonKinds()
 
 	var parts []report.NotedPart
@@ -67,10 +67,10 @@ func (b brief) effects(d *Diff) (page layout.Blocks, lines []string) {
 		}
 
 		if tabled || !s.Rerouted { // the notes of rerouted requests explain their table
-			remarks = append(remarks, a.TypedNotes()...)
+			remarks = append(remarks, a.Notes...)
 		}
 		for _, t := range a.Traffic {
-			notes := t.TypedNotes()
+			notes := t.Notes
 			if !tabled && s.Rerouted {
 				notes = nil
 			}
@@ -192,12 +192,10 @@ func (d *Diff) withoutSourceNotes() *Diff {
 			t.OldMessage = phrase.LastClause(t.OldMessage)
 			t.NewMessage = phrase.LastClause(t.NewMessage)
 
-			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return d.isRedundant(n, a) })
+			t.Notes = slices.DeleteFunc(slices.Clone(t.Notes), func(n diag.Note) bool { return d.isRedundant(n, a) })
 			if !needsSourceNotes(t) {
-				kept = slices.DeleteFunc(kept, func(n diag.Note) bool { return n.Source != "" })
+				t.Notes = slices.DeleteFunc(t.Notes, func(n diag.Note) bool { return n.Source != "" })
 			}
-			t.Notes = nil
-			t.AddNotes(kept...)
 		}
 	}
 	return &out
@@ -206,7 +204,7 @@ func (d *Diff) withoutSourceNotes() *Diff {
 // isRedundant reports whether the note of a table is routine, restates an argument, or repeats a note of its assignment.
 func (d *Diff) isRedundant(n diag.Note, of *Assignment) bool {
 	isSource := func(side string) bool { return n.Source != "" && filepath.Clean(n.Source) == filepath.Clean(side) }
-	isRepeated := slices.ContainsFunc(of.TypedNotes(), func(own diag.Note) bool { return own.Text == n.Text })
+	isRepeated := slices.ContainsFunc(of.Notes, func(own diag.Note) bool { return own.Text == n.Text })
 	return n.Routine || isSource(d.Old) || isSource(d.New) || isRepeated
 }
 

@@ -25,21 +25,18 @@ type Diff struct {
 	Old, New    string
 	Assignments []Assignment
 	// InputNotes name what the sides lack, such as a referenced file that was not found.
-	InputNotes []string
+	InputNotes diag.Notes
 	// Other has the changes that cannot affect requests. They do not count for Same.
 	Other []Assignment
 	// Gate is the verdict of --gate, --max-load or --max-shift, or nil.
 	Gate *gate.Verdict
 	// RepositoryPath is as in validateview.Validation.
 	RepositoryPath func(file string) string
-
-	inputNotes diag.Notes // behind InputNotes
 }
 
 // AddInputNotes appends to InputNotes.
 func (d *Diff) AddInputNotes(notes ...diag.Note) {
-	d.inputNotes = append(d.inputNotes.Behind(d.InputNotes), notes...)
-	d.InputNotes = d.inputNotes.Format(nil)
+	d.InputNotes = append(slices.Clip(d.InputNotes), notes...)
 }
 
 // Assignment is one assignment of a Diff, with what the update will not do.
@@ -219,20 +216,20 @@ func (p Parts) changeLines(changes []diff.Change) (lines []changeLine) {
 }
 
 // Notes returns the distinct notes about what could not be compared.
-func (d *Diff) Notes() []string { return d.typedNotes().Format(nil) }
+func (d *Diff) Notes() []string { return d.allNotes().Format(nil) }
 
 // ShownNotes is Notes for people, with one note for all that was not compared unless they have asked for everything.
 func (d *Diff) ShownNotes(o layout.Options) []string {
 	if o.ShowsEverything() {
 		return d.Notes()
 	}
-	return report.JoinSkipped(d.typedNotes()).Format(nil)
+	return report.JoinSkipped(d.allNotes()).Format(nil)
 }
 
-func (d *Diff) typedNotes() diag.Notes {
-	notes := d.inputNotes.Behind(d.InputNotes)
+func (d *Diff) allNotes() diag.Notes {
+	notes := slices.Clone(d.InputNotes)
 	for _, a := range d.Assignments {
-		notes = append(notes, a.TypedNotes()...)
+		notes = append(notes, a.Notes...)
 	}
 	return report.DistinctNotes(notes)
 }

@@ -47,7 +47,7 @@ func diffMarkdown(w io.Writer, d *Diff, o layout.Options) error {
 		group(notComputedHeading, groups.notComputed, true, notComputedBytes))
 
 	var eachNote layout.Blocks
-	for _, note := range report.FoldNotes(d.typedNotes(), o.ShowsEverything()) {
+	for _, note := range report.FoldNotes(d.allNotes(), o.ShowsEverything()) {
 		eachNote.Add(layout.Notes{Texts: []string{note}})
 	}
 	tail := layout.JoinNonEmpty("\n", group(noEffectHeading, groups.noEffect, false, noEffectBytes),

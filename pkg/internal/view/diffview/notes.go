@@ -25,13 +25,12 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 		a.Result = new(*a.Result)
 		a.Traffic = slices.Clone(a.Traffic)
 		for j := range a.Traffic {
-			parts, traffic = append(parts, report.NotedPart{Name: a.Name, Notes: report.PartNotes(a.Traffic[j].TypedNotes())}), append(traffic, &a.Traffic[j])
+			parts, traffic = append(parts, report.NotedPart{Name: a.Name, Notes: report.PartNotes(a.Traffic[j].Notes)}), append(traffic, &a.Traffic[j])
 		}
 	}
 	own, shared := report.NotesOnce(parts, showAll)
 	for i, t := range traffic {
-		t.Notes = nil
-		t.AddNotes(own[i]...)
+		t.Notes = own[i]
 	}
 	out.AddInputNotes(shared...)
 	return &out

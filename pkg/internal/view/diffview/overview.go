@@ -111,7 +111,7 @@ func diffOverview(group []Assignment) layout.Blocks {
 			remarks = append(remarks, report.Remark{Note: diag.Note{Code: s.status, Text: s.details}, Part: s.Name})
 		}
 		for _, t := range s.Traffic {
-			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) report.Remark { return report.Remark{Note: n, Part: s.Name} })...)
+			remarks = append(remarks, grouping.Map(t.Notes, func(n diag.Note) report.Remark { return report.Remark{Note: n, Part: s.Name} })...)
 		}
 	}
 	return layout.Blocks{g, Parts{}.findings(findings), layout.Gap{}, layout.Notes{Texts: report.FoldRemarks(remarks), Wrap: layout.WrapOnTerminal}}

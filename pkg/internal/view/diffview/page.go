@@ -35,7 +35,7 @@ func diffText(w io.Writer, d *Diff, o layout.Options) error {
 		page.Add(layout.Heading{Title: noEffectHeading + ":"}, parts.group(groups.noEffect))
 	}
 	if !d.Same() {
-		page.Add(layout.Notes{Texts: report.FoldNotes(d.typedNotes(), o.ShowsEverything()), Wrap: layout.WrapAlways})
+		page.Add(layout.Notes{Texts: report.FoldNotes(d.allNotes(), o.ShowsEverything()), Wrap: layout.WrapAlways})
 	}
 	return layout.WriteText(w, o, page, end)
 }

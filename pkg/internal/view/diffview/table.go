@@ -20,7 +20,7 @@ const weightedColumn = "if locality-weighted"
 
 // traffic describes how one client's requests move.
 func (p Parts) traffic(t *diff.Traffic) layout.Blocks {
-	return layout.Blocks{layout.Gap{}, p.ShareTables(t, ""), layout.Notes{Texts: t.Notes, Indent: "  ", Wrap: layout.WrapAlways}}
+	return layout.Blocks{layout.Gap{}, p.ShareTables(t, ""), layout.Notes{Texts: t.Notes.Format(nil), Indent: "  ", Wrap: layout.WrapAlways}}
 }
 
 // ShareTables shows both locality modes, if the cluster is unknown and they differ. detail is added to the title.

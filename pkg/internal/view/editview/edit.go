@@ -99,9 +99,9 @@ func editNotes(r *rewrite.Report) []report.NotedPart {
 			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
 			all = append(all, report.NotedPart{Notes: []report.PartNote{{Note: unknown}}})
 		} else if movesTraffic(e) {
-			all = append(all, report.NotedPart{Name: e.Assignment, File: r.File, Notes: report.PartNotes(e.TypedNotes())})
+			all = append(all, report.NotedPart{Name: e.Assignment, File: r.File, Notes: report.PartNotes(e.Notes)})
 		} else if e.Unit == simulate.UnitConnections { // say why a new drop moves nothing
-			skipped, _ := layout.Partition(e.TypedNotes(), func(n diag.Note) bool { return n.Code == "drops-skipped" })
+			skipped, _ := layout.Partition(e.Notes, func(n diag.Note) bool { return n.Code == "drops-skipped" })
 			all = append(all, report.NotedPart{Name: e.Assignment, File: r.File, Notes: report.PartNotes(skipped)})
 		}
 	}

@@ -35,14 +35,12 @@ func TestFoldNotes(t *testing.T) {
 
 func TestSkippedThingsShareANote(t *testing.T) {
 	bootstrap := diag.Note{Text: "not compared, because of A: the bootstrap", Skipped: "the bootstrap"}
-	routes := diag.Note{Text: "not compared, because of B: hunter2", Skipped: "the routes of hunter2"}
+	routes := diag.Note{Text: "not compared, because of B: the routes", Skipped: "the routes"}
 	both := diag.Notes{bootstrap, {Text: "other"}, routes}
-	redacted := []string{bootstrap.Text, "other", "not compared, because of B: [redacted]"}
 	for _, tt := range []struct{ got, want []string }{
-		{FoldNotes(both, false), []string{"other", "not compared: the bootstrap; the routes of hunter2"}},
+		{FoldNotes(both, false), []string{"other", "not compared: the bootstrap; the routes"}},
 		{FoldNotes(both, true), both.Format(nil)},
 		{FoldNotes(diag.Notes{bootstrap}, false), []string{bootstrap.Text}},
-		{FoldNotes(both.Behind(redacted), false), redacted},
 	} {
 		if !slices.Equal(tt.got, tt.want) {
 			t.Errorf("got %q, want %q", tt.got, tt.want)

@@ -228,7 +228,7 @@ func (a *answer) mayOmitSubsets() bool {
 		return false
 	}
 	namesOthers := func(n diag.Note) bool { return n.Code == route.OtherSubsets || n.Code == route.UncheckedSubsets }
-	return a.Subset.Route == "" || slices.ContainsFunc(a.TypedNotes(), namesOthers)
+	return a.Subset.Route == "" || slices.ContainsFunc(a.Notes, namesOthers)
 }
 
 // allClear says from when on no requests fail. It is empty unless endpoints fail, and the claim leaves that question open.

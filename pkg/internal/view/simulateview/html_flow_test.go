@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/view/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -48,7 +49,7 @@ func TestHTMLKeepsNamesAsText(t *testing.T) {
 	t.Parallel()
 	const name = "<b>\u202e"
 	s := Simulation{Results: []*simulate.Result{{
-		Name: name, File: name, Verdict: "accept", Notes: []string{name}, Failures: []simulate.Failure{{Name: name}},
+		Name: name, File: name, Verdict: "accept", Notes: diag.Notes{{Text: name}}, Failures: []simulate.Failure{{Name: name}},
 		Endpoints: []simulate.Endpoint{{Address: name, Locality: simulate.LocalityID{Zone: name}, Share: 1}},
 	}}}
 	var out strings.Builder

@@ -40,7 +40,7 @@ var caveatCodes = []string{"locality-weights-unknown", "fails-none", "dns-order"
 
 // placeNotes makes each note of the result a fact, keeps it as a note, or leaves it out.
 func (a *answer) placeNotes(o layout.Options) {
-	for _, n := range inReportWords(a.AdvisedNotes()) {
+	for _, n := range inReportWords(a.Notes.WithAdvice(nil)) {
 		isCovered := a.refusal != nil && a.refusal.covers(n)
 		if isCovered || a.takeAsFact(n) {
 			continue
@@ -51,7 +51,7 @@ func (a *answer) placeNotes(o layout.Options) {
 	}
 
 	if at := a.context.BeforeDetection; at != nil {
-		for _, n := range inReportWords(at.AdvisedNotes()) {
+		for _, n := range inReportWords(at.Notes.WithAdvice(nil)) {
 			if scenario.IsAboutOutcome(n) {
 				a.notes.Add(n)
 			}
@@ -181,7 +181,7 @@ func panicAfterFailure(r *simulate.Result) string {
 
 // hasSubsetPanic reports whether a note explains a panic by the hosts of a subset. The counts of the priorities would mislead then.
 func hasSubsetPanic(r *simulate.Result) bool {
-	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == subsetPanic })
+	return slices.ContainsFunc(r.Notes, func(n diag.Note) bool { return n.Code == subsetPanic })
 }
 
 // undetectedReasons say why Envoy goes on using unreachable endpoints.
@@ -225,8 +225,7 @@ func (s *Sweeps) withNotesOnce(o layout.Options) (*Sweeps, []string) {
 	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
 		out.Sweeps[i] = new(*sweep)
-		out.Sweeps[i].Notes = nil
-		out.Sweeps[i].AddNotes(own[i]...)
+		out.Sweeps[i].Notes = own[i]
 	}
 	return &out, shared.Format(nil)
 }

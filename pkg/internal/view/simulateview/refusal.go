@@ -128,7 +128,7 @@ func wayToShares(r *simulate.Result, flags string) string {
 	switch {
 	case hasShares(r), r.Verdict == diag.Unknown:
 		return ""
-	case slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == "undecoded" }):
+	case slices.ContainsFunc(r.Notes, func(n diag.Note) bool { return n.Code == "undecoded" }):
 		return "even --force needs values that can be decoded"
 	}
 	return flags + " shows the shares"

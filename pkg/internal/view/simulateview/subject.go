@@ -101,7 +101,7 @@ func (s subject) asksForDetails() bool {
 func (s subject) place() string {
 	first := s[0]
 	clients := phrase.And(grouping.Map(s, func(a *answer) string { return report.ClientTitle(a.Client) }))
-	if first.question.AsDocumented || oldapi.WasFollowed(first.TypedNotes()) {
+	if first.question.AsDocumented || oldapi.WasFollowed(first.Notes) {
 		clients = report.DocumentedTitle(clients)
 	}
 

@@ -195,7 +195,7 @@ func sweepBlocks(s *simulate.Sweep, title string) (page layout.Blocks) {
 	}
 	points := sweepGrid(s)
 	points.Title = title
-	return append(page, points, layout.Notes{Texts: s.Notes, Indent: "  ", Wrap: layout.WrapAlways})
+	return append(page, points, layout.Notes{Texts: s.Notes.Format(nil), Indent: "  ", Wrap: layout.WrapAlways})
 }
 
 // textChart draws the lines. Without colour each has a character of its own.

@@ -151,7 +151,7 @@ func (s *Sweeps) headlineOf(i int, turn turningPoint, o layout.Options) headline
 // splitSweepNotes separates the reasons why requests fail until the endpoints are marked unhealthy from the other notes. They
 // remain notes if marking would not end the loss, or the endpoints get no requests.
 func splitSweepNotes(s *simulate.Sweep) (unnoticed []string, rest diag.Notes) {
-	all := inReportWords(s.TypedNotes())
+	all := inReportWords(s.Notes)
 	areUsed := len(s.Points) > 0 && s.Points[0].Selection > 0
 	if _, losesRequests := firstLoss(s); !areUsed || losesRequests {
 		return nil, all

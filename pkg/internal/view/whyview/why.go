@@ -100,7 +100,7 @@ func (p *whyPage) caveats(r *diagnose.Report) {
 		}
 	}
 
-	shown, _ := layout.Partition(r.TypedNotes(), func(n diag.Note) bool { return p.verbose || p.showAll || !n.Routine })
+	shown, _ := layout.Partition(r.Notes, func(n diag.Note) bool { return p.verbose || p.showAll || !n.Routine })
 	remarks := report.FoldNotes(shown, p.showAll)
 	for _, note := range firstOf(p, remarks, whyNotes) {
 		p.Add(layout.Notes{Texts: []string{layout.OneLine(note)}, Wrap: layout.WrapOnTerminal})

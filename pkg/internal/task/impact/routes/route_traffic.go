@@ -297,8 +297,7 @@ func (c *chainComparison) showKeptHosts(r *result.Result, flow *route.Flow) erro
 		return err
 	}
 	t := diff.Between(diag.Envoy, r.Traffic[i].Before, after)
-	t.Notes = nil
-	t.AddNotes(append(r.Traffic[i].TypedNotes(), diag.Note{Code: "hosts-kept", Text: hostload.KeptNote})...)
+	t.Notes = append(slices.Clone(r.Traffic[i].Notes), hostload.KeptNote)
 	r.Settled = slices.Clone(r.Traffic)
 	r.Traffic[i] = t
 	return nil

@@ -82,7 +82,7 @@ func withOnlySubset(p side.Proxy, labels *labelindex.Cache) *side.Proxy {
 func withSource(r *simulate.Result, from, to string) *simulate.Result {
 	out := new(*r)
 	out.Notes = nil
-	for _, note := range r.TypedNotes() {
+	for _, note := range r.Notes {
 		if note.Source == from {
 			note.Source = to
 			note.Text = strings.TrimSuffix(note.Text, from) + to
