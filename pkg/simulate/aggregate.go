@@ -183,7 +183,7 @@ func (c *composite) noteEnvoyMembers(u *upstream) {
 		case m.resource.IsAggregate():
 			c.result.note("member-skipped", "member %s of aggregate cluster %s is itself an aggregate cluster; Envoy skips it", m.name, u.name)
 		case m.resource != nil && i < len(u.members)-1 && failover.Unmonitored(clusterOf(m.resource)):
-			c.result.note("unmonitored", "member %s has no health checks or outlier detection, so Envoy does not fail over when its hosts go down", m.name)
+			c.result.note("unmonitored", "member %s has no health checks or outlier detection, so Envoy does not fail over when its endpoints go down", m.name)
 		}
 	}
 }

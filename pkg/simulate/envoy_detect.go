@@ -82,7 +82,7 @@ func (s *run) knowsCluster() bool {
 	return s.result.Cluster != nil && s.resource.Shows().Has(eds.ShowsPolicy)
 }
 
-const neverEjects = "no enforced rule of outlier_detection would eject these hosts"
+const neverEjects = "no enforced rule of outlier_detection would eject these endpoints"
 
 // eject applies outlier detection, which notices only hosts that receive requests. Each round of ejections can move
 // requests to more dead hosts.
@@ -99,7 +99,7 @@ func (s *run) eject(in *envoy.Input, dead map[selector.Ref]bool) {
 		limit := failover.MaxEjections(s.cluster(), hosts, runtime)
 		switch {
 		case len(suspects) == 0:
-			d.Why = "outlier detection does not notice hosts that receive no requests"
+			d.Why = "outlier detection does not notice endpoints that receive no requests"
 			return
 		case !ok:
 			d.Why = neverEjects
@@ -107,7 +107,7 @@ func (s *run) eject(in *envoy.Input, dead map[selector.Ref]bool) {
 		case ejected == limit.Limit:
 			d.Why = limit.String()
 			if ejected > 0 {
-				s.result.note(codeOutcome, "which hosts are ejected changes over time; the figures assume that it is those with the most requests")
+				s.result.note(codeOutcome, "which endpoints are ejected changes over time; the figures assume that it is those with the most requests")
 			}
 			return
 		}
@@ -124,7 +124,7 @@ func (s *run) eject(in *envoy.Input, dead map[selector.Ref]bool) {
 		d.Seconds += trigger.Delay.Seconds()
 		d.Requests += trigger.Failures / shares[suspects[len(suspects)-1]]
 		if trigger.Volume > 0 {
-			s.result.note(codeOutcome, "ejection by %s assumes that each host gets at least %d requests per interval from each proxy", trigger.Name, trigger.Volume)
+			s.result.note(codeOutcome, "ejection by %s assumes that each endpoint gets at least %d requests per interval from each proxy", trigger.Name, trigger.Volume)
 		}
 	}
 }

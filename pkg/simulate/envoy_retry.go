@@ -30,7 +30,7 @@ func (s *run) addRetries() {
 
 	s.noteRetryLimits(&policy)
 	if r.Policy == string(envoy.LeastRequest) {
-		r.note(codeOutcome, "under load, least_request sends more than this to hosts that refuse connections, because they have no active requests")
+		r.note(codeOutcome, "under load, least_request sends more than this to endpoints that refuse connections, because they have no active requests")
 	}
 	switch {
 	case policy.Inactive != "":
@@ -133,7 +133,7 @@ func (s *run) retryWithHash(policy *RetryPolicy, hosts []retry.Host) []float64 {
 // retryIndependently returns the attempts by host, and notes what they assume. balancing names the load balancing policies.
 func (r *Result) retryIndependently(policy *RetryPolicy, b *retry.Balancer, balancing string) []float64 {
 	if balancing != string(envoy.Random) {
-		r.note(codeOutcome, "each attempt is assumed to pick its host independently, as under concurrent load")
+		r.note(codeOutcome, "each attempt is assumed to pick its endpoint independently, as under concurrent load")
 	}
 	attempts, exact := policy.Independent(b)
 	if !exact {

@@ -38,7 +38,7 @@ func envoyZoneAware(in *envoy.Input, e *envoy.Result) ZoneAware {
 		if last := len(z.ResidualCapacity) - 1; z.ResidualCapacity[last] == 0 {
 			rest = "no zone has spare capacity, so the rest go to a random zone"
 		}
-		out.Reason = fmt.Sprintf("%s of the requests stay in the local zone; %s", decimal(float64(z.LocalPercent)/10000), rest)
+		out.Reason = fmt.Sprintf("%s of the requests stay in the local zone; %s", phrase.Share(float64(z.LocalPercent)/10000), rest)
 	}
 	if z.EnabledPercent < 100 {
 		out.Reason += fmt.Sprintf("; routing_enabled applies this to %d%% of the requests", z.EnabledPercent)

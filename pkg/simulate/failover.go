@@ -45,9 +45,9 @@ func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
 	r, c := s.result, s.cluster()
 	unchecked, hosts := s.countUncheckedFailures()
 
-	outcome := ", so the failover shown here will not happen: failed hosts keep receiving requests"
+	outcome := ", so the failover shown here will not happen: failed endpoints keep receiving requests"
 	if s.kind == kindEDS {
-		outcome = ", so the failover shown here happens only once the control plane reports the failed hosts"
+		outcome = ", so the failover shown here happens only once the control plane reports the failed endpoints"
 	}
 
 	_, ejects := failover.OutlierTrigger(c, unchecked, hosts, runtime)

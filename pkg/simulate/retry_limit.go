@@ -83,7 +83,7 @@ func (s *run) limitRetries(r *Result, policy *RetryPolicy, attempts func(*RetryP
 	case limit.isBudget:
 		r.Outcome.BestCase = true
 		r.note(codeOutcome, "at %s requests/s through one proxy, %s refuses %s of the retries, counting only the back-off; "+
-			"slow hosts hold retries longer, but also raise the budget", roundedNumber(rate), limit, phrase.Percent(refused))
+			"slow endpoints hold retries longer, but also raise the budget", roundedNumber(rate), limit, phrase.Percent(refused))
 	default:
 		r.Outcome.BestCase = true
 		r.note(codeOutcome, "%s", limit.describeOverflow(rate*retries, refused))

@@ -29,6 +29,6 @@ func (r *Result) noteSubsetPanic(e *envoy.Result) {
 		if p.Share == 0 {
 			effect = "fails the requests"
 		}
-		r.note(codeSubsetPanic, "only the hosts of the subset count (%s), so Envoy panics and %s", health, effect)
+		r.note(codeSubsetPanic, "only the endpoints of the subset count (%s), so Envoy panics and %s", health, effect)
 	}
 }

@@ -52,9 +52,9 @@ func TestZoneReasons(t *testing.T) {
 		first          float64 // share of the first endpoint
 	}{
 		{about: "residual", mode: "residual", first: 0.375,
-			reason: "0.75 of the requests stay in the local zone; the rest go to zones with spare capacity"},
+			reason: "75% of the requests stay in the local zone; the rest go to zones with spare capacity"},
 		{about: "only a part", runtime: map[string]string{"upstream.zone_routing.enabled": "28"}, mode: "residual", first: 0.195,
-			reason: "0.75 of the requests stay in the local zone; the rest go to zones with spare capacity; routing_enabled applies this to 28% of the requests"},
+			reason: "75% of the requests stay in the local zone; the rest go to zones with spare capacity; routing_enabled applies this to 28% of the requests"},
 		{about: "no part", runtime: map[string]string{"upstream.zone_routing.enabled": "0"}, mode: "residual", first: 0.125,
 			reason: "not used: routing_enabled is 0%"},
 		{about: "local panic", local: sick, mode: "residual", first: 0.125, reason: "not used: the local cluster is in panic"},
@@ -64,7 +64,7 @@ func TestZoneReasons(t *testing.T) {
 			reason: "not used: locality weights take precedence"},
 		{about: "forced", cluster: force, mode: "direct", first: 0.5, reason: "force_local_zone keeps all requests in the local zone, regardless of its share of the endpoints"},
 		{about: "own locality dead", upstream: dead, mode: "residual", first: 0,
-			reason: "0 of the requests stay in the local zone; the rest go to zones with spare capacity"},
+			reason: "0% of the requests stay in the local zone; the rest go to zones with spare capacity"},
 		{about: "panic", upstream: sickest, runtime: map[string]string{"upstream.zone_routing.min_cluster_size": "1"}, mode: "direct", first: 0.125,
 			reason: "not used: priority 0 is in panic"},
 		{about: "no locality", noLocality: true, mode: "none", first: 0.125, reason: "no local host in own locality: the node's locality is not set"},

@@ -70,13 +70,13 @@ func (r *simulateRun) writeResults(result *output.Outcome, outcome *scenario.Out
 	forPeople := &simulateview.Simulation{
 		Results: outcome.Results,
 		Before:  outcome.Before,
-		Notes:   append(slices.Concat(notes.OfEdits, r.ShownNotes(notes.ForPeople)).Format(advice), violationNotes(outcome, scenario.Violation.Text)...),
+		Notes:   append(slices.Concat(notes.OfEdits, r.ShownNotes(notes.ForPeople)).Format(advice), violationNotes(outcome)...),
 		Context: outcome.Context(notes),
 	}
 	forPrograms := &simulateview.Simulation{
 		Results: outcome.WithObstacles(outcome.Results),
 		Before:  outcome.WithObstacles(outcome.Before),
-		Notes:   append(notes.All.Format(advice), violationNotes(outcome, scenario.Violation.String)...),
+		Notes:   append(notes.All.Format(advice), violationNotes(outcome)...),
 		Context: scenario.Context{Question: forPeople.Context.Question},
 	}
 
@@ -111,15 +111,15 @@ func (r *simulateRun) writeSweeps(result *output.Outcome, outcome *scenario.Outc
 	return err
 }
 
-func violationNotes(outcome *scenario.Outcome, word func(scenario.Violation) string) (notes []string) {
+func violationNotes(outcome *scenario.Outcome) (notes []string) {
 	for _, v := range outcome.Violations {
-		notes = append(notes, "failed: "+word(v))
+		notes = append(notes, "failed: "+v.String())
 	}
 	if outcome.Undecided != nil {
 		notes = append(notes, "undecided: "+outcome.Undecided.Error())
 	}
 	for _, v := range outcome.Warnings {
-		notes = append(notes, "warning: "+word(v))
+		notes = append(notes, "warning: "+v.String())
 	}
 	return notes
 }
@@ -128,7 +128,7 @@ func violationNotes(outcome *scenario.Outcome, word func(scenario.Violation) str
 func reportViolations(env *console.Process, outcome *scenario.Outcome) {
 	report := func(label string, list []scenario.Violation) {
 		for _, v := range list {
-			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.Text()))
+			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.String()))
 			for _, line := range v.Details {
 				fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
 			}

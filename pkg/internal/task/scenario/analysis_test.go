@@ -111,7 +111,7 @@ func TestFailuresAreRanked(t *testing.T) {
 		"zone r/c[]: 4 failed, 0 lost, 0.571 to dead, 0 untraced, 0.571 or 0.571 fail, 0 overloaded, 10.0.0.1:80 0.143 85.71 1",
 		"zone r/b[]: 2 failed, 0 lost, 0 to dead, 0 untraced, 0 or 0.286 fail, 5 overloaded, 10.0.0.1:80 0.2 120 1",
 		"zone r/a[]: 1 failed, 0 lost, 0 to dead, 0 untraced, 0 or 0.143 fail, 0 overloaded, 10.0.0.2:80 0.167 100 1")
-	expectLines(t, describeViolations(out), "web (envoy): a host exceeds the capacity of 100 requests/s", "if zone r/b fails, 10.0.0.1:80 gets 120/s")
+	expectLines(t, describeViolations(out), "web (Envoy): an endpoint exceeds the capacity of 100 requests/s", "if zone r/b fails, 10.0.0.1:80 gets 120/s")
 	expectLines(t, noteCodes(out.Results[0]), "unmonitored", "outcome", "failures", "capacity")
 	if want := []float64{33, 67, 100}; !slices.Equal(progress, want) {
 		t.Errorf("got progress %v, want %v", progress, want)
@@ -122,15 +122,15 @@ func TestMaxFailed(t *testing.T) {
 	gate := func(limit float64, domain Domain, fields string, changes ...simulate.Change) []string {
 		return describeViolations(runPlan(t, Plan{Failures: domain, MaxFailed: &limit}, clusterSubject(t, &simulate.Options{Changes: changes}, threeZones(fields))))
 	}
-	expectLines(t, gate(0.2, Zone, ""), "web (envoy): more than 20% of requests fail",
+	expectLines(t, gate(0.2, Zone, ""), "web (Envoy): more than 20% of requests fail",
 		"if zone r/c fails, 57.14% of requests fail", "if zone r/b fails and is not reported, 28.57% of requests fail")
-	expectLines(t, gate(0, Zone, checked), "web (envoy): more than 0% of requests fail", "if zone r/c fails, 57.14% of requests fail")
+	expectLines(t, gate(0, Zone, checked), "web (Envoy): more than 0% of requests fail", "if zone r/c fails, 57.14% of requests fail")
 	expectLines(t, gate(4.0/7, Zone, ""))
 	expectLines(t, gate(0, "", ""))
 	half := parsed(t, simulate.ParseFail, "zone=c=50%")
-	expectLines(t, gate(0, "", "", half...), "web (envoy): more than 0% of requests fail", "if the simulated failure is not reported, 28.57% of requests fail")
+	expectLines(t, gate(0, "", "", half...), "web (Envoy): more than 0% of requests fail", "if the simulated failure is not reported, 28.57% of requests fail")
 	expectLines(t, gate(0, "", checked, half...))
-	expectLines(t, gate(0.1, "", "", parsed(t, simulate.ParseUnreachable, "zone=a")...), "web (envoy): more than 10% of requests fail", "as simulated, 14.29% of requests fail")
+	expectLines(t, gate(0.1, "", "", parsed(t, simulate.ParseUnreachable, "zone=a")...), "web (Envoy): more than 10% of requests fail", "as simulated, 14.29% of requests fail")
 }
 
 func TestCapacityCountsRetries(t *testing.T) {

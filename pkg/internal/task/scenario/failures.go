@@ -180,12 +180,12 @@ func worstFirst(a, b simulate.Failure) int {
 }
 
 func (p *Plan) failureNotes(r *simulate.Result) diag.Notes {
-	notes := diag.Notes{{Code: "failures", Routine: true, Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail if not marked down"`}}
+	notes := diag.Notes{{Code: "failures", Routine: true, Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail until marked"`}}
 	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
 		notes.Add(diag.Note{Code: "failures", Text: fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures)})
 	}
 	if p.Capacity > 0 && p.MaxFailed == nil && slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return worstCase(f) > 0 }) {
-		notes.Add(diag.Note{Code: "capacity", Text: "--capacity checks only surviving hosts; to limit failed requests too, add --max-failed PERCENT"})
+		notes.Add(diag.Note{Code: "capacity", Text: "--capacity checks only surviving endpoints; to limit failed requests too, add --max-failed PERCENT"})
 	}
 	return notes
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -21,33 +20,12 @@ type Violation struct {
 	Message string
 	Details []string
 
-	kind      violationKind
 	assertion string // that is false
 }
 
-type violationKind uint8
-
-const (
-	falseAssertion violationKind = iota
-	overload
-	tooManyFail
-)
-
 // String names the result and the violation, without the details.
 func (v Violation) String() string {
-	return fmt.Sprintf("%s (%s): %s", v.Result.Name, v.Result.Client, v.Message)
-}
-
-// Text is String in the words of the reports for people. JSON keeps the released ones.
-func (v Violation) Text() string {
-	message := v.Message
-	switch v.kind {
-	case tooManyFail:
-		message += orDropped(v.Result)
-	case overload:
-		message = strings.Replace(message, "a host", "an endpoint", 1)
-	}
-	return fmt.Sprintf("%s (%s): %s", v.Result.Name, phrase.Client(v.Result.Client), message)
+	return fmt.Sprintf("%s (%s): %s", v.Result.Name, phrase.Client(v.Result.Client), v.Message)
 }
 
 // orDropped follows "fail" in a text about Plan.MaxFailed, which counts drops too.
@@ -82,8 +60,8 @@ func (p *Plan) checkLimits(r *simulate.Result, c *ResultContext) (violations []V
 	if details, asSimulated := excessFailures(r, c.FailUndetected, p.MaxFailed); len(details) > 0 {
 		c.ExceedsMaxFailed = true
 		c.ExceedsAsSimulated = asSimulated
-		message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*p.MaxFailed))
-		violations = append(violations, onRoute(c.route, Violation{Result: r, Message: message, Details: details, kind: tooManyFail})...)
+		message := fmt.Sprintf("more than %s of requests fail%s", phrase.ExactPercent(*p.MaxFailed), orDropped(r))
+		violations = append(violations, onRoute(c.route, Violation{Result: r, Message: message, Details: details})...)
 	}
 	return violations
 }
@@ -124,7 +102,7 @@ func falseAssertions(scope *assertion.Scope, assertions []*assertion.Assertion, 
 	for _, outcome := range outcomes {
 		if !outcome.Holds {
 			text := outcome.Assertion.String()
-			out = append(out, Violation{Result: r, Message: "assertion is false: " + text, Details: outcome.Values, kind: falseAssertion, assertion: text})
+			out = append(out, Violation{Result: r, Message: "assertion is false: " + text, Details: outcome.Values, assertion: text})
 		}
 	}
 	return out, nil
@@ -135,8 +113,8 @@ func overloadViolations(r *simulate.Result) []Violation {
 	if len(details) == 0 {
 		return nil
 	}
-	message := fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS)
-	return []Violation{{Result: r, Message: message, Details: details, kind: overload}}
+	message := fmt.Sprintf("an endpoint exceeds the capacity of %g requests/s", r.Capacity.RPS)
+	return []Violation{{Result: r, Message: message, Details: details}}
 }
 
 // overloads describes the first few situations in which a host is above its capacity.

@@ -11,7 +11,7 @@ import (
 
 func TestViolations(t *testing.T) {
 	t.Parallel()
-	const overloaded, tooMany = "a host exceeds the capacity of ", "% of requests fail"
+	const overloaded, tooMany = "an endpoint exceeds the capacity of ", "% of requests fail"
 	busy := twoZones(simulate.Options{RPS: 900})
 	for _, tt := range []struct {
 		name    string
@@ -69,7 +69,7 @@ func TestFalseAssertion(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := runPlan(t, Plan{Assertions: assertions}, twoZones(simulate.Options{})).Violations
-	if len(got) != 1 || got[0].String() != "web (envoy): assertion is false: unavailable > 0.0" {
+	if len(got) != 1 || got[0].String() != "web (Envoy): assertion is false: unavailable > 0.0" {
 		t.Errorf("got %v", got)
 	}
 }

@@ -20,7 +20,7 @@ func (p *Plan) noteOmissions(s *Subject, r *simulate.Result, c *ResultContext) {
 
 	reliesOnShares := r.RPS > 0 || len(p.Assertions) > 0
 	if reliesOnShares && DependsOnHashes(r) {
-		r.AddNotes(diag.Note{Code: "request-hash", Text: "the shares are averages over all hashes; a frequent key puts more load on its host"})
+		r.AddNotes(diag.Note{Code: "request-hash", Text: "the shares are averages over all hashes; a frequent key puts more load on its endpoint"})
 	}
 
 	if front.Retries && reachesFailedHosts(r, c) && !mentionsRetries(r) {

@@ -99,8 +99,8 @@ func ruleGrid(r *lint.Rule) layout.Grid {
 	return g
 }
 
-// needsOf singles out the rules about a bootstrap's own settings. The registry's "bootstrap", which JSON has released,
-// stands for any configuration beyond one cluster.
+// needsOf puts the context that a rule needs into words. The value "bootstrap" stands for any configuration beyond one
+// cluster, but only a bootstrap has the settings that some of those rules are about.
 func needsOf(r *lint.Rule) string {
 	switch r.ID {
 	case "cluster-shadowed", "drop-overload-limit-invalid",
@@ -108,11 +108,7 @@ func needsOf(r *lint.Rule) string {
 		"node-id-missing", "secret-unknown":
 		return "the bootstrap"
 	}
-	return NeedsInWords(r.Needs)
-}
 
-// NeedsInWords is the least context with which a rule can speak.
-func NeedsInWords(needs string) string {
 	words := map[string]string{
 		"cla":       "the assignment",
 		"cluster":   "the cluster around the assignment",
@@ -121,10 +117,7 @@ func NeedsInWords(needs string) string {
 		"istio":     "Kubernetes and Istio objects, with --workload",
 		"update":    "two versions of the assignment (diff, edit, serve, watch, replay)",
 	}
-	if text, ok := words[needs]; ok {
-		return text
-	}
-	return needs
+	return cmp.Or(words[r.Needs], r.Needs)
 }
 
 // severityInWords adds the severity for gRPC if that is higher than the one for Envoy.

@@ -3,7 +3,6 @@ package simulateview
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -35,7 +34,7 @@ func (a *answer) detailBlocks(label string, verbose bool) (page layout.Blocks) {
 	isZoneAware := r.ZoneAware.Mode != "off" && r.ZoneAware.Mode != ""
 	showsZoneMode := r.Fleet == nil || verbose
 	if isZoneAware && showsZoneMode {
-		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), zoneReasonWords(r.ZoneAware.Reason))
+		f.add("zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), r.ZoneAware.Reason)
 	}
 	if r.Subset != nil {
 		f.add("subset: %s", subsetWords(r.Subset))
@@ -70,16 +69,6 @@ func zoneModeWords(mode string) string {
 		return "spills over"
 	}
 	return mode
-}
-
-// zoneReasonWords turns the fraction with which a reason can begin in JSON into a percentage.
-func zoneReasonWords(reason string) string {
-	number, _, _ := strings.Cut(reason, " of the requests ")
-	share, err := strconv.ParseFloat(number, 64)
-	if err != nil {
-		return reason
-	}
-	return phrase.Share(share) + strings.TrimPrefix(reason, number)
 }
 
 func (f *detailLines) addRoute(r *simulate.Result) {

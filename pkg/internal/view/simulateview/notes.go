@@ -40,7 +40,7 @@ var caveatCodes = []string{"locality-weights-unknown", "fails-none", "dns-order"
 
 // placeNotes makes each note of the result a fact, keeps it as a note, or leaves it out.
 func (a *answer) placeNotes(o layout.Options) {
-	for _, n := range inReportWords(a.Notes.WithAdvice(nil)) {
+	for _, n := range a.Notes.WithAdvice(nil) {
 		isCovered := a.refusal != nil && a.refusal.covers(n)
 		if isCovered || a.takeAsFact(n) {
 			continue
@@ -51,7 +51,7 @@ func (a *answer) placeNotes(o layout.Options) {
 	}
 
 	if at := a.context.BeforeDetection; at != nil {
-		for _, n := range inReportWords(at.Notes.WithAdvice(nil)) {
+		for _, n := range at.Notes.WithAdvice(nil) {
 			if scenario.IsAboutOutcome(n) {
 				a.notes.Add(n)
 			}
@@ -71,23 +71,6 @@ func (a *answer) isRedundant(n diag.Note) bool {
 		return a.claim.kind.isLoss()
 	}
 	return n.Code == "no-cluster" && lacksCluster(a.Result)
-}
-
-// JSON keeps the released text of the notes on failures and loads, which has other words than the facts and the table.
-var (
-	rewordedCodes = []string{"capacity", "ejection-limit", "failures", "locality-has-weight", "outcome", "request-hash", subsetPanic, "unmonitored"}
-	reportWords   = strings.NewReplacer(
-		" hosts", " endpoints", "its host", "its endpoint", "each host", "each endpoint", "fail if not marked down", "fail until marked",
-	)
-)
-
-func inReportWords(notes diag.Notes) diag.Notes {
-	return grouping.Map(notes, func(n diag.Note) diag.Note {
-		if slices.Contains(rewordedCodes, n.Code) {
-			n.Text = reportWords.Replace(n.Text)
-		}
-		return n
-	})
 }
 
 // takeAsFact reports whether a note belongs above the table, and puts it there.
@@ -189,7 +172,7 @@ func undetectedReasons(r *simulate.Result) (reasons []string) {
 	for _, d := range detections(r) {
 		isUsed := func(e simulate.Endpoint) bool { return e.Cluster == d.Cluster && e.Unreachable && e.Attempts > 0 }
 		if d.Why != "" && slices.ContainsFunc(r.Endpoints, isUsed) {
-			reasons = append(reasons, layout.JoinNonEmpty(": ", layout.Labelled("cluster", d.Cluster), reportWords.Replace(d.Why)))
+			reasons = append(reasons, layout.JoinNonEmpty(": ", layout.Labelled("cluster", d.Cluster), d.Why))
 		}
 	}
 	return reasons

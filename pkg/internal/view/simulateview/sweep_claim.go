@@ -151,13 +151,12 @@ func (s *Sweeps) headlineOf(i int, turn turningPoint, o layout.Options) headline
 // splitSweepNotes separates the reasons why requests fail until the endpoints are marked unhealthy from the other notes. They
 // remain notes if marking would not end the loss, or the endpoints get no requests.
 func splitSweepNotes(s *simulate.Sweep) (unnoticed []string, rest diag.Notes) {
-	all := inReportWords(s.Notes)
 	areUsed := len(s.Points) > 0 && s.Points[0].Selection > 0
 	if _, losesRequests := firstLoss(s); !areUsed || losesRequests {
-		return nil, all
+		return nil, s.Notes
 	}
 
-	reasons, rest := layout.Partition(all, scenario.IsAboutUnnoticedFailure)
+	reasons, rest := layout.Partition(s.Notes, scenario.IsAboutUnnoticedFailure)
 	for _, n := range reasons {
 		_, cluster, _ := strings.Cut(n.Subject, ": ") // it follows the step
 		unnoticed = append(unnoticed, layout.JoinNonEmpty(": ", cluster, whyUnnoticed(n)))
