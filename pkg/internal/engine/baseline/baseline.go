@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
 const (
@@ -82,14 +82,14 @@ func Identities(findings []diag.Finding, source Source) []string {
 }
 
 // IsBaseline reports whether data was written as a baseline, even if it has since been damaged by a merge conflict.
-func IsBaseline(data []byte) bool { return bytes.Contains(document.ToUTF8(data), []byte(`"`+kind+`"`)) }
+func IsBaseline(data []byte) bool { return bytes.Contains(plaintext.UTF8(data), []byte(`"`+kind+`"`)) }
 
 // Parse reads the content of the named baseline file.
 func Parse(name string, data []byte) (*Baseline, error) {
 	if !IsBaseline(data) {
 		return nil, errNotBaseline
 	}
-	data = bytes.TrimPrefix(document.ToUTF8(data), []byte("\ufeff"))
+	data = plaintext.UTF8(data)
 	line := func(offset int64) int { return 1 + bytes.Count(data[:min(int(offset), len(data))], []byte("\n")) }
 	b := &Baseline{dir: absolute(filepath.Dir(name))}
 	err := json.Unmarshal(data, b)
