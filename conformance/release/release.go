@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // The Makefile reads the same file.
@@ -24,5 +24,5 @@ func Modelled(release string) (int, error) {
 	if _, err := fmt.Sscanf(release, "1.%d", &minor); err != nil {
 		return 0, fmt.Errorf("%q is not a release of Envoy 1", release)
 	}
-	return min(minor, eds.NewestEnvoy), nil
+	return min(minor, envoyapi.NewestEnvoy), nil
 }

@@ -24,6 +24,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -159,7 +160,7 @@ func (s *grpcScenario) predict(cla *endpointv3.ClusterLoadAssignment, cluster *c
 		}
 		options.Changes = append(options.Changes, change)
 	}
-	r := &eds.Resource{Name: s.name, APIVersion: eds.V3, Assignment: cla, Original: cla, Source: eds.FromSotW, Origin: eds.OriginCDS, Cluster: &eds.Cluster{Message: cluster}}
+	r := &eds.Resource{Name: s.name, APIVersion: envoyapi.V3, Assignment: cla, Original: cla, Source: eds.FromSotW, Origin: eds.OriginCDS, Cluster: &eds.Cluster{Message: cluster}}
 	return simulate.FromResource(r, diag.GRPC, options)
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -69,7 +70,7 @@ func (b *batch) predict(s *scenario, keys []string) (*simulate.Result, error) {
 		return nil, fmt.Errorf("%s: %w", s.name, err)
 	}
 	cluster.Name, cla.ClusterName = s.name, s.name
-	r := &eds.Resource{Name: s.name, APIVersion: eds.V3, Assignment: cla, Original: cla, Source: eds.FromFile, Origin: eds.OriginBootstrap}
+	r := &eds.Resource{Name: s.name, APIVersion: envoyapi.V3, Assignment: cla, Original: cla, Source: eds.FromFile, Origin: eds.OriginBootstrap}
 	kind := clusterv3.Cluster_EDS
 	if s.static {
 		kind, r.Source = clusterv3.Cluster_STATIC, eds.FromBootstrap

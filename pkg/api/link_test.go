@@ -5,13 +5,13 @@ import (
 
 	upstream "github.com/envoyproxy/go-control-plane/envoy/api/v2"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // A second definition of the v2 messages would make this test binary panic during initialization.
 func TestLinksWithGoControlPlaneV2(t *testing.T) {
 	t.Parallel()
-	got, _, err := eds.Upgrade(&upstream.ClusterLoadAssignment{ClusterName: "web"})
+	got, _, err := envoyapi.Upgrade(&upstream.ClusterLoadAssignment{ClusterName: "web"})
 	if err != nil || got.GetClusterName() != "web" {
 		t.Errorf("Upgrade() = %v, %v; want the assignment web", got, err)
 	}

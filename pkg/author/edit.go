@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -109,7 +110,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step, asDoc
 		if o == nil {
 			continue
 		}
-		if o.needsOldAPI && r.APIVersion == eds.V3 && !asDocumented {
+		if o.needsOldAPI && r.APIVersion == envoyapi.V3 && !asDocumented {
 			return match, fmt.Errorf("%s: %w", r.Name, errNeedsOldAPI)
 		}
 		if o.changes.IsEmpty() && o.Want != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -95,7 +96,7 @@ func lbEndpointPath(group, index int) diag.Path {
 // left alone, because a type would turn it on.
 func missingTypes(c *eds.Config, prefix diag.Path) (problems []diag.Problem) {
 	finder := eds.NewFinder(c.Entry)
-	context := &lint.Context{Resource: c.Entry, Bootstrap: c.Entry.Bootstrap, EnvoyVersion: eds.NewestEnvoy}
+	context := &lint.Context{Resource: c.Entry, Bootstrap: c.Entry.Bootstrap, EnvoyVersion: envoyapi.NewestEnvoy}
 	lint.Config(context, c.Message, nil, func(p diag.Problem) {
 		if p.Rule == ruleTypedConfig && p.Replacement != "" && *p.Envoy.Effect == diag.Reject {
 			p.Span = finder.Span(p.Path)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 )
@@ -236,8 +236,8 @@ func (f *fixer) upgradeURLs(n document.Node) []document.Patch {
 		if !ok || entry.Value.Kind() != document.Scalar {
 			continue
 		}
-		if v, ok := eds.VersionOfURL(entry.Value.Text()); ok && v != eds.V3 {
-			patches = append(patches, f.ReplaceScalar(entry.Value, literal.String(eds.AssignmentURL(eds.V3)))...)
+		if v, ok := envoyapi.VersionOfURL(entry.Value.Text()); ok && v != envoyapi.V3 {
+			patches = append(patches, f.ReplaceScalar(entry.Value, literal.String(envoyapi.AssignmentURL(envoyapi.V3)))...)
 		}
 	}
 	for c := n.First(); c.IsValid(); c = c.Next() {

@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // traffic is what test servers have received: a line for each stream or HTTP request, with its headers.
@@ -81,7 +81,7 @@ func (s resourceSet) asJSON(t *testing.T) map[string][]any {
 	t.Helper()
 	all := map[string][]any{}
 	for service, text := range s.responses() {
-		response, err := eds.Untyped([]byte(text))
+		response, err := envoyjson.Untyped([]byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}

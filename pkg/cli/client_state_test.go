@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/testcache"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 var ruleInBrackets = regexp.MustCompile(`\[([a-z-]+)\]`)
@@ -126,7 +126,7 @@ func workingCluster(name string) string {
 // liveAndSaved returns a gRPC client with some entries, and a saved status in which two channels have them.
 func liveAndSaved(t *testing.T, entries string) (live, saved string) {
 	t.Helper()
-	untyped, err := eds.Untyped([]byte(entries))
+	untyped, err := envoyjson.Untyped([]byte(entries))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // AbsentResource returns an entry without an assignment, which carries problems of a file through validation.
@@ -16,7 +17,7 @@ func AbsentResource(file string, problems ...diag.Problem) *Resource {
 func ReportedConfig(file, name string, p diag.Problem) *Config {
 	r := AbsentResource(file, p)
 	r.Name = name
-	r.APIVersion = V3
+	r.APIVersion = envoyapi.V3
 	r.Shape = ShapeConfigDump
 	r.Source = FromSotW
 	r.Origin = OriginCDS

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
@@ -105,7 +106,7 @@ func (r *reader) damagedResponse() {
 
 // VersionKnown tells whether a type URL is that of an assignment.
 func VersionKnown(url string) bool {
-	_, ok := VersionOfURL(url)
+	_, ok := envoyapi.VersionOfURL(url)
 	return ok
 }
 

@@ -17,7 +17,7 @@ import (
 
 // nameInAny is the name of a resource in a SotW response as a client takes it.
 func nameInAny(a *anypb.Any) string {
-	if _, ok := WrapperVersionOfURL(a.GetTypeUrl()); ok {
+	if _, ok := envoyapi.WrapperVersionOfURL(a.GetTypeUrl()); ok {
 		var w discoveryv3.Resource
 		if proto.Unmarshal(a.GetValue(), &w) == nil {
 			return w.GetName()
@@ -37,7 +37,7 @@ func nameInAny(a *anypb.Any) string {
 // Add adds the resource in an Any.
 func (r *reader) Add(a *anypb.Any, shape Shape, resp *Response) {
 	url := a.GetTypeUrl()
-	if _, ok := WrapperVersionOfURL(url); ok {
+	if _, ok := envoyapi.WrapperVersionOfURL(url); ok {
 		var w discoveryv3.Resource
 		if err := proto.Unmarshal(a.GetValue(), &w); err != nil {
 			res := r.newResource(shape)
@@ -49,8 +49,8 @@ func (r *reader) Add(a *anypb.Any, shape Shape, resp *Response) {
 		r.addWrapper(&w, shape, resp, true)
 		return
 	}
-	version, isAssignment := VersionOfURL(url)
-	if v, isCluster := ClusterVersionOfURL(url); isCluster && r.opts.Shape != ShapeResponse && !r.isEDSSource() {
+	version, isAssignment := envoyapi.VersionOfURL(url)
+	if v, isCluster := envoyapi.ClusterVersionOfURL(url); isCluster && r.opts.Shape != ShapeResponse && !r.isEDSSource() {
 		r.addTypedCluster(a, shape, resp, v)
 		return
 	}
@@ -64,7 +64,7 @@ func (r *reader) Add(a *anypb.Any, shape Shape, resp *Response) {
 }
 
 // addTypedCluster adds the resources of a Cluster in an Any.
-func (r *reader) addTypedCluster(a *anypb.Any, shape Shape, resp *Response, version APIVersion) {
+func (r *reader) addTypedCluster(a *anypb.Any, shape Shape, resp *Response, version envoyapi.APIVersion) {
 	p := placement{shape: shape, version: version, response: resp, text: r.resourceText(shape, resp)}
 	if resp != nil {
 		p.index = resp.Index
@@ -75,11 +75,11 @@ func (r *reader) addTypedCluster(a *anypb.Any, shape Shape, resp *Response, vers
 	case ShapeAny:
 		p.shape = ShapeCluster
 	}
-	if version != V3 {
+	if version != envoyapi.V3 {
 		p.problems = r.binaryURLProblems(a.GetTypeUrl(), p.shape, resp)
 		for i := range p.problems {
 			p.problems[i].Envoy.Message = clusterText(p.problems[i].Envoy.Message)
-			p.problems[i].Hint = fmt.Sprintf("write %q", ClusterURL(V3))
+			p.problems[i].Hint = fmt.Sprintf("write %q", envoyapi.ClusterURL(envoyapi.V3))
 		}
 	}
 	r.addCluster(a.GetValue(), p)
@@ -129,8 +129,8 @@ func (r *reader) binaryURLProblems(url string, shape Shape, resp *Response) []di
 	case FromSotW, FromDelta:
 		return mismatchProblem(p, url, resp, source)
 	}
-	if v, _ := VersionOfURL(url); v != V3 {
-		p.Rule, p.Hint = "v2-type", fmt.Sprintf("write %q", AssignmentURL(V3))
+	if v, _ := envoyapi.VersionOfURL(url); v != envoyapi.V3 {
+		p.Rule, p.Hint = "v2-type", fmt.Sprintf("write %q", envoyapi.AssignmentURL(envoyapi.V3))
 		p.Message = fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", url)
 		p.Envoy = stage.Any.Says(decode.UnpackErrorText)
 		if n := r.resourceText(shape, resp); n != nil && len(n.Fields) > 0 { // no type of this name is found
@@ -158,7 +158,7 @@ func (r *reader) addWrapper(w *discoveryv3.Resource, shape Shape, resp *Response
 		return
 	}
 	if wrapped { // the inner type is not compared with that of a SotW response
-		version, ok := VersionOfURL(own.AnyURL)
+		version, ok := envoyapi.VersionOfURL(own.AnyURL)
 		if ok {
 			r.addBytes(w.GetResource().GetValue(), placement{shape: shape, version: version, response: &own})
 			return
@@ -177,17 +177,17 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 	res.Cluster, res.Bootstrap, res.text = p.cluster, p.bootstrap, p.text
 	res.Problems = append(res.Problems, p.problems...)
 	r.add(res)
-	res.Original = NewAssignment(p.version)
+	res.Original = envoyapi.NewAssignment(p.version)
 	if err := proto.Unmarshal(b, res.Original); err != nil {
 		res.Absent = true
 		p := r.notUnpackable(decode.ErrorText(err))
-		p.GRPC.Message = policy.GRPCUnmarshalText + GRPCError(err)
+		p.GRPC.Message = policy.GRPCUnmarshalText + policy.GRPCError(err)
 		res.Problems = append(res.Problems, p)
-		res.Original = NewAssignment(V3)
+		res.Original = envoyapi.NewAssignment(envoyapi.V3)
 		return res
 	}
 	res.Problems = append(res.Problems, r.wireProblems(res.Original.ProtoReflect(), nil, p.parents)...)
-	v3, lost, err := Upgrade(res.Original)
+	v3, lost, err := envoyapi.Upgrade(res.Original)
 	if err != nil {
 		res.Absent = true
 		res.Problems = append(res.Problems, r.notUnpackable(decode.ErrorText(err)))

@@ -31,12 +31,12 @@ func (r *reader) wireCluster(b []byte, p placement) (c *Cluster, assignment []by
 	if err := proto.Unmarshal(own, c.Message); err != nil {
 		res := r.newResource(p.shape)
 		res.Cluster, res.Response, res.Absent, res.text = c, p.response, true, p.text
-		res.Problems = append(p.problems, r.clusterNotUnpackable(decode.ErrorText(err), GRPCError(err)))
+		res.Problems = append(p.problems, r.clusterNotUnpackable(decode.ErrorText(err), policy.GRPCError(err)))
 		r.add(res)
 		return nil, nil
 	}
 	c.Problems = r.wireProblems(c.Message.ProtoReflect(), nil, p.parents)
-	if p.version != V3 { // fields of the older API, which Envoy refuses as a whole
+	if p.version != envoyapi.V3 { // fields of the older API, which Envoy refuses as a whole
 		c.Problems = slices.DeleteFunc(c.Problems, func(p diag.Problem) bool { return p.Rule == "unknown-field" })
 	}
 	c.Problems = staged(c.Problems, p)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
@@ -45,7 +46,7 @@ func (r *reader) recogniseBinary() Shape {
 }
 
 func isResourceURL(url string) bool {
-	_, isCluster := ClusterVersionOfURL(url)
+	_, isCluster := envoyapi.ClusterVersionOfURL(url)
 	return isCluster || VersionKnown(url)
 }
 
@@ -133,11 +134,11 @@ func looksLikeDelta(src []byte) bool {
 
 // looksLikeAssignment tells whether bytes are an assignment with a name.
 func looksLikeAssignment(src []byte) bool {
-	m := NewAssignment(V3)
+	m := envoyapi.NewAssignment(envoyapi.V3)
 	if proto.Unmarshal(src, m) != nil || len(m.ProtoReflect().GetUnknown()) > 0 {
 		return false
 	}
-	v3, _, err := Upgrade(m)
+	v3, _, err := envoyapi.Upgrade(m)
 	return err == nil && v3.GetClusterName() != ""
 }
 

@@ -8,6 +8,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
@@ -29,7 +30,7 @@ func (r *reader) decodeCluster(n document.Node, p placement) (*Cluster, []docume
 	d.Decode(n, c.Message)
 	r.inheritName(n, c.Message, "name")
 	for _, problem := range d.Problems {
-		if p.version != V3 && problem.Rule == "unknown-field" {
+		if p.version != envoyapi.V3 && problem.Rule == "unknown-field" {
 			continue // a field of the older API, which Envoy refuses as a whole
 		}
 		c.Problems = append(c.Problems, problem)
@@ -61,7 +62,7 @@ func (r *reader) clusterResources(c *Cluster, inner []document.Node, p placement
 // setAsideForEDS gives an EDS cluster an entry of its own, because Envoy takes no hosts from its load_assignment. That stays a
 // resource, since its constraints and drops can get the cluster rejected. The user may have said that it comes by EDS after all.
 func (r *reader) setAsideForEDS(inline *Resource, p placement) {
-	if ClusterType(p.cluster.Message) == TypeEDS && (!inline.SourceGiven || inline.Source.InLoadAssignment()) {
+	if policy.ClusterType(p.cluster.Message) == policy.TypeEDS && (!inline.SourceGiven || inline.Source.InLoadAssignment()) {
 		inline.Superseded = true
 		r.clusterAlone(p.cluster, p)
 	}

@@ -17,7 +17,7 @@ type HTTPOptions struct {
 
 // HTTPOptions reads the HttpProtocolOptions of the cluster; false when it has none.
 func (c *Cluster) HTTPOptions() (HTTPOptions, bool) {
-	if _, ok := c.Message.GetTypedExtensionProtocolOptions()[HTTPOptionsName]; !ok {
+	if _, ok := c.Message.GetTypedExtensionProtocolOptions()[envoyapi.HTTPOptionsName]; !ok {
 		return HTTPOptions{}, false
 	}
 	m := envoyapi.HTTPOptions(c.Message) // another type or damaged bytes count as empty options, which Envoy rejects too

@@ -7,6 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -74,7 +75,7 @@ func (r *reader) configDump(root document.Node) {
 	boot := r.dumpedBootstrap(elements)
 	clusters := r.dumpedClusters(elements, boot)
 	for _, c := range clusters {
-		if c.loadAssignment.IsValid() && ClusterType(c.cluster.Message) == TypeEDS {
+		if c.loadAssignment.IsValid() && policy.ClusterType(c.cluster.Message) == policy.TypeEDS {
 			r.addSuperseded(c, boot)
 		}
 	}
@@ -84,7 +85,7 @@ func (r *reader) configDump(root document.Node) {
 		switch m := c.cluster.Message; {
 		case c.hasEndpoints:
 			// The endpoints of a DNS cluster are addresses, so only its load_assignment has the names.
-			if kind := ClusterType(m); c.loadAssignment.IsValid() && (kind == TypeStrictDNS || kind == TypeLogicalDNS) {
+			if kind := policy.ClusterType(m); c.loadAssignment.IsValid() && (kind == policy.TypeStrictDNS || kind == policy.TypeLogicalDNS) {
 				m.LoadAssignment = r.assignment(c.loadAssignment, c.placement).Assignment
 			}
 		case c.warming:
@@ -262,9 +263,9 @@ func keepWeightedHealth(cla *endpointv3.ClusterLoadAssignment) {
 }
 
 // dumpVersion is the API version of an assignment in a dump.
-func (r *reader) dumpVersion(n document.Node) APIVersion {
+func (r *reader) dumpVersion(n document.Node) envoyapi.APIVersion {
 	if url, _, ok := envoyjson.TypeURL(n); ok {
-		if v, known := VersionOfURL(url); known {
+		if v, known := envoyapi.VersionOfURL(url); known {
 			return v
 		}
 	}

@@ -1,5 +1,9 @@
 package eds
 
+import (
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+)
+
 // fileKind is the discovery service whose resources a referenced file must hold, such as "CDS". The empty kind reads as EDS.
 type fileKind string
 
@@ -31,13 +35,13 @@ func (k fileKind) resourceType() string {
 func (k fileKind) typeURL() string {
 	switch k {
 	case cdsFile:
-		return ClusterURL(V3)
+		return envoyapi.ClusterURL(envoyapi.V3)
 	case "LDS":
 		return "type.googleapis.com/" + listenerMessage
 	case "RDS":
 		return "type.googleapis.com/" + routeConfigMessage
 	}
-	return AssignmentURL(V3)
+	return envoyapi.AssignmentURL(envoyapi.V3)
 }
 
 // shapeHint says how to turn a bare resource into the response that the file must hold.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 )
@@ -114,7 +115,7 @@ func (b *Bootstrap) adoptCDS(file *File) {
 			continue
 		}
 		b.CDSClusters = append(b.CDSClusters, res.Cluster)
-		for _, member := range AggregateMembers(res.Cluster.Message) {
+		for _, member := range policy.AggregateMembers(res.Cluster.Message) {
 			b.aggregates[member] = cmp.Or(b.aggregates[member], res.Cluster)
 		}
 	}
@@ -123,7 +124,7 @@ func (b *Bootstrap) adoptCDS(file *File) {
 // reportNotCluster corrects an entry of a CDS file that the loader took for part of an EDS response.
 func (r *Resource) reportNotCluster() {
 	if !r.Absent {
-		r.Problems = []diag.Problem{wrongResourceType(AssignmentURL(r.APIVersion), r.Span(nil), &clusterv3.Cluster{})}
+		r.Problems = []diag.Problem{wrongResourceType(envoyapi.AssignmentURL(r.APIVersion), r.Span(nil), &clusterv3.Cluster{})}
 		r.Absent, r.Unreadable = true, true
 		return
 	}

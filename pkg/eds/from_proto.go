@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -21,11 +22,11 @@ func FromProto(cla *endpointv3.ClusterLoadAssignment, cluster *clusterv3.Cluster
 // FromProto is like the function of that name, but reports the fields that the loader's Envoy version does not know.
 func (l *Loader) FromProto(cla *endpointv3.ClusterLoadAssignment, cluster *clusterv3.Cluster) *Resource {
 	source, shape := FromSotW, ShapeAssignment
-	if cluster != nil && (cla == nil || ClusterType(cluster) != TypeEDS) {
+	if cluster != nil && (cla == nil || policy.ClusterType(cluster) != policy.TypeEDS) {
 		source, shape, cla = FromCDS, ShapeCluster, cmp.Or(cla, cluster.GetLoadAssignment())
 	}
 	body, err := proto.Marshal(cla)
-	res := l.Wire(body, V3, shape, nil)
+	res := l.Wire(body, envoyapi.V3, shape, nil)
 	res.Source, res.Origin = source, OriginCDS
 	if err != nil {
 		res.Name, res.Absent, res.Unreadable = cla.GetClusterName(), true, true

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -38,7 +39,7 @@ func ReadGRPCSecurity(c *Cluster, on func(variable string) bool) GRPCSecurity {
 	if socket.GetTypedConfig().GetTypeUrl() == http11Proxy && on("GRPC_EXPERIMENTAL_XDS_HTTP_CONNECT") {
 		var proxy proxyv3.Http11ProxyUpstreamTransport
 		if err := socket.GetTypedConfig().UnmarshalTo(&proxy); err != nil {
-			return GRPCSecurity{Path: at.Field("typed_config"), Says: "failed to unmarshal Http11ProxyUpstreamTransport in CDS response: " + GRPCError(err)}
+			return GRPCSecurity{Path: at.Field("typed_config"), Says: "failed to unmarshal Http11ProxyUpstreamTransport in CDS response: " + policy.GRPCError(err)}
 		}
 		socket, at = proxy.GetTransportSocket(), at.Field("typed_config.transport_socket")
 	}
@@ -53,7 +54,7 @@ func ReadGRPCSecurity(c *Cluster, on func(variable string) bool) GRPCSecurity {
 	const inCommon = "typed_config.common_tls_context"
 	var unreadable string
 	if err != nil {
-		unreadable = GRPCError(err)
+		unreadable = policy.GRPCError(err)
 	}
 	fault := firstFault(
 		tlsFault{socket.GetName() != "envoy.transport_sockets.tls", "name", "transport_socket field has unexpected name: " + socket.GetName()},

@@ -31,11 +31,11 @@ const (
 // Options say how inputs are read. The zero value detects everything and takes the newest Envoy.
 type Options struct {
 	Format       Format
-	Shape        Shape      // "" detects it
-	APIVersion   APIVersion // of documents without a type URL; default v3
-	Source       Source     // "" takes that of the shape
-	Origin       Origin     // "" takes that of the shape
-	EnvoyVersion int        // minor version, default 40
+	Shape        Shape               // "" detects it
+	APIVersion   envoyapi.APIVersion // of documents without a type URL; default v3
+	Source       Source              // "" takes that of the shape
+	Origin       Origin              // "" takes that of the shape
+	EnvoyVersion int                 // minor version, default 40
 	Limits       document.Limits
 	// AssignmentsOnly leaves out the problems inside extensions such as TLS, and does not follow LDS and RDS files.
 	AssignmentsOnly bool
@@ -60,10 +60,10 @@ type Loader struct {
 // NewLoader returns a loader with the defaults of opts filled in.
 func NewLoader(opts Options) *Loader {
 	if opts.APIVersion == "" {
-		opts.APIVersion = V3
+		opts.APIVersion = envoyapi.V3
 	}
 	if opts.EnvoyVersion == 0 {
-		opts.EnvoyVersion = NewestEnvoy
+		opts.EnvoyVersion = envoyapi.NewestEnvoy
 	}
 	return &Loader{opts: opts}
 }
@@ -364,10 +364,10 @@ func (l *Loader) origin(s Shape) Origin {
 // newResource makes a resource of the file with an empty assignment.
 func (r *reader) newResource(s Shape) *Resource {
 	r.budget.countEntry()
-	m := NewAssignment(V3)
-	v3, _, _ := Upgrade(m) // the identity for v3
+	m := envoyapi.NewAssignment(envoyapi.V3)
+	v3, _, _ := envoyapi.Upgrade(m) // the identity for v3
 	return &Resource{
-		File: r.name, APIVersion: V3, Shape: s, Source: r.source(s), Origin: r.origin(s), Suffix: r.suffix, SourceGiven: r.opts.Source != "",
+		File: r.name, APIVersion: envoyapi.V3, Shape: s, Source: r.source(s), Origin: r.origin(s), Suffix: r.suffix, SourceGiven: r.opts.Source != "",
 		Assignment: v3, Original: m, Around: r.around,
 	}
 }

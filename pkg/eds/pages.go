@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
@@ -65,13 +66,13 @@ func (f *File) addHosts(listed []*Resource) {
 // takeHosts gives a resource of a dump the hosts that /clusters lists for its cluster.
 func (r *Resource) takeHosts(hosts *Resource) {
 	const disagree = "the dump and /clusters disagree about cluster %q, probably because they were saved at different times; "
-	kind := TypeEDS
+	kind := policy.TypeEDS
 	if r.Cluster != nil {
-		kind = ClusterType(r.Cluster.Message)
+		kind = policy.ClusterType(r.Cluster.Message)
 	}
 
 	r.status = hosts.status
-	usesAssignment := slices.Contains([]string{TypeEDS, TypeStatic, TypeStrictDNS, TypeLogicalDNS}, kind)
+	usesAssignment := slices.Contains([]string{policy.TypeEDS, policy.TypeStatic, policy.TypeStrictDNS, policy.TypeLogicalDNS}, kind)
 	switch {
 	case r.Kind() == KindUnreadable, r.Kind() == KindCluster && !usesAssignment:
 		return

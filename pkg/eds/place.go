@@ -15,7 +15,7 @@ import (
 // placement is where an assignment or a cluster stands.
 type placement struct {
 	shape     Shape
-	version   APIVersion
+	version   envoyapi.APIVersion
 	where     decode.Location
 	index     int // of a cluster in its list
 	response  *Response
@@ -107,7 +107,7 @@ func (r *reader) decodeAssignment(n document.Node, p placement, firstWins bool) 
 	res.APIVersion, res.Node = p.version, n
 	res.Response, res.Cluster, res.Bootstrap = p.response, p.cluster, p.bootstrap
 	res.Problems = append(res.Problems, p.problems...)
-	res.Original = NewAssignment(p.version)
+	res.Original = envoyapi.NewAssignment(p.version)
 
 	d := r.newDecoder(p.where)
 	d.FirstWins = firstWins
@@ -120,12 +120,12 @@ func (r *reader) decodeAssignment(n document.Node, p placement, firstWins bool) 
 	if d.BothSpellings {
 		res.Alternative = res
 	}
-	v3, lost, err := Upgrade(res.Original)
+	v3, lost, err := envoyapi.Upgrade(res.Original)
 	if err != nil { // a string that is not UTF-8 cannot come from text
-		v3, _, _ = Upgrade(NewAssignment(V3))
+		v3, _, _ = envoyapi.Upgrade(envoyapi.NewAssignment(envoyapi.V3))
 	}
 	res.Assignment = v3
-	if p.version == V3 {
+	if p.version == envoyapi.V3 {
 		res.Original = v3
 	}
 	for _, path := range lost {

@@ -4,16 +4,17 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // GRPCPolicy is GRPCPolicy of the cluster's message. Envoy reads fractions and large integers in the YAML of a Struct as
 // strings; to gRPC a control plane sends the numbers that they are.
-func (c *Cluster) GRPCPolicy() PolicyConfig {
+func (c *Cluster) GRPCPolicy() policy.Config {
 	m := c.Message
 	if c.grpcPolicy == nil {
-		return GRPCPolicy(m)
+		return policy.ForGRPC(m)
 	}
-	return GRPCPolicy(&clusterv3.Cluster{
+	return policy.ForGRPC(&clusterv3.Cluster{
 		LbPolicy: m.GetLbPolicy(), LbConfig: m.GetLbConfig(), LoadBalancingPolicy: c.grpcPolicy,
 	})
 }

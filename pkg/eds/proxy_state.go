@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
@@ -103,7 +104,7 @@ func markWithoutEndpoints(resources []*Resource) {
 		if res.Cluster == nil || res.Kind() == KindWarming {
 			continue
 		}
-		if m := res.Cluster.Message; ClusterType(m) == TypeEDS || len(m.GetHealthChecks()) > 0 || m.GetOutlierDetection() != nil {
+		if m := res.Cluster.Message; policy.ClusterType(m) == policy.TypeEDS || len(m.GetHealthChecks()) > 0 || m.GetOutlierDetection() != nil {
 			res.Around = append(slices.Clip(res.Around), p)
 		}
 	}

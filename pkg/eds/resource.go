@@ -11,6 +11,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
@@ -62,7 +64,7 @@ const (
 type Resource struct {
 	File       string // as shown to the user
 	Name       string // cluster_name, or what stands in for it when that is empty or unreadable
-	APIVersion APIVersion
+	APIVersion envoyapi.APIVersion
 	Shape      Shape
 	Source     Source
 	// SourceGiven: the source was said by the user, not taken from the shape.
@@ -305,7 +307,7 @@ func (b *Bootstrap) AggregateOf(name string) *Cluster {
 func aggregatesOf(clusters []*Cluster) map[string]*Cluster {
 	out := map[string]*Cluster{}
 	for _, c := range clusters {
-		for _, name := range AggregateMembers(c.Message) {
+		for _, name := range policy.AggregateMembers(c.Message) {
 			if out[name] == nil {
 				out[name] = c
 			}

@@ -113,7 +113,7 @@ func (r *reader) mixedTypes(nodes []document.Node, shape Shape, found []*Resourc
 	}
 	for _, n := range nodes {
 		url, at, ok := envoyjson.TypeURL(n)
-		_, isWrapper := WrapperVersionOfURL(url)
+		_, isWrapper := envoyapi.WrapperVersionOfURL(url)
 		if !ok || isWrapper || VersionKnown(url) || envoyapi.UnknownTypeReason(url[strings.LastIndexByte(url, '/')+1:], r.opts.EnvoyVersion) != "" {
 			continue
 		}
@@ -236,23 +236,23 @@ func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, 
 	if resp != nil {
 		resp.AnyURL = url
 	}
-	p := placement{shape: shape, version: V3, response: resp, where: w, index: i}
+	p := placement{shape: shape, version: envoyapi.V3, response: resp, where: w, index: i}
 	if !ok {
 		r.untyped(n, p, at)
 		return
 	}
-	if version, isCluster := ClusterVersionOfURL(url); isCluster {
+	if version, isCluster := envoyapi.ClusterVersionOfURL(url); isCluster {
 		r.typedCluster(n, p, version, url, urlNode)
 		return
 	}
-	if _, isWrapper := WrapperVersionOfURL(url); isWrapper {
+	if _, isWrapper := envoyapi.WrapperVersionOfURL(url); isWrapper {
 		d := r.newDecoder(w)
 		d.CheckTypeURL(url, urlNode)
 		p.problems = d.TypeURLProblems(url)
 		r.wrapper(n, p, at)
 		return
 	}
-	version, isAssignment := VersionOfURL(url)
+	version, isAssignment := envoyapi.VersionOfURL(url)
 	if !isAssignment {
 		if !envoyjson.Has(n, "cluster_name", "endpoints") {
 			return // the caller knows whether another type may stand here
@@ -261,7 +261,7 @@ func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, 
 			r.otherType(n, shape, resp, i)
 			return
 		}
-		version = V3
+		version = envoyapi.V3
 	}
 	p.version = version
 	p.problems = r.urlProblems(url, urlNode, resp, p)
@@ -290,16 +290,16 @@ func (r *reader) urlProblems(url string, at document.Node, resp *Response, p pla
 // mismatchProblem completes the problem of an Any whose type is not that of its response, as the client of a stream
 // sees it; nil when the types agree. The Resource wrapper is no mismatch.
 func mismatchProblem(p diag.Problem, url string, resp *Response, source Source) []diag.Problem {
-	want := AssignmentURL(V3)
+	want := envoyapi.AssignmentURL(envoyapi.V3)
 	if resp != nil && resp.TypeURL != "" {
 		want = resp.TypeURL
 	}
 	if url == want {
 		return nil
 	}
-	if v, ok := VersionOfURL(url); ok && v != V3 {
+	if v, ok := envoyapi.VersionOfURL(url); ok && v != envoyapi.V3 {
 		p.Rule = "v2-type"
-		p.Hint = fmt.Sprintf("write %q", AssignmentURL(V3))
+		p.Hint = fmt.Sprintf("write %q", envoyapi.AssignmentURL(envoyapi.V3))
 	}
 	p.Envoy = stage.Any.Says(fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse <dump>", url, want))
 	if source == FromDelta {
@@ -320,7 +320,7 @@ func (r *reader) untyped(n document.Node, p placement, at string) {
 	if key := n.Target().First(); key.IsValid() {
 		problem.Span = key.Span()
 	}
-	problem.Hint = "add \"@type\": " + AssignmentURL(V3)
+	problem.Hint = "add \"@type\": " + envoyapi.AssignmentURL(envoyapi.V3)
 	if envoyjson.Has(n, "type_url") {
 		problem.Hint = "in YAML and JSON, write \"@type\" and the message's fields instead of type_url and value"
 	}
@@ -375,13 +375,13 @@ func (r *reader) wrapper(n document.Node, p placement, at string) {
 		r.untyped(inner, placementWithout(p), at+".<any>.resource")
 		return
 	}
-	if version, isCluster := ClusterVersionOfURL(url); isCluster {
+	if version, isCluster := envoyapi.ClusterVersionOfURL(url); isCluster {
 		before := len(r.file.Resources)
 		r.typedCluster(inner, p, version, url, urlNode)
 		r.deliverByCDS(r.file.Resources[before:])
 		return
 	}
-	version, isAssignment := VersionOfURL(url)
+	version, isAssignment := envoyapi.VersionOfURL(url)
 	if !isAssignment {
 		return
 	}
@@ -432,7 +432,7 @@ func placementWithout(p placement) placement {
 }
 
 // typedCluster reads a Cluster in a response or alone.
-func (r *reader) typedCluster(n document.Node, p placement, version APIVersion, url string, at document.Node) {
+func (r *reader) typedCluster(n document.Node, p placement, version envoyapi.APIVersion, url string, at document.Node) {
 	if p.shape == ShapeResponse {
 		p.shape = ShapeCDS
 	}
@@ -480,7 +480,7 @@ func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) 
 	default:
 		p.Envoy = stage.Unpack.Says(decode.UnpackErrorText)
 		if envoyjson.Has(n, "cluster_name") {
-			p.Hint = fmt.Sprintf("write %q", AssignmentURL(V3))
+			p.Hint = fmt.Sprintf("write %q", envoyapi.AssignmentURL(envoyapi.V3))
 		}
 		w.Path, w.Message = strings.TrimSuffix(w.Path, ".<any>"), "google.protobuf.Any"
 		d := r.newDecoder(w)
@@ -499,8 +499,8 @@ func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) 
 // alone reads a typed message that stands for itself: an Any with an assignment or a Cluster, or a Resource.
 func (r *reader) alone(n document.Node) {
 	url, _, ok := envoyjson.TypeURL(n)
-	if _, isWrapper := WrapperVersionOfURL(url); isWrapper || !ok && envoyjson.Child(n, "resource").IsValid() {
-		p := placement{shape: ShapeResource, version: V3, where: r.assignmentWire(0, "")}
+	if _, isWrapper := envoyapi.WrapperVersionOfURL(url); isWrapper || !ok && envoyjson.Child(n, "resource").IsValid() {
+		p := placement{shape: ShapeResource, version: envoyapi.V3, where: r.assignmentWire(0, "")}
 		r.wrapper(n, p, "resources[0]")
 		return
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
@@ -55,10 +56,10 @@ func (r *reader) servedClusters(clusters []*anypb.Any) {
 	for i, a := range clusters {
 		response := *all
 		response.Index = i
-		version, _ := ClusterVersionOfURL(a.GetTypeUrl())
-		p := placement{shape: ShapeCDS, version: cmp.Or(version, V3), index: i, response: &response}
+		version, _ := envoyapi.ClusterVersionOfURL(a.GetTypeUrl())
+		p := placement{shape: ShapeCDS, version: cmp.Or(version, envoyapi.V3), index: i, response: &response}
 		if c, inline := r.wireCluster(a.GetValue(), p); c != nil {
-			if p.version == V3 { // who asks for an older API is not speaking for today's Envoy
+			if p.version == envoyapi.V3 { // who asks for an older API is not speaking for today's Envoy
 				for _, packed := range r.packedProblems(c.Message) {
 					packed.Envoy.Stage = stage.ClusterType // an extension is unpacked only when its cluster is built
 					c.Problems = append(c.Problems, packed)
@@ -80,7 +81,7 @@ func (r *reader) pairServed(assignments []*Resource) {
 	r.file.Resources = nil
 	for _, entry := range entries {
 		name := envoyapi.EDSName(entry.Cluster.Message)
-		if ClusterType(entry.Cluster.Message) != TypeEDS || entry.Superseded || byName[name] == nil {
+		if policy.ClusterType(entry.Cluster.Message) != policy.TypeEDS || entry.Superseded || byName[name] == nil {
 			r.add(entry)
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -63,13 +64,13 @@ func recognise(n document.Node) Shape {
 
 // recogniseURL tells what a typed message is.
 func recogniseURL(url string) Shape {
-	if _, ok := VersionOfURL(url); ok {
+	if _, ok := envoyapi.VersionOfURL(url); ok {
 		return ShapeAny
 	}
-	if _, ok := ClusterVersionOfURL(url); ok {
+	if _, ok := envoyapi.ClusterVersionOfURL(url); ok {
 		return ShapeAny
 	}
-	if _, ok := WrapperVersionOfURL(url); ok {
+	if _, ok := envoyapi.WrapperVersionOfURL(url); ok {
 		return ShapeResource
 	}
 	name := url[strings.LastIndexByte(url, '/')+1:]

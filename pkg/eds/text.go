@@ -77,7 +77,7 @@ func (r *reader) textMessage(root *textpb.Node, shape Shape) error {
 		m := &bootstrapv3.Bootstrap{}
 		return read(m, func() { r.wireBootstrap(m) })
 	}
-	m := NewAssignment(r.opts.APIVersion)
+	m := envoyapi.NewAssignment(r.opts.APIVersion)
 	return read(m, func() {
 		b, _ := proto.Marshal(m) // just decoded
 		r.addBytes(b, placement{shape: ShapeAssignment, version: r.opts.APIVersion, text: root})
@@ -103,8 +103,8 @@ func (r *reader) missingTextType(root *textpb.Node, shape Shape) {
 
 // isOldResource tells whether a type URL is that of a resource, or of a wrapper, of an API version that Envoy no longer has.
 func isOldResource(url string) bool {
-	_, isCluster := ClusterVersionOfURL(url)
-	_, isWrapper := WrapperVersionOfURL(url)
+	_, isCluster := envoyapi.ClusterVersionOfURL(url)
+	_, isWrapper := envoyapi.WrapperVersionOfURL(url)
 	return VersionKnown(url) || isCluster || isWrapper
 }
 
@@ -114,7 +114,7 @@ func UnmarshalText(src []byte, m proto.Message) error {
 	if err != nil {
 		return err
 	}
-	return (&textpb.Reader{EnvoyVersion: NewestEnvoy}).Unmarshal(root, m)
+	return (&textpb.Reader{EnvoyVersion: envoyapi.NewestEnvoy}).Unmarshal(root, m)
 }
 
 // recogniseText tells what a text is, from its fields.
@@ -166,7 +166,7 @@ func (r *reader) textRoot(shape Shape) string {
 // removedInText reports disable_overprovisioning, whose name is reserved in v3: parsers of text proto skip it without a
 // word.
 func (r *reader) removedInText() {
-	if r.opts.APIVersion != V3 || len(r.file.Resources) == 0 {
+	if r.opts.APIVersion != envoyapi.V3 || len(r.file.Resources) == 0 {
 		return
 	}
 	for _, m := range removedName.FindAllSubmatchIndex(r.src, -1) {

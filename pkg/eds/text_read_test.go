@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // textSeeds are texts of several shapes, in the layouts that text protobuf allows.
@@ -98,7 +99,7 @@ func TestTextUnlinked(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", tt.text, got, want)
 		}
 	}
-	const http = "typed_extension_protocol_options { key: \"" + HTTPOptionsName + "\" value { [type.googleapis.com/" + HTTPOptionsName + "] { explicit_http_config { http2_protocol_options {} } " +
+	const http = "typed_extension_protocol_options { key: \"" + envoyapi.HTTPOptionsName + "\" value { [type.googleapis.com/" + envoyapi.HTTPOptionsName + "] { explicit_http_config { http2_protocol_options {} } " +
 		"common_http_protocol_options { max_requests_per_connection { value: 5 } } } } }"
 	c := NewLoader(Options{}).Load("a.pb_text", []byte("name: \"a\" load_assignment { cluster_name: \"a\" } "+http), true).Resources[0].Cluster
 	want := HTTPOptions{Upstream: true, Explicit: true, Protocol: true, HTTP2: true, MaxRequests: true}

@@ -1,10 +1,13 @@
 package eds
 
-import "github.com/edsctl/edsctl/pkg/eds/policy"
+import (
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+)
 
 // IsAggregate reports whether the resource has an aggregate cluster. r may be nil.
 func (r *Resource) IsAggregate() bool {
-	return r != nil && r.Cluster != nil && ClusterType(r.Cluster.Message) == TypeAggregate
+	return r != nil && r.Cluster != nil && policy.ClusterType(r.Cluster.Message) == policy.TypeAggregate
 }
 
 // HasSubsets reports whether Envoy balances the resource's cluster by subsets. Envoy uses only the first policy of a
@@ -13,6 +16,6 @@ func (r *Resource) HasSubsets() bool {
 	if r == nil || r.Cluster == nil {
 		return false
 	}
-	config := policy.ForEnvoy(r.Cluster.Message, NewestEnvoy)
+	config := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy)
 	return config.Has("subset")
 }

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -41,7 +42,7 @@ func (r *Resource) WithPlainPercentages() *Resource {
 
 	out := *r
 	out.Assignment = proto.CloneOf(r.Assignment)
-	if r.APIVersion == V3 {
+	if r.APIVersion == envoyapi.V3 {
 		out.Original = out.Assignment
 	}
 

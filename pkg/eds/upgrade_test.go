@@ -16,39 +16,39 @@ import (
 	"pgregory.net/rapid"
 
 	apiv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 func TestVersionOfURL(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		url  string
-		want eds.APIVersion
+		want envoyapi.APIVersion
 	}{
-		{"type.googleapis.com/envoy.api.v2.ClusterLoadAssignment", eds.V2},
-		{"type.googleapis.com/envoy.api.v3alpha.ClusterLoadAssignment", eds.V3Alpha},
-		{"type.googleapis.com/envoy.service.endpoint.v3alpha.ClusterLoadAssignment", eds.V3Alpha},
-		{"type.googleapis.com/envoy.config.endpoint.v3alpha.ClusterLoadAssignment", eds.V3Alpha},
-		{"type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", eds.V3},
-		{"example.org/a/envoy.config.endpoint.v3.ClusterLoadAssignment", eds.V3},
+		{"type.googleapis.com/envoy.api.v2.ClusterLoadAssignment", envoyapi.V2},
+		{"type.googleapis.com/envoy.api.v3alpha.ClusterLoadAssignment", envoyapi.V3Alpha},
+		{"type.googleapis.com/envoy.service.endpoint.v3alpha.ClusterLoadAssignment", envoyapi.V3Alpha},
+		{"type.googleapis.com/envoy.config.endpoint.v3alpha.ClusterLoadAssignment", envoyapi.V3Alpha},
+		{"type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", envoyapi.V3},
+		{"example.org/a/envoy.config.endpoint.v3.ClusterLoadAssignment", envoyapi.V3},
 		{"envoy.config.endpoint.v3.ClusterLoadAssignment", ""},
 		{"type.googleapis.com/envoy.config.cluster.v3.Cluster", ""},
 		{"", ""},
 	}
 	for _, tt := range tests {
-		got, ok := eds.VersionOfURL(tt.url)
+		got, ok := envoyapi.VersionOfURL(tt.url)
 		if got != tt.want || ok != (tt.want != "") {
 			t.Errorf("VersionOfURL(%q) = %q, %t, want %q", tt.url, got, ok, tt.want)
 		}
 	}
-	for _, v := range eds.APIVersions {
-		if got, _ := eds.VersionOfURL(eds.AssignmentURL(v)); got != v {
+	for _, v := range envoyapi.APIVersions {
+		if got, _ := envoyapi.VersionOfURL(envoyapi.AssignmentURL(v)); got != v {
 			t.Errorf("AssignmentURL(%s) is of version %q", v, got)
 		}
-		if got, _ := eds.ClusterVersionOfURL(eds.ClusterURL(v)); got != v {
+		if got, _ := envoyapi.ClusterVersionOfURL(envoyapi.ClusterURL(v)); got != v {
 			t.Errorf("ClusterURL(%s) is of version %q", v, got)
 		}
-		if got := eds.AssignmentURL(v); got != "type.googleapis.com/"+string(eds.NewAssignment(v).ProtoReflect().Descriptor().FullName()) {
+		if got := envoyapi.AssignmentURL(v); got != "type.googleapis.com/"+string(envoyapi.NewAssignment(v).ProtoReflect().Descriptor().FullName()) {
 			t.Errorf("AssignmentURL(%s) = %q is not the type of NewAssignment", v, got)
 		}
 	}
@@ -92,7 +92,7 @@ func TestUpgrade(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			got, lost, err := eds.Upgrade(tt.in)
+			got, lost, err := envoyapi.Upgrade(tt.in)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -108,10 +108,10 @@ func TestUpgrade(t *testing.T) {
 			}
 		})
 	}
-	if _, _, err := eds.Upgrade(&corev3.Node{}); err == nil {
+	if _, _, err := envoyapi.Upgrade(&corev3.Node{}); err == nil {
 		t.Error("a message that is no assignment was upgraded")
 	}
-	if _, _, err := eds.Upgrade(&apiv2.ClusterLoadAssignment{ClusterName: "\xff"}); err == nil {
+	if _, _, err := envoyapi.Upgrade(&apiv2.ClusterLoadAssignment{ClusterName: "\xff"}); err == nil {
 		t.Error("a string that is not UTF-8 was upgraded")
 	}
 }
@@ -120,11 +120,11 @@ func TestUpgrade(t *testing.T) {
 func TestRoundTrips(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		older := eds.NewAssignment(rapid.SampledFrom([]eds.APIVersion{eds.V2, eds.V3Alpha}).Draw(t, "version"))
+		older := envoyapi.NewAssignment(rapid.SampledFrom([]envoyapi.APIVersion{envoyapi.V2, envoyapi.V3Alpha}).Draw(t, "version"))
 		fill(t, older.ProtoReflect(), 0)
 		before := encode(t, older)
 
-		v3, lost, err := eds.Upgrade(older)
+		v3, lost, err := envoyapi.Upgrade(older)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -134,18 +134,18 @@ func TestRoundTrips(t *testing.T) {
 		if unknown := unknownPaths(v3.ProtoReflect()); len(lost) != len(unknown) {
 			t.Fatalf("lost %v, but unknown in v3 are %v", lost, unknown)
 		}
-		back := eds.NewAssignment(eds.V2)
+		back := envoyapi.NewAssignment(envoyapi.V2)
 		if _, ok := older.(*apiv3alpha.ClusterLoadAssignment); ok {
-			back = eds.NewAssignment(eds.V3Alpha)
-			v2 := eds.NewAssignment(eds.V2)
-			if err := eds.Transcode(v2, older); err != nil {
+			back = envoyapi.NewAssignment(envoyapi.V3Alpha)
+			v2 := envoyapi.NewAssignment(envoyapi.V2)
+			if err := envoyapi.Transcode(v2, older); err != nil {
 				t.Fatal(err)
 			}
 			if got := encode(t, v2); !bytes.Equal(before, got) || len(unknownPaths(v2.ProtoReflect())) > 0 {
 				t.Fatalf("v3alpha to v2 is not lossless:\n%x\n%x", before, got)
 			}
 		}
-		if err := eds.Transcode(back, v3); err != nil {
+		if err := envoyapi.Transcode(back, v3); err != nil {
 			t.Fatal(err)
 		}
 		if got := encode(t, back); !bytes.Equal(before, got) {

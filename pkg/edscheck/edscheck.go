@@ -19,6 +19,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelshare"
@@ -138,7 +139,7 @@ func Validate(cla *endpointv3.ClusterLoadAssignment, o Options) *Report {
 	if err := o.check(); err != nil {
 		return &Report{err: err}
 	}
-	if cla == nil && o.Cluster != nil && eds.ClusterType(o.Cluster) == eds.TypeEDS {
+	if cla == nil && o.Cluster != nil && policy.ClusterType(o.Cluster) == policy.TypeEDS {
 		return &Report{err: fmt.Errorf("the assignment of EDS cluster %q is nil", o.Cluster.GetName())}
 	}
 

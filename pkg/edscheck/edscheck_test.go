@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -106,8 +107,8 @@ func TestInvalidArguments(t *testing.T) {
 	}{
 		{edscheck.Options{EnvoyVersion: 3}, "unknown Envoy version 3"},
 		{edscheck.Options{EnvoyVersion: 36}, ""},
-		{edscheck.Options{EnvoyVersion: eds.NewestEnvoy}, ""},
-		{edscheck.Options{EnvoyVersion: eds.NewestEnvoy + 1}, "unknown Envoy version"},
+		{edscheck.Options{EnvoyVersion: envoyapi.NewestEnvoy}, ""},
+		{edscheck.Options{EnvoyVersion: envoyapi.NewestEnvoy + 1}, "unknown Envoy version"},
 		{edscheck.Options{Client: 7}, "unknown client 7"},
 	} {
 		_, err := edscheck.Simulate(cla, tt.options)

@@ -8,7 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -25,7 +25,7 @@ func explainsEmptiness(p diag.Problem) bool { return p.Rule == admindump.Assignm
 func assignmentChecks(c *Context, report func(diag.Problem)) {
 	a := c.Resource.Assignment
 	root := diag.Path{}
-	if c.ClusterType() == eds.TypeEDS && c.EndpointsUsed() && isEmpty(c) && !slices.ContainsFunc(c.Resource.Problems, explainsEmptiness) {
+	if c.ClusterType() == policy.TypeEDS && c.EndpointsUsed() && isEmpty(c) && !slices.ContainsFunc(c.Resource.Problems, explainsEmptiness) {
 		report(diag.Problem{
 			Rule: "eds-no-endpoints", Path: root.Field("endpoints"), Message: "the assignment has no endpoints: Envoy removes all existing ones",
 		})

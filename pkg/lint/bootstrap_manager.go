@@ -9,11 +9,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // providers are the cluster types that bring a load balancer of their own.
 var providers = []string{
-	eds.TypeOriginalDst, eds.TypeAggregate, "envoy.clusters.composite", "envoy.clusters.dynamic_forward_proxy", "envoy.clusters.dynamic_modules",
+	policy.TypeOriginalDst, policy.TypeAggregate, "envoy.clusters.composite", "envoy.clusters.dynamic_forward_proxy", "envoy.clusters.dynamic_modules",
 	"envoy.clusters.mcp_multicluster", "envoy.clusters.reverse_connection",
 }
 
@@ -37,7 +38,7 @@ func (b *build) byManager() {
 	case len(boot.Named(boot.LocalClusterName)) == 0:
 		b.envoy(stageLocal, "local-cluster-unknown", at, fmt.Sprintf("local_cluster_name %q is not a static cluster", boot.LocalClusterName),
 			fmt.Sprintf("local cluster '%s' must be defined", boot.LocalClusterName))
-	case b.kind == eds.TypeAggregate && b.m.GetName() == boot.LocalClusterName:
+	case b.kind == policy.TypeAggregate && b.m.GetName() == boot.LocalClusterName:
 		b.envoyEffect(diag.Crash, stageLocal, "cluster-constraint", at, "an aggregate cluster as the local cluster crashes Envoy",
 			"Caught Segmentation fault")
 	}
@@ -71,7 +72,7 @@ func (b *build) isDuplicateInCDS() bool {
 func (b *build) provided() {
 	const rule = "lb-policy-cluster-provided"
 	policy := &b.policies[diag.Envoy]
-	if _, known := eds.ClusterFactory(b.m); !known || policy.Name == "" {
+	if _, known := policy.ClusterFactory(b.m); !known || policy.Name == "" {
 		return
 	}
 	provides := slices.Contains(providers, b.kind) || b.kind == typeRedis && b.m.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED // redis_cluster.cc

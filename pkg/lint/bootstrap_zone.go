@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -41,7 +42,7 @@ func zoneAware(c *Context, report func(diag.Problem)) {
 func zoneBootstrap(c *Context) *eds.Bootstrap { return cmp.Or(c.Bootstrap, c.Resource.Dumped) }
 
 // zoneConfig is the policy with a zone_aware_lb_config; nil when there is none.
-func zoneConfig(c *Context) *eds.PolicyConfig {
+func zoneConfig(c *Context) *policy.Config {
 	for p := c.Policy(diag.Envoy); p != nil; p = p.Child {
 		if p.ZoneAware.Path != nil {
 			return p
@@ -50,7 +51,7 @@ func zoneConfig(c *Context) *eds.PolicyConfig {
 	return nil
 }
 
-func zoneReason(c *Context, config *eds.PolicyConfig, local bool) (reason, hint string) {
+func zoneReason(c *Context, config *policy.Config, local bool) (reason, hint string) {
 	policy, b := c.Policy(diag.Envoy), zoneBootstrap(c)
 	switch name := policy.Picker().Name; name {
 	case "round_robin", "least_request", "random":

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
@@ -90,7 +91,7 @@ func newBuild(c *Context) *build {
 	}
 	b := &build{c: c, m: m, kind: c.ClusterType(), index: map[string]int{}}
 	b.assignment = b.loadAssignment()
-	b.policies = [len(diag.Clients)]eds.PolicyConfig{diag.Envoy: *c.Policy(diag.Envoy), diag.GRPC: *c.Policy(diag.GRPC)}
+	b.policies = [len(diag.Clients)]policy.Config{diag.Envoy: *c.Policy(diag.Envoy), diag.GRPC: *c.Policy(diag.GRPC)}
 	return b
 }
 
@@ -108,7 +109,7 @@ type build struct {
 	m          *clusterv3.Cluster
 	kind       string                            // of the cluster
 	assignment *endpointv3.ClusterLoadAssignment // its load_assignment; nil when absent
-	policies   [len(diag.Clients)]eds.PolicyConfig
+	policies   [len(diag.Clients)]policy.Config
 
 	problems []diag.Problem
 	index    map[string]int // by rule and path

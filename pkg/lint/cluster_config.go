@@ -6,13 +6,13 @@ import (
 	dnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/dns/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // byConfig checks the message that configures the type of the cluster, which Envoy reads and validates before it looks at
 // anything else in the cluster (utility.h, downcastAndValidate).
 func (b *build) byConfig() {
-	config, at, refusal := eds.ClusterConfig(b.m, b.c.EnvoyVersion)
+	config, at, refusal := policy.ClusterConfig(b.m, b.c.EnvoyVersion)
 	if config == nil {
 		return
 	}
@@ -42,7 +42,7 @@ func (b *build) byConfig() {
 
 // dnsCluster is the configuration of a cluster_type for DNS, and where it is written; nil for other types.
 func (b *build) dnsCluster() (*dnsv3.DnsCluster, diag.Path) {
-	config, at, _ := eds.ClusterConfig(b.m, b.c.EnvoyVersion)
+	config, at, _ := policy.ClusterConfig(b.m, b.c.EnvoyVersion)
 	dns, _ := config.(*dnsv3.DnsCluster)
 	return dns, at
 }

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // refusal is something in the cluster that Envoy throws an exception about, in the words for users and in Envoy's.
@@ -267,7 +267,7 @@ func stringMatcher(m *matcherv3.StringMatcher) *refusal {
 }
 
 func regex(pattern string) *refusal {
-	says := eds.RegexError(pattern)
+	says := policy.RegexError(pattern)
 	if says == "" {
 		return nil
 	}

@@ -13,7 +13,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
@@ -67,7 +66,7 @@ func (b *build) protocolOptions() *refusal {
 		}
 	}
 	o, ok := b.c.Cluster.HTTPOptions()
-	at = at.Key(eds.HTTPOptionsName)
+	at = at.Key(envoyapi.HTTPOptionsName)
 	if bad := httpStructProblem(b.m, b.c.EnvoyVersion); bad != nil {
 		return &refusal{at.Field("value").Join(bad.Path), bad.Message, bad.Envoy.Message}
 	}
@@ -94,7 +93,7 @@ func (b *build) protocolOptions() *refusal {
 
 // httpStructProblem returns why a version of Envoy cannot read a cluster's HTTP options from a TypedStruct, or nil.
 func httpStructProblem(c *clusterv3.Cluster, envoyVersion int) *diag.Problem {
-	packed := c.GetTypedExtensionProtocolOptions()[eds.HTTPOptionsName]
+	packed := c.GetTypedExtensionProtocolOptions()[envoyapi.HTTPOptionsName]
 	if packed == nil {
 		return nil
 	}

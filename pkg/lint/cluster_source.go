@@ -10,6 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 const noSourceSpecifier = "Missing config source specifier in envoy::config::core::v3::ConfigSource"
@@ -17,7 +19,7 @@ const noSourceSpecifier = "Missing config source specifier in envoy::config::cor
 // bySource checks where an EDS cluster gets its assignment from, in the order of Envoy
 // (subscription_factory_impl.cc, subscriptionFromConfigSource; config/utility.cc).
 func (b *build) bySource() {
-	if b.kind != eds.TypeEDS || b.m.GetEdsClusterConfig() == nil {
+	if b.kind != policy.TypeEDS || b.m.GetEdsClusterConfig() == nil {
 		return
 	}
 	at := inCluster("eds_cluster_config.eds_config")
@@ -72,7 +74,7 @@ func nodeUser(boot *eds.Bootstrap, config *corev3.ConfigSource) string {
 	if boot.HasADS && !boot.ADSIsDelta && !isFile {
 		return "ads"
 	}
-	return eds.AssignmentURL(eds.V3)
+	return envoyapi.AssignmentURL(envoyapi.V3)
 }
 
 func comesByCDS(c *Context) bool {

@@ -5,11 +5,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // byType checks the type of the cluster and what belongs to it, in the order in which Envoy's factories do.
 func (b *build) byType() {
-	factory, known := eds.ClusterFactory(b.m)
+	factory, known := policy.ClusterFactory(b.m)
 	if !known {
 		b.unknownType(factory)
 		return
@@ -17,19 +18,19 @@ func (b *build) byType() {
 	b.useHostname(factory)
 	b.byConfig()
 	switch b.kind {
-	case eds.TypeEDS:
+	case policy.TypeEDS:
 		if b.m.GetEdsClusterConfig() == nil {
 			b.envoy(stageType, "eds-cluster-without-config", inCluster("eds_cluster_config"), "an EDS cluster needs an eds_cluster_config",
 				"cannot create an EDS cluster without an EDS config")
 		}
-	case eds.TypeOriginalDst, "envoy.clusters.reverse_connection":
+	case policy.TypeOriginalDst, "envoy.clusters.reverse_connection":
 		b.withoutAssignment()
 	case typeRedis:
 		if b.m.GetClusterType().GetName() != typeRedis { // redis_cluster.cc, createClusterWithConfig
 			b.envoy(stageType, "cluster-constraint", inCluster("cluster_type.name"), "a Redis cluster needs the name "+typeRedis,
 				"Redis cluster can only created with redis cluster type.")
 		}
-	case eds.TypeStatic:
+	case policy.TypeStatic:
 		for i, group := range b.assignment.GetEndpoints() {
 			if group.GetLedsClusterLocalityConfig() != nil {
 				b.envoy(stageType, "leds-static-cluster", b.inLoadAssignment("endpoints").Index(i).Field("leds_cluster_locality_config"),
@@ -38,10 +39,10 @@ func (b *build) byType() {
 				break
 			}
 		}
-	case eds.TypeLogicalDNS:
+	case policy.TypeLogicalDNS:
 		b.cardinality()
 		b.resolver("LOGICAL_DNS")
-	case eds.TypeStrictDNS:
+	case policy.TypeStrictDNS:
 		b.resolver("STRICT_DNS")
 	}
 	b.ledsIgnored()
@@ -51,7 +52,7 @@ const typeRedis = "envoy.clusters.redis"
 
 // unknownType: there is no factory of that name, or for that message.
 func (b *build) unknownType(factory string) {
-	if eds.ClusterByMessage(b.m) {
+	if policy.ClusterByMessage(b.m) {
 		b.envoy(stageType, "cluster-type-unknown", inCluster("cluster_type.typed_config"), fmt.Sprintf("%q does not configure a known cluster type", factory),
 			fmt.Sprintf("Didn't find a registered cluster factory implementation for type: '%s'", factory))
 		return
@@ -67,7 +68,7 @@ func (b *build) useHostname(factory string) {
 	if !b.m.GetCommonLbConfig().GetConsistentHashingLbConfig().GetUseHostnameForHashing() {
 		return
 	}
-	if b.m.GetClusterType() == nil && b.kind == eds.TypeStrictDNS {
+	if b.m.GetClusterType() == nil && b.kind == policy.TypeStrictDNS {
 		return
 	}
 	if b.m.GetClusterType().GetTypedConfig() != nil {
@@ -81,7 +82,7 @@ func (b *build) useHostname(factory string) {
 // withoutAssignment: original_dst_cluster.cc and reverse_connection.cc.
 func (b *build) withoutAssignment() {
 	provided, label, says := "ORIGINAL_DST", "an ORIGINAL_DST cluster", "ORIGINAL_DST clusters must have no load assignment configured"
-	if b.kind != eds.TypeOriginalDst {
+	if b.kind != policy.TypeOriginalDst {
 		provided, label, says = "REVERSE_CONNECTION", "a reverse connection cluster", "Reverse Conn clusters must have no load assignment configured"
 	}
 	if policy := b.m.GetLbPolicy(); policy.String() != "CLUSTER_PROVIDED" {
@@ -146,7 +147,7 @@ func (b *build) resolver(label string) {
 
 // ledsIgnored: DNS clusters do not look at leds_cluster_locality_config.
 func (b *build) ledsIgnored() {
-	if b.kind != eds.TypeStrictDNS && b.kind != eds.TypeLogicalDNS || !b.c.InLoadAssignment() {
+	if b.kind != policy.TypeStrictDNS && b.kind != policy.TypeLogicalDNS || !b.c.InLoadAssignment() {
 		return
 	}
 	for i, group := range b.assignment.GetEndpoints() {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 var clusterUsageRules = []string{
@@ -82,7 +83,7 @@ func (u *usage) whole() {
 	case TypeOriginalDst, "envoy.clusters.reverse_connection", "envoy.clusters.redis":
 		// refused, or read in a way of its own
 	default:
-		if _, known := eds.ClusterFactory(m); !known {
+		if _, known := policy.ClusterFactory(m); !known {
 			return
 		}
 		p := diag.Problem{Rule: "load-assignment-in-aggregate-cluster", Path: root(), Message: "a cluster of this type does not use its load_assignment: only its constraints and its drop_overloads are checked"}

@@ -12,7 +12,6 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -23,7 +22,7 @@ func isValidated(v envoyapi.Visit) bool {
 	if v.Field.Name() == "typed_per_filter_config" {
 		return name.Parent() != "envoy.extensions.filters.http.grpc_http1_reverse_bridge.v3"
 	}
-	return typedKinds[v.Field.ContainingMessage().FullName()] != "" || name == eds.HTTPOptionsName || name.Parent().Parent().Name() == "compressor"
+	return typedKinds[v.Field.ContainingMessage().FullName()] != "" || name == envoyapi.HTTPOptionsName || name.Parent().Parent().Name() == "compressor"
 }
 
 // extension checks the content of an Any. Of the messages that a TypedStruct can stand for, it checks only HTTP options.
@@ -47,7 +46,7 @@ func (k configCheck) constraints(m proto.Message, at diag.Path) {
 		}
 	})
 	for _, v := range violations(m) {
-		if v.oneof && strings.HasPrefix(string(v.message.FullName()), eds.HTTPOptionsName) {
+		if v.oneof && strings.HasPrefix(string(v.message.FullName()), envoyapi.HTTPOptionsName) {
 			continue // reported by protocolOptions
 		}
 		if strings.HasPrefix(v.value, `"`) {

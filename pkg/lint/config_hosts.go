@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -35,7 +36,7 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 		return
 	}
 	empty := k.c.listsNoHosts(name)
-	if members := eds.AggregateMembers(cluster.Message); len(members) > 0 {
+	if members := policy.AggregateMembers(cluster.Message); len(members) > 0 {
 		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
 	}
 	if empty && !strings.Contains(strings.ToLower(name), "blackhole") {
@@ -55,8 +56,8 @@ func (c *Context) listsNoHosts(name string) bool {
 		return false
 	}
 
-	kind := eds.ClusterType(r.Cluster.Message)
-	return kind == eds.TypeStatic || kind == eds.TypeStrictDNS
+	kind := policy.ClusterType(r.Cluster.Message)
+	return kind == policy.TypeStatic || kind == policy.TypeStrictDNS
 }
 
 // mayHaveLostHosts reports whether an error in the text may be why a resource has no endpoints: an unknown field where they

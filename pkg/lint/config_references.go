@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -245,7 +246,7 @@ func sendsGRPCOverHTTP1(c *eds.Cluster) bool {
 	if c == nil || c.Unreadable {
 		return false
 	}
-	if c.Message.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED || eds.ClusterType(c.Message) == eds.TypeAggregate {
+	if c.Message.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED || policy.ClusterType(c.Message) == policy.TypeAggregate {
 		return false // the connections may belong to other clusters
 	}
 

@@ -10,7 +10,7 @@ import (
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/re2"
@@ -47,7 +47,7 @@ func (k configCheck) compile(pattern string, at diag.Path) int {
 	}
 	size, err := re2.ProgramSize(pattern, encoding)
 	if err != nil {
-		says, _, _ := strings.Cut(cmp.Or(eds.RegexError(pattern), "invalid syntax"), ": ")
+		says, _, _ := strings.Cut(cmp.Or(policy.RegexError(pattern), "invalid syntax"), ": ")
 		p := problemf(ruleRegexInvalid, at, "invalid regular expression: %s", says)
 		if says == "invalid perl operator" {
 			p.Hint = "RE2 has no lookahead or lookbehind"

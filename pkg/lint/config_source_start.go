@@ -6,7 +6,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -31,7 +31,7 @@ func (k configCheck) sourceStarts(v envoyapi.Visit) {
 
 	switch v.Field.Name() {
 	case "eds_config": // bySource has the errors of an EDS cluster
-		isEDS := k.c.Cluster != nil && eds.ClusterType(k.c.Cluster.Message) == eds.TypeEDS
+		isEDS := k.c.Cluster != nil && policy.ClusterType(k.c.Cluster.Message) == policy.TypeEDS
 		if isEDS && !comesByCDS(k.c) {
 			k.needsADS(source, v.Path)
 		}

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // loadBalancing is the key of the filter metadata that load balancers read.
@@ -38,7 +38,7 @@ func (c *Context) isSubsetKey(key string) bool {
 			continue
 		}
 		_, isDefault := p.Subset.DefaultSubset[key]
-		return isDefault || slices.ContainsFunc(p.Subset.Selectors, func(s eds.SubsetSelector) bool { return slices.Contains(s.Keys, key) })
+		return isDefault || slices.ContainsFunc(p.Subset.Selectors, func(s policy.SubsetSelector) bool { return slices.Contains(s.Keys, key) })
 	}
 	return false
 }
@@ -101,7 +101,7 @@ func (h *hashKeys) add(w *walk) {
 	key := w.end.GetMetadata().GetFilterMetadata()[loadBalancing].GetFields()["hash_key"].GetStringValue()
 	field, path := "hash_key", w.metadataPath
 	if key == "" {
-		if !h.byHostname || w.c.ClusterType() == eds.TypeStrictDNS && w.end.GetEndpoint().GetHostname() == "" {
+		if !h.byHostname || w.c.ClusterType() == policy.TypeStrictDNS && w.end.GetEndpoint().GetHostname() == "" {
 			return // a DNS cluster takes the name that it resolves where there is no hostname
 		}
 		key, field = w.end.GetEndpoint().GetHostname(), "hostname"

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // endpointRules are made in one walk over all endpoints, so that large assignments stay cheap: paths are built only
@@ -47,8 +48,8 @@ func endpointChecks(c *Context, report func(diag.Problem)) {
 	kind := c.ClusterType()
 	w := walk{
 		c: c, report: report,
-		eds: kind == eds.TypeEDS, static: kind == eds.TypeStatic, dns: kind == eds.TypeStrictDNS || kind == eds.TypeLogicalDNS,
-		strictDNS: kind == eds.TypeStrictDNS,
+		eds: kind == policy.TypeEDS, static: kind == policy.TypeStatic, dns: kind == policy.TypeStrictDNS || kind == policy.TypeLogicalDNS,
+		strictDNS: kind == policy.TypeStrictDNS,
 	}
 	w.seen.init(c)
 	w.hashKeys.init(c)

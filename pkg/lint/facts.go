@@ -5,18 +5,19 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // The cluster types that qualifiers name. Every other cluster_type has its own name.
 const (
-	TypeEDS         = eds.TypeEDS
-	TypeStatic      = eds.TypeStatic
-	TypeStrictDNS   = eds.TypeStrictDNS
-	TypeLogicalDNS  = eds.TypeLogicalDNS
-	TypeOriginalDst = eds.TypeOriginalDst
-	TypeAggregate   = eds.TypeAggregate
+	TypeEDS         = policy.TypeEDS
+	TypeStatic      = policy.TypeStatic
+	TypeStrictDNS   = policy.TypeStrictDNS
+	TypeLogicalDNS  = policy.TypeLogicalDNS
+	TypeOriginalDst = policy.TypeOriginalDst
+	TypeAggregate   = policy.TypeAggregate
 )
 
 // ClusterType is the type of the cluster around the assignment. Without a cluster at hand it is an EDS cluster, or a
@@ -28,7 +29,7 @@ func (c *Context) ClusterType() string {
 		}
 		return TypeEDS
 	}
-	return eds.ClusterType(c.Cluster.Message)
+	return policy.ClusterType(c.Cluster.Message)
 }
 
 // ClusterName is the name of the cluster around the assignment; "v" for the STATIC cluster that a bare assignment is
@@ -75,7 +76,7 @@ func (c *Context) EndpointsUsed() bool {
 
 // Policy is the load balancing policy of the cluster around the assignment as a client reads it; without a cluster that
 // of a cluster without configuration, round robin.
-func (c *Context) Policy(client diag.Client) *eds.PolicyConfig {
+func (c *Context) Policy(client diag.Client) *policy.Config {
 	if c.policies[client] == nil {
 		switch {
 		case c.Cluster != nil && c.Cluster.Message != nil && client == diag.GRPC:
@@ -89,11 +90,11 @@ func (c *Context) Policy(client diag.Client) *eds.PolicyConfig {
 	return c.policies[client]
 }
 
-func readPolicy(client diag.Client, m *clusterv3.Cluster, envoyVersion int) *eds.PolicyConfig {
+func readPolicy(client diag.Client, m *clusterv3.Cluster, envoyVersion int) *policy.Config {
 	if client == diag.Envoy {
-		return new(eds.EnvoyPolicy(m, envoyVersion))
+		return new(policy.ForEnvoy(m, envoyVersion))
 	}
-	return new(eds.GRPCPolicy(m))
+	return new(policy.ForGRPC(m))
 }
 
 // Facts for the effects on one client.

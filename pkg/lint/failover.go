@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 )
@@ -45,7 +46,7 @@ func (c *Context) findCluster(name string) (cluster *clusterv3.Cluster, missing 
 }
 
 func checkAggregateMembers(c *Context, report func(diag.Problem)) {
-	members := eds.AggregateMembers(c.Cluster.Message)
+	members := policy.AggregateMembers(c.Cluster.Message)
 	for i, name := range members {
 		p := diag.Problem{Rule: "aggregate-member-missing", Path: inCluster("cluster_type.typed_config.clusters").Index(i)}
 		switch member, missing := c.findCluster(name); {
@@ -58,7 +59,7 @@ func checkAggregateMembers(c *Context, report func(diag.Problem)) {
 			}
 		case name == c.ClusterName() && len(members) == 1:
 			p.Message = "the aggregate cluster is its own only member, so all traffic to it fails"
-		case eds.ClusterType(member) == TypeAggregate:
+		case policy.ClusterType(member) == TypeAggregate:
 			p.Message = fmt.Sprintf("member %q is itself an aggregate cluster, so Envoy sends it no traffic", name)
 			p.GRPC.Effect = new(diag.None)
 		case i < len(members)-1 && failover.Unmonitored(member) && !c.retriesOtherPriorities():

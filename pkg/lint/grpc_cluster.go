@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -19,13 +19,13 @@ func (b *build) byGRPC() {
 		b.grpcRefusal(&g.Refusals[i], hashOf(g))
 	}
 	b.grpcFields()
-	factory, _ := eds.ClusterFactory(b.m)
+	factory, _ := policy.ClusterFactory(b.m)
 	switch custom := b.m.GetClusterType(); {
-	case custom == nil && b.kind == eds.TypeEDS:
+	case custom == nil && b.kind == policy.TypeEDS:
 		b.grpcEDS()
-	case custom == nil && b.kind == eds.TypeLogicalDNS:
+	case custom == nil && b.kind == policy.TypeLogicalDNS:
 		// cardinality and resolver, and the rules about the address
-	case custom.GetName() == eds.AggregateName:
+	case custom.GetName() == policy.AggregateName:
 		b.grpcAggregate()
 	case custom == nil:
 		b.grpcType(fmt.Sprintf("gRPC does not support clusters of type %s", b.m.GetType()), fmt.Sprintf("unsupported cluster type (%s, <nil>) in response: <dump>", b.m.GetType()))
@@ -43,7 +43,7 @@ func (b *build) isOnlyInBootstrap() bool {
 }
 
 func (b *build) grpcAggregate() {
-	members, says := eds.GRPCAggregate(b.m)
+	members, says := policy.GRPCAggregate(b.m)
 	at := inCluster("cluster_type.typed_config")
 	switch {
 	case says != "":

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // grpcFields checks fields of the cluster that grpc-go limits more than Envoy.
@@ -41,7 +41,7 @@ func grpcOutliers(o *clusterv3.OutlierDetection) (field, says string, invalid bo
 	}
 	for _, d := range durations {
 		if err := d.value.CheckValid(); d.value != nil && err != nil {
-			return d.name, fmt.Sprintf("outlier_detection.%s %s: %s", d.name, d.invalid, eds.GRPCError(err)), true
+			return d.name, fmt.Sprintf("outlier_detection.%s %s: %s", d.name, d.invalid, policy.GRPCError(err)), true
 		}
 		if v := d.value.AsDuration(); v < 0 {
 			return d.name, fmt.Sprintf("outlier_detection.%s = %v; %s", d.name, v, d.must), false

@@ -12,7 +12,7 @@ import (
 	wrrlocalityv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/wrr_locality/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -40,7 +40,7 @@ func grpcPortability(c *Context, report func(diag.Problem)) {
 		}
 	}
 
-	if c.Cluster != nil && !slices.Contains([]string{eds.TypeEDS, eds.TypeStatic}, eds.ClusterType(c.Cluster.Message)) {
+	if c.Cluster != nil && !slices.Contains([]string{policy.TypeEDS, policy.TypeStatic}, policy.ClusterType(c.Cluster.Message)) {
 		return // a DNS cluster's assignment is not read as an EDS resource
 	}
 	for i, drop := range c.Resource.Assignment.GetPolicy().GetDropOverloads() {

@@ -3,6 +3,7 @@ package lint
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 const ruleHostRewrite = "host-rewrite-without-hostname"
@@ -13,7 +14,7 @@ func hostRewrite(c *Context, report func(diag.Problem)) {
 	if c.Cluster == nil || !showsHostnames || !c.EndpointsUsed() {
 		return
 	}
-	if kind := eds.ClusterType(c.Cluster.Message); kind != eds.TypeStatic && kind != eds.TypeEDS {
+	if kind := policy.ClusterType(c.Cluster.Message); kind != policy.TypeStatic && kind != policy.TypeEDS {
 		return
 	}
 	if !c.Deployment.JointUsage(c.ClusterName()).RewritesHost {

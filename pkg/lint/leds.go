@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
@@ -33,7 +34,7 @@ func ledsChecks(c *Context, report func(diag.Problem)) {
 		}
 		ledsLocality(c, g, groupPath(i), report)
 	}
-	if first >= 0 && len(groups) > 1 && c.ClusterType() == eds.TypeEDS {
+	if first >= 0 && len(groups) > 1 && c.ClusterType() == policy.TypeEDS {
 		report(diag.Problem{
 			Rule: "leds-pending", Path: groupPath(first).Field("leds_cluster_locality_config"),
 			Message: "the assignment is not applied until every LEDS locality has answered, failed or timed out",
@@ -51,7 +52,7 @@ func ledsLocality(c *Context, g *endpointv3.LocalityLbEndpoints, path diag.Path,
 			Envoy: EnvoySays(fmt.Sprintf("A ClusterLoadAssignment for cluster %s cannot include both LEDS (resource: %s) and a list of endpoints.", c.ClusterName(), name)),
 		})
 	}
-	if c.ClusterType() != eds.TypeEDS {
+	if c.ClusterType() != policy.TypeEDS {
 		return // leds-static-cluster
 	}
 	if says := collectionNameError(name); says != "" {
@@ -179,7 +180,7 @@ func unknownServer(c *Context, api *corev3.ApiConfigSource) (string, bool) {
 		return name, c.Source == eds.FromFile
 	}
 	if same := c.Bootstrap.Named(name); len(same) > 0 {
-		return name, eds.ClusterType(same[0].Message) == eds.TypeEDS
+		return name, policy.ClusterType(same[0].Message) == policy.TypeEDS
 	}
 	return name, true
 }

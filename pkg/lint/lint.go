@@ -5,6 +5,7 @@ package lint
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
@@ -31,8 +32,8 @@ type Context struct {
 	Deployment *deployment.Deployment
 	Clients    []diag.Client // those that the user selected; empty means Envoy
 
-	policies     [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
-	isCDSMissing *bool                                // see lacksCDS
+	policies     [len(diag.Clients)]*policy.Config // read when first asked for
+	isCDSMissing *bool                             // see lacksCDS
 	labels       labelindex.Cache
 }
 

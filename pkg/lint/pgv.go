@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
@@ -189,4 +190,4 @@ func durationText(a *endpointv3.ClusterLoadAssignment) string {
 }
 
 // DurationError is Envoy's text about a duration that it refuses (stage 06-duration), empty for a good or absent one.
-func DurationError(d *durationpb.Duration) string { return eds.DurationError(d) }
+func DurationError(d *durationpb.Duration) string { return policy.DurationError(d) }

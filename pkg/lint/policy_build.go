@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -27,7 +28,7 @@ var policyWords = map[string]string{
 	"maglev-table-size-not-prime": "table_size must be a prime number",
 }
 
-func refusalWords(r *eds.Refusal, h *eds.HashConfig) string {
+func refusalWords(r *policy.Refusal, h *policy.HashConfig) string {
 	if r.Words != "" {
 		return r.Words
 	}
@@ -53,7 +54,7 @@ func refusalWords(r *eds.Refusal, h *eds.HashConfig) string {
 // byPolicy reports the refusals of the policy by Envoy (ClusterInfoImpl), and a source that the type does not have.
 func (b *build) byPolicy() {
 	p := &b.policies[diag.Envoy]
-	refusals := slices.DeleteFunc(slices.Clone(p.Refusals), func(r eds.Refusal) bool { return r.Parse }) // reported by the decoder
+	refusals := slices.DeleteFunc(slices.Clone(p.Refusals), func(r policy.Refusal) bool { return r.Parse }) // reported by the decoder
 	for i := range refusals {
 		first := i == 0 || refusals[i-1].Thrown || refusals[i-1].Late
 		b.byRefusal(&refusals[i], first, hashOf(p))
@@ -81,7 +82,7 @@ func (b *build) unknownEffect() diag.Effect {
 }
 
 // byRefusal reports one refusal; first tells whether it is not behind one that ended the constructor with an error.
-func (b *build) byRefusal(r *eds.Refusal, first bool, h *eds.HashConfig) {
+func (b *build) byRefusal(r *policy.Refusal, first bool, h *policy.HashConfig) {
 	when, effect := stageType, diag.Reject
 	switch {
 	case r.Thrown && first && b.takesNames():
@@ -112,12 +113,12 @@ func (b *build) byRefusal(r *eds.Refusal, first bool, h *eds.HashConfig) {
 
 // byWorker reports what the workers find. That refuses a cluster that is ready at once, and the first update of EDS;
 // nobody catches it when a name is resolved.
-func (b *build) byWorker(r *eds.Refusal, words string) {
+func (b *build) byWorker(r *policy.Refusal, words string) {
 	switch {
-	case b.kind == eds.TypeEDS && b.c.InLoadAssignment() && !b.edsFromFile():
-	case b.kind == eds.TypeEDS && b.c.InLoadAssignment(): // a file without endpoints
+	case b.kind == policy.TypeEDS && b.c.InLoadAssignment() && !b.edsFromFile():
+	case b.kind == policy.TypeEDS && b.c.InLoadAssignment(): // a file without endpoints
 		b.envoy(stageWorker, r.Rule, r.Path, words, r.Message)
-	case b.kind == eds.TypeEDS:
+	case b.kind == policy.TypeEDS:
 		b.envoyEffect(diag.Reject, stageApply, r.Rule, r.Path, words, r.Message)
 	case b.takesNames() && b.hasEndpoints():
 		b.envoyEffect(diag.Crash, stageApply, r.Rule, r.Path, words, "std::terminate called! Uncaught EnvoyException '"+r.Message+"', see trace.")
@@ -127,7 +128,9 @@ func (b *build) byWorker(r *eds.Refusal, words string) {
 }
 
 // takesNames: the types that resolve the names of their endpoints.
-func (b *build) takesNames() bool { return b.kind == eds.TypeStrictDNS || b.kind == eds.TypeLogicalDNS }
+func (b *build) takesNames() bool {
+	return b.kind == policy.TypeStrictDNS || b.kind == policy.TypeLogicalDNS
+}
 
 // edsFromFile tells whether the endpoints of the cluster are in a file, which Envoy reads before it makes the cluster.
 func (b *build) edsFromFile() bool {
@@ -140,9 +143,9 @@ func (b *build) hasEndpoints() bool {
 }
 
 // typeIsEDS: Envoy looks at `type` here, so an EDS cluster by cluster_type is none.
-func (b *build) typeIsEDS() bool { return b.m.GetClusterType() == nil && b.kind == eds.TypeEDS }
+func (b *build) typeIsEDS() bool { return b.m.GetClusterType() == nil && b.kind == policy.TypeEDS }
 
-func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
+func (b *build) grpcRefusal(r *policy.Refusal, h *policy.HashConfig) {
 	if r.Rule == "cluster-constraint" && b.m.GetLoadBalancingPolicy() == nil {
 		return // the constraint of the legacy field, reported with Envoy's
 	}
@@ -166,17 +169,17 @@ func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
 	b.grpc(effect, when, rule, at, words, r.Message)
 }
 
-func hashOf(p *eds.PolicyConfig) *eds.HashConfig {
+func hashOf(p *policy.Config) *policy.HashConfig {
 	if q := p.Find("ring_hash", "maglev"); q != nil {
 		return q.Hash
 	}
-	return &eds.HashConfig{}
+	return &policy.HashConfig{}
 }
 
 // balancerBuilt tells whether Envoy builds the load balancer whose settings it would refuse: not for a subset that no
 // endpoint is in (subset_lb.cc), not for a locality without endpoints (load_aware_locality_lb.cc), and not the table of
 // maglev while no endpoint gets into it.
-func (b *build) balancerBuilt(r *eds.Refusal) bool {
+func (b *build) balancerBuilt(r *policy.Refusal) bool {
 	if r.Rule == "maglev-table-size-one" && !b.tableFilled() {
 		return false
 	}

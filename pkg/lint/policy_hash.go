@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/ringsize"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
@@ -42,7 +43,7 @@ func hashChecks(c *Context, report func(diag.Problem)) {
 
 // notEnforced reports values in an extension that break its documented constraints: Envoy checks those of the legacy
 // fields only.
-func notEnforced(p *eds.PolicyConfig, report func(diag.Problem)) {
+func notEnforced(p *policy.Config, report func(diag.Problem)) {
 	if !p.FromExtension {
 		return
 	}
@@ -50,22 +51,22 @@ func notEnforced(p *eds.PolicyConfig, report func(diag.Problem)) {
 		report(diag.Problem{Rule: "policy-constraint-not-enforced", Path: at, Message: fmt.Sprintf(format, args...) + ", which Envoy does not check in an extension"})
 	}
 	h := p.Hash
-	if m := h.MinimumRingSize; m != nil && (*m == 0 || *m > eds.DefaultMaximumRingSize) {
-		say(p.ConfigPath.Field("minimum_ring_size"), "minimum_ring_size must be 1 to %d, got %d", eds.DefaultMaximumRingSize, *m)
+	if m := h.MinimumRingSize; m != nil && (*m == 0 || *m > policy.DefaultMaximumRingSize) {
+		say(p.ConfigPath.Field("minimum_ring_size"), "minimum_ring_size must be 1 to %d, got %d", policy.DefaultMaximumRingSize, *m)
 	}
-	if m := h.MaximumRingSize; m != nil && *m > eds.DefaultMaximumRingSize {
-		say(p.ConfigPath.Field("maximum_ring_size"), "maximum_ring_size must be at most %d, got %d", eds.DefaultMaximumRingSize, *m)
+	if m := h.MaximumRingSize; m != nil && *m > policy.DefaultMaximumRingSize {
+		say(p.ConfigPath.Field("maximum_ring_size"), "maximum_ring_size must be at most %d, got %d", policy.DefaultMaximumRingSize, *m)
 	}
 	if f := h.BalanceFactor; f != nil && *f < 100 {
 		say(h.BalanceFactorPath, "hash_balance_factor must be at least 100, got %d", *f)
 	}
-	if t := h.TableSize; t != nil && *t > eds.MaxTableSize {
-		say(p.ConfigPath.Field("table_size"), "table_size must be at most %d, got %d", eds.MaxTableSize, *t)
+	if t := h.TableSize; t != nil && *t > policy.MaxTableSize {
+		say(p.ConfigPath.Field("table_size"), "table_size must be at most %d, got %d", policy.MaxTableSize, *t)
 	}
 }
 
 // degradedUnused: hash policies take healthy endpoints only, outside panic (thread_aware_lb_impl.cc).
-func degradedUnused(c *Context, p *eds.PolicyConfig, report func(diag.Problem)) {
+func degradedUnused(c *Context, p *policy.Config, report func(diag.Problem)) {
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
 		for j, end := range group.GetLbEndpoints() {
 			if end.GetHealthStatus() == corev3.HealthStatus_DEGRADED {
@@ -113,7 +114,7 @@ func gapCrash(c *Context, report func(diag.Problem)) {
 }
 
 // rings looks at the rings that Envoy would build.
-func rings(c *Context, p *eds.PolicyConfig, report func(diag.Problem)) {
+func rings(c *Context, p *policy.Config, report func(diag.Problem)) {
 	minimum, maximum := p.Hash.RingSizes()
 	if minimum > maximum || minimum == 0 {
 		return // refused or empty
@@ -237,7 +238,7 @@ func placeOf(c *Context, n int) (group, index int) {
 func isCrowded(entries, hosts int) bool { return entries < 8*hosts }
 
 // crowdedRing reports a ring of at least the default size that gives one of its many hosts twice its due share.
-func crowdedRing(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.RingKey, shares []float64, report func(diag.Problem)) {
+func crowdedRing(p *policy.Config, table lbenvoy.TableStats, keys []lbenvoy.RingKey, shares []float64, report func(diag.Problem)) {
 	const tolerated, advisedEntries = 2, 100
 	excess := 0.0
 	for i := range shares {
@@ -256,14 +257,14 @@ func crowdedRing(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.R
 }
 
 // ringSize compares a ring with what was configured. It hashes only a ring that is small for its hosts.
-func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.RingKey, model *lbenvoy.Model, report func(diag.Problem)) {
+func ringSize(p *policy.Config, table lbenvoy.TableStats, keys []lbenvoy.RingKey, model *lbenvoy.Model, report func(diag.Problem)) {
 	minimum, _ := p.Hash.RingSizes()
 	field := "minimum_ring_size"
 	if p.Hash.MinimumRingSize == nil {
 		field = "maximum_ring_size"
 	}
 	at := p.ConfigPath.Field(field)
-	if table.Entries < eds.DefaultMinimumRingSize {
+	if table.Entries < policy.DefaultMinimumRingSize {
 		shares := model.RingShares(table.Priority)
 		largest := 0
 		for i := range shares {

@@ -5,12 +5,12 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // endpoints of the cluster: those of its load_assignment, or of the EDS resource.
 func (b *build) endpoints() []*endpointv3.LocalityLbEndpoints {
-	if b.kind == eds.TypeEDS && b.c.InLoadAssignment() {
+	if b.kind == policy.TypeEDS && b.c.InLoadAssignment() {
 		return nil
 	}
 	return b.c.Resource.Assignment.GetEndpoints()
@@ -18,9 +18,9 @@ func (b *build) endpoints() []*endpointv3.LocalityLbEndpoints {
 
 // subsetExists tells whether subset load balancing makes a load balancer at all: one for a fallback, or one for a subset
 // that an endpoint belongs to. A subset with a single host has none.
-func (b *build) subsetExists(s *eds.SubsetConfig) bool {
+func (b *build) subsetExists(s *policy.SubsetConfig) bool {
 	fallback := func(name string) bool { return name == "ANY_ENDPOINT" || name == "DEFAULT_SUBSET" }
-	if fallback(s.Fallback) || s.PanicModeAny || slices.ContainsFunc(s.Selectors, func(l eds.SubsetSelector) bool { return fallback(l.Fallback) }) {
+	if fallback(s.Fallback) || s.PanicModeAny || slices.ContainsFunc(s.Selectors, func(l policy.SubsetSelector) bool { return fallback(l.Fallback) }) {
 		return true
 	}
 	for _, group := range b.endpoints() {

@@ -8,7 +8,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -27,9 +27,9 @@ func policyUsageChecks(c *Context, report func(diag.Problem)) {
 		report(diag.Problem{Rule: "grpc-wrr-ring-hash", Path: p.Path, FailsRequests: true,
 			Message: "gRPC never connects with ring_hash inside wrr_locality: ring_hash weights localities by itself"})
 	}
-	if p := g.Find("least_request"); p != nil && p.ChoiceCount != nil && *p.ChoiceCount > eds.GRPCMaxChoiceCount {
+	if p := g.Find("least_request"); p != nil && p.ChoiceCount != nil && *p.ChoiceCount > policy.GRPCMaxChoiceCount {
 		report(diag.Problem{Rule: "grpc-least-request-choice-count", Path: p.ConfigPath.Field("choice_count"),
-			Message: fmt.Sprintf("gRPC lowers choice_count from %d to %d", *p.ChoiceCount, eds.GRPCMaxChoiceCount)})
+			Message: fmt.Sprintf("gRPC lowers choice_count from %d to %d", *p.ChoiceCount, policy.GRPCMaxChoiceCount)})
 	}
 }
 

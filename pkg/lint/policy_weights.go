@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
@@ -65,8 +66,8 @@ func subsetWeights(c *Context, at diag.Path, report func(diag.Problem)) {
 }
 
 // subsetKeyLists returns the keys of the default subset, and those of each selector.
-func subsetKeyLists(policy *eds.PolicyConfig) [][]string {
-	config := policy.Find("subset").Subset
+func subsetKeyLists(balancing *policy.Config) [][]string {
+	config := balancing.Find("subset").Subset
 	lists := [][]string{slices.Collect(maps.Keys(config.DefaultSubset))}
 	for _, selector := range config.Selectors {
 		lists = append(lists, selector.Keys)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
@@ -70,7 +71,7 @@ func (d *delivery) typeURL() {
 		says = fmt.Sprintf("Dropping received DeltaDiscoveryResponse for non-existent subscription %s.", url)
 	}
 	why := "not one that the client requested"
-	if v, ok := eds.VersionOfURL(url); ok && v != eds.V3 {
+	if v, ok := envoyapi.VersionOfURL(url); ok && v != envoyapi.V3 {
 		why = fmt.Sprintf("from API version %s, but clients request only v3 (Envoy since 1.18)", v)
 	}
 	d.report(diag.Problem{Rule: "response-type-not-subscribed", Path: root(), Envoy: EnvoySays(says),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 	"github.com/edsctl/edsctl/pkg/internal/view/validateview"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -57,7 +58,7 @@ func sample() *validateview.Validation {
 			Ignored: 2,
 			Resources: []validate.Resource{
 				{
-					File: "d/a, b.yaml", Start: diag.Position{Line: 3, Column: 5}, Name: "backend", APIVersion: eds.V3, Source: eds.FromBootstrap,
+					File: "d/a, b.yaml", Start: diag.Position{Line: 3, Column: 5}, Name: "backend", APIVersion: envoyapi.V3, Source: eds.FromBootstrap,
 					Cluster: &validate.Cluster{Name: "backend", Type: "STATIC", LBPolicy: "ROUND_ROBIN"},
 					Verdicts: [2]diag.Verdict{
 						{Kind: diag.Rejected, Rule: "endpoint-weight-zero", Message: "LbEndpointValidationError.LoadBalancingWeight"},
@@ -65,7 +66,7 @@ func sample() *validateview.Validation {
 					},
 				},
 				{
-					File: "eds.pb", Name: "other", APIVersion: eds.V2, Source: eds.FromFile,
+					File: "eds.pb", Name: "other", APIVersion: envoyapi.V2, Source: eds.FromFile,
 					Verdicts: [2]diag.Verdict{{Kind: diag.Accept}, {Kind: diag.Rejected, Rule: "locality-missing", Message: "first line\nsecond line"}},
 				},
 				{File: "z.json", Absent: true, Source: eds.FromFile, Verdicts: [2]diag.Verdict{{Kind: diag.Rejected, Rule: "syntax"}, {Kind: diag.NotApplicable}}},

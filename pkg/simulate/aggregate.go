@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
@@ -32,7 +33,7 @@ func (c *composite) addMembers(u *upstream) {
 	if !u.resource.IsAggregate() || u.members != nil {
 		return
 	}
-	for _, name := range eds.AggregateMembers(clusterOf(u.resource)) {
+	for _, name := range policy.AggregateMembers(clusterOf(u.resource)) {
 		member := c.lookUp(name)
 		if u.members = append(u.members, member); c.client == diag.GRPC {
 			c.addMembers(member)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -90,7 +91,7 @@ func (s *run) noteIgnoredText(r *eds.Resource) {
 }
 
 // noteEnvoyContext names what Envoy takes from the request or the bootstrap, where the input does not supply it.
-func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
+func (s *run) noteEnvoyContext(in *envoy.Input, config *policy.Config) {
 	if (in.Policy.Subset != nil || in.Policy.Inside != nil) && s.o.MetadataMatch == nil {
 		s.result.ask(diag.NeedsMetadata, "no-metadata-match", "the cluster has subsets, and these shares are for requests without a metadata match")
 	}
@@ -107,7 +108,7 @@ func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
 }
 
 // noteUnknownZone asks for the proxy's locality if the cluster could prefer its zone.
-func (s *run) noteUnknownZone(in *envoy.Input, config *eds.PolicyConfig) {
+func (s *run) noteUnknownZone(in *envoy.Input, config *policy.Config) {
 	localities, hosts := map[envoy.Locality]bool{}, 0
 	for i, g := range in.Groups {
 		if g.Priority == 0 && g.Locality != nil {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
@@ -54,8 +56,8 @@ func charged(entries int64) int64 {
 
 // TableCost returns how much of a Budget the simulation of an assignment will take, without building a table.
 func TableCost(r *eds.Resource, client diag.Client, o *Options) int64 {
-	policy := eds.EnvoyPolicy(clusterOf(r), cmp.Or(o.EnvoyVersion, eds.NewestEnvoy))
-	if client != diag.Envoy || policy.Find("ring_hash", "maglev") == nil {
+	balancing := policy.ForEnvoy(clusterOf(r), cmp.Or(o.EnvoyVersion, envoyapi.NewestEnvoy))
+	if client != diag.Envoy || balancing.Find("ring_hash", "maglev") == nil {
 		return 0
 	}
 

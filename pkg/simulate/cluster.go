@@ -13,6 +13,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // clusterKind is how the endpoints of a cluster come about.
@@ -39,14 +41,14 @@ func describeCluster(m *clusterv3.Cluster, source eds.Source) (string, clusterKi
 	if custom := m.GetClusterType(); custom != nil {
 		name = custom.GetName()
 	}
-	switch eds.ClusterType(m) {
-	case eds.TypeEDS:
+	switch policy.ClusterType(m) {
+	case policy.TypeEDS:
 		return name, kindEDS
-	case eds.TypeStatic:
+	case policy.TypeStatic:
 		return name, kindStatic
-	case eds.TypeStrictDNS:
+	case policy.TypeStrictDNS:
 		return name, kindStrictDNS
-	case eds.TypeLogicalDNS:
+	case policy.TypeLogicalDNS:
 		return name, kindLogicalDNS
 	default:
 		return name, kindNoEndpoints
@@ -91,7 +93,7 @@ func hasPolicy(r *eds.Resource, policy string, client diag.Client) bool {
 	if r.Cluster == nil || r.Cluster.Message == nil {
 		return false
 	}
-	config, other := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy), eds.GRPCPolicy(r.Cluster.Message)
+	config, other := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy), policy.ForGRPC(r.Cluster.Message)
 	if client == diag.GRPC {
 		config, other = other, config
 	}

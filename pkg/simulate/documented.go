@@ -3,6 +3,8 @@ package simulate
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
@@ -62,8 +64,8 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 		o = o.WithLocalityWeights()
 		n := diag.Notef("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
 		if r.Cluster != nil {
-			policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-			n.Routine = policy.LocalityWeights()
+			balancing := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy)
+			n.Routine = balancing.LocalityWeights()
 		}
 		notes.Add(n)
 	}

@@ -9,6 +9,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
@@ -41,9 +43,9 @@ type envoyContext struct {
 // envoyInput turns protos into the input of Envoy's model. Its groups and endpoints keep their places.
 func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Input {
 	if c.version == 0 {
-		c.version = eds.NewestEnvoy
+		c.version = envoyapi.NewestEnvoy
 	}
-	config := eds.EnvoyPolicy(c.cluster, c.version)
+	config := policy.ForEnvoy(c.cluster, c.version)
 	in := envoy.Input{
 		Version:                envoy.Version(c.version),
 		Static:                 c.static,
@@ -139,7 +141,7 @@ func envoyLocality(l *corev3.Locality) *envoy.Locality {
 
 // envoyPolicy flattens the chain of policies: override_host passes on to its fallback policy, wrr_locality turns locality
 // weights on, subset filters the hosts, and load_aware_locality chooses a locality for the policies inside it.
-func envoyPolicy(config *eds.PolicyConfig) envoy.Policy {
+func envoyPolicy(config *policy.Config) envoy.Policy {
 	picker := config.Picker()
 	p := envoy.Policy{
 		Name:             envoy.Name(picker.Name),

@@ -17,7 +17,7 @@ import (
 	maglevv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/maglev/v3"
 	ringhashv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/ring_hash/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
@@ -66,7 +66,7 @@ func TestEnvoyPicksVectors(t *testing.T) {
 	var checked picksChecked
 	for i := range file.Scenarios {
 		s := &file.Scenarios[i]
-		t.Run(s.ID, func(t *testing.T) { s.check(t, eds.NewestEnvoy, s.Picks, &checked) })
+		t.Run(s.ID, func(t *testing.T) { s.check(t, envoyapi.NewestEnvoy, s.Picks, &checked) })
 	}
 	checkedGolden(t, "envoy-hash-picks", checked.String())
 }

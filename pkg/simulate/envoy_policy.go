@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
-func envoyHash(h *eds.HashConfig) envoy.Hash {
+func envoyHash(h *policy.HashConfig) envoy.Hash {
 	out := envoy.Hash{
 		MinimumRingSize: h.MinimumRingSize, MaximumRingSize: h.MaximumRingSize, TableSize: h.TableSize, UseHostname: h.UseHostname,
 	}
@@ -23,7 +23,7 @@ func envoyHash(h *eds.HashConfig) envoy.Hash {
 }
 
 // envoySubsets are the subset policies of a chain up to one of its policies, each inside the one before.
-func envoySubsets(config, end *eds.PolicyConfig) *envoy.Subset {
+func envoySubsets(config, end *policy.Config) *envoy.Subset {
 	var outermost *envoy.Subset
 	next := &outermost
 	for ; config != end; config = config.Child {
@@ -37,7 +37,7 @@ func envoySubsets(config, end *eds.PolicyConfig) *envoy.Subset {
 
 // unmodelled says why nothing is known about the traffic of a chain of policies; empty when it is. Envoy 1.40 was observed
 // to die of these, on the first requests at the latest: load_aware_locality in two subsets, or twice with a subset between.
-func unmodelled(config *eds.PolicyConfig) string {
+func unmodelled(config *policy.Config) string {
 	subsets, aware := 0, 0
 	for _, name := range config.Chain() {
 		switch name {
@@ -52,7 +52,7 @@ func unmodelled(config *eds.PolicyConfig) string {
 	return ""
 }
 
-func envoySubset(s *eds.SubsetConfig) *envoy.Subset {
+func envoySubset(s *policy.SubsetConfig) *envoy.Subset {
 	out := &envoy.Subset{
 		Fallback: envoy.Fallback(s.Fallback), DefaultSubset: s.DefaultSubset, LocalityWeightAware: s.LocalityWeightAware,
 		ScaleLocalityWeight: s.ScaleLocalityWeight, PanicModeAny: s.PanicModeAny, ListAsAny: s.ListAsAny,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/lb"
@@ -45,7 +46,7 @@ func (s *run) envoy() error {
 	if err != nil {
 		return err
 	}
-	config := eds.EnvoyPolicy(s.cluster(), s.version())
+	config := policy.ForEnvoy(s.cluster(), s.version())
 	if why := unmodelled(&config); why != "" {
 		s.result.Verdict, s.result.Message, s.result.Cause = diag.Unknown, why, nil
 		s.withoutShares()

@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -86,7 +88,7 @@ func TestEnvoySharesVectors(t *testing.T) {
 		t.Run(s.ID, func(t *testing.T) {
 			c := s.context(t)
 			in := envoyInput(message(t, s.Assignment, &endpointv3.ClusterLoadAssignment{}), c)
-			config := eds.EnvoyPolicy(c.cluster, eds.NewestEnvoy)
+			config := policy.ForEnvoy(c.cluster, envoyapi.NewestEnvoy)
 			if len(config.Refusals) > 0 {
 				checked.scenarios, checked.rejected = checked.scenarios+1, checked.rejected+1
 				if config.Refusals[0].Message != s.Observed.Rejected {

@@ -8,7 +8,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // minorVersion reads "1.36".
@@ -62,7 +62,7 @@ func TestEnvoyVersionsShares(t *testing.T) {
 			t.Run(e.ID+"-"+version, func(t *testing.T) {
 				if message := outcome.Refused + outcome.RefusedMessage; message != "" {
 					checked.scenarios, checked.rejected = checked.scenarios+1, checked.rejected+1
-					config := eds.EnvoyPolicy(s.context(t).cluster, minorVersion(t, version))
+					config := policy.ForEnvoy(s.context(t).cluster, minorVersion(t, version))
 					if len(config.Refusals) == 0 || config.Refusals[0].Message != message {
 						t.Errorf("refusals %+v, want %q", config.Refusals, message)
 					}

@@ -10,7 +10,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
@@ -130,7 +130,7 @@ func grpcPolicy(cluster *clusterv3.Cluster, env grpcEnv) grpc.Policy {
 	}
 	p.MaxRequests = maxRequests(cluster)
 	p.WrrLocality = 0
-	config := eds.GRPCPolicy(cluster)
+	config := policy.ForGRPC(cluster)
 	c := &config
 	for ; c != nil && c.Name == "wrr_locality"; c = c.Child {
 		p.WrrLocality++

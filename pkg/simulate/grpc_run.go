@@ -6,7 +6,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
@@ -20,7 +20,7 @@ func (s *run) grpc() {
 	if s.o.setsAge() {
 		s.result.note("no-effect", "--age has no effect for gRPC: slow start is modelled for Envoy only")
 	}
-	s.noteLoadReports(new(eds.GRPCPolicy(s.cluster())))
+	s.noteLoadReports(new(policy.ForGRPC(s.cluster())))
 	s.result.fillGRPC(s.assignment(), a, g)
 	s.result.ZoneAware.Reason = "gRPC has no zone-aware routing"
 	if g.Ring != nil {

@@ -3,6 +3,7 @@ package simulate
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/custombuild"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"strings"
@@ -50,13 +51,13 @@ func (s *run) noteShape(resource *eds.Resource) {
 // ignoresLocalityWeights reports whether the cluster uses locality weights that the input does not show. Taking them as absent
 // would leave every locality without traffic.
 func (s *run) ignoresLocalityWeights() bool {
-	config := eds.EnvoyPolicy(s.cluster(), s.version())
+	config := policy.ForEnvoy(s.cluster(), s.version())
 	return s.client == diag.Envoy && !s.resource.Shows().Has(eds.ShowsPolicy) && config.FollowsLocalityWeights()
 }
 
 // policyUnknown reports whether a cluster has a third-party policy and none that the stock Envoy knows.
 func policyUnknown(r *eds.Resource, version int) bool {
-	return custombuild.Policy(clusterOf(r), version) != "" && eds.EnvoyPolicy(clusterOf(r), version).Name == ""
+	return custombuild.Policy(clusterOf(r), version) != "" && policy.ForEnvoy(clusterOf(r), version).Name == ""
 }
 
 // refuseUndecoded ends a run without figures, even a forced one: they would rest on a zero that the user never wrote.

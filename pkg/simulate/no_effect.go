@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -20,9 +21,9 @@ func (s *run) noteIneffective(loaded *eds.Resource) {
 	if len(r.Endpoints) == 0 {
 		return
 	}
-	config := eds.EnvoyPolicy(s.cluster(), s.version())
+	config := policy.ForEnvoy(s.cluster(), s.version())
 	if s.client == diag.GRPC {
-		config = eds.GRPCPolicy(cmp.Or(s.arrival.aggregate, s.cluster()))
+		config = policy.ForGRPC(cmp.Or(s.arrival.aggregate, s.cluster()))
 	}
 	s.noteIgnoredWeights()
 	s.noteOverprovisioning(loaded)
@@ -39,7 +40,7 @@ func (s *run) noteIneffective(loaded *eds.Resource) {
 }
 
 // noteIneffectiveInEnvoy continues the list with what depends on the input of Envoy's model.
-func (s *run) noteIneffectiveInEnvoy(in *envoy.Input, config *eds.PolicyConfig) {
+func (s *run) noteIneffectiveInEnvoy(in *envoy.Input, config *policy.Config) {
 	if config.Has("load_aware_locality") && hashes(in) {
 		s.result.note("no-effect", "load_aware_locality has no effect here: Envoy applies %s to the whole cluster", in.Policy.Name)
 	}
@@ -55,7 +56,7 @@ func (s *run) noteIneffectiveInEnvoy(in *envoy.Input, config *eds.PolicyConfig) 
 	}
 }
 
-func (s *run) pickerName(config *eds.PolicyConfig) string {
+func (s *run) pickerName(config *policy.Config) string {
 	if s.client == diag.GRPC {
 		return "gRPC's " + config.Picker().Name
 	}
@@ -101,7 +102,7 @@ func (s *run) mayUseLocalityWeights() bool {
 	if s.o.LocalityWeighted != nil {
 		return *s.o.LocalityWeighted
 	}
-	config := eds.EnvoyPolicy(s.cluster(), s.version())
+	config := policy.ForEnvoy(s.cluster(), s.version())
 	return s.result.Cluster == nil || config.LocalityWeights()
 }
 

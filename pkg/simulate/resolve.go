@@ -16,7 +16,8 @@ import (
 	dnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/dns/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -99,7 +100,7 @@ func withIPv6Literals(cla *endpointv3.ClusterLoadAssignment, addresses map[strin
 
 // lookupFamily returns the name of a DNS cluster's dns_lookup_family.
 func lookupFamily(c *clusterv3.Cluster) string {
-	config, _, _ := eds.ClusterConfig(c, eds.NewestEnvoy)
+	config, _, _ := policy.ClusterConfig(c, envoyapi.NewestEnvoy)
 	if dns, ok := config.(*dnsv3.DnsCluster); ok {
 		return max(dns.GetDnsLookupFamily(), commondnsv3.DnsLookupFamily_AUTO).String() // UNSPECIFIED means AUTO
 	}

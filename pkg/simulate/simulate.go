@@ -6,6 +6,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
@@ -161,12 +163,12 @@ func clusterOf(r *eds.Resource) *clusterv3.Cluster {
 // when the client finds none.
 func (s *run) policyName() string {
 	if s.client == diag.GRPC {
-		if config := eds.GRPCPolicy(s.cluster()); config.Picker().Name == "" || config.Picker().Name == "wrr_locality" {
+		if config := policy.ForGRPC(s.cluster()); config.Picker().Name == "" || config.Picker().Name == "wrr_locality" {
 			return ""
 		}
 		return string(s.grpcPolicy().Kind)
 	}
-	config := eds.EnvoyPolicy(s.cluster(), s.version())
+	config := policy.ForEnvoy(s.cluster(), s.version())
 	if envoyPolicy(&config).Name == envoy.LoadAwareLocality {
 		return string(envoy.LoadAwareLocality) + " > " + config.Picker().Name
 	}
@@ -175,7 +177,7 @@ func (s *run) policyName() string {
 
 func (s *run) version() int {
 	if s.o.EnvoyVersion == 0 {
-		return eds.NewestEnvoy
+		return envoyapi.NewestEnvoy
 	}
 	return s.o.EnvoyVersion
 }
@@ -216,7 +218,7 @@ func asEDS(m *clusterv3.Cluster) *clusterv3.Cluster {
 
 // noteForm says what the form of the input leaves out, and how it was converted.
 func (r *Result) noteForm(resource *eds.Resource, client diag.Client) {
-	if v := resource.APIVersion; v == eds.V2 || v == eds.V3Alpha {
+	if v := resource.APIVersion; v == envoyapi.V2 || v == envoyapi.V3Alpha {
 		r.note("api-upgraded", "the assignment uses API %s and was upgraded to v3 for the simulation", v)
 	}
 	if client == diag.GRPC && resource.Source == eds.FromBootstrap {
@@ -228,7 +230,7 @@ func (r *Result) noteForm(resource *eds.Resource, client diag.Client) {
 func (s *run) whatIfNotes() {
 	s.result.noteMissed()
 	if s.o.SetsLocalityWeights() && s.client == diag.Envoy && s.cluster() != nil && s.o.LocalityWeighted == nil {
-		if config := eds.EnvoyPolicy(s.cluster(), s.version()); !config.LocalityWeights() {
+		if config := policy.ForEnvoy(s.cluster(), s.version()); !config.LocalityWeights() {
 			s.result.note("no-effect", "the new locality weights have no effect, because the cluster is not locality-weighted: %s",
 				remedy.Join(remedy.LocalityWeights(&config)))
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
@@ -247,7 +249,7 @@ func (c *composite) unknown(u *upstream) string {
 	case r.Kind() == eds.KindWarming:
 		return ""
 	}
-	version := cmp.Or(c.o.EnvoyVersion, eds.NewestEnvoy)
+	version := cmp.Or(c.o.EnvoyVersion, envoyapi.NewestEnvoy)
 	switch name, kind := describeCluster(clusterOf(r), r.Source); {
 	case kind == kindNoEndpoints:
 		return fmt.Sprintf("a cluster of type %s finds its hosts at run time", name)
@@ -258,7 +260,7 @@ func (c *composite) unknown(u *upstream) string {
 		return "its endpoints are not in the input; add its EDS file or use a config dump with include_eds"
 	case c.client == diag.Envoy && policyUnknown(r, version):
 		return unknownPolicy
-	case !r.Shows().Has(eds.ShowsPolicy) && new(eds.EnvoyPolicy(clusterOf(r), version)).Has("subset"):
+	case !r.Shows().Has(eds.ShowsPolicy) && new(policy.ForEnvoy(clusterOf(r), version)).Has("subset"):
 		return "its subsets depend on metadata, which /clusters does not show; use a config dump with include_eds"
 	}
 	return ""

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -50,9 +51,9 @@ func (s *run) separableSubset(r *eds.Resource) []selector.Ref {
 		return nil
 	}
 
-	policy := envoyPolicy(new(eds.EnvoyPolicy(clusterOf(r), s.version())))
-	subset := policy.Subset
-	if subset == nil || subset.Inner != nil || policy.Name == envoy.LoadAwareLocality {
+	balancing := envoyPolicy(new(policy.ForEnvoy(clusterOf(r), s.version())))
+	subset := balancing.Subset
+	if subset == nil || subset.Inner != nil || balancing.Name == envoy.LoadAwareLocality {
 		return nil
 	}
 	if subset.ScaleLocalityWeight || subset.MetadataFallbackList {

@@ -6,14 +6,14 @@ import (
 
 	overridev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/override_host/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
 // noteUnmodelled names the settings and filters of a cluster that can change Envoy's shares.
-func (s *run) noteUnmodelled(config *eds.PolicyConfig) {
+func (s *run) noteUnmodelled(config *policy.Config) {
 	c := s.cluster()
 	names := fieldclass.Unmodelled(c)
 	if i := slices.Index(names, "override_host_sources"); i >= 0 {
@@ -58,7 +58,7 @@ func (s *run) overrideSources() (sources []string) {
 }
 
 // noteMissingHostnames gives the cause of the hash ties between endpoints that are hashed by an empty hostname.
-func (s *run) noteMissingHostnames(hash *eds.HashConfig) {
+func (s *run) noteMissingHostnames(hash *policy.HashConfig) {
 	if hash == nil || !hash.UseHostname || s.kind == kindStrictDNS {
 		return
 	}
@@ -75,7 +75,7 @@ func (s *run) noteMissingHostnames(hash *eds.HashConfig) {
 	}
 }
 
-func (s *run) noteLoadReports(config *eds.PolicyConfig) {
+func (s *run) noteLoadReports(config *policy.Config) {
 	if name := config.Picker().Name; name == "ring_hash" || name == "maglev" {
 		return // a hash policy overrides load_aware_locality
 	}

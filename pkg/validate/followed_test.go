@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -24,7 +25,7 @@ func TestFollowedKeepsVerdict(t *testing.T) {
 		return `resources: [{"@type": type.googleapis.com/` + message + ", name: v, type: EDS, eds_cluster_config: {eds_config: {" + source + "}}, " + field + "}]"
 	}
 	read := func(string, string) (string, []byte, error) {
-		return "eds.yaml", []byte(`resources: [{"@type": ` + eds.AssignmentURL(eds.V3) + ", cluster_name: v}]"), nil
+		return "eds.yaml", []byte(`resources: [{"@type": ` + envoyapi.AssignmentURL(envoyapi.V3) + ", cluster_name: v}]"), nil
 	}
 	tests := []struct {
 		name, file, text string

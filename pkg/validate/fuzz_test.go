@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -31,7 +32,7 @@ func FuzzValidate(f *testing.F) {
 	}
 	f.Add([]byte(textBootstrap), uint8(3), uint8(0))
 	f.Add([]byte(fromFile("path: /self.yaml")), uint8(0), uint8(0))
-	response := `resources: [{"@type": ` + eds.AssignmentURL(eds.V3) + ", cluster_name: v}]"
+	response := `resources: [{"@type": ` + envoyapi.AssignmentURL(envoyapi.V3) + ", cluster_name: v}]"
 	f.Add(fmt.Appendf(nil, "data:\n  envoy.yaml: %q\n  eds.yaml: %q\n", fromFile("path: ./eds.yaml"), response), uint8(0), uint8(0))
 	names := []string{"a.yaml", "a.json", "a.pb", "a.pb_text", "a.conf", "a"}
 	sources := []eds.Source{"", eds.FromBootstrap, eds.FromCDS, eds.FromFile, eds.FromSotW, eds.FromDelta, eds.FromREST}

@@ -3,6 +3,7 @@ package validate
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
@@ -55,8 +56,8 @@ type Resource struct {
 	File       string
 	Start      diag.Position
 	Name       string
-	Absent     bool           // there is no assignment: a file that holds none, or a cluster without one
-	APIVersion eds.APIVersion // empty when nothing could be read
+	Absent     bool                // there is no assignment: a file that holds none, or a cluster without one
+	APIVersion envoyapi.APIVersion // empty when nothing could be read
 	Source     eds.Source
 	Cluster    *Cluster // nil when there is none at hand
 	Verdicts   [len(diag.Clients)]diag.Verdict

@@ -16,12 +16,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 // NewestEnvoy is the newest minor version of Envoy whose behaviour is known.
-const NewestEnvoy = eds.NewestEnvoy
+const NewestEnvoy = envoyapi.NewestEnvoy
 
 // Options of a run. The zero value judges as Envoy 1.40 does and takes the source from the shape.
 type Options struct {

@@ -24,6 +24,7 @@ import (
 	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // Bootstrap is what an xDS client needs from a bootstrap file: its identity, the server and the credentials.
@@ -71,7 +72,7 @@ func (b *Bootstrap) notef(format string, args ...any) {
 // ReadBootstrap reads an Envoy bootstrap (YAML or JSON) or a gRPC bootstrap (JSON). Mistakes in parts that a client does
 // not need, such as listeners, are ignored.
 func ReadBootstrap(data []byte) (*Bootstrap, error) {
-	untyped, err := eds.Untyped(data)
+	untyped, err := envoyjson.Untyped(data)
 	if err != nil {
 		return nil, fmt.Errorf("invalid YAML or JSON: %w", err)
 	}

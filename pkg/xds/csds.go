@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -115,7 +116,7 @@ func clustersByService(entries []*statusv3.ClientConfig_GenericXdsConfig) map[st
 	out := map[string]*eds.Cluster{}
 	for _, entry := range entries {
 		c := &clusterv3.Cluster{}
-		if entry.GetXdsConfig().UnmarshalTo(c) != nil || eds.ClusterType(c) != eds.TypeEDS {
+		if entry.GetXdsConfig().UnmarshalTo(c) != nil || policy.ClusterType(c) != policy.TypeEDS {
 			continue
 		}
 		service := envoyapi.EDSName(c)
@@ -147,7 +148,7 @@ func clientResource(entry *statusv3.ClientConfig_GenericXdsConfig) (ClientResour
 	}
 	r.Name = cmp.Or(r.Name, cla.GetClusterName())
 	r.Resource = &eds.Resource{
-		Name: cla.GetClusterName(), APIVersion: eds.V3, Shape: eds.ShapeAny, Source: eds.FromSotW, Origin: eds.OriginCDS, Assignment: cla, Original: cla,
+		Name: cla.GetClusterName(), APIVersion: envoyapi.V3, Shape: eds.ShapeAny, Source: eds.FromSotW, Origin: eds.OriginCDS, Assignment: cla, Original: cla,
 	}
 	return r, nil
 }

@@ -7,7 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 func applyPreset(t *testing.T, name string, n *corev3.Node) *corev3.Node {
@@ -37,7 +37,7 @@ func TestIstioNamespaceFollowsNodeID(t *testing.T) {
 func TestEnvoyPresetSendsBuildVersion(t *testing.T) {
 	t.Parallel()
 	v := applyPreset(t, "envoy", &corev3.Node{}).GetUserAgentBuildVersion().GetVersion()
-	if v.GetMajorNumber() != 1 || v.GetMinorNumber() != eds.NewestEnvoy {
+	if v.GetMajorNumber() != 1 || v.GetMinorNumber() != envoyapi.NewestEnvoy {
 		t.Errorf("version %v", v)
 	}
 }

@@ -17,8 +17,8 @@ import (
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -210,7 +210,7 @@ func (r *Recorder) Record(ev *Event) error {
 	if m == nil {
 		m = ev.Request
 	}
-	_, isAboutAssignments := eds.VersionOfURL(ev.TypeURL)
+	_, isAboutAssignments := envoyapi.VersionOfURL(ev.TypeURL)
 	switch {
 	case ev.Message != nil && isAboutAssignments: // a replay needs their names, versions and nonces as received
 		m = redact.Recorded(m)

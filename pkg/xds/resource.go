@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
@@ -140,14 +141,14 @@ func (r *response) decode(loader *eds.Loader) {
 		around := new(*all)
 		around.Index, around.AnyURL = i, item.Any.GetTypeUrl()
 		around.Wrapped, around.WrapName, around.Version = item.Wrapped, item.Name, item.Version
-		v, known := eds.VersionOfURL(item.Any.GetTypeUrl())
+		v, known := envoyapi.VersionOfURL(item.Any.GetTypeUrl())
 		var res *eds.Resource
 		switch {
 		case r.loaded[i] != nil:
 			res = r.loaded[i]
 			known = known || res.Kind() == eds.KindAssignment
 		case item.Err != nil: // the wrapper around it is none
-			res = loader.Wire(noMessage, eds.V3, shape, around)
+			res = loader.Wire(noMessage, envoyapi.V3, shape, around)
 		case known:
 			res = loader.Wire(item.Any.GetValue(), v, shape, around)
 		default:

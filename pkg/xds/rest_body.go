@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
@@ -45,8 +46,8 @@ type restReader struct {
 }
 
 func newRESTReader(o Options, typeURL string, followsClusters bool) restReader {
-	_, isAssignment := eds.VersionOfURL(typeURL)
-	_, isCluster := eds.ClusterVersionOfURL(typeURL)
+	_, isAssignment := envoyapi.VersionOfURL(typeURL)
+	_, isCluster := envoyapi.ClusterVersionOfURL(typeURL)
 	reader := restReader{isAssignment: isAssignment, isCluster: isCluster, typeURL: typeURL, source: o.pollSource()}
 	options := eds.Options{Format: eds.JSON, EnvoyVersion: o.EnvoyVersion}
 	if isCluster {

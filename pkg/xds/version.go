@@ -1,6 +1,8 @@
 package xds
 
-import "github.com/edsctl/edsctl/pkg/eds"
+import (
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+)
 
 // Version is an API version as spelt on the wire. Transport (method names, node) and resource (type URLs) have one each.
 type Version string
@@ -78,7 +80,7 @@ const (
 
 // pluralOf returns the word for a type in gRPC methods and REST paths.
 func pluralOf(typeURL string) string {
-	_, isCluster := eds.ClusterVersionOfURL(typeURL)
+	_, isCluster := envoyapi.ClusterVersionOfURL(typeURL)
 	switch {
 	case typeURL == listenerURL:
 		return "Listeners"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 func holdsClusters(s eds.Shape) bool {
@@ -37,7 +38,7 @@ func (b *batch) keepBootstrap(in []Input) {
 			}
 		}
 	}
-	if len(entries) != 1 || b.target.Version != eds.V3 {
+	if len(entries) != 1 || b.target.Version != envoyapi.V3 {
 		return
 	}
 	entry := entries[0]

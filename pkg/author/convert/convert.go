@@ -22,7 +22,7 @@ type Conversion struct {
 	Format eds.Format
 	Shape  eds.Shape
 	// Version, if it is v3, also replaces each endpoint_name by its definition, because no client of v3 looks it up.
-	Version eds.APIVersion
+	Version envoyapi.APIVersion
 	// Name, if set, selects the assignment with this name, or that of the cluster with this name.
 	Name string
 }
@@ -123,7 +123,7 @@ func (c Conversion) keepsDocuments(in []Input) bool {
 			switch {
 			case c.Shape != "" && c.Shape != r.Shape, c.Version != "" && c.Version != r.APIVersion && r.Kind() == eds.KindAssignment:
 				return false
-			case c.Version == eds.V3 && envoyapi.InlineNamedEndpoints(r.Assignment) != r.Assignment:
+			case c.Version == envoyapi.V3 && envoyapi.InlineNamedEndpoints(r.Assignment) != r.Assignment:
 				return false
 			case r.Shape == eds.ShapeList && c.Format == eds.JSONLines && f.File.Format != eds.JSONLines:
 				return false
@@ -295,7 +295,7 @@ func (b *batch) choose(in []Input) error {
 		}
 	}
 	if b.target.Version == "" {
-		b.target.Version = eds.V3
+		b.target.Version = envoyapi.V3
 	}
 	if b.target.Shape == "" || !slices.Contains(Shapes(), b.target.Shape) {
 		return &ShapeError{b.target.Shape}
@@ -316,7 +316,7 @@ func (b *batch) add(r *eds.Resource, e *envelope, format eds.Format) error {
 	}
 	p := b.pruner(format)
 	if keepCluster && r.Cluster != nil {
-		if b.target.Version != eds.V3 {
+		if b.target.Version != envoyapi.V3 {
 			return &TargetError{fmt.Sprintf("%s: cannot convert a Cluster to %s; only assignments can change API version", r.File, b.target.Version)}
 		}
 		it.Cluster = b.cluster(r, format)
@@ -344,27 +344,27 @@ func (b *batch) pruner(from eds.Format) *pruner {
 // assignment converts the message of a resource.
 func (b *batch) assignment(r *eds.Resource, p *pruner) (proto.Message, error) {
 	source := proto.Clone(r.Original)
-	out := eds.NewAssignment(b.target.Version)
+	out := envoyapi.NewAssignment(b.target.Version)
 	p.message(source.ProtoReflect(), out.ProtoReflect().Descriptor(), nil)
 	b.losses = append(b.losses, placed(append(p.losses, dropped(r)...), r)...)
-	if err := eds.Transcode(out, source); err != nil {
+	if err := envoyapi.Transcode(out, source); err != nil {
 		return nil, err
 	}
 	if err := sameBytes(source, out); err != nil {
 		return nil, err
 	}
-	if v3, isV3 := out.(*endpointv3.ClusterLoadAssignment); isV3 && b.c.Version == eds.V3 {
+	if v3, isV3 := out.(*endpointv3.ClusterLoadAssignment); isV3 && b.c.Version == envoyapi.V3 {
 		out = envoyapi.InlineNamedEndpoints(v3)
 	}
 	return out, nil
 }
 
 // InVersion is an assignment of any version in another, and what that cannot say.
-func InVersion(m proto.Message, to eds.APIVersion) (proto.Message, []Loss, error) {
-	source, out := proto.Clone(m), eds.NewAssignment(to)
+func InVersion(m proto.Message, to envoyapi.APIVersion) (proto.Message, []Loss, error) {
+	source, out := proto.Clone(m), envoyapi.NewAssignment(to)
 	p := pruner{to: to}
 	p.message(source.ProtoReflect(), out.ProtoReflect().Descriptor(), nil)
-	if err := eds.Transcode(out, source); err != nil {
+	if err := envoyapi.Transcode(out, source); err != nil {
 		return nil, nil, err
 	}
 	return out, p.losses, sameBytes(source, out)

@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/internal/testshared"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -123,7 +124,7 @@ func skipped(r *eds.Resource, size int, format eds.Format, shape eds.Shape) bool
 	case shape == eds.ShapeBootstrap: // nothing in the bytes tells what they are
 		return true
 	}
-	return r.APIVersion != eds.V3 && (shape == eds.ShapeCluster || shape == eds.ShapeCDS)
+	return r.APIVersion != envoyapi.V3 && (shape == eds.ShapeCluster || shape == eds.ShapeCDS)
 }
 
 // expected are the errors that say why something cannot be written.
@@ -153,10 +154,10 @@ func TestConvertVersions(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	lossless, lost := 0, 0
 	for range 400 {
-		for _, from := range eds.APIVersions {
-			source := eds.NewAssignment(from)
+		for _, from := range envoyapi.APIVersions {
+			source := envoyapi.NewAssignment(from)
 			fillMessage(r, source.ProtoReflect(), 0)
-			for _, to := range eds.APIVersions {
+			for _, to := range envoyapi.APIVersions {
 				there, losses, err := InVersion(source, to)
 				if err != nil {
 					t.Fatal(err)
@@ -180,7 +181,7 @@ func TestConvertVersions(t *testing.T) {
 				default:
 					lost++
 				}
-				if len(losses) > 0 && (to == from || from == eds.V3Alpha && to == eds.V2) {
+				if len(losses) > 0 && (to == from || from == envoyapi.V3Alpha && to == envoyapi.V2) {
 					t.Fatalf("%s to %s must lose nothing: %v", from, to, losses)
 				}
 			}
@@ -270,8 +271,8 @@ func TestConvertGenerated(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(3, 4))
 	for range 300 {
-		for _, version := range eds.APIVersions {
-			source := eds.NewAssignment(version)
+		for _, version := range envoyapi.APIVersions {
+			source := envoyapi.NewAssignment(version)
 			fillMessage(r, source.ProtoReflect(), 0)
 			for _, format := range Formats() {
 				data, err := EncodeMessages(format, source)
@@ -293,21 +294,21 @@ func TestConvertLosses(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name, text string
-		from, to   eds.APIVersion
+		from, to   envoyapi.APIVersion
 		want       []string // path or, for what decoding dropped, the path of the key
 	}{
-		{"hostname", `{cluster_name: a, endpoints: {lb_endpoints: {endpoint: {hostname: h, health_check_config: {hostname: i}, address: {pipe: {path: p, mode: 1}}}}}}`, eds.V2, eds.V3Alpha, []string{
+		{"hostname", `{cluster_name: a, endpoints: {lb_endpoints: {endpoint: {hostname: h, health_check_config: {hostname: i}, address: {pipe: {path: p, mode: 1}}}}}}`, envoyapi.V2, envoyapi.V3Alpha, []string{
 			"endpoints[0].lb_endpoints[0].endpoint.address.pipe.mode", "endpoints[0].lb_endpoints[0].endpoint.health_check_config.hostname", "endpoints[0].lb_endpoints[0].endpoint.hostname",
 		}},
-		{"disable_overprovisioning", `{cluster_name: a, policy: {disable_overprovisioning: true}}`, eds.V2, eds.V3, []string{"policy.disable_overprovisioning"}},
-		{"disable_overprovisioning off", `{cluster_name: a, policy: {disable_overprovisioning: false}}`, eds.V2, eds.V3, nil},
-		{"empty metadata key", `{cluster_name: a, endpoints: {lb_endpoints: {metadata: {filter_metadata: {"": {}}}}}}`, eds.V2, eds.V3, []string{`endpoints[0].lb_endpoints[0].metadata.filter_metadata[]`}},
-		{"empty metadata key, v2 to v3alpha", `{cluster_name: a, endpoints: {lb_endpoints: {metadata: {filter_metadata: {"": {}}}}}}`, eds.V2, eds.V3Alpha, nil},
-		{"v3 only", `{cluster_name: a, policy: {weighted_priority_health: true}, endpoints: [{metadata: {}, load_balancer_endpoints: {}}]}`, eds.V3, eds.V2, []string{
+		{"disable_overprovisioning", `{cluster_name: a, policy: {disable_overprovisioning: true}}`, envoyapi.V2, envoyapi.V3, []string{"policy.disable_overprovisioning"}},
+		{"disable_overprovisioning off", `{cluster_name: a, policy: {disable_overprovisioning: false}}`, envoyapi.V2, envoyapi.V3, nil},
+		{"empty metadata key", `{cluster_name: a, endpoints: {lb_endpoints: {metadata: {filter_metadata: {"": {}}}}}}`, envoyapi.V2, envoyapi.V3, []string{`endpoints[0].lb_endpoints[0].metadata.filter_metadata[]`}},
+		{"empty metadata key, v2 to v3alpha", `{cluster_name: a, endpoints: {lb_endpoints: {metadata: {filter_metadata: {"": {}}}}}}`, envoyapi.V2, envoyapi.V3Alpha, nil},
+		{"v3 only", `{cluster_name: a, policy: {weighted_priority_health: true}, endpoints: [{metadata: {}, load_balancer_endpoints: {}}]}`, envoyapi.V3, envoyapi.V2, []string{
 			"endpoints[0].load_balancer_endpoints", "endpoints[0].metadata", "policy.weighted_priority_health",
 		}},
-		{"default values", `{cluster_name: a, policy: {weighted_priority_health: false}}`, eds.V3, eds.V2, nil},
-		{"unknown", `{cluster_name: a, foo: 1}`, eds.V3, eds.V2, []string{"foo"}},
+		{"default values", `{cluster_name: a, policy: {weighted_priority_health: false}}`, envoyapi.V3, envoyapi.V2, nil},
+		{"unknown", `{cluster_name: a, foo: 1}`, envoyapi.V3, envoyapi.V2, []string{"foo"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -370,7 +371,7 @@ resources:
     cluster_name: b
 `
 	in := load(eds.Options{}, "a.yaml", []byte(text))
-	out, err := Conversion{Format: eds.Binary, Version: eds.V2}.Convert([]Input{in})
+	out, err := Conversion{Format: eds.Binary, Version: envoyapi.V2}.Convert([]Input{in})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -381,14 +382,14 @@ resources:
 	if err := proto.Unmarshal(out.Data, &m); err != nil {
 		t.Fatal(err)
 	}
-	if m.GetVersionInfo() != "7" || m.GetNonce() != "n1" || m.GetControlPlane().GetIdentifier() != "cp" || m.GetTypeUrl() != eds.AssignmentURL(eds.V2) {
+	if m.GetVersionInfo() != "7" || m.GetNonce() != "n1" || m.GetControlPlane().GetIdentifier() != "cp" || m.GetTypeUrl() != envoyapi.AssignmentURL(envoyapi.V2) {
 		t.Errorf("envelope %v", &m)
 	}
-	if got := m.GetResources()[1].GetTypeUrl(); got != eds.WrapperURL(eds.V2) {
+	if got := m.GetResources()[1].GetTypeUrl(); got != envoyapi.WrapperURL(envoyapi.V2) {
 		t.Errorf("wrapper type %q", got)
 	}
 	// and back, all but the loss
-	back, err := Conversion{Format: eds.YAML, Version: eds.V3}.Convert([]Input{load(eds.Options{}, "a.pb", out.Data)})
+	back, err := Conversion{Format: eds.YAML, Version: envoyapi.V3}.Convert([]Input{load(eds.Options{}, "a.pb", out.Data)})
 	if err != nil {
 		t.Fatal(err)
 	}

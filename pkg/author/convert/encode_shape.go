@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 )
 
@@ -43,7 +44,7 @@ type Item struct {
 type Target struct {
 	Format  eds.Format
 	Shape   eds.Shape
-	Version eds.APIVersion
+	Version envoyapi.APIVersion
 	// Response has the fields of a response but its resources: a DiscoveryResponse or a DeltaDiscoveryResponse of v3;
 	// nil when there are none.
 	Response proto.Message
@@ -99,7 +100,7 @@ func (t *Target) alone(it *Item) written {
 		return t.any(it)
 	case eds.ShapeResource:
 		if t.isText() { // @type tells what it is; in protobuf --input-shape must
-			return typed{eds.WrapperURL(t.Version), t.wrapper(it)}
+			return typed{envoyapi.WrapperURL(t.Version), t.wrapper(it)}
 		}
 		return t.wrapper(it)
 	case eds.ShapeCluster:
@@ -113,7 +114,7 @@ func (t *Target) isText() bool {
 }
 
 func (t *Target) any(it *Item) written {
-	return typed{eds.AssignmentURL(t.Version), message{it.Assignment}}
+	return typed{envoyapi.AssignmentURL(t.Version), message{it.Assignment}}
 }
 
 // wrapper is the Resource around an assignment, named after it unless it has a name.
@@ -131,11 +132,11 @@ func (t *Target) response(items []Item) written {
 		it := &items[i]
 		switch {
 		case t.Shape == eds.ShapeCDS:
-			out.inner = append(out.inner, typed{eds.ClusterURL(t.Version), it.cluster()})
+			out.inner = append(out.inner, typed{envoyapi.ClusterURL(t.Version), it.cluster()})
 		case t.Shape == eds.ShapeDeltaResponse:
 			out.inner = append(out.inner, t.wrapper(it))
 		case it.Wrapped:
-			out.inner = append(out.inner, typed{eds.WrapperURL(t.Version), t.wrapper(it)})
+			out.inner = append(out.inner, typed{envoyapi.WrapperURL(t.Version), t.wrapper(it)})
 		default:
 			out.inner = append(out.inner, t.any(it))
 		}
@@ -191,7 +192,7 @@ func newClusterFor(assignment proto.Message) *clusterv3.Cluster {
 		ClusterDiscoveryType: &clusterv3.Cluster_Type{Type: clusterv3.Cluster_STATIC},
 		ConnectTimeout:       durationpb.New(5 * time.Second), // Envoy's default, which older versions do not have
 	}
-	v3, _, err := eds.Upgrade(assignment)
+	v3, _, err := envoyapi.Upgrade(assignment)
 	if err == nil && hasHostName(v3) {
 		c.ClusterDiscoveryType = &clusterv3.Cluster_Type{Type: clusterv3.Cluster_STRICT_DNS}
 	}

@@ -120,9 +120,9 @@ func textEnvelope(doc *document.Document, shape eds.Shape) (*envelope, error) {
 // wrap reads one resource of a response: the wrapper around it when there is one.
 func (e *envelope) wrap(i int, item *literal.Value) error {
 	if url := item.TextOf("@type"); url != "" {
-		_, isAssignment := eds.VersionOfURL(url)
-		_, isCluster := eds.ClusterVersionOfURL(url)
-		if _, isWrapper := eds.WrapperVersionOfURL(url); !isWrapper {
+		_, isAssignment := envoyapi.VersionOfURL(url)
+		_, isCluster := envoyapi.ClusterVersionOfURL(url)
+		if _, isWrapper := envoyapi.WrapperVersionOfURL(url); !isWrapper {
 			if !isAssignment && !isCluster {
 				e.foreign[i] = url
 			}
@@ -174,7 +174,7 @@ func protoEnvelope(in Input, shape eds.Shape) (*envelope, error) {
 	case *discoveryv3.DiscoveryResponse:
 		e.other = isOther(m)
 		for i, a := range m.GetResources() {
-			if _, ok := eds.WrapperVersionOfURL(a.GetTypeUrl()); !ok {
+			if _, ok := envoyapi.WrapperVersionOfURL(a.GetTypeUrl()); !ok {
 				continue
 			}
 			w := &discoveryv3.Resource{}
@@ -246,17 +246,17 @@ func (b *batch) envelope(e *envelope, file string) {
 }
 
 // responseType is the descriptor of a response in a version.
-func responseType(m proto.Message, v eds.APIVersion) protoreflect.MessageDescriptor {
+func responseType(m proto.Message, v envoyapi.APIVersion) protoreflect.MessageDescriptor {
 	_, delta := m.(*discoveryv3.DeltaDiscoveryResponse)
 	var of proto.Message = m
 	switch {
-	case v == eds.V2 && delta:
+	case v == envoyapi.V2 && delta:
 		of = &apiv2.DeltaDiscoveryResponse{}
-	case v == eds.V2:
+	case v == envoyapi.V2:
 		of = &apiv2.DiscoveryResponse{}
-	case v == eds.V3Alpha && delta:
+	case v == envoyapi.V3Alpha && delta:
 		of = &apiv3alpha.DeltaDiscoveryResponse{}
-	case v == eds.V3Alpha:
+	case v == envoyapi.V3Alpha:
 		of = &apiv3alpha.DiscoveryResponse{}
 	}
 	return of.ProtoReflect().Descriptor()
@@ -269,13 +269,13 @@ func (p *pruner) typeURL(m protoreflect.Message) {
 		return
 	}
 	old := m.Get(fd).String()
-	from, isAssignment := eds.VersionOfURL(old)
-	_, isCluster := eds.ClusterVersionOfURL(old)
+	from, isAssignment := envoyapi.VersionOfURL(old)
+	_, isCluster := envoyapi.ClusterVersionOfURL(old)
 	switch {
 	case isAssignment:
-		m.Set(fd, protoreflect.ValueOfString(eds.AssignmentURL(p.to)))
+		m.Set(fd, protoreflect.ValueOfString(envoyapi.AssignmentURL(p.to)))
 	case isCluster:
-		m.Set(fd, protoreflect.ValueOfString(eds.ClusterURL(p.to)))
+		m.Set(fd, protoreflect.ValueOfString(envoyapi.ClusterURL(p.to)))
 	case p.to != from:
 		p.lose(diag.Path{}.Field("type_url"), "type %q has no known equivalent in %s", old, p.to)
 		m.Clear(fd)
@@ -284,14 +284,14 @@ func (p *pruner) typeURL(m protoreflect.Message) {
 
 // wrapper prunes the Resource around an assignment. A resource_name that is only a name is the same as name.
 func (p *pruner) wrapper(w *discoveryv3.Resource) {
-	if n := w.GetResourceName(); n != nil && p.to != eds.V3 && n.GetDynamicParameterConstraints() == nil && (w.GetName() == "" || w.GetName() == n.GetName()) {
+	if n := w.GetResourceName(); n != nil && p.to != envoyapi.V3 && n.GetDynamicParameterConstraints() == nil && (w.GetName() == "" || w.GetName() == n.GetName()) {
 		w.Name, w.ResourceName = n.GetName(), nil
 	}
 	var of proto.Message = w
 	switch p.to {
-	case eds.V2:
+	case envoyapi.V2:
 		of = &apiv2.Resource{}
-	case eds.V3Alpha:
+	case envoyapi.V3Alpha:
 		of = &apiv3alpha.Resource{}
 	}
 	p.message(w.ProtoReflect(), of.ProtoReflect().Descriptor(), nil)

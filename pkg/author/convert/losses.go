@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // placed says where losses are.
@@ -22,7 +23,7 @@ func placed(losses []Loss, r *eds.Resource) []Loss {
 func dropped(r *eds.Resource) []Loss {
 	var out []Loss
 	for _, p := range r.Problems {
-		removed := p.Rule == "disable-overprovisioning-removed" && r.APIVersion == eds.V3
+		removed := p.Rule == "disable-overprovisioning-removed" && r.APIVersion == envoyapi.V3
 		if p.Span.IsKnown() && (removed || p.Rule == "merge-key" || p.Rule == "unknown-field" || p.Rule == "enum-name-unknown") {
 			out = append(out, Loss{Path: p.Path, Span: p.Span, Message: p.Message})
 		}

@@ -15,7 +15,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // omit records that something is not in the output.
@@ -80,7 +82,7 @@ func ClusterSettings(c *clusterv3.Cluster) []string {
 	if rest.GetName() == made.GetName() {
 		rest.Name = ""
 	}
-	if kind := eds.ClusterType(c); kind == eds.TypeStatic || kind == eds.ClusterType(made) {
+	if kind := policy.ClusterType(c); kind == policy.TypeStatic || kind == policy.ClusterType(made) {
 		rest.ClusterDiscoveryType = nil
 	}
 	if proto.Equal(rest.GetConnectTimeout(), made.GetConnectTimeout()) {
@@ -228,7 +230,7 @@ func findUnreadKeys(n document.Node, found map[string]bool) {
 	}
 	seen := map[string]bool{}
 	for _, entry := range textedit.Entries(n) {
-		switch key, ok := eds.ReadKey(entry.Key); {
+		switch key, ok := envoyjson.ReadKey(entry.Key); {
 		case !ok:
 			found["keys tagged !ignore"] = true
 		case seen[key]:

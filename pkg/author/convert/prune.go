@@ -14,7 +14,6 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 )
@@ -31,11 +30,11 @@ type Loss struct {
 
 // pruner takes out of a message what the target does not support, and lists it.
 type pruner struct {
-	to       eds.APIVersion // "": that of the source
-	yaml     bool           // the target is YAML
-	text     bool           // the target is a text format
-	fromText bool           // the source was
-	whole    bool           // the text goes over as a whole, so that nothing in it needs to be understood
+	to       envoyapi.APIVersion // "": that of the source
+	yaml     bool                // the target is YAML
+	text     bool                // the target is a text format
+	fromText bool                // the source was
+	whole    bool                // the text goes over as a whole, so that nothing in it needs to be understood
 	losses   []Loss
 }
 
@@ -122,7 +121,7 @@ func (p *pruner) entries(m protoreflect.Message, fd, target protoreflect.FieldDe
 // newKeyRule tells whether the target's version has a constraint on the keys of metadata that the source's lacks.
 // Only v3 forbids an empty key.
 func (p *pruner) newKeyRule(fd, target protoreflect.FieldDescriptor) bool {
-	return target != nil && p.to == eds.V3 && target.FullName() == "envoy.config.core.v3.Metadata.filter_metadata" && fd.FullName() != target.FullName()
+	return target != nil && p.to == envoyapi.V3 && target.FullName() == "envoy.config.core.v3.Metadata.filter_metadata" && fd.FullName() != target.FullName()
 }
 
 // messageType of a field; nil when there is no field, or when the type is protobuf's own.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // The documentation recommends one schema for all files.
@@ -27,7 +28,7 @@ func TestEditorSchema(t *testing.T) {
 		eds.ShapeCDS:           `resources: [{"@type": type.googleapis.com/envoy.config.cluster.v3.Cluster, ` + cluster + `}]`,
 		eds.ShapeBootstrap:     `static_resources: {clusters: [{` + cluster + `}]}`,
 	}
-	validator := compile(t, Options{Shape: Auto, Version: eds.V3, Strict: true})
+	validator := compile(t, Options{Shape: Auto, Version: envoyapi.V3, Strict: true})
 	for _, shape := range Shapes()[1:] {
 		for spelling, want := range map[string]bool{"lb_endpoints": true, "lbEndpoints": true, "lb_endpoint": false} {
 			value, ok := parsed(strings.Replace(files[shape], "lb_endpoints", spelling, 1))
@@ -43,7 +44,7 @@ func TestEditorSchema(t *testing.T) {
 
 // Editors offer the names in "properties" and "required".
 func TestFieldsAreOfferedInOneSpelling(t *testing.T) {
-	text, err := Generate(Options{Shape: Auto, Version: eds.V3, Strict: true})
+	text, err := Generate(Options{Shape: Auto, Version: envoyapi.V3, Strict: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 )
 
@@ -29,7 +29,7 @@ func absent(name string) schema { return schema{"not": present(name)} }
 
 // extra are the rules of Envoy about messages of v3.
 func (b *schemaBuilder) extra(md protoreflect.MessageDescriptor) []schema {
-	if b.version != eds.V3 {
+	if b.version != envoyapi.V3 {
 		return nil
 	}
 	switch md.FullName() {
@@ -170,7 +170,7 @@ func (b *schemaBuilder) noLEDS() schema {
 
 // edsAssignment is an assignment that comes by EDS, whose addresses nothing resolves.
 func (b *schemaBuilder) edsAssignment() schema {
-	if b.version != eds.V3 {
+	if b.version != envoyapi.V3 {
 		return b.assignment()
 	}
 	return b.def("edsAssignment", func() schema {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 )
 
@@ -28,7 +29,7 @@ func Shapes() []eds.Shape { return append([]eds.Shape{Auto}, convert.Shapes()...
 // Options say which schema is wanted.
 type Options struct {
 	Shape   eds.Shape
-	Version eds.APIVersion
+	Version envoyapi.APIVersion
 	// Strict refuses fields and names of enums that the API does not have everywhere. Envoy refuses them in a bootstrap
 	// only, and passes over them in files and responses.
 	Strict bool
@@ -41,7 +42,7 @@ type schema = map[string]any
 // its leniences included. Clusters and bootstraps have one in v3 only.
 func Generate(o Options) ([]byte, error) {
 	b := &schemaBuilder{version: o.Version, strict: o.Strict || o.Shape == eds.ShapeBootstrap, defs: schema{}, inDefs: map[protoreflect.FullName]bool{}}
-	if o.Version != eds.V3 {
+	if o.Version != envoyapi.V3 {
 		switch o.Shape {
 		case eds.ShapeCluster, eds.ShapeCDS, eds.ShapeBootstrap, Auto:
 			return nil, fmt.Errorf("the shape %q is only available for v3", o.Shape)
@@ -81,7 +82,7 @@ func shapeTitles() map[eds.Shape]string {
 
 // schemaBuilder collects the definitions of the messages that a schema needs.
 type schemaBuilder struct {
-	version eds.APIVersion
+	version envoyapi.APIVersion
 	strict  bool
 	defs    schema
 	queue   []protoreflect.MessageDescriptor
@@ -123,7 +124,7 @@ func (b *schemaBuilder) finish() {
 }
 
 func (b *schemaBuilder) assignment() schema {
-	return b.message(eds.NewAssignment(b.version).ProtoReflect().Descriptor())
+	return b.message(envoyapi.NewAssignment(b.version).ProtoReflect().Descriptor())
 }
 
 func (b *schemaBuilder) cluster() schema {
@@ -141,17 +142,17 @@ func (b *schemaBuilder) shape(s eds.Shape) (schema, error) {
 	case eds.ShapeList:
 		return schema{"type": "array", "items": object(b.assignment())}, nil
 	case eds.ShapeAny:
-		return object(b.typed(b.assignment(), eds.AssignmentURL(b.version))), nil
+		return object(b.typed(b.assignment(), envoyapi.AssignmentURL(b.version))), nil
 	case eds.ShapeResource:
 		return object(b.wrapper()), nil
 	case eds.ShapeResponse:
-		return b.response(&discoveryv3.DiscoveryResponse{}, b.oneResource(b.typed(b.edsAssignment(), eds.AssignmentURL(b.version)))), nil
+		return b.response(&discoveryv3.DiscoveryResponse{}, b.oneResource(b.typed(b.edsAssignment(), envoyapi.AssignmentURL(b.version)))), nil
 	case eds.ShapeDeltaResponse:
 		return b.response(&discoveryv3.DeltaDiscoveryResponse{}, b.wrapper()), nil
 	case eds.ShapeCluster:
 		return object(b.cluster()), nil
 	case eds.ShapeCDS:
-		return b.response(&discoveryv3.DiscoveryResponse{}, b.oneResource(b.typed(b.cluster(), eds.ClusterURL(b.version)))), nil
+		return b.response(&discoveryv3.DiscoveryResponse{}, b.oneResource(b.typed(b.cluster(), envoyapi.ClusterURL(b.version)))), nil
 	case eds.ShapeBootstrap:
 		return b.bootstrap(), nil
 	}
@@ -221,7 +222,7 @@ func (b *schemaBuilder) typed(inner schema, url string) schema {
 
 // oneResource is a resource of a response: typed, in a Resource of its own, or an empty message.
 func (b *schemaBuilder) oneResource(inner schema) schema {
-	wrapper := b.typed(b.wrapper(), eds.WrapperURL(b.version))
+	wrapper := b.typed(b.wrapper(), envoyapi.WrapperURL(b.version))
 	isWrapper := schema{"required": []string{"@type"}, "properties": schema{"@type": schema{"pattern": `\.Resource$`}}}
 	return schema{"if": isWrapper, "then": wrapper, "else": inner}
 }
@@ -231,7 +232,7 @@ func (b *schemaBuilder) wrapper() schema {
 	return b.def("wrapper", func() schema {
 		s := b.object((&discoveryv3.Resource{}).ProtoReflect().Descriptor())
 		s["type"] = "object"
-		s["properties"].(schema)["resource"] = b.typed(b.edsAssignment(), eds.AssignmentURL(b.version))
+		s["properties"].(schema)["resource"] = b.typed(b.edsAssignment(), envoyapi.AssignmentURL(b.version))
 		return s
 	})
 }

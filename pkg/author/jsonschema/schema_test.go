@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 )
@@ -50,10 +51,10 @@ func compile(t *testing.T, o Options) *jsonschema.Schema {
 func TestSchemasAreSchemas(t *testing.T) {
 	compiled := 0
 	for _, shape := range Shapes() {
-		for _, version := range eds.APIVersions {
+		for _, version := range envoyapi.APIVersions {
 			o := Options{Shape: shape, Version: version}
 			if _, err := Generate(o); err != nil {
-				if version == eds.V3 {
+				if version == envoyapi.V3 {
 					t.Error(err)
 				}
 				continue
@@ -125,7 +126,7 @@ func (e *schemaVector) around(v any, source, cluster string, fields map[string]a
 		return v
 	case origin == "file":
 		if m, ok := v.(map[string]any); ok {
-			out := map[string]any{"@type": eds.AssignmentURL(eds.V3)}
+			out := map[string]any{"@type": envoyapi.AssignmentURL(envoyapi.V3)}
 			for k, v := range m {
 				out[k] = v
 			}
@@ -147,7 +148,7 @@ func (e *schemaVector) around(v any, source, cluster string, fields map[string]a
 	}
 	if origin == "cds" {
 		if m, ok := c.(map[string]any); ok {
-			m["@type"] = eds.ClusterURL(eds.V3)
+			m["@type"] = envoyapi.ClusterURL(envoyapi.V3)
 		}
 		return map[string]any{"resources": []any{c}}
 	}
@@ -158,11 +159,11 @@ func (e *schemaVector) around(v any, source, cluster string, fields map[string]a
 // schema can express.
 func TestSchemaOfVectors(t *testing.T) {
 	schemas := map[string]*jsonschema.Schema{
-		"bootstrap": compile(t, Options{Shape: eds.ShapeBootstrap, Version: eds.V3}),
-		"file":      compile(t, Options{Shape: eds.ShapeResponse, Version: eds.V3}),
-		"cds":       compile(t, Options{Shape: eds.ShapeCDS, Version: eds.V3}),
+		"bootstrap": compile(t, Options{Shape: eds.ShapeBootstrap, Version: envoyapi.V3}),
+		"file":      compile(t, Options{Shape: eds.ShapeResponse, Version: envoyapi.V3}),
+		"cds":       compile(t, Options{Shape: eds.ShapeCDS, Version: envoyapi.V3}),
 	}
-	auto := compile(t, Options{Shape: Auto, Version: eds.V3})
+	auto := compile(t, Options{Shape: Auto, Version: envoyapi.V3})
 	schemas["start"], schemas["file@cds"] = schemas["bootstrap"], schemas["file"]
 	files, err := filepath.Glob("../../../testdata/vectors/envoy-verdicts/*.yaml")
 	if err != nil || len(files) == 0 {

@@ -7,14 +7,13 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // downgrade removes from cla what an API version cannot express, and returns the sorted names of what it removed.
 // The versions share their field numbers, so cla then encodes as a message of that version.
-func downgrade(cla *endpointv3.ClusterLoadAssignment, version eds.APIVersion) []string {
-	if version == eds.V3 {
+func downgrade(cla *endpointv3.ClusterLoadAssignment, version envoyapi.APIVersion) []string {
+	if version == envoyapi.V3 {
 		wasSet := envoyapi.DisablesOverprovisioning(cla.GetPolicy())
 		envoyapi.SetDisableOverprovisioning(cla.GetPolicy(), false)
 		if wasSet {
@@ -34,7 +33,7 @@ func downgrade(cla *endpointv3.ClusterLoadAssignment, version eds.APIVersion) []
 			return internal
 		})
 	}
-	clearNewerFields(cla.ProtoReflect(), eds.NewAssignment(version).ProtoReflect().Descriptor(), omitted)
+	clearNewerFields(cla.ProtoReflect(), envoyapi.NewAssignment(version).ProtoReflect().Descriptor(), omitted)
 	return slices.Sorted(maps.Keys(omitted))
 }
 

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // handlers connect the discovery services that are served with go-control-plane's servers.
@@ -32,31 +32,31 @@ type handlers struct {
 
 // services lists the discovery services and their methods. All use the same messages on the wire.
 var services = [...]struct {
-	version            eds.APIVersion // of the assignments, unless a request names another
+	version            envoyapi.APIVersion // of the assignments, unless a request names another
 	name               string
 	typeURL            string // empty: each request tells
 	sotw, delta, unary string // no unary: it is not served
 }{
-	{eds.V3, "envoy.service.discovery.v3.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
-	{eds.V3, "envoy.service.cluster.v3.ClusterDiscoveryService", clusterURL, "StreamClusters", "DeltaClusters", "FetchClusters"},
-	{eds.V3, "envoy.service.endpoint.v3.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
-	{eds.V3, "envoy.service.listener.v3.ListenerDiscoveryService", listenerURL, "StreamListeners", "DeltaListeners", ""},
-	{eds.V3, "envoy.service.route.v3.RouteDiscoveryService", routeURL, "StreamRoutes", "DeltaRoutes", ""},
-	{eds.V3Alpha, "envoy.api.v3alpha.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
-	{eds.V3Alpha, "envoy.service.discovery.v3alpha.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
-	{eds.V2, "envoy.api.v2.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
-	{eds.V2, "envoy.service.discovery.v2.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+	{envoyapi.V3, "envoy.service.discovery.v3.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+	{envoyapi.V3, "envoy.service.cluster.v3.ClusterDiscoveryService", clusterURL, "StreamClusters", "DeltaClusters", "FetchClusters"},
+	{envoyapi.V3, "envoy.service.endpoint.v3.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{envoyapi.V3, "envoy.service.listener.v3.ListenerDiscoveryService", listenerURL, "StreamListeners", "DeltaListeners", ""},
+	{envoyapi.V3, "envoy.service.route.v3.RouteDiscoveryService", routeURL, "StreamRoutes", "DeltaRoutes", ""},
+	{envoyapi.V3Alpha, "envoy.api.v3alpha.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{envoyapi.V3Alpha, "envoy.service.discovery.v3alpha.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+	{envoyapi.V2, "envoy.api.v2.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{envoyapi.V2, "envoy.service.discovery.v2.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
 }
 
 // restPaths are the paths of the REST API.
 var restPaths = map[string]struct {
-	version eds.APIVersion
+	version envoyapi.APIVersion
 	typeURL string
 }{
-	"/v3/discovery:clusters":       {eds.V3, clusterURL},
-	"/v3/discovery:endpoints":      {eds.V3, assignmentURL},
-	"/v3alpha/discovery:endpoints": {eds.V3Alpha, assignmentURL},
-	"/v2/discovery:endpoints":      {eds.V2, assignmentURL},
+	"/v3/discovery:clusters":       {envoyapi.V3, clusterURL},
+	"/v3/discovery:endpoints":      {envoyapi.V3, assignmentURL},
+	"/v3alpha/discovery:endpoints": {envoyapi.V3Alpha, assignmentURL},
+	"/v2/discovery:endpoints":      {envoyapi.V2, assignmentURL},
 }
 
 type (
@@ -82,7 +82,7 @@ func (h *handlers) register(server *grpc.Server) {
 }
 
 // fetch answers one poll, in the version that the request names or else in the given one.
-func (h *handlers) fetch(ctx context.Context, req *discoveryv3.DiscoveryRequest, typeURL string, version eds.APIVersion) (proto.Message, error) {
+func (h *handlers) fetch(ctx context.Context, req *discoveryv3.DiscoveryRequest, typeURL string, version envoyapi.APIVersion) (proto.Message, error) {
 	version, _ = requestedVersion(req.GetTypeUrl(), version)
 	req.TypeUrl = typeURL
 	resp, err := h.rest.Fetch(ctx, req)
@@ -93,7 +93,7 @@ func (h *handlers) fetch(ctx context.Context, req *discoveryv3.DiscoveryRequest,
 }
 
 // unary handles unary calls, without interceptors. As in go-control-plane, an unchanged version is an error.
-func (h *handlers) unary(typeURL string, version eds.APIVersion) grpc.MethodHandler {
+func (h *handlers) unary(typeURL string, version envoyapi.APIVersion) grpc.MethodHandler {
 	return func(_ any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
 		req := &discoveryv3.DiscoveryRequest{}
 		if err := decode(req); err != nil {

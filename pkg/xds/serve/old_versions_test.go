@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -164,15 +164,15 @@ func TestOldVersions(t *testing.T) {
 	tests := []struct {
 		transport xds.Version
 		resource  xds.Version
-		api       eds.APIVersion
+		api       envoyapi.APIVersion
 		eds       string // begin of the service's name
 	}{
-		{xds.V2, xds.V2, eds.V2, "/envoy.api.v2.EndpointDiscoveryService/"},
-		{xds.V2, xds.V3, eds.V3, "/envoy.api.v2.EndpointDiscoveryService/"},
-		{xds.V3, xds.V2, eds.V2, "/envoy.service.endpoint.v3.EndpointDiscoveryService/"},
-		{xds.V3Alpha, xds.V3Alpha, eds.V3Alpha, "/envoy.api.v3alpha.EndpointDiscoveryService/"},
-		{xds.V3AlphaLate, xds.V3AlphaLate, eds.V3Alpha, "/envoy.service.endpoint.v3alpha.EndpointDiscoveryService/"},
-		{xds.V3AlphaLate, xds.V3AlphaService, eds.V3Alpha, "/envoy.service.endpoint.v3alpha.EndpointDiscoveryService/"},
+		{xds.V2, xds.V2, envoyapi.V2, "/envoy.api.v2.EndpointDiscoveryService/"},
+		{xds.V2, xds.V3, envoyapi.V3, "/envoy.api.v2.EndpointDiscoveryService/"},
+		{xds.V3, xds.V2, envoyapi.V2, "/envoy.service.endpoint.v3.EndpointDiscoveryService/"},
+		{xds.V3Alpha, xds.V3Alpha, envoyapi.V3Alpha, "/envoy.api.v3alpha.EndpointDiscoveryService/"},
+		{xds.V3AlphaLate, xds.V3AlphaLate, envoyapi.V3Alpha, "/envoy.service.endpoint.v3alpha.EndpointDiscoveryService/"},
+		{xds.V3AlphaLate, xds.V3AlphaService, envoyapi.V3Alpha, "/envoy.service.endpoint.v3alpha.EndpointDiscoveryService/"},
 	}
 	for _, tt := range tests {
 		for _, transport := range []xds.Transport{xds.SotW, xds.Delta, xds.Unary} {

@@ -15,13 +15,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // requestedVersion returns the version of the assignment type that a request names, or else fallback.
-func requestedVersion(typeURL string, fallback eds.APIVersion) (version eds.APIVersion, isAssignment bool) {
-	if v, ok := eds.VersionOfURL(typeURL); ok && typeURL == eds.AssignmentURL(v) {
+func requestedVersion(typeURL string, fallback envoyapi.APIVersion) (version envoyapi.APIVersion, isAssignment bool) {
+	if v, ok := envoyapi.VersionOfURL(typeURL); ok && typeURL == envoyapi.AssignmentURL(v) {
 		return v, true
 	}
 	return fallback, false
@@ -36,20 +36,20 @@ type translator struct {
 }
 
 // response returns m in the given version. It does not modify m, whose resources all clients share.
-func (t *translator) response(m proto.Message, version eds.APIVersion) (proto.Message, error) {
+func (t *translator) response(m proto.Message, version envoyapi.APIVersion) (proto.Message, error) {
 	if typed, ok := m.(interface{ GetTypeUrl() string }); !ok || typed.GetTypeUrl() != assignmentURL {
 		return m, nil
 	}
-	if version == eds.V3 && !slices.ContainsFunc(resourcesOf(m), hasUnknownPolicyField) {
+	if version == envoyapi.V3 && !slices.ContainsFunc(resourcesOf(m), hasUnknownPolicyField) {
 		return m, nil
 	}
 
 	m = proto.Clone(m)
 	switch m := m.(type) {
 	case *discoveryv3.DiscoveryResponse:
-		m.TypeUrl = eds.AssignmentURL(version)
+		m.TypeUrl = envoyapi.AssignmentURL(version)
 	case *discoveryv3.DeltaDiscoveryResponse:
-		m.TypeUrl = eds.AssignmentURL(version)
+		m.TypeUrl = envoyapi.AssignmentURL(version)
 	}
 	for _, r := range resourcesOf(m) {
 		if err := t.rewrite(r, version); err != nil {
@@ -87,12 +87,12 @@ func hasUnknownPolicyField(assignment *anypb.Any) bool {
 	return false
 }
 
-func (t *translator) rewrite(resource *anypb.Any, version eds.APIVersion) (err error) {
+func (t *translator) rewrite(resource *anypb.Any, version envoyapi.APIVersion) (err error) {
 	cla := &endpointv3.ClusterLoadAssignment{}
 	if err := resource.UnmarshalTo(cla); err != nil {
 		return err
 	}
-	resource.TypeUrl = eds.AssignmentURL(version)
+	resource.TypeUrl = envoyapi.AssignmentURL(version)
 	omitted := strings.Join(downgrade(cla, version), ", ")
 	if last, _ := t.reported.Swap([2]string{string(version), cla.GetClusterName()}, omitted); omitted != "" && last != omitted {
 		t.log(Event{
@@ -110,8 +110,8 @@ type translatedStream struct {
 	translator *translator
 
 	mu      sync.Mutex
-	version eds.APIVersion // of the assignments that the client wants
-	err     error          // why a request was refused; go-control-plane discards the errors of RecvMsg
+	version envoyapi.APIVersion // of the assignments that the client wants
+	err     error               // why a request was refused; go-control-plane discards the errors of RecvMsg
 }
 
 func (s *translatedStream) RecvMsg(m any) error {
@@ -132,7 +132,7 @@ func (s *translatedStream) upgradeType(typeURL *string) error {
 	defer s.mu.Unlock()
 	if version, ok := requestedVersion(*typeURL, s.version); ok {
 		s.version, *typeURL = version, assignmentURL
-	} else if version, ok := eds.ClusterVersionOfURL(*typeURL); ok && version != eds.V3 {
+	} else if version, ok := envoyapi.ClusterVersionOfURL(*typeURL); ok && version != envoyapi.V3 {
 		s.err = status.Errorf(codes.Unimplemented, "clusters are served in v3 only; request %s assignments by name", version)
 	}
 	return s.err
@@ -150,7 +150,7 @@ func (s *translatedStream) SendMsg(m any) error {
 }
 
 // handler wraps serve for a service whose default version is the given one.
-func (t *translator) handler(version eds.APIVersion, serve func(grpc.ServerStream) error) grpc.StreamHandler {
+func (t *translator) handler(version envoyapi.APIVersion, serve func(grpc.ServerStream) error) grpc.StreamHandler {
 	return func(_ any, stream grpc.ServerStream) error {
 		s := &translatedStream{ServerStream: stream, translator: t, version: version}
 		if err := serve(s); err != nil {

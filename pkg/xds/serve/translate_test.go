@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	apiv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -67,7 +67,7 @@ func TestGeneratedV3AlphaClient(t *testing.T) {
 	if err := response.GetResources()[0].UnmarshalTo(&got); err != nil || got.GetClusterName() != "a" {
 		t.Errorf("got %v, %v; want the assignment a", &got, err)
 	}
-	if _, err := ask(&apiv3alpha.DiscoveryRequest{TypeUrl: eds.ClusterURL(eds.V3Alpha)}); status.Code(err) != codes.Unimplemented {
+	if _, err := ask(&apiv3alpha.DiscoveryRequest{TypeUrl: envoyapi.ClusterURL(envoyapi.V3Alpha)}); status.Code(err) != codes.Unimplemented {
 		t.Errorf("requesting v3alpha clusters: %v, want Unimplemented", err)
 	}
 }
@@ -92,7 +92,7 @@ func TestOmissionsAreReportedOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := tr.rewrite(e.any, eds.V3Alpha); err != nil {
+		if err := tr.rewrite(e.any, envoyapi.V3Alpha); err != nil {
 			t.Fatal(err)
 		}
 		got, err := e.any.UnmarshalNew()

@@ -217,7 +217,7 @@ func (p *Profile) minorVersion() int {
 // Resolve converts the flag values to what the workspace needs.
 func (p *Profile) Resolve(getenv func(string) string) workspace.Profile {
 	return workspace.Profile{
-		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.InputShape), APIVersion: eds.APIVersion(p.apiVersion),
+		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.InputShape), APIVersion: envoyapi.APIVersion(p.apiVersion),
 		HasDefaultClient: p.hasClientFlag && p.Client == "",
 		Validation: validate.Options{
 			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),

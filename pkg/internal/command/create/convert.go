@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -93,7 +94,7 @@ func runConvert(cmd *cobra.Command, env *console.Process, o *convertOptions, arg
 	if err := o.checkName(in); err != nil {
 		return err
 	}
-	c := convert.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version), Name: o.name}
+	c := convert.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: envoyapi.APIVersion(o.version), Name: o.name}
 	o.noteIgnoredWeights(env, in)
 	if o.split != "" {
 		return o.splitInto(cmd, env, c, in)

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
@@ -90,7 +91,7 @@ does -o replace a file that holds anything but this assignment (exit code 2).
 		Args:    cobra.ArbitraryArgs,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runCreate(cmd, env, &o, args) },
 	}
-	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(eds.V3))
+	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(envoyapi.V3))
 	o.Profile.Bind(cmd, "client", "envoy-version", fileflags.DocumentedFlag)
 	flagset.DescribeEnum(cmd, "client", "client to write for (inferred by default)")
 	fs := cmd.Flags()
@@ -190,7 +191,7 @@ func runCreate(cmd *cobra.Command, env *console.Process, o *createOptions, args 
 		return err
 	}
 	rewrite.WriteHosts(c.described, replaced, referrer.Clusters)
-	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: eds.APIVersion(o.version)}
+	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: shape, Version: envoyapi.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
 	if err != nil {
 		return fmt.Errorf("create: %w", err)
@@ -255,7 +256,7 @@ func (o *createOptions) refusalHints(c *creation, verdict rewrite.Verdict) []str
 		return []string{"check the hosts' health and labels; to remove every host, run: " + removeAll}
 	case c.fileAsHost != "" && slices.Contains(addresses, c.fileAsHost):
 		return []string{fileHint(c.fileAsHost)}
-	case slices.ContainsFunc(addresses, canonical.IsHostName) && c.target.Version == eds.V3: // only v3 has clusters
+	case slices.ContainsFunc(addresses, canonical.IsHostName) && c.target.Version == envoyapi.V3: // only v3 has clusters
 		return []string{"for host names, use --to-shape cluster, which writes a STRICT_DNS cluster for Envoy", allowInvalid}
 	}
 	return []string{allowInvalid}

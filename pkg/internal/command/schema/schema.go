@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/jsonschema"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/internal/cmdutil/exit"
@@ -49,7 +50,7 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 			return nil
 		}),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := jsonschema.Options{Shape: jsonschema.Auto, Version: eds.APIVersion(version), Strict: strict}
+			o := jsonschema.Options{Shape: jsonschema.Auto, Version: envoyapi.APIVersion(version), Strict: strict}
 			if len(args) == 1 {
 				o.Shape = eds.Shape(strings.ToLower(args[0]))
 			}
@@ -60,7 +61,7 @@ cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 			return writeSchema(cmd.Context(), env, &out, data)
 		},
 	}
-	flagset.EnumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
+	flagset.EnumVar(cmd, &version, "api-version", string(envoyapi.V3), []string{"v2", "v3alpha", "v3"}, "API version")
 	cmd.Flags().BoolVar(&strict, "strict", false, "reject unknown fields and enum names even where Envoy ignores them")
 	out.Bind(cmd, output.ReplaceHelp)
 	return cmd

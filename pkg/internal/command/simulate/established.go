@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -64,7 +65,7 @@ func (l *subjectLoader) missedByFlows(missing []*eds.Resource, p *workspace.Prox
 func addWithMembers(set map[string]bool, cluster string, d *deployment.Deployment) {
 	set[cluster] = true
 	if r := d.Assignment(cluster); r != nil && r.IsAggregate() {
-		for _, member := range eds.AggregateMembers(r.Cluster.Message) {
+		for _, member := range policy.AggregateMembers(r.Cluster.Message) {
 			set[member] = true
 		}
 	}

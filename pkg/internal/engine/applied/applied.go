@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -37,7 +38,7 @@ type AdminAssignment struct {
 
 // IsEDS tells whether the cluster takes its endpoints from EDS, as far as the dump tells.
 func (a *AdminAssignment) IsEDS() bool {
-	return a.Resource.Cluster == nil || eds.ClusterType(a.Resource.Cluster.Message) == eds.TypeEDS
+	return a.Resource.Cluster == nil || policy.ClusterType(a.Resource.Cluster.Message) == policy.TypeEDS
 }
 
 // Read requests the pages of the Envoy at target. With names, it returns only the assignments or clusters that have them.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // Subjects returns the names under which a client reports on some clusters or assignments. They include the other name of each,
@@ -19,7 +20,7 @@ func Subjects(names []string, resources []*eds.Resource) []string {
 			subjects = append(subjects, r.Name)
 		}
 		if r.IsAggregate() {
-			subjects = append(subjects, eds.AggregateMembers(r.Cluster.Message)...)
+			subjects = append(subjects, policy.AggregateMembers(r.Cluster.Message)...)
 		}
 	}
 	return subjects

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // HostnameVersion is the first minor version of Envoy that applies a new hostname, which it does by making a new host.
@@ -54,7 +55,7 @@ func Leftovers(cluster *clusterv3.Cluster, before, after *eds.Resource, envoyVer
 
 	rules := replacementRules{
 		cluster:          cluster,
-		comparesHostname: cmp.Or(envoyVersion, eds.NewestEnvoy) >= HostnameVersion,
+		comparesHostname: cmp.Or(envoyVersion, envoyapi.NewestEnvoy) >= HostnameVersion,
 		comparesChecks:   !before.Reported() && !after.Reported(),
 	}
 	oldHosts, _ := placedHosts(before)

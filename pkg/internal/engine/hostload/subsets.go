@@ -6,7 +6,8 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
@@ -23,8 +24,8 @@ func LabelledSubsets(cluster *clusterv3.Cluster, hosts []Host, envoyVersion int)
 	labels := grouping.Distinct(grouping.Map(hosts, Host.GetMetadata)) // hosts share equal metadata
 
 	subsets := Subsets{"": nil}
-	policy := eds.EnvoyPolicy(cluster, cmp.Or(envoyVersion, eds.NewestEnvoy))
-	for config := &policy; config != nil; config = config.Child {
+	balancing := policy.ForEnvoy(cluster, cmp.Or(envoyVersion, envoyapi.NewestEnvoy))
+	for config := &balancing; config != nil; config = config.Child {
 		if config.Subset == nil {
 			continue
 		}

@@ -9,6 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -80,7 +82,7 @@ func (u *Update) keep(leftovers []Leftover) {
 // WarmsUp reports whether the cluster of an assignment is known to hold back new hosts, by health checks or slow start.
 // A cluster with its own load_assignment does not: it is replaced as a whole, once its hosts have been checked.
 func WarmsUp(r *eds.Resource, envoyVersion int) bool {
-	if r.Cluster == nil || eds.ClusterType(r.Cluster.Message) != eds.TypeEDS {
+	if r.Cluster == nil || policy.ClusterType(r.Cluster.Message) != policy.TypeEDS {
 		return false
 	}
 	return len(r.Cluster.Message.GetHealthChecks()) > 0 || hasSlowStart(r.Cluster.Message, envoyVersion)
@@ -97,7 +99,7 @@ func isChecked(cluster *clusterv3.Cluster, e *endpointv3.LbEndpoint) bool {
 }
 
 func hasSlowStart(cluster *clusterv3.Cluster, envoyVersion int) bool {
-	config := eds.EnvoyPolicy(cluster, cmp.Or(envoyVersion, eds.NewestEnvoy))
+	config := policy.ForEnvoy(cluster, cmp.Or(envoyVersion, envoyapi.NewestEnvoy))
 	return config.Picker().SlowStart != nil
 }
 

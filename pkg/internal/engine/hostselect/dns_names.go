@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
@@ -58,7 +59,7 @@ func namesSource(r *eds.Resource) (*endpointv3.ClusterLoadAssignment, func(*endp
 
 // UsesDNS reports whether the cluster of a resource resolves host names.
 func UsesDNS(r *eds.Resource) bool {
-	return r.Cluster != nil && slices.Contains([]string{eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(r.Cluster.Message))
+	return r.Cluster != nil && slices.Contains([]string{policy.TypeStrictDNS, policy.TypeLogicalDNS}, policy.ClusterType(r.Cluster.Message))
 }
 
 func writtenHost(e *endpointv3.Endpoint) string {

@@ -7,14 +7,16 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 )
 
 // NearMiss advises on a label that a route wants and no host has, if a host has it with another type or in a list. Otherwise it
 // returns "". r must be the resource of the index, and have subsets.
 func (x *Index) NearMiss(r *eds.Resource, match map[string]any) string {
-	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-	subsets := policy.Find("subset")
+	balancing := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy)
+	subsets := balancing.Find("subset")
 
 	for _, key := range slices.Sorted(maps.Keys(match)) {
 		wanted := labelOf(key, match[key])

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // maxTreeNodes bounds what the aliases of a document expand to.
@@ -39,7 +39,7 @@ func (r *Reader) FromNode(n document.Node) (*Value, error) {
 		}
 		return out, nil
 	}
-	s := eds.ReadScalar(n)
+	s := envoyjson.ReadScalar(n)
 	if s.IsString {
 		return String(s.Text), nil
 	}
@@ -50,7 +50,7 @@ func (r *Reader) mapping(n document.Node) (*Value, error) {
 	out := &Value{Kind: KindMap, Verbatim: true}
 	at := map[string]int{}
 	for k := n.First(); k.IsValid(); k = k.Next().Next() {
-		text, ok := eds.ReadKey(k)
+		text, ok := envoyjson.ReadKey(k)
 		if !ok {
 			continue
 		}

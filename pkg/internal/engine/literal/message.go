@@ -17,7 +17,6 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
@@ -198,11 +197,11 @@ func anyLiteral(a *anypb.Any) (*Value, error) {
 
 // contentOf unpacks an Any. Of the spellings of an assignment's type only one of each version is the name of a message.
 func contentOf(a *anypb.Any) (proto.Message, error) {
-	v, ok := eds.VersionOfURL(a.GetTypeUrl())
+	v, ok := envoyapi.VersionOfURL(a.GetTypeUrl())
 	if !ok {
 		return envoyapi.Unpack(a)
 	}
-	m := eds.NewAssignment(v)
+	m := envoyapi.NewAssignment(v)
 	return m, proto.Unmarshal(a.GetValue(), m)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
@@ -79,7 +80,7 @@ func (v Validator) judge(r *eds.Resource) validate.Resource {
 	if r.Cluster == nil || r.Superseded {
 		return own
 	}
-	hasUnusedAssignment := r.Cluster.Message.GetLoadAssignment() != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+	hasUnusedAssignment := r.Cluster.Message.GetLoadAssignment() != nil && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
 	if !hasUnusedAssignment {
 		return own
 	}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
@@ -160,8 +162,8 @@ func defaultRoute(routes []Selection) (_ Selection, found bool) {
 
 // lacksFallback reports whether a cluster with subsets fails every request without metadata.
 func lacksFallback(r *eds.Resource) bool {
-	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-	subset := policy.Find("subset").Subset
+	balancing := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy)
+	subset := balancing.Find("subset").Subset
 	return subset != nil && subset.Fallback == string(lbenvoy.NoFallback)
 }
 

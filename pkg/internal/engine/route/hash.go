@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
@@ -79,7 +80,7 @@ func (s *splitter) clusterHash(to destination) hash {
 		if policies := deployment.BalancerHashPolicy(cluster); len(policies) > 0 && s.options.Policy == "" {
 			return s.requestHash(to.route, policies)
 		}
-		for _, member := range eds.AggregateMembers(cluster) {
+		for _, member := range policy.AggregateMembers(cluster) {
 			if len(deployment.BalancerHashPolicy(s.definition(member))) > 0 {
 				return unknownHash("the hash_policy of each member's load balancer")
 			}

@@ -9,6 +9,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -70,7 +71,7 @@ func (s *Set) FollowTargets(get Getter) {
 		s.Clusters, missingClusters = get(Clusters, names)
 		asked := len(names)
 		for _, c := range Messages[*clusterv3.Cluster](s.Clusters) {
-			names = append(names, eds.AggregateMembers(c)...)
+			names = append(names, policy.AggregateMembers(c)...)
 		}
 		if names = distinct(names); len(names) == asked {
 			break

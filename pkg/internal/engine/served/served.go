@@ -17,6 +17,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
@@ -145,7 +146,7 @@ func (s *Set) addResponseProblems(f *eds.File) {
 		if entry := cmp.Or(r.NamedBy, r); entry.Response.ID() == cds {
 			sent := s.Clusters[entry.Response.Index]
 			entry.Around = sent.Problems
-			if version, ok := eds.ClusterVersionOfURL(sent.Any.GetTypeUrl()); ok && version != eds.V3 {
+			if version, ok := envoyapi.ClusterVersionOfURL(sent.Any.GetTypeUrl()); ok && version != envoyapi.V3 {
 				entry.APIVersion = version
 				entry.OldTypeRequested = len(sent.Problems) == 0 // a type that was not requested is among them
 			}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // target is an assignment that proxies should hold.
@@ -37,7 +39,7 @@ func newTarget(r *eds.Resource) *target {
 func asUpdate(cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
 	return &eds.Resource{
 		Name: cla.GetClusterName(), Assignment: cla, Original: cla,
-		APIVersion: eds.V3, Shape: eds.ShapeAssignment, Source: eds.FromSotW, Origin: eds.OriginCDS,
+		APIVersion: envoyapi.V3, Shape: eds.ShapeAssignment, Source: eds.FromSotW, Origin: eds.OriginCDS,
 	}
 }
 
@@ -107,7 +109,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 			}
 		case c.isEDS() || !t.isStatic():
 			s.current[c.name] = s.expectTarget(c.name, t)
-		case c.viaCDS && eds.ClusterType(t.resource.Cluster.Message) == eds.TypeStatic: // a control plane may serve it over EDS
+		case c.viaCDS && policy.ClusterType(t.resource.Cluster.Message) == policy.TypeStatic: // a control plane may serve it over EDS
 			s.note(assumedEDS, c.name)
 			s.expectTarget(c.name, t)
 		default:
@@ -139,5 +141,5 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 
 // isStatic reports whether the assignment is part of a cluster that does not use EDS.
 func (t *target) isStatic() bool {
-	return t.resource.Cluster != nil && eds.ClusterType(t.resource.Cluster.Message) != eds.TypeEDS
+	return t.resource.Cluster != nil && policy.ClusterType(t.resource.Cluster.Message) != policy.TypeEDS
 }

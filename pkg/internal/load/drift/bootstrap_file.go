@@ -8,6 +8,7 @@ import (
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -39,7 +40,7 @@ func newBootstrapFile(b *eds.Bootstrap) *bootstrapFile {
 	file := &bootstrapFile{b, map[string]*endpointSet{}, map[string]*listener{}}
 	for _, c := range b.Clusters {
 		file.hosts[c.Message.GetName()] = &endpointSet{}
-		if eds.ClusterType(c.Message) != eds.TypeEDS {
+		if policy.ClusterType(c.Message) != policy.TypeEDS {
 			file.hosts[c.Message.GetName()] = newEndpointSet(c.Message.GetLoadAssignment(), eds.ShowsAll)
 		}
 	}

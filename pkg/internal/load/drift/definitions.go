@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -101,7 +102,7 @@ func (d *definitions) addCluster(r *eds.Resource) {
 	c := r.Cluster
 	served := newServedCluster(c.Message)
 	served.isReduced = source.IsReduced(r)
-	if eds.ClusterType(c.Message) == eds.TypeEDS {
+	if policy.ClusterType(c.Message) == policy.TypeEDS {
 		define(d.clusters, c.Message.GetName(), served.relayed(), func(s *servedCluster) proto.Message { return s.message })
 		d.files[clusterNamed(c.Message.GetName())] = c.File
 	}

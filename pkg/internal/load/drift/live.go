@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -96,7 +97,7 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 
 func (s *snapshot) addClientResource(r xds.ClientResource) {
 	s.addFacts(admindump.InspectCSDS(source.ClientEntries([]xds.ClientResource{r}, nil)).Facts)
-	if _, isAssignment := eds.VersionOfURL(r.TypeURL); !isAssignment {
+	if _, isAssignment := envoyapi.VersionOfURL(r.TypeURL); !isAssignment {
 		s.addClientRouting(r)
 		return
 	}

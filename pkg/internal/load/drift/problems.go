@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // problemSet groups the differences of all proxies.
@@ -108,7 +109,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 	if len(changes) == 0 {
 		return nil, nil
 	}
-	if actual.kind == kindOther && eds.ClusterType(actual.definition.Message) != eds.TypeStatic {
+	if actual.kind == kindOther && policy.ClusterType(actual.definition.Message) != policy.TypeStatic {
 		return changes, nil
 	}
 

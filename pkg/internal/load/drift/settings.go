@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -65,7 +66,7 @@ func (s *snapshot) expectClusters(clusters []*servedCluster) {
 			s.partlyCompared[allCDS] = true
 		}
 		isNew := own == nil && s.expected[name] == nil
-		if isNew || eds.ClusterType(served.message) != eds.TypeEDS {
+		if isNew || policy.ClusterType(served.message) != policy.TypeEDS {
 			s.expected[name] = served.inline
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -146,7 +146,7 @@ func TestCSDS(t *testing.T) {
 func TestRejectedResourceIsNotPrinted(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot("client", nil)
-	s.addClientResource(xds.ClientResource{TypeURL: eds.AssignmentURL(eds.V3), Name: "web", Status: "NACKED", Error: `zero weight: endpoint:{key:"CANARY"}`})
+	s.addClientResource(xds.ClientResource{TypeURL: envoyapi.AssignmentURL(envoyapi.V3), Name: "web", Status: "NACKED", Error: `zero weight: endpoint:{key:"CANARY"}`})
 	if p := s.verdict(nil, false); p.State != Rejected || p.Reason != "rejected an update of web: zero weight: ..." {
 		t.Errorf("got %+v", p)
 	}

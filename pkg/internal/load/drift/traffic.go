@@ -12,6 +12,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -133,8 +135,8 @@ func (s *snapshot) predictSubset(c *cluster, match map[string]any) (*simulate.Re
 }
 
 func usesLocalityWeights(c *eds.Cluster, envoyVersion int) bool {
-	policy := eds.EnvoyPolicy(c.Message, cmp.Or(envoyVersion, eds.NewestEnvoy))
-	return policy.FollowsLocalityWeights()
+	balancing := policy.ForEnvoy(c.Message, cmp.Or(envoyVersion, envoyapi.NewestEnvoy))
+	return balancing.FollowsLocalityWeights()
 }
 
 func (c *cluster) resource() *eds.Resource {

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -69,7 +70,7 @@ func hasTextProblems(r *eds.Resource) bool {
 func hasRefusedValue(m protoreflect.Message) bool {
 	switch known := m.Interface().(type) {
 	case *durationpb.Duration:
-		return eds.DurationError(known) != ""
+		return policy.DurationError(known) != ""
 	case *corev3.ApiConfigSource:
 		if known.GetApiType() == 0 {
 			return true

@@ -17,6 +17,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -58,14 +59,14 @@ func (d *dump) build(s *Snapshot, needed []string) *adminv3.ConfigDump {
 		bootstrap = cmp.Or(bootstrap, r.Surroundings())
 		switch {
 		case r.Shape == eds.ShapeCDS: // a cluster that got no assignment by EDS
-			if c := r.Cluster.Message; d.isFull || eds.ClusterType(c) != eds.TypeEDS {
+			if c := r.Cluster.Message; d.isFull || policy.ClusterType(c) != policy.TypeEDS {
 				d.addCluster(c, c.GetLoadAssignment())
 			}
 		case r.Kind() == eds.KindAssignment:
 			d.add(r, versions[r.Name])
 		}
 		if r.Cluster != nil {
-			needed = append(needed, eds.AggregateMembers(r.Cluster.Message)...)
+			needed = append(needed, policy.AggregateMembers(r.Cluster.Message)...)
 		}
 	}
 
@@ -100,7 +101,7 @@ func (d *dump) addNeeded(bootstrap *eds.Bootstrap, needed []string) {
 func (d *dump) savedBootstrap(bootstrap *eds.Bootstrap) *bootstrapv3.Bootstrap {
 	saved := balancingBootstrap(bootstrap)
 	for _, c := range bootstrap.Clusters { // this tells a reader which clusters did not come from the server
-		if name := c.Message.GetName(); d.added[name] && eds.ClusterType(c.Message) != eds.TypeEDS {
+		if name := c.Message.GetName(); d.added[name] && policy.ClusterType(c.Message) != policy.TypeEDS {
 			saved.StaticResources = cmp.Or(saved.StaticResources, &bootstrapv3.Bootstrap_StaticResources{})
 			static := reduce(c.Message)
 			static.LoadAssignment = redact.Dump(c.Message).GetLoadAssignment()
@@ -121,7 +122,7 @@ func (d *dump) add(r *eds.Resource, version string) {
 	if r.Cluster != nil {
 		c := r.Cluster.Message
 		d.addCluster(c, nil)
-		if eds.ClusterType(c) != eds.TypeEDS { // a dump pairs these by the cluster's name
+		if policy.ClusterType(c) != policy.TypeEDS { // a dump pairs these by the cluster's name
 			assignment = proto.CloneOf(assignment)
 			assignment.ClusterName = c.GetName()
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
@@ -70,7 +71,7 @@ func (p *Proxy) loadBootstrap(envoyBootstrap []byte) map[string]*eds.Resource {
 		if r.Cluster == nil {
 			continue
 		}
-		if eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
+		if policy.ClusterType(r.Cluster.Message) == policy.TypeEDS {
 			p.static[r.Name] = r.Cluster.Message
 		}
 		if name := r.Cluster.Message.GetName(); r.Absent && name != localCluster {

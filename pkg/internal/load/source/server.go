@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
@@ -174,7 +174,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 	for _, c := range t.Clusters() {
 		switch e, _ := subscription.OfCluster(c.Message); {
 		case len(s.Names) > 0, l.OtherServer(e) != "", l.IsStatic(c.Name): // see Notes and Set.Shadowed
-		case coversClusters && eds.ClusterType(c.Message) != eds.TypeEDS, isShown[c.Name]: // it is part of the result
+		case coversClusters && policy.ClusterType(c.Message) != policy.TypeEDS, isShown[c.Name]: // it is part of the result
 		case c.Err != nil:
 			add("cluster-unreadable", "cluster %q: %s", c.Name, c.Err)
 		case c.Why != "" && !c.IsEDS():

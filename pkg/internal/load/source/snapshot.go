@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/suggest"
 	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
@@ -422,7 +423,7 @@ func withoutPositions(problems []diag.Problem) []diag.Problem {
 func ClusterResource(m *clusterv3.Cluster, index int) *eds.Resource {
 	assignment := cmp.Or(m.GetLoadAssignment(), &endpointv3.ClusterLoadAssignment{})
 	return &eds.Resource{
-		Name: m.GetName(), APIVersion: eds.V3, Shape: eds.ShapeCDS, Source: eds.FromCDS, Origin: eds.OriginCDS,
+		Name: m.GetName(), APIVersion: envoyapi.V3, Shape: eds.ShapeCDS, Source: eds.FromCDS, Origin: eds.OriginCDS,
 		Assignment: assignment, Original: assignment, Absent: m.GetLoadAssignment() == nil, Cluster: &eds.Cluster{Message: m, Index: index},
 	}
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
@@ -118,8 +120,8 @@ func dependsOnUnknownClient(files, partners []*File) bool {
 		if !awaitsServer(r) || !hasWeights[r.Name] || r.HasSubsets() { // only Envoy has subsets
 			return false
 		}
-		policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-		return !policy.LocalityWeights()
+		balancing := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy)
+		return !balancing.LocalityWeights()
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -225,7 +226,7 @@ func (c clusterOwners) fallbackClusters(resources []*eds.Resource) []*eds.Resour
 	}
 	owners := slices.Collect(maps.Values(c))[0]
 	found := slices.ContainsFunc(resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && r.Name == owners[0].Name })
-	if found && eds.ClusterType(owners[0].Cluster.Message) == eds.TypeEDS {
+	if found && policy.ClusterType(owners[0].Cluster.Message) == policy.TypeEDS {
 		return nil
 	}
 	return owners
@@ -243,7 +244,7 @@ func AttachCluster(r, owner *eds.Resource, p Profile) {
 	if owner.Shape == eds.ShapeCDS && p.Validation.Origin == "" {
 		r.Origin = eds.OriginCDS
 	}
-	if cluster.Message.GetLoadAssignment() != nil && eds.ClusterType(cluster.Message) != eds.TypeEDS && p.Validation.Source == "" {
+	if cluster.Message.GetLoadAssignment() != nil && policy.ClusterType(cluster.Message) != policy.TypeEDS && p.Validation.Source == "" {
 		r.Source = eds.FromCDS // it takes the place of the cluster's own load_assignment
 	}
 }

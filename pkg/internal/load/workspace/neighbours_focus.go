@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
@@ -146,7 +147,7 @@ func (s *search) parseNeighbour(name string, data []byte) *File {
 		influential = append(influential, b.LocalClusterName)
 	}
 	for _, r := range withCluster {
-		influential = append(influential, eds.AggregateMembers(r.Cluster.Message)...)
+		influential = append(influential, policy.AggregateMembers(r.Cluster.Message)...)
 	}
 
 	before := len(s.focus.needed)

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/skim"
@@ -179,7 +180,7 @@ func (d *folder) suits(f *File) bool {
 }
 
 func hasEDSCluster(r *eds.Resource) bool {
-	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+	return r.Cluster != nil && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
 }
 
 // awaitsServer reports whether r is a cluster that has no assignment, and gets it from a server.

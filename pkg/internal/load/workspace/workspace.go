@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -78,7 +79,7 @@ type Config struct {
 type Profile struct {
 	Format     eds.Format
 	Shape      eds.Shape
-	APIVersion eds.APIVersion
+	APIVersion envoyapi.APIVersion
 	Validation validate.Options
 	// HasDefaultClient is set if nothing has chosen the clients in Validation, so that the file's directory decides.
 	HasDefaultClient bool
@@ -115,7 +116,7 @@ type Workspace struct {
 type loaderKey struct {
 	format          eds.Format
 	shape           eds.Shape
-	apiVersion      eds.APIVersion
+	apiVersion      envoyapi.APIVersion
 	source          eds.Source
 	origin          eds.Origin
 	envoyVersion    int

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
@@ -44,7 +45,7 @@ func (d *Deployment) findCalls() calls {
 		case r == nil && (!d.Lacks(name) || eds.HasPlaceholder(name)): // it may be an aggregate, or stand for another name
 			found.toAnyCluster = true
 		case r.IsAggregate():
-			for _, member := range eds.AggregateMembers(r.Cluster.Message) {
+			for _, member := range policy.AggregateMembers(r.Cluster.Message) {
 				found.clusters[member] = true
 			}
 		}

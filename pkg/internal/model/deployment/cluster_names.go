@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // RoutedClusters returns the clusters that have Senders, whatever their weights, in the order of their names.
@@ -25,7 +25,7 @@ func (d *Deployment) aggregateMembers() map[string]bool {
 	d.routing.indexMembers.Do(func() {
 		d.routing.isMember = map[string]bool{}
 		for _, aggregate := range d.aggregates {
-			for _, member := range eds.AggregateMembers(aggregate.Message) {
+			for _, member := range policy.AggregateMembers(aggregate.Message) {
 				d.routing.isMember[member] = true
 			}
 		}

@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // IsOnlyMember reports whether a cluster belongs to an aggregate cluster, and no route sends it requests directly. d may be nil.
 func (d *Deployment) IsOnlyMember(cluster string) bool {
 	hasIt := func(aggregate *eds.Cluster) bool {
-		return slices.Contains(eds.AggregateMembers(aggregate.Message), cluster)
+		return slices.Contains(policy.AggregateMembers(aggregate.Message), cluster)
 	}
 	if d == nil || !slices.ContainsFunc(d.aggregates, hasIt) {
 		return false

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
@@ -44,7 +45,7 @@ func (s *Set) findLastResorts(resources []*eds.Resource) map[string][]*eds.Resou
 		case needsAssignment(r):
 			waiting[r.Name] = append(waiting[r.Name], r)
 			files.add(r.Name, r.File)
-		case r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
+		case r.Cluster != nil && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS:
 			files.add(r.Name, r.Cluster.File)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -47,7 +48,7 @@ func needsAssignment(r *eds.Resource) bool {
 		return false
 	}
 	stateIsKnown := r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming
-	return !stateIsKnown && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+	return !stateIsKnown && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
 }
 
 // pairVersions treats an assignment beside a referenced one of the same name as another version of it: file-based EDS is

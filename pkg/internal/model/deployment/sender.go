@@ -7,6 +7,7 @@ import (
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // Sender is a route or a TCP proxy, with one of the clusters that it names.
@@ -83,7 +84,7 @@ func sendersByCluster(chains []*Chain, aggregates []*eds.Cluster) map[string][]S
 	for _, aggregate := range aggregates {
 		name := aggregate.Message.GetName()
 		direct := slices.DeleteFunc(slices.Clone(all[name]), func(s Sender) bool { return s.Cluster != name }) // Envoy does not nest aggregates
-		for _, member := range eds.AggregateMembers(aggregate.Message) {
+		for _, member := range policy.AggregateMembers(aggregate.Message) {
 			all[member] = append(all[member], direct...)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // Usage says how the routes of a deployment use a cluster.
@@ -77,7 +78,7 @@ func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 	}
 
 	for _, aggregate := range aggregates {
-		members := eds.AggregateMembers(aggregate.Message)
+		members := policy.AggregateMembers(aggregate.Message)
 		for i, name := range members {
 			add(name, all[aggregate.Message.GetName()].union(Usage{FailsOver: i < len(members)-1}))
 		}

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -78,7 +79,7 @@ func ClosedBreakers(c *clusterv3.Cluster, priority corev3.RoutingPriority, boot 
 
 	// An HTTP connection pool may always open its first connection, but the request has to wait for it.
 	check(t.GetMaxConnections(), Breaker{Field: "max_connections", TCP: true})
-	if eds.ClusterType(c) == eds.TypeAggregate {
+	if policy.ClusterType(c) == policy.TypeAggregate {
 		return closed // the connection pools belong to its members
 	}
 	check(t.GetMaxConnectionPools(), Breaker{Field: "max_connection_pools", HTTP: true})

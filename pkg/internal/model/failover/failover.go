@@ -8,7 +8,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // OpenConnections qualifies the share of a host that is taken out of service behind a TCP proxy.
@@ -19,8 +19,8 @@ const UDPNeverEjects = "a UDP proxy reports no errors to outlier detection"
 
 // Unmonitored reports whether nothing can mark the hosts of a cluster unhealthy. The control plane can in an EDS cluster.
 func Unmonitored(c *clusterv3.Cluster) bool {
-	switch eds.ClusterType(c) {
-	case eds.TypeStatic, eds.TypeStrictDNS, eds.TypeLogicalDNS:
+	switch policy.ClusterType(c) {
+	case policy.TypeStatic, policy.TypeStrictDNS, policy.TypeLogicalDNS:
 		return c != nil && len(c.GetHealthChecks()) == 0 && c.GetOutlierDetection() == nil
 	}
 	return false

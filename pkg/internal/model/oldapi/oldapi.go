@@ -15,7 +15,7 @@ import (
 
 // HasOldVersion reports whether an assignment was read as v2 or v3alpha.
 func HasOldVersion(r *eds.Resource) bool {
-	return r.Kind() == eds.KindAssignment && r.APIVersion != eds.V3
+	return r.Kind() == eds.KindAssignment && r.APIVersion != envoyapi.V3
 }
 
 // HasRemovedParts reports whether a resource has a type or a field that v3 no longer has.
@@ -100,7 +100,7 @@ func AsV3(r *eds.Resource) *eds.Resource {
 	if hasOldResponse(r) {
 		out = new(*out)
 		out.Response = new(*r.Response)
-		out.Response.TypeURL = eds.AssignmentURL(eds.V3)
+		out.Response.TypeURL = envoyapi.AssignmentURL(envoyapi.V3)
 	}
 	if out != r && r.Alternative != nil {
 		out.Alternative = AsV3(r.Alternative)
@@ -112,8 +112,8 @@ func hasOldResponse(r *eds.Resource) bool {
 	if r.Response == nil {
 		return false
 	}
-	version, isAssignment := eds.VersionOfURL(r.Response.TypeURL)
-	return isAssignment && version != eds.V3
+	version, isAssignment := envoyapi.VersionOfURL(r.Response.TypeURL)
+	return isAssignment && version != envoyapi.V3
 }
 
 // withoutProblems returns a copy of a resource without some of the decoder's problems, or r itself if it has none of them.

@@ -82,9 +82,9 @@ func ForToday(r *eds.Resource) *eds.Resource {
 	hasServedCluster := out.Cluster != nil && !out.Cluster.FromFlag && out.Origin != eds.OriginBootstrap
 	if hasServedCluster { // it was requested in the same version, and a client gets no further
 		out.Cluster = new(*out.Cluster)
-		out.Cluster.Problems = withRemovedType(eds.ClusterURL(r.APIVersion), out.Cluster.Problems)
+		out.Cluster.Problems = withRemovedType(envoyapi.ClusterURL(r.APIVersion), out.Cluster.Problems)
 	} else {
-		out.Problems = withRemovedType(eds.AssignmentURL(r.APIVersion), out.Problems)
+		out.Problems = withRemovedType(envoyapi.AssignmentURL(r.APIVersion), out.Problems)
 	}
 	return &out
 }

@@ -4,6 +4,7 @@ package remedy
 
 import (
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
@@ -16,20 +17,20 @@ const weighted = "locality_weighted_lb_config"
 func Join(steps []string) string { return phrase.Series(steps, ", and ") }
 
 // LocalityWeights returns the changes after which Envoy follows the weights of a cluster's localities.
-func LocalityWeights(policy *eds.PolicyConfig) (steps []string) {
-	if policy.Has("load_aware_locality") { // it computes weights of its own
+func LocalityWeights(balancing *policy.Config) (steps []string) {
+	if balancing.Has("load_aware_locality") { // it computes weights of its own
 		steps = append(steps, "replace the load_aware_locality policy with its endpoint_picking_policy")
 	}
-	if !policy.LocalityWeights() {
-		steps = append(steps, weighLocalities(policy.Picker()))
+	if !balancing.LocalityWeights() {
+		steps = append(steps, weighLocalities(balancing.Picker()))
 	}
-	if subsets := policy.Find("subset"); subsets != nil && !subsets.Subset.LocalityWeightAware {
+	if subsets := balancing.Find("subset"); subsets != nil && !subsets.Subset.LocalityWeightAware {
 		steps = append(steps, "set "+Field(subsets, "locality_weight_aware: true"))
 	}
 	return steps
 }
 
-func weighLocalities(picker *eds.PolicyConfig) string {
+func weighLocalities(picker *policy.Config) string {
 	switch picker.Name {
 	case "client_side_weighted_round_robin":
 		return "make client_side_weighted_round_robin the endpoint_picking_policy of a wrr_locality policy"
@@ -44,22 +45,22 @@ func weighLocalities(picker *eds.PolicyConfig) string {
 }
 
 // Field says where one of a policy's own settings goes. The setting may include its value.
-func Field(policy *eds.PolicyConfig, setting string) string {
+func Field(balancing *policy.Config, setting string) string {
 	switch {
-	case policy.FromExtension:
-		return setting + " in the " + policy.Name + " policy"
-	case policy.Subset != nil:
+	case balancing.FromExtension:
+		return setting + " in the " + balancing.Name + " policy"
+	case balancing.Subset != nil:
 		return "lb_subset_config." + setting
 	}
-	return policy.Name + "_lb_config." + setting
+	return balancing.Name + "_lb_config." + setting
 }
 
 // ZoneField says where a setting of zone-aware routing goes.
-func ZoneField(policy *eds.PolicyConfig, setting string) string {
-	return localityField(policy.Picker(), "zone_aware_lb_config."+setting)
+func ZoneField(balancing *policy.Config, setting string) string {
+	return localityField(balancing.Picker(), "zone_aware_lb_config."+setting)
 }
 
-func localityField(picker *eds.PolicyConfig, setting string) string {
+func localityField(picker *policy.Config, setting string) string {
 	switch {
 	case !picker.FromExtension:
 		return "common_lb_config." + setting
@@ -70,9 +71,9 @@ func localityField(picker *eds.PolicyConfig, setting string) string {
 }
 
 // ZoneRouting says how to change the shares that zone-aware routing gives.
-func ZoneRouting(policy *eds.PolicyConfig) string {
-	off := "to turn zone-aware routing off, set " + ZoneField(policy, "routing_enabled: {value: 0}")
-	switch picker := policy.Picker(); {
+func ZoneRouting(balancing *policy.Config) string {
+	off := "to turn zone-aware routing off, set " + ZoneField(balancing, "routing_enabled: {value: 0}")
+	switch picker := balancing.Picker(); {
 	case picker.Name == "client_side_weighted_round_robin": // it has no locality_lb_config
 		return "to turn zone-aware routing off in all clusters, set the runtime key upstream.zone_routing.enabled to 0"
 	case picker.FromExtension:
@@ -83,8 +84,8 @@ func ZoneRouting(policy *eds.PolicyConfig) string {
 }
 
 // RoundRobin says how to replace a cluster's policy with one that follows the weights of endpoints.
-func RoundRobin(policy *eds.PolicyConfig) string {
-	if picker := policy.Picker(); picker.FromExtension {
+func RoundRobin(balancing *policy.Config) string {
+	if picker := balancing.Picker(); picker.FromExtension {
 		return "replace " + picker.Name + " with round_robin or least_request in load_balancing_policy"
 	}
 	return "set lb_policy to ROUND_ROBIN or LEAST_REQUEST"

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
@@ -29,7 +30,7 @@ func Assume(name string) Entry { return Entry{Name: name, Assumed: true} }
 
 // OfCluster returns the subscription to a cluster's assignment, and whether the cluster uses EDS.
 func OfCluster(c *clusterv3.Cluster) (Entry, bool) {
-	if c == nil || eds.ClusterType(c) != eds.TypeEDS {
+	if c == nil || policy.ClusterType(c) != policy.TypeEDS {
 		return Entry{}, false
 	}
 	config := c.GetEdsClusterConfig()
@@ -38,7 +39,7 @@ func OfCluster(c *clusterv3.Cluster) (Entry, bool) {
 
 // HasInlineHosts reports whether a cluster, which may be nil, takes its hosts from its load_assignment.
 func HasInlineHosts(c *clusterv3.Cluster) bool {
-	return c.GetLoadAssignment() != nil && eds.ClusterType(c) != eds.TypeEDS
+	return c.GetLoadAssignment() != nil && policy.ClusterType(c) != policy.TypeEDS
 }
 
 // Shadowed describes a served cluster that Envoy ignores for a static one, and reports whether their endpoints differ.

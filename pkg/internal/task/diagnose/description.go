@@ -10,7 +10,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -145,7 +147,7 @@ func showsShares(r *eds.Resource) bool {
 	}
 
 	needed := eds.ShowsPlacement
-	if policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy); policy.FollowsLocalityWeights() {
+	if balancing := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy); balancing.FollowsLocalityWeights() {
 		needed |= eds.ShowsPolicy
 	}
 	return r.Shows().Has(needed)

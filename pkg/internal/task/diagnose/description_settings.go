@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
@@ -104,10 +106,10 @@ func edsSettings(c *clusterv3.Cluster) (out []Setting) {
 }
 
 func policySettings(c *clusterv3.Cluster) []Setting {
-	policy := eds.EnvoyPolicy(c, eds.NewestEnvoy)
-	picker := policy.Picker()
-	isDefault := !policy.FromExtension && c.GetLbPolicy() == clusterv3.Cluster_ROUND_ROBIN
-	out := []Setting{{Name: strings.Join(policy.Chain(), " > "), IsDefault: isDefault}}
+	balancing := policy.ForEnvoy(c, envoyapi.NewestEnvoy)
+	picker := balancing.Picker()
+	isDefault := !balancing.FromExtension && c.GetLbPolicy() == clusterv3.Cluster_ROUND_ROBIN
+	out := []Setting{{Name: strings.Join(balancing.Chain(), " > "), IsDefault: isDefault}}
 
 	switch {
 	case picker.Hash == nil:
@@ -120,11 +122,11 @@ func policySettings(c *clusterv3.Cluster) []Setting {
 	if slow := picker.SlowStart; slow != nil {
 		out = append(out, Setting{Name: "slow_start_window", Value: inSeconds(time.Duration(slow.WindowMillis) * time.Millisecond)})
 	}
-	if policy.Subset != nil {
-		out = append(out, Setting{"subsets with fallback_policy", policy.Subset.Fallback, policy.Subset.Fallback == "NO_FALLBACK"})
+	if balancing.Subset != nil {
+		out = append(out, Setting{"subsets with fallback_policy", balancing.Subset.Fallback, balancing.Subset.Fallback == "NO_FALLBACK"})
 	}
 
-	out = appendIf(out, policy.LocalityWeights(), "locality_weighted_lb_config")
+	out = appendIf(out, balancing.LocalityWeights(), "locality_weighted_lb_config")
 	out = appendIf(out, picker.ZoneAware.Path != nil, "zone_aware_lb_config")
 	return appendIf(out, picker.ZoneAware.FailTrafficOnPanic, "fail_traffic_on_panic")
 }

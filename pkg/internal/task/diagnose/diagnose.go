@@ -23,6 +23,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -300,7 +301,7 @@ func (d *diagnosis) clientVersion() string {
 	if d.Client == diag.GRPC {
 		return "gRPC"
 	}
-	return fmt.Sprintf("Envoy 1.%d", cmp.Or(d.inv.Files[0].Profile.Validation.EnvoyVersion, eds.NewestEnvoy))
+	return fmt.Sprintf("Envoy 1.%d", cmp.Or(d.inv.Files[0].Profile.Validation.EnvoyVersion, envoyapi.NewestEnvoy))
 }
 
 func every[T any](items []T, test func(T) bool) bool {

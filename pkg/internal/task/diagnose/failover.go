@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -154,7 +155,7 @@ func standbyMember(p *workspace.Proxy, r *eds.Resource, c *Cause) string {
 		return ""
 	}
 	followsFailing := false
-	for _, member := range eds.AggregateMembers(r.Cluster.Message) {
+	for _, member := range policy.AggregateMembers(r.Cluster.Message) {
 		hosts := candidatesOf(p.Assignment(member), c.blamed)
 		switch {
 		case slices.ContainsFunc(hosts, func(h candidate) bool { return h.isBlamed }):

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -197,7 +198,7 @@ func (p *proxy) knowsSettings(cluster string) bool {
 
 // findsHostsLate reports whether a cluster makes a host for each destination, so that the number of its hosts says nothing.
 func (p *proxy) findsHostsLate(cluster string) bool {
-	return p.knowsSettings(cluster) && eds.ClusterType(p.resource(cluster).Cluster.Message) == eds.TypeOriginalDst
+	return p.knowsSettings(cluster) && policy.ClusterType(p.resource(cluster).Cluster.Message) == policy.TypeOriginalDst
 }
 
 // hasStaticCluster reports whether the proxy's dump shows a cluster in its bootstrap.

@@ -1,7 +1,7 @@
 package diagnose
 
 import (
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -51,7 +51,7 @@ func (l *loggedRoutes) isInQuestion(cluster string) bool {
 // membersOf returns none unless the cluster is an aggregate.
 func (l *loggedRoutes) membersOf(cluster string) []string {
 	if a := l.clusters[cluster]; a != nil && a.Resource.IsAggregate() {
-		return eds.AggregateMembers(a.Resource.Cluster.Message)
+		return policy.AggregateMembers(a.Resource.Cluster.Message)
 	}
 	return nil
 }

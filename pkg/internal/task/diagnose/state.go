@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -233,7 +234,7 @@ func (d *diagnosis) addRemark(f *admindump.Fact) {
 const fixWarming = "deliver what it waits for, or set an initial_fetch_timeout other than 0; a control plane has to send the assignment again after each update of a cluster"
 
 func usesEDS(r *eds.Resource) bool {
-	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+	return r.Cluster != nil && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
 }
 
 // completeState adds the limits of a proxy's pages, and what its configuration says about the causes in its state.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -212,8 +214,8 @@ func mayHaveIneffectiveSettings(t simulate.Target, r *eds.Resource, clusters sim
 	if !known {
 		return false
 	}
-	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-	clusterHashes := policy.Picker().Hash != nil
+	balancing := policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy)
+	clusterHashes := balancing.Picker().Hash != nil
 	return routes.Usage(t.Cluster).Hashed != clusterHashes
 }
 

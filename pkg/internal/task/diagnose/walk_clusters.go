@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
@@ -210,7 +211,7 @@ func (w *walk) explainEmpty(p *part) {
 		append([]Evidence{p.place(nil, "hosts", "0")}, p.evidence()...)...)
 	kind := ""
 	if r.Cluster != nil {
-		kind = eds.ClusterType(r.Cluster.Message)
+		kind = policy.ClusterType(r.Cluster.Message)
 	}
 	switch {
 	case state == nil:
@@ -223,7 +224,7 @@ func (w *walk) explainEmpty(p *part) {
 		if w.Name == "" {
 			c.Effect = Warning
 		}
-	case kind != eds.TypeStatic && !state.ShowsDelivery(p.Name):
+	case kind != policy.TypeStatic && !state.ShowsDelivery(p.Name):
 		c.Message = fmt.Sprintf("cluster %q has no hosts: its assignment is empty, was rejected or has never arrived", p.Name)
 		w.gap("whether the assignments of clusters without hosts have arrived", saveLog)
 	}

@@ -7,7 +7,8 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
@@ -181,8 +182,8 @@ func (p *part) followsLocalityWeights(priority *simulate.Priority) bool {
 		return false
 	}
 
-	policy := eds.EnvoyPolicy(p.resource.Cluster.Message, eds.NewestEnvoy)
-	if !policy.FollowsLocalityWeights() {
+	balancing := policy.ForEnvoy(p.resource.Cluster.Message, envoyapi.NewestEnvoy)
+	if !balancing.FollowsLocalityWeights() {
 		return false
 	}
 

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
@@ -166,10 +167,10 @@ func (p *part) slowStartAffects(h host) bool {
 		return false
 	}
 
-	policy := eds.EnvoyPolicy(p.resource.Cluster.Message, eds.NewestEnvoy)
-	slow := policy.Picker().SlowStart
+	balancing := policy.ForEnvoy(p.resource.Cluster.Message, envoyapi.NewestEnvoy)
+	slow := balancing.Picker().SlowStart
 	isPeer := func(other host) bool {
-		sharesList := other.Priority == h.Priority && (other.Locality == h.Locality || !policy.FollowsLocalityWeights())
+		sharesList := other.Priority == h.Priority && (other.Locality == h.Locality || !balancing.FollowsLocalityWeights())
 		return sharesList && other.ref != h.ref
 	}
 	return slow != nil && slow.WindowMillis > 0 && slices.ContainsFunc(p.hosts, isPeer)

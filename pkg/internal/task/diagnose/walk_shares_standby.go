@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -77,6 +77,6 @@ func earlierMembers(c simulate.ClusterShare, clusters simulate.ClusterSet) []str
 	if aggregate == nil || aggregate.Cluster == nil {
 		return nil
 	}
-	members := eds.AggregateMembers(aggregate.Cluster.Message)
+	members := policy.AggregateMembers(aggregate.Cluster.Message)
 	return members[:max(0, slices.Index(members, c.Name))]
 }

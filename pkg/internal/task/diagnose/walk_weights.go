@@ -6,7 +6,9 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/remedy"
 )
 
@@ -50,9 +52,9 @@ func stepsToWeighLocalities(r *eds.Resource) []string {
 }
 
 // envoyPolicy returns the policy of a resource's cluster, or the default one if that is not known.
-func envoyPolicy(r *eds.Resource) *eds.PolicyConfig {
+func envoyPolicy(r *eds.Resource) *policy.Config {
 	if r == nil || r.Cluster == nil {
-		return new(eds.EnvoyPolicy(nil, eds.NewestEnvoy))
+		return new(policy.ForEnvoy(nil, envoyapi.NewestEnvoy))
 	}
-	return new(eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy))
+	return new(policy.ForEnvoy(r.Cluster.Message, envoyapi.NewestEnvoy))
 }

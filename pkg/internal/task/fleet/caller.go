@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -166,8 +167,8 @@ func lacksLocalCluster(s scenario.Subject) bool {
 	if s.Resource.Cluster == nil {
 		return false
 	}
-	policy := eds.EnvoyPolicy(s.Resource.Cluster.Message, s.Options.EnvoyVersion)
-	return policy.Picker().ZoneAware.Path != nil
+	balancing := policy.ForEnvoy(s.Resource.Cluster.Message, s.Options.EnvoyVersion)
+	return balancing.Picker().ZoneAware.Path != nil
 }
 
 // proportionalCluster returns a local cluster whose hosts are distributed like the callers' weights.

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -154,7 +155,7 @@ func (c *Checker) simulateWith(r *eds.Resource, options *simulate.Options) *vers
 	v := &version{resource: r}
 	if r.Dumped != nil && r.IsAggregate() {
 		options.Clusters = clusterIndex(r.Dumped.Assignments)
-		for _, name := range eds.AggregateMembers(r.Cluster.Message) {
+		for _, name := range policy.AggregateMembers(r.Cluster.Message) {
 			if member := r.Dumped.Assignments[name]; member != nil {
 				v.members = append(v.members, member)
 			}

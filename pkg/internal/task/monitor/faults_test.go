@@ -18,6 +18,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -98,7 +99,7 @@ func (s *session) cds(clusters ...string) *session {
 
 func (s *session) eds(text string) *session {
 	m := decode(s.t, &endpointv3.ClusterLoadAssignment{}, text)
-	r := &eds.Resource{Name: m.GetClusterName(), APIVersion: eds.V3, Source: eds.FromSotW, Assignment: m, Original: m}
+	r := &eds.Resource{Name: m.GetClusterName(), APIVersion: envoyapi.V3, Source: eds.FromSotW, Assignment: m, Original: m}
 	return s.respond(&xds.Event{TypeURL: xds.AssignmentURL(xds.V3), Resources: []xds.Resource{{Name: r.Name, Asked: r.Name == "web", Assignment: r}}})
 }
 

@@ -3,7 +3,7 @@ package monitor
 import (
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -46,7 +46,7 @@ func (r *run) forget(name string) {
 		*a = xds.Answer{Removed: true}
 	}
 	for typeURL, versions := range r.versions {
-		if _, isAssignment := eds.VersionOfURL(typeURL); isAssignment {
+		if _, isAssignment := envoyapi.VersionOfURL(typeURL); isAssignment {
 			delete(versions, name)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -34,7 +35,7 @@ endpoints:
 - {locality: {zone: a}, load_balancing_weight: %d, lb_endpoints: {endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}}}
 - {locality: {zone: b}, load_balancing_weight: 1, lb_endpoints: {endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}}}
 `, weight))
-	r := &eds.Resource{Name: "web", APIVersion: eds.V3, Source: eds.FromSotW, Assignment: m, Original: m, Cluster: cluster}
+	r := &eds.Resource{Name: "web", APIVersion: envoyapi.V3, Source: eds.FromSotW, Assignment: m, Original: m, Cluster: cluster}
 	return &xds.Event{Kind: xds.Received, TypeURL: xds.AssignmentURL(xds.V3), Resources: []xds.Resource{{Name: r.Name, Version: "", Asked: true, Assignment: r}}}
 }
 

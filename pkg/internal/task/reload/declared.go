@@ -10,6 +10,8 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -29,7 +31,7 @@ func declaresCluster(res *eds.Resource) bool {
 	if c == nil || c.Unreadable {
 		return false
 	}
-	return c.Message.GetName() != "" && eds.ClusterType(c.Message) == eds.TypeEDS
+	return c.Message.GetName() != "" && policy.ClusterType(c.Message) == policy.TypeEDS
 }
 
 // clustersWithoutAssignment returns the clusters that a file declares, but for which settle has found no assignment. Clients
@@ -71,7 +73,7 @@ func (r *round) declaredCluster(name string) (_ *clusterv3.Cluster, file string)
 // refusedCluster is refused for a cluster that asks for the named assignment.
 func (s *Source) refusedCluster(name string, c *clusterv3.Cluster) string {
 	empty := &endpointv3.ClusterLoadAssignment{ClusterName: name}
-	res := &eds.Resource{Name: name, APIVersion: eds.V3, Assignment: empty, Original: empty}
+	res := &eds.Resource{Name: name, APIVersion: envoyapi.V3, Assignment: empty, Original: empty}
 	return s.refused(served(res, serve.Assignment{Message: empty, Cluster: c}))
 }
 

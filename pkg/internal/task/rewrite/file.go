@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/fserror"
@@ -60,7 +61,7 @@ func (f *File) Parse(data []byte) *eds.File {
 // HoldingCluster returns the name of the cluster that uses an assignment as its load_assignment, or "".
 func HoldingCluster(r *eds.Resource) string {
 	c := r.Cluster
-	if c == nil || c.FromFlag || eds.ClusterType(c.Message) == eds.TypeEDS {
+	if c == nil || c.FromFlag || policy.ClusterType(c.Message) == policy.TypeEDS {
 		return ""
 	}
 	return c.Message.GetName()

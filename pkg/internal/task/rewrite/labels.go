@@ -11,7 +11,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -76,7 +77,7 @@ func matchedLabels(a *workspace.Assignment) (matched []*corev3.Metadata) {
 	}
 
 	subsets := routedSubsets(a)
-	for p := new(eds.EnvoyPolicy(a.Cluster.Message, eds.NewestEnvoy)); p != nil; p = p.Child {
+	for p := new(policy.ForEnvoy(a.Cluster.Message, envoyapi.NewestEnvoy)); p != nil; p = p.Child {
 		if p.Subset != nil {
 			subsets = append(subsets, p.Subset.DefaultSubset)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -187,7 +188,7 @@ func simulatorFor(run route.ClusterSimulator, r *eds.Resource, client diag.Clien
 func withAssignment(r *eds.Resource, cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
 	trial := *r
 	trial.Assignment = cla
-	if r.APIVersion == eds.V3 {
+	if r.APIVersion == envoyapi.V3 {
 		trial.Original = cla
 	}
 	return &trial

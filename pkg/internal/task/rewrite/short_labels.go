@@ -2,6 +2,8 @@ package rewrite
 
 import (
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
@@ -40,7 +42,7 @@ func subsetKeysOf(c *eds.Cluster) (keys []string) {
 		return nil
 	}
 
-	for p := new(eds.EnvoyPolicy(c.Message, eds.NewestEnvoy)); p != nil; p = p.Child {
+	for p := new(policy.ForEnvoy(c.Message, envoyapi.NewestEnvoy)); p != nil; p = p.Child {
 		if p.Subset == nil {
 			continue
 		}

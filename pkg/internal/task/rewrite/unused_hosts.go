@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // UnusedHosts returns the clusters whose load_assignment has other hosts or another policy in a new version of the file,
@@ -48,6 +49,6 @@ func hasUnusedHosts(r *eds.Resource) bool {
 	if r.Cluster == nil || r.Cluster.FromFlag || !r.Source.InLoadAssignment() {
 		return false
 	}
-	kind := eds.ClusterType(r.Cluster.Message)
-	return kind == eds.TypeEDS || kind == eds.TypeAggregate
+	kind := policy.ClusterType(r.Cluster.Message)
+	return kind == policy.TypeEDS || kind == policy.TypeAggregate
 }

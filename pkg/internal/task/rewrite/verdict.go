@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/load/edsfile"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -124,7 +125,7 @@ func (f *File) lostName(pairs []versions, after *eds.File) *Refusal {
 	}
 	for _, p := range pairs {
 		c := p.was.Cluster
-		if p.now != nil || c == nil || c.File == f.Name || eds.ClusterType(c.Message) != eds.TypeEDS {
+		if p.now != nil || c == nil || c.File == f.Name || policy.ClusterType(c.Message) != policy.TypeEDS {
 			continue
 		}
 		if asked := cmp.Or(c.Message.GetEdsClusterConfig().GetServiceName(), c.Message.GetName()); asked == p.was.Name {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -166,7 +166,7 @@ func orUnset(s string) string {
 func verdictShift(t *diff.Traffic) string {
 	was := report.VerdictSentence(t.Client, t.OldVerdict, "the old version", t.OldMessage)
 	now := report.VerdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
-	isUpgraded := t.After != nil && slices.Contains([]eds.APIVersion{eds.V2, eds.V3Alpha}, eds.APIVersion(t.After.APIVersion))
+	isUpgraded := t.After != nil && slices.Contains([]envoyapi.APIVersion{envoyapi.V2, envoyapi.V3Alpha}, envoyapi.APIVersion(t.After.APIVersion))
 	isOldAPI := isUpgraded || t.AsDocumented
 	if isOldAPI && t.NewVerdict == diag.Accept { // today's client may still reject it
 		now = "The new version is valid for its API"

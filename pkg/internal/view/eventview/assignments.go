@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
 )
 
@@ -46,7 +47,7 @@ func Assignments(w io.Writer, format string, list []Assignment, o layout.Options
 // asMessage is what is written of an assignment: itself, or an Any that tells its API version.
 func (a *Assignment) asMessage() (proto.Message, error) {
 	m := a.Resource.Original
-	if a.Resource.APIVersion == eds.V3 {
+	if a.Resource.APIVersion == envoyapi.V3 {
 		return m, nil
 	}
 	value, err := proto.Marshal(m)
@@ -81,7 +82,7 @@ func assignmentsText(w io.Writer, format eds.Format, list []Assignment) error {
 // are judged each by its own.
 func assignmentsProto(w io.Writer, format eds.Format, list []Assignment) error {
 	var m proto.Message
-	if len(list) == 1 && list[0].Resource.APIVersion == eds.V3 {
+	if len(list) == 1 && list[0].Resource.APIVersion == envoyapi.V3 {
 		if format == eds.Binary && list[0].Wire != nil {
 			_, err := w.Write(list[0].Wire)
 			return err

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -173,8 +173,8 @@ func (a *Assignment) needsNoHosts() bool {
 		return true
 	}
 
-	hostless := []string{eds.TypeOriginalDst, eds.TypeAggregate, "envoy.clusters.composite", "envoy.clusters.dynamic_forward_proxy"}
-	return a.Resource.Cluster != nil && slices.Contains(hostless, eds.ClusterType(a.Resource.Cluster.Message))
+	hostless := []string{policy.TypeOriginalDst, policy.TypeAggregate, "envoy.clusters.composite", "envoy.clusters.dynamic_forward_proxy"}
+	return a.Resource.Cluster != nil && slices.Contains(hostless, policy.ClusterType(a.Resource.Cluster.Message))
 }
 
 func optionalWeight(w *wrapperspb.UInt32Value) string {

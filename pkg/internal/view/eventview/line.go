@@ -10,7 +10,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -40,8 +39,8 @@ func EventLine(w io.Writer, ev *xds.Event, whole bool) {
 type anyTypes struct{ envoyapi.Resolver }
 
 func (t anyTypes) FindMessageByURL(url string) (protoreflect.MessageType, error) {
-	if v, ok := eds.VersionOfURL(url); ok {
-		return eds.NewAssignment(v).ProtoReflect().Type(), nil
+	if v, ok := envoyapi.VersionOfURL(url); ok {
+		return envoyapi.NewAssignment(v).ProtoReflect().Type(), nil
 	}
 	if known, err := t.Resolver.FindMessageByURL(url); err == nil {
 		return known, nil

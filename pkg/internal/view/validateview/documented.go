@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/view/layout"
@@ -102,7 +102,9 @@ func (v *Validation) lackedAPI(client diag.Client) string {
 	return ""
 }
 
-func isOldVersion(version eds.APIVersion) bool { return version == eds.V2 || version == eds.V3Alpha }
+func isOldVersion(version envoyapi.APIVersion) bool {
+	return version == envoyapi.V2 || version == envoyapi.V3Alpha
+}
 
 // validityByAPI completes "It is" if the input passes by another API than that of today's clients. Otherwise it returns "".
 func (v *Validation) validityByAPI() string {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
@@ -55,6 +56,6 @@ func edsConfigOf(r *eds.Resource) *corev3.ConfigSource {
 
 // lacksHostSource reports whether a cluster has a type that takes its hosts from load_assignment, but not that field.
 func lacksHostSource(r *eds.Resource) bool {
-	listsHosts := slices.Contains([]string{eds.TypeStatic, eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(side.ClusterOf(r)))
+	listsHosts := slices.Contains([]string{policy.TypeStatic, policy.TypeStrictDNS, policy.TypeLogicalDNS}, policy.ClusterType(side.ClusterOf(r)))
 	return listsHosts && r.Kind() == eds.KindCluster && !r.Reported()
 }

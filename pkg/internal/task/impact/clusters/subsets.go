@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -113,7 +114,7 @@ func (u *update) labelsShowAllSubsets() bool {
 		return false
 	}
 
-	config := eds.EnvoyPolicy(side.ClusterOf(u.Routed.Old), eds.NewestEnvoy)
+	config := policy.ForEnvoy(side.ClusterOf(u.Routed.Old), envoyapi.NewestEnvoy)
 	isPerHost := func(s policy.SubsetSelector) bool { return s.SingleHostPerSubset }
 	return config.Subset != nil && !config.Subset.ListAsAny && !slices.ContainsFunc(config.Subset.Selectors, isPerHost)
 }

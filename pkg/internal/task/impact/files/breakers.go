@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/match"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/result"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact/side"
@@ -51,7 +52,7 @@ func overflowOf(p *side.Proxy, name string) (o overflow) {
 // leadsTo reports whether the target of a route is a cluster, or an aggregate cluster that tries it first.
 func leadsTo(p *side.Proxy, target, cluster string) bool {
 	if r := p.Assignment(target); target != cluster && r.IsAggregate() {
-		return slices.Index(eds.AggregateMembers(side.ClusterOf(r)), cluster) == 0
+		return slices.Index(policy.AggregateMembers(side.ClusterOf(r)), cluster) == 0
 	}
 	return target == cluster
 }

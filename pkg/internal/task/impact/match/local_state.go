@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
@@ -39,7 +40,7 @@ func viewsOf(p diff.Pair) views {
 	}
 	lendBootstrap(*config, *proxy)
 	useStaticCluster(*config, *proxy)
-	if r := *config; side.LacksEDS(r) && eds.ClusterType(r.Cluster.Message) != eds.TypeStatic { // it may have names, not addresses
+	if r := *config; side.LacksEDS(r) && policy.ClusterType(r.Cluster.Message) != policy.TypeStatic { // it may have names, not addresses
 		*proxy = unresolved(*proxy)
 		v.Routed = v.Sent
 		return v

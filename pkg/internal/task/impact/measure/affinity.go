@@ -4,7 +4,6 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -16,7 +15,7 @@ func UsesHashes(c *clusterv3.Cluster) bool {
 	if c == nil {
 		return false
 	}
-	config := policy.ForEnvoy(c, eds.NewestEnvoy)
+	config := policy.ForEnvoy(c, envoyapi.NewestEnvoy)
 	return config.Has("ring_hash", "maglev")
 }
 

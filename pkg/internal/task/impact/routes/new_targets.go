@@ -7,7 +7,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -95,8 +96,8 @@ func fallsBack(t newTarget, outcome *simulate.Result) bool {
 		return false
 	}
 
-	policy := eds.EnvoyPolicy(side.ClusterOf(t.proxies.New.Assignment(t.Cluster)), eds.NewestEnvoy)
-	if policy.Subset != nil && policy.Subset.AllowRedundantKeys {
+	balancing := policy.ForEnvoy(side.ClusterOf(t.proxies.New.Assignment(t.Cluster)), envoyapi.NewestEnvoy)
+	if balancing.Subset != nil && balancing.Subset.AllowRedundantKeys {
 		return result.SubsetKeysUsed(outcome.Subset) == 0
 	}
 	return result.SubsetKeysUsed(outcome.Subset) < len(t.MetadataMatch)

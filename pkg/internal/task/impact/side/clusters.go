@@ -6,6 +6,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 )
 
 // ClusterOf returns the cluster of a resource. Both may be nil.
@@ -30,7 +31,7 @@ func ClusterIDOf(r *eds.Resource) ClusterID {
 
 // LacksEDS reports whether a resource has a cluster of another type than EDS.
 func LacksEDS(r *eds.Resource) bool {
-	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) != eds.TypeEDS
+	return r.Cluster != nil && policy.ClusterType(r.Cluster.Message) != policy.TypeEDS
 }
 
 // IsPairedByName reports whether only a name links an assignment to its cluster.

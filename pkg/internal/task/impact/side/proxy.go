@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
@@ -148,5 +149,5 @@ func (p *Proxy) RemovalOf(cluster string) result.Edit {
 
 // MembersOf returns the members of an aggregate cluster, and nil for any other.
 func (p *Proxy) MembersOf(cluster string) []string {
-	return eds.AggregateMembers(ClusterOf(p.Assignment(cluster)))
+	return policy.AggregateMembers(ClusterOf(p.Assignment(cluster)))
 }
