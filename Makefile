@@ -15,23 +15,23 @@ FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
-RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
-	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering load/revision) \
-	$(addprefix ./pkg/internal/,cmdutil/console cmdutil/connect command/serve) \
-	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact/... task/monitor task/reload task/scenario)
+RACE ?= ./internal/cli ./internal/engine/diff ./internal/read/document ./pkg/edscheck ./internal/read/input ./pkg/validate ./internal/engine/xds/... \
+	$(addprefix ./internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering load/revision) \
+	$(addprefix ./internal/,cmdutil/console cmdutil/connect command/serve) \
+	$(addprefix ./internal/,load/source load/workspace task/diagnose load/drift task/impact/... task/monitor task/reload task/scenario)
 # These tests repeat one question over a large corpus. make test runs them; make test-short and the race detector do not.
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
-# The packages below pkg whose Go files have uncommitted changes.
-CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git --no-optional-locks status --porcelain --no-renames -uall -- 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
+# The packages below internal and pkg whose Go files have uncommitted changes.
+CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git --no-optional-locks status --porcelain --no-renames -uall -- 'internal/*.go' 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
 # GOGC saves much of the time of the compiler, the linker and the tests.
 GO_TEST = GOGC=$${GOGC:-400} $(GO) test -vet=off -timeout 25m $(TESTFLAGS)
 # A pattern for -skip that matches no test. The flag is part of the key of a cached result, so the result depends on these inputs too.
 OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$
 # The packages whose tests must kill 85% of the mutants.
-MUTATE ?= pkg/diff pkg/lb/grpc \
-	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
-	$(addprefix pkg/internal/task/impact/,result side match measure clusters routes files gate) \
-	$(addprefix pkg/internal/,task/rewrite engine/hostload)
+MUTATE ?= internal/engine/diff internal/engine/lb/grpc \
+	$(addprefix internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
+	$(addprefix internal/task/impact/,result side match measure clusters routes files gate) \
+	$(addprefix internal/,task/rewrite engine/hostload)
 
 .PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-advice conformance-yaml e2e e2e-istio
 .PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes licenses
@@ -52,9 +52,9 @@ test:
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The changed packages, and the three that test whole commands and reports. Linking the tests of all packages would take minutes.
-# Many tests of pkg/cli wait for servers, so more of them run at once than there are cores.
+# Many tests of internal/cli wait for servers, so more of them run at once than there are cores.
 test-short:
-	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli
+	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./internal/view ./cmd/edsctl ./internal/cli
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
@@ -74,11 +74,12 @@ check: lint
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
 	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(CORPUS_TESTS)' $(RACE)
 
-# All standard linters apply to the code written since the first release, and staticcheck to everything.
+# All standard linters apply to the code written since the first release, and staticcheck to everything. Most files have moved since
+# then, and beyond its usual limit of renames, git would take them for new ones.
 lint:
 	@sh .ci/check-format
 	$(GO) vet ./...
-	$(GOLANGCI_LINT) run --new-from-rev 236459d
+	GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=diff.renameLimit GIT_CONFIG_VALUE_0=20000 $(GOLANGCI_LINT) run --new-from-rev 236459d
 	$(GOLANGCI_LINT) run --enable-only staticcheck,unused
 	cd tools && $(GOLANGCI_LINT) run --new-from-rev 236459d
 
@@ -98,7 +99,7 @@ check-vulns:
 
 man:
 	rm -rf bin/man
-	SOURCE_DATE_EPOCH=$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct)} $(GO) run -ldflags '$(LINKFLAGS)' ./internal/manpages bin/man
+	SOURCE_DATE_EPOCH=$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct)} $(GO) run -ldflags '$(LINKFLAGS)' ./internal/dev/manpages bin/man
 
 # The tool is installed, because go run would compile it for each GOOS that the script sets.
 licenses:
@@ -129,11 +130,11 @@ release-notes:
 
 # The pages about Istio are rewritten only after make build-istio.
 docs:
-	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -vet=off -count=1 -run '^TestDocs|^TestRuleInputs$$' ./pkg/cli ./cmd/edsctl ./internal/manual
+	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -vet=off -count=1 -run '^TestDocs|^TestRuleInputs$$' ./internal/cli ./cmd/edsctl ./internal/dev/manual
 
 generate:
 	$(GO) -C tools run ./protogen ../pkg/api/proto ..
-	$(GO) generate ./pkg/internal/base/envoyapi
+	$(GO) generate ./internal/base/envoyapi
 
 fuzz:
 	@GO='$(GO)' sh .ci/fuzz $(FUZZTIME)
@@ -151,7 +152,7 @@ conformance: build
 	$(GO) run ./conformance/config -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(CONFIGFLAGS) || failed=1; \
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	$(GO) run ./conformance/gate -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(GATEFLAGS) || failed=1; \
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./pkg/xds ./pkg/xds/serve || failed=1; \
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./internal/engine/xds ./internal/engine/xds/serve || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -tags e2e -run '^Test(Guide|StartUp|Outage)' ./conformance/e2e || failed=1; \
 	$(MAKE) conformance-advice || failed=1; \
 	$(MAKE) conformance-yaml || failed=1; \
@@ -160,13 +161,13 @@ conformance: build
 # Envoy runs the clusters that result from following the advice of why and validate.
 conformance-advice:
 	sh conformance/install $(ENVOY_VERSION)
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -run '^TestEnvoy' ./pkg/internal/task/diagnose
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -vet=off -count=1 -run '^TestEnvoy' ./internal/task/diagnose
 
 # The YAML parser alone: MUTANTS mutated documents, and as many random texts.
 MUTANTS ?= 5000
 conformance-yaml:
 	sh conformance/install $(ENVOY_VERSION)
-	$(GO) test -count=1 -v -run '^TestEnvoyMutants$$' ./pkg/document -envoy $(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy -envoy-random $(MUTANTS)
+	$(GO) test -count=1 -v -run '^TestEnvoyMutants$$' ./internal/read/document -envoy $(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy -envoy-random $(MUTANTS)
 
 # Other control planes and clients on loopback; conformance/e2e/install lists the tools that this needs.
 e2e: build

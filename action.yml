@@ -35,7 +35,7 @@ runs:
       run: |
         cd "$GITHUB_ACTION_PATH"
         digest() { find "$@" -type f | LC_ALL=C sort | xargs git hash-object --no-filters | git hash-object --stdin; }
-        echo "digest=$(digest .ci/action-build go.mod go.sum cmd pkg docs/rules)" >> "$GITHUB_OUTPUT"
+        echo "digest=$(digest .ci/action-build go.mod go.sum cmd internal pkg docs/rules)" >> "$GITHUB_OUTPUT"
         echo "istio-digest=$(digest .ci/action-build cmd/edsctl-istio)" >> "$GITHUB_OUTPUT"
     # The companion takes minutes to compile, so it is built only if a flag, a variable or the project file names a workload.
     - name: Look for Istio workloads

@@ -16,12 +16,12 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/internal/engine/author"
+	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lb"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )

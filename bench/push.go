@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/edsctl/edsctl/pkg/xds/serve"
+	"github.com/edsctl/edsctl/internal/engine/xds/serve"
 )
 
 const (

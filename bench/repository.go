@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/edsctl/edsctl/internal/testsite"
+	"github.com/edsctl/edsctl/internal/dev/testsite"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/testsite"
+	"github.com/edsctl/edsctl/internal/dev/testsite"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 )
 
 // driveBootstrap puts each bootstrap to a process of its own: one that fails ends it.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 )
 
 // envoy is one running Envoy. It listens on the loopback, for its administration only.

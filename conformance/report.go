@@ -8,8 +8,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // enough is how often a rule must fire, and how many near misses must stay silent.

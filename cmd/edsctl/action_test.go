@@ -12,7 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"sigs.k8s.io/yaml"
 
-	"github.com/edsctl/edsctl/internal/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
 // actionScript returns the script of a step of the GitHub action.

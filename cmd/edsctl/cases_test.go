@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
 )
 
 // acceptance is what testdata/cases/README.md says of one file.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/edsctl/edsctl/internal/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
 func TestFuzzRunner(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/testsite"
+	"github.com/edsctl/edsctl/internal/dev/testsite"
 )
 
 // largeSites is a directory with several versions of a mesh and of one service.

@@ -15,7 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
 )
 
 // flagLogVariable names the file in which the runs of a script report flags that their command lacks. An exit code would

@@ -18,10 +18,10 @@ func TestReleasedCodes(t *testing.T) {
 	for command, dirs := range map[string][]string{
 		"why":    {"internal/task/diagnose"},
 		"status": {"internal/load/drift", "internal/read/admindump", "internal/read/delivery"},
-		"diff":   {"diff", "internal/task/impact/gate", "internal/task/impact/result"},
+		"diff":   {"internal/engine/diff", "internal/task/impact/gate", "internal/task/impact/result"},
 	} {
 		for _, dir := range dirs {
-			for _, constant := range typedStringConstants(t, filepath.Join("../../pkg", dir)) {
+			for _, constant := range typedStringConstants(t, filepath.Join("../..", dir)) {
 				lines = append(lines, command+" "+constant)
 			}
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/edsctl/edsctl/internal/testcache"
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
 // releasedDir holds what the last release promised; see its README.
@@ -172,11 +172,11 @@ func TestReleasedJSONTags(t *testing.T) {
 	t.Parallel()
 	tag := regexp.MustCompile("`json:\"(\\w+)")
 	var lines []string
-	sources := os.DirFS("../../pkg")
+	sources := os.DirFS("../..")
 	for output, patterns := range map[string]string{
 		"events": "internal/view/eventview/*.go internal/task/reload/source.go", "diff": "internal/view/diffview/*.go",
 		"validate":  "internal/view/validateview/*.go internal/view/report/json.go",
-		"recording": "xds/record*.go", "version": "cli/version.go",
+		"recording": "internal/engine/xds/record*.go", "version": "internal/cli/version.go",
 		"simulate": "internal/view/simulateview/*.go", "rules": "internal/view/rulesview/*.go",
 		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
 		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",

@@ -13,9 +13,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 const lintInputs = "../../testdata/lint"
@@ -216,7 +216,7 @@ func checkExplanation(t *testing.T, rule *lint.Rule) {
 // TestRuleExplanations: each rule has an explanation, and there are no others.
 func TestRuleExplanations(t *testing.T) {
 	t.Parallel()
-	entries, err := os.ReadDir("../../pkg/lint/explain")
+	entries, err := os.ReadDir("../../internal/engine/lint/explain")
 	if err != nil {
 		t.Fatal(err)
 	}

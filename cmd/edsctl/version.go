@@ -3,7 +3,7 @@ package main
 import (
 	"cmp"
 
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
 )
 
 // version is the number of the release. The Makefile reads this line for edsctl-istio, the man pages and the packages.

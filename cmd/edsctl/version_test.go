@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
 func TestVersionMatchesChangelog(t *testing.T) {

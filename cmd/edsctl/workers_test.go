@@ -11,9 +11,9 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/testcache"
-	"github.com/edsctl/edsctl/internal/testsample"
-	"github.com/edsctl/edsctl/internal/testworker"
+	"github.com/edsctl/edsctl/internal/dev/testcache"
+	"github.com/edsctl/edsctl/internal/dev/testsample"
+	"github.com/edsctl/edsctl/internal/dev/testworker"
 )
 
 // workerGC is a fixed setting for the garbage collector. Without one, each run would leave another tuneGC running in its worker.
@@ -34,7 +34,7 @@ func pathWithWorkers(t *testing.T) string {
 			t.Error(err)
 		}
 	})
-	const client = "../../internal/testworker/client"
+	const client = "../../internal/dev/testworker/client"
 	testcache.DependOn(t, client)
 	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, "edsctl"), client)
 	if out, err := build.CombinedOutput(); err != nil {

@@ -17,7 +17,7 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/conformance/release"
-	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"

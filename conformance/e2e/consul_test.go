@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/everyday"
+	"github.com/edsctl/edsctl/internal/dev/everyday"
 )
 
 const consulConfig = `

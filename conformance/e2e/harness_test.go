@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 )
 
 // patience bounds every wait. It is generous because a JVM starts slowly on a busy machine.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/everyday"
+	"github.com/edsctl/edsctl/internal/dev/everyday"
 )
 
 func runEveryday(t *testing.T, args ...string) (string, int) {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/everyday"
+	"github.com/edsctl/edsctl/internal/dev/everyday"
 )
 
 // TestIngress runs a real Contour and a real Envoy Gateway, with two proxies each. Later subtests change the cluster.

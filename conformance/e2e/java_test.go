@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/everyday"
+	"github.com/edsctl/edsctl/internal/dev/everyday"
 )
 
 // startJavaControlPlane returns the server and its standard input, which takes the port of its endpoint.

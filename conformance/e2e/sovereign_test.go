@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/everyday"
+	"github.com/edsctl/edsctl/internal/dev/everyday"
 )
 
 const restBootstrap = `

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
-	"github.com/edsctl/edsctl/internal/startupcases"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/startupcases"
 )
 
 // TestStartUp confirms the outcomes that the test of the same name in pkg/validate relies on.

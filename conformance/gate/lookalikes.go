@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"path/filepath"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
-	"github.com/edsctl/edsctl/internal/gatecases"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/gatecases"
 )
 
 const generatedAssignment = `resources:

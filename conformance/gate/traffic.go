@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
-	"github.com/edsctl/edsctl/internal/fieldchange"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/fieldchange"
 )
 
 const (

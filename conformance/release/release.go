@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
 // The Makefile reads the same file.

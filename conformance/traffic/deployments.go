@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

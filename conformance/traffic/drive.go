@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

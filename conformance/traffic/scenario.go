@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

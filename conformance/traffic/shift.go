@@ -12,7 +12,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/cli"
+	"github.com/edsctl/edsctl/internal/cli"
 )
 
 // shiftCase is a scenario after edit shift has changed its weights.

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"github.com/edsctl/edsctl/pkg/api/apitest"
+	"github.com/edsctl/edsctl/internal/dev/apitest"
 	apiv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
 	discoveryv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/service/discovery/v3alpha"
 )

@@ -5,7 +5,7 @@ import (
 
 	upstream "github.com/envoyproxy/go-control-plane/envoy/api/v2"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
 // A second definition of the v2 messages would make this test binary panic during initialization.

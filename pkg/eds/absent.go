@@ -3,8 +3,8 @@ package eds
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // AbsentResource returns an entry without an assignment, which carries problems of a file through validation.

@@ -3,9 +3,9 @@ package eds
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
 // clientStatus reads a document if it is the saved status of a gRPC process, and reports whether it is.

@@ -1,7 +1,7 @@
 package eds
 
 import (
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
 // HTTPOptions is what edsctl reads of the HttpProtocolOptions of a cluster (upstreams/http/v3/http_protocol_options.proto).

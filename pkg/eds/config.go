@@ -9,12 +9,12 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // Config is a part of Envoy's configuration besides clusters and assignments: a bootstrap, a listener from LDS or a

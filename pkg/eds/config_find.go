@@ -8,10 +8,10 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
 func TestListenersOfDump(t *testing.T) {

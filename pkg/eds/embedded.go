@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/internal/read/document"
 )
 
 // lastAppliedKey is the annotation in which kubectl keeps a copy of an object, possibly an outdated one.

@@ -10,10 +10,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // envoyParser is the reader that Envoy chooses for a file by its extension (MessageUtil::loadFromFile).

@@ -1,7 +1,7 @@
 package eds
 
 import (
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
 // fileKind is the discovery service whose resources a referenced file must hold, such as "CDS". The empty kind reads as EDS.

@@ -12,11 +12,11 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/model/xdsfile"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
 )
 
 // edsPath is the EDS file of the resource's cluster, and where in the cluster it is written; empty when it has none. A dump

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/k8s"
 )
 
 // This file follows a path to a key of a ConfigMap.

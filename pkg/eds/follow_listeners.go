@@ -13,13 +13,13 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/model/xdsfile"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
-	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // followListeners loads the LDS file of each bootstrap, and then the RDS files that the listeners reference.

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/xdsfile"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // reportMissing records that the file referenced at a path could not be used.

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
 )
 
 var (

@@ -6,11 +6,11 @@ import (
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
 // Shapes that list the hosts of a running Envoy. Their assignments are reconstructed, so they have no Node and cannot be edited.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
 )
 
 // instead are words of files that speak of endpoints but hold no assignment, and where there is one instead.

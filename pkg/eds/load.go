@@ -6,13 +6,13 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
-	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
 
 // Format is the syntax of an input (--input-format).

@@ -3,8 +3,8 @@ package eds
 import (
 	"errors"
 
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
 )
 
 // breakingSpace returns the place of the no-break space that causes the text's syntax error.

@@ -3,10 +3,10 @@ package eds
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
 // AddPages completes a config dump, or the output of /clusters, with other admin pages of the same proxy. Both may be nil.

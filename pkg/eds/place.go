@@ -3,13 +3,13 @@ package eds
 import (
 	"fmt"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
 
 // placement is where an assignment or a cluster stands.

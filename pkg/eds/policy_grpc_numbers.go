@@ -3,8 +3,8 @@ package eds
 import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/document"
 )
 
 // GRPCPolicy is GRPCPolicy of the cluster's message. Envoy reads fractions and large integers in the YAML of a Struct as

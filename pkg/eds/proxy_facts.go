@@ -12,11 +12,11 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
-	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
 // runningProxy is the pages of one proxy in a file. admindump finds the facts in them, and this type gives each fact a place.

@@ -9,12 +9,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/model/xdsfile"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/textpb"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/model/xdsfile"
-	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
 
 // Source is how an assignment reaches Envoy.

@@ -16,8 +16,8 @@ import (
 	"pgregory.net/rapid"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // fill sets random fields of a message, to a depth.

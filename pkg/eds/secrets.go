@@ -3,9 +3,9 @@ package eds
 import (
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // hideSecrets removes keys and tokens from the problems of a file, which quote the text that could not be decoded.

@@ -1,8 +1,8 @@
 package eds
 
 import (
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
 // IsAggregate reports whether the resource has an aggregate cluster. r may be nil.

@@ -15,8 +15,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	"pgregory.net/rapid"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	apiv3alpha "github.com/edsctl/edsctl/pkg/api/envoy/api/v3alpha"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 func TestVersionOfURL(t *testing.T) {

@@ -3,7 +3,7 @@ package eds
 import (
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 )
 
 // Wire decodes an assignment that a management server sent: the bytes in an Any, of the API version that its type URL

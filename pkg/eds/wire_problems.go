@@ -8,10 +8,10 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // wireProblems reports what Envoy says of the fields of a binary message and of those in it: numbers that it does not

@@ -8,9 +8,9 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 
+	"github.com/edsctl/edsctl/internal/engine/xds/serve"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/edscheck"
-	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
 func TestAsDocumented(t *testing.T) {

@@ -15,10 +15,10 @@ import (
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/resource/v3"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 

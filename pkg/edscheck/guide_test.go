@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// These are the tests of docs/guide/library.md. A test in internal/manual checks that the page shows them unchanged.
+// These are the tests of docs/guide/library.md. A test in internal/dev/manual checks that the page shows them unchanged.
 
 func buildCluster() *clusterv3.Cluster {
 	return ordersCluster("orders", true)

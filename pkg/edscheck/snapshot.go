@@ -9,11 +9,11 @@ import (
 
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/served"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/engine/served"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )

@@ -7,9 +7,9 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
 // load returns the part of a snapshot that the client receives, as if it had been loaded from files.

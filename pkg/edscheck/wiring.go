@@ -1,8 +1,8 @@
 package edscheck
 
 import (
+	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )

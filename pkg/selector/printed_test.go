@@ -7,7 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/encoding/prototext"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 )
 
 // arrival is a share of the requests that reach a cluster in the same way. The zero value stands for HTTP requests that

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/engine/lb"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

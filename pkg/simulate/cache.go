@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // Cache keeps the results of clusters from one route to the next, so that many routes to the same cluster build its hash

@@ -10,13 +10,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/shallow"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -59,7 +58,7 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 	}
 	for i, c := range o.Changes {
 		view := selectable(out.Resource)
-		refs, misses := hostselect.SelectEach(c.Selector, view)
+		refs, misses := selector.SelectEach(c.Selector, view)
 		if len(misses) > 0 && !o.Optional {
 			return out, misses[0]
 		}
@@ -97,7 +96,7 @@ func policyOf(cla *endpointv3.ClusterLoadAssignment) *endpointv3.ClusterLoadAssi
 
 // selectable returns the view of an assignment that selectors are matched against.
 func selectable(r *eds.Resource) *endpointv3.ClusterLoadAssignment {
-	return hostselect.View(r, cmp.Or(clusterOf(r).GetName(), r.Name))
+	return selector.View(r, cmp.Or(clusterOf(r).GetName(), r.Name))
 }
 
 // shortfall returns a note if the change asks for more endpoints than it selects, or for a percentage that rounds to none.

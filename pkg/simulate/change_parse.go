@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

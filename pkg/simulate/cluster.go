@@ -11,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // clusterKind is how the endpoints of a cluster come about.
@@ -89,7 +89,7 @@ func withPolicy(r *eds.Resource, policy string, client diag.Client) (*eds.Resour
 
 // hasPolicy tells whether the cluster has the policy already, whose sizes and options then stay. A policy that is inside
 // another one of load_balancing_policy is replaced together with that one, whether it is the same or not.
-func hasPolicy(r *eds.Resource, policy string, client diag.Client) bool {
+func hasPolicy(r *eds.Resource, wanted string, client diag.Client) bool {
 	if r.Cluster == nil || r.Cluster.Message == nil {
 		return false
 	}
@@ -104,7 +104,7 @@ func hasPolicy(r *eds.Resource, policy string, client diag.Client) bool {
 		return false
 	}
 	name := config.Picker().Name
-	return name == policy || name == "client_side_weighted_round_robin" && policy == "weighted_round_robin"
+	return name == wanted || name == "client_side_weighted_round_robin" && wanted == "weighted_round_robin"
 }
 
 // defaultCluster is the cluster that an assignment without one is thought to belong to.

@@ -3,9 +3,9 @@ package simulate
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
-	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
 // Unit is what shares count.

@@ -3,9 +3,9 @@ package simulate
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 // EnvoyModel is Envoy's model of a resource as it stands, for rules that ask what its settings do. version is the minor

@@ -17,9 +17,9 @@ import (
 	maglevv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/maglev/v3"
 	ringhashv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/ring_hash/v3"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/lb"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 )
 
 // pickScenario is one of envoy-hash-picks/picks.yaml.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/lb"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
+	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
 func envoyHash(h *policy.HashConfig) envoy.Hash {

@@ -9,13 +9,13 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/engine/retry"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
+	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
-	"github.com/edsctl/edsctl/pkg/lb"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 // envoyInput resolves host names and builds the input of Envoy's model. It fails on an invalid address in Options.Resolve.

@@ -8,7 +8,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
 // minorVersion reads "1.36".

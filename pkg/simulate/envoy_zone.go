@@ -3,8 +3,8 @@ package simulate
 import (
 	"fmt"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 )
 
 // envoyZoneAware puts the state of zone-aware routing into words: what was counted, and what would be needed. The mode is

@@ -3,8 +3,8 @@ package simulate
 import (
 	"cmp"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/failover"
 )
 
 // usualHeaders is a number of headers that ordinary responses stay below.

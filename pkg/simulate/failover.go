@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

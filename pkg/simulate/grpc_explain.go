@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 )
 
 // grpcSteps are gRPC's decisions in its order, with the numbers put in.

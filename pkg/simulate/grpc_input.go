@@ -10,12 +10,12 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
-	"github.com/edsctl/edsctl/pkg/internal/model/failover"
-	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
+	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/model/failover"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 )
 
 // grpcEnv is what gRPC's environment variables change.

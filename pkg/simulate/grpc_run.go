@@ -6,9 +6,9 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
 // grpc runs gRPC's model.

@@ -1,11 +1,11 @@
 package simulate
 
 import (
+	"github.com/edsctl/edsctl/internal/model/custombuild"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/model/custombuild"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"strings"
 )
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/lb"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 )
 
 // KeysMoved returns the fraction of all request hashes for which r and other pick different endpoints. It is exact if

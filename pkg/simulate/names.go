@@ -3,8 +3,8 @@ package simulate
 import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/base/canonical"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 )
 
 // EnvoyAddress is the text by which Envoy knows an address, which is also what hash policies hash: "10.0.0.1:80",

@@ -5,14 +5,14 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
+	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 // noteIneffective lists the settings that look as if they shaped the result, but have no effect on it.

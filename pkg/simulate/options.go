@@ -6,11 +6,11 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/engine/labelindex"
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/internal/model/failover"
 )
 
 // Outcome is what becomes of requests when the unreachable and the unhealthy endpoints refuse connections, after the

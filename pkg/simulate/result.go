@@ -5,8 +5,8 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/engine/lb"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/lb"
 )
 
 // Result is the expected traffic of one assignment under one client, in the JSON shape of the simulate command. All

@@ -7,8 +7,8 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/model/failover"
 )
 
 // defaultRetryLimit is the default of both max_retries and min_retry_concurrency.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 // ParseAge parses SELECTOR=DURATION.

@@ -8,13 +8,13 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/shallow"
+	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/shallow"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // Split is how a route divides its requests before load balancing. The shares of the targets, Drops, LocalReply,
@@ -280,7 +280,7 @@ func (c *composite) divideChanges() error {
 	var owners []*upstream // by group
 	for _, u := range c.leaves {
 		if c.hasAssignment(u) {
-			groups := hostselect.View(u.resource, u.name).GetEndpoints()
+			groups := selector.View(u.resource, u.name).GetEndpoints()
 			all.Endpoints, owners = append(all.Endpoints, groups...), append(owners, slices.Repeat([]*upstream{u}, len(groups))...)
 		}
 	}
@@ -288,7 +288,7 @@ func (c *composite) divideChanges() error {
 
 	var down outages
 	for i, change := range c.o.Changes {
-		refs, misses := hostselect.SelectEach(change.Selector, all)
+		refs, misses := selector.SelectEach(change.Selector, all)
 		if len(misses) > 0 && !c.o.Optional {
 			return misses[0]
 		}
@@ -310,7 +310,7 @@ func (c *composite) divideChanges() error {
 		}
 		for u, count := range counts {
 			part := change
-			part.Selector = hostselect.Checked(change.Selector)
+			part.Selector = selector.Checked(change.Selector)
 			part.Count, part.Percent = &count, nil
 			u.changes = append(u.changes, part)
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // divideRequests assigns each of Options.Requests at random to an arrival, or to an outcome that reaches no cluster.

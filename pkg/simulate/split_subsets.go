@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // fromSubsets simulates a split with SubsetsOf.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/engine/lb"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lb"
 )
 
 // memberYAML is a static cluster with one host for each letter of health: Healthy, Unhealthy or Degraded.

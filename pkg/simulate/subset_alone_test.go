@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/engine/labelindex"
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/engine/labelindex"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // subsetDraw generates clusters with subsets, and the requests to them.

@@ -8,7 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // Sum combines the results that different callers get for one service. Endpoints are matched by cluster and address,
@@ -49,7 +49,7 @@ func (s *Sum) Add(r *Result, fraction float64) {
 	}
 	t.Missed = slices.DeleteFunc(t.Missed, func(m Missed) bool {
 		return !slices.ContainsFunc(r.Missed, func(other Missed) bool {
-			return other.Change == m.Change && hostselect.Unmatched(other.Err) == hostselect.Unmatched(m.Err)
+			return other.Change == m.Change && selector.Unmatched(other.Err) == selector.Unmatched(m.Err)
 		})
 	})
 	if r.Sample != nil {

@@ -5,9 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostselect"
-	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -98,7 +97,7 @@ func RunSweep(simulate func(*Options) (*Result, error), o *Options, s selector.S
 	out.Notes = first.Notes.WithAdvice(nil)
 	seen := slices.Clip(first.Notes)
 	for _, n := range counts {
-		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: hostselect.Checked(s), Count: &n})
+		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: selector.Checked(s), Count: &n})
 		result, err := simulate(&options)
 		if err != nil {
 			return nil, nil, err

@@ -6,10 +6,10 @@ import (
 
 	overridev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/override_host/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds/policy"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
-	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/internal/model/policy"
 )
 
 // noteUnmodelled names the settings and filters of a cluster that can change Envoy's shares.

@@ -17,10 +17,10 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/engine/lb"
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lb"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 

@@ -3,10 +3,10 @@ package simulate
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/internal/engine/lb/grpc"
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
 const unknownPolicy = "it uses a third-party load balancing policy, which is not modelled"

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // entry is what deduplication, templates and ignore comments need to know about a finding. Findings beyond the limit

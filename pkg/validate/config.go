@@ -9,12 +9,12 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/engine/route"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // RunFile is like Run for the resources of a file, and also checks its bootstraps, listeners and route configurations.

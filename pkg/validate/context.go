@@ -1,8 +1,8 @@
 package validate
 
 import (
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // Context is what the checks see of a resource under options, for callers that run checks of their own (lint.Update).

@@ -3,10 +3,10 @@ package validate
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // read returns a resource in the form that the options judge.

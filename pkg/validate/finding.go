@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // finding makes of a ruled problem what is reported; false when it is not.

@@ -3,10 +3,10 @@ package validate
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
-	"github.com/edsctl/edsctl/pkg/internal/engine/route"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // isOutage reports whether one of the selected clients accepts a problem, and certainly fails requests for it.

@@ -5,11 +5,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // ruler gives problems their rules and outcomes. It keeps the facts of the last context.

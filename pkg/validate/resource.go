@@ -5,10 +5,10 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // ruled is a problem with its rule and the outcomes for both clients: what verdicts are made of.

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
-	"github.com/edsctl/edsctl/pkg/internal/base/stage"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // Responses groups resources by the EDS or CDS response that they came in, so that the verdict on one of them can take the

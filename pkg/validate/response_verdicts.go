@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // judgeResponses corrects Envoy's verdicts on the resources that share a response with an invalid one. If that one is not among

@@ -14,11 +14,11 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 // NewestEnvoy is the newest minor version of Envoy whose behaviour is known.

@@ -1,10 +1,10 @@
 package validate
 
 import (
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // scopedProblems keeps the problems of a resource and its cluster apart from the errors around them.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/internal/startupcases"
+	"github.com/edsctl/edsctl/internal/dev/startupcases"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // ignoreMark begins a comment that takes findings out: "# edsctl:ignore rule-id, rule-id -- reason". There may be blanks

@@ -3,9 +3,9 @@ package validate
 import (
 	"strings"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // byFlag changes the effect of what is unknown or deprecated by --unknown-fields, which stands for Envoy's flags.

@@ -3,9 +3,9 @@ package validate
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // Update returns what a running Envoy does not apply when one version of an assignment replaces another. The findings

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/edsctl/edsctl/internal/testshared"
+	"github.com/edsctl/edsctl/internal/dev/testshared"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )

@@ -1,8 +1,8 @@
 package validate
 
 import (
+	"github.com/edsctl/edsctl/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // ignoredWeights keeps, for each client, the first problem of each kind about weights that it does not use as written.

@@ -23,7 +23,7 @@ import (
 var switchSource string
 
 const (
-	switchDir    = "pkg/internal/mutantswitch"
+	switchDir    = "internal/mutantswitch"
 	switchImport = `; import mutantswitch "github.com/edsctl/edsctl/` + switchDir + `"`
 )
 

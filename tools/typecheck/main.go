@@ -36,7 +36,7 @@ func check(dir, platform string) error {
 		Dir:   dir,
 		Env:   append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch),
 		Tests: true,
-	}, "./cmd/...", "./pkg/...")
+	}, "./cmd/...", "./internal/...", "./pkg/...")
 	if err != nil {
 		return err
 	}

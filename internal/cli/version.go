@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
+	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/internal/view/layout"
+)
+
+// grpcVersion is the release of grpc-go that the rules describe.
+const grpcVersion = "1.86"
+
+func newVersionCmd(env *console.Process) *cobra.Command {
+	var outputs []output.Target
+	cmd := &cobra.Command{
+		Use:         "version",
+		Short:       "Print the version and the supported client versions",
+		Args:        flagset.NoArgs(),
+		Annotations: flagset.WithoutSettings(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			write := func(w io.Writer, format string, _ layout.Options) error { return printVersion(w, format, env.Version) }
+			return output.WriteTargets(cmd.Context(), env, outputs, write, func(output.Target) layout.Options { return layout.Options{} })
+		},
+	}
+	output.TextOrJSONVar(cmd, &outputs, "text")
+	return cmd
+}
+
+func printVersion(w io.Writer, format string, v Version) error {
+	if format == "json" {
+		enc := json.NewEncoder(w)
+		enc.SetIndent("", "  ")
+		return enc.Encode(struct {
+			FormatVersion string   `json:"format_version"`
+			Version       string   `json:"version"`
+			Commit        string   `json:"commit,omitempty"`
+			Date          string   `json:"date,omitempty"`
+			Go            string   `json:"go"`
+			Platform      string   `json:"platform"`
+			Envoy         []string `json:"envoy"`
+			GRPC          string   `json:"grpc"`
+		}{"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, fileflags.EnvoyVersions(), grpcVersion})
+	}
+	commit := ""
+	if v.Commit != "" {
+		commit = fmt.Sprintf("commit %.8s, ", v.Commit)
+	}
+	_, err := fmt.Fprintf(w, "edsctl %s (%sEnvoy 1.%d to 1.%d, grpc-go %s)\n", v.Number, commit, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy, grpcVersion)
+	return err
+}
+
+// BuildVersion is the version that the linker was told, else that of the module's build information.
+func BuildVersion(linked string) Version {
+	v := Version{Number: "devel"}
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return v
+	}
+	if linked != "" {
+		v.Number = strings.TrimPrefix(linked, "v")
+	} else if number := strings.TrimPrefix(info.Main.Version, "v"); number != "" && number != "(devel)" {
+		v.Number = number
+	}
+	for _, s := range info.Settings {
+		switch s.Key {
+		case "vcs.revision":
+			v.Commit = s.Value
+		case "vcs.time":
+			v.Date = s.Value
+		}
+	}
+	return v
+}

@@ -1,0 +1,26 @@
+package editing
+
+import (
+	"context"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
+	"github.com/edsctl/edsctl/internal/load/loadedby"
+)
+
+// FindReferrer returns a file nearby that would load an output file if that had some content, or nil.
+func FindReferrer(ctx context.Context, env *console.Process, file string, content []byte) (*loadedby.Referrer, error) {
+	if file == "" {
+		return nil, nil
+	}
+	pathMap, err := fileflags.ConfiguredPathMap(ctx, env)
+	if err != nil {
+		return nil, err
+	}
+
+	referrer, notes, err := loadedby.Find(ctx, file, pathMap, content)
+	for _, note := range notes {
+		console.PrintLine(env.Stderr, "note: %s", note.Text)
+	}
+	return referrer, err
+}

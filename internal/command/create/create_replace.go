@@ -1,0 +1,176 @@
+package create
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/editing"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
+	"github.com/edsctl/edsctl/internal/cmdutil/output"
+	"github.com/edsctl/edsctl/internal/engine/author/convert"
+	"github.com/edsctl/edsctl/internal/load/loadedby"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// resourcesKey matches the list of a response in YAML, JSON or text protobuf.
+var resourcesKey = regexp.MustCompile(`(?m)^resources\b|"resources"\s*:`)
+
+// keepShape loads the file that the output replaces, if any, and returns its shape unless --to-shape is given.
+func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, eds.Shape) {
+	shape := eds.Shape(o.shape)
+	if !output.IsRegularFile(o.Path()) {
+		return nil, shape
+	}
+	data, _ := os.ReadFile(o.File) // only --force replaces a file that cannot be read
+	old := eds.NewLoader(eds.Options{}).Load(o.File, data, false)
+	if cmd.Flags().Changed("to-shape") || old.Skipped || len(old.Resources) == 0 {
+		return old, shape
+	}
+	switch r := old.Resources[0]; {
+	case r.Unreadable && r.Absent:
+		if resourcesKey.Match(data) { // a damaged file is a common reason to create it again
+			shape = eds.ShapeResponse
+		}
+	case !r.Embedded && slices.Contains(convert.Shapes(), r.Shape):
+		shape = r.Shape
+	}
+	return old, shape
+}
+
+// fitReferrer returns the shape to write: the one that Envoy needs if a file nearby loads the output and --to-shape is not given,
+// or else shape. It also returns that file, which is otherwise empty.
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *console.Process, shape eds.Shape) (eds.Shape, loadedby.Referrer, error) {
+	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
+	r, err := editing.FindReferrer(cmd.Context(), env, o.Path(), []byte(`{"cluster_name": "any"}`))
+	if r == nil {
+		return shape, loadedby.Referrer{}, err
+	}
+	if shape != r.Shape && !cmd.Flags().Changed("to-shape") {
+		shape = r.Shape
+		console.PrintLine(env.Stderr, "note: %s loads %s, so it is written with --to-shape %s", r.File, o.File, r.Shape)
+	}
+	return shape, *r, nil
+}
+
+// creation is an assignment that is ready to be written.
+type creation struct {
+	*gathered
+	assignment *endpointv3.ClusterLoadAssignment
+	target     convert.Target
+	data       []byte
+	replaced   *eds.File // nil if the file is new
+	asksFor    string    // see loadedby.Referrer
+}
+
+// spare refuses to replace a file that holds more than create writes.
+func (o *createOptions) spare(c *creation) error {
+	if c.replaced == nil || o.Force {
+		return nil
+	}
+
+	syncAdvice := "to change only its hosts, run: " + editing.PlainEdit(o.File, "sync", "LIST").String()
+	own := []output.Content{output.Assignments, output.Clusters}
+	if err := (output.Replacement{File: o.File, Data: c.data, Written: readingOptions(c.target), Own: own}).Check(); err != nil {
+		if len(rewrite.AssignmentNames(c.replaced)) > 0 {
+			return hint.Add(err, syncAdvice)
+		}
+		return err
+	}
+
+	names := grouping.Distinct(namesIn(c.replaced))
+	others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == c.Name })
+	isRenamed := len(names) == 1 && c.asksFor != "" // the judge compares the new name with that of the cluster
+	if len(others) > 0 && !isRenamed {
+		return output.Spare(o.File, "the endpoints of "+phrase.Names(others))
+	}
+	return spareClusterSettings(o.File, c.replaced, syncAdvice)
+}
+
+// spareClusterSettings refuses to replace a file whose clusters have more than one that is made for a bare assignment.
+func spareClusterSettings(name string, replaced *eds.File, advice ...string) error {
+	for _, r := range replaced.Resources {
+		if r.Cluster == nil {
+			continue
+		}
+		if settings := convert.ClusterSettings(r.Cluster.Message); len(settings) > 0 {
+			holds := fmt.Sprintf("settings of the cluster %q (%s)", r.ClusterName(), strings.Join(settings, ", "))
+			return output.Spare(name, holds, advice...)
+		}
+	}
+	return nil
+}
+
+// nameField captures a literal cluster_name.
+var nameField = regexp.MustCompile(`(?m)^[^#\n]*\bcluster(?:_n|N)ame["']?: *["']?([\w./|:-]+)["',}\s]`)
+
+// namesIn returns the names of a file's assignments. It goes by the text if that cannot be parsed, as with many templates.
+func namesIn(f *eds.File) []string {
+	if !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Absent }) {
+		return rewrite.AssignmentNames(f)
+	}
+	data, _ := os.ReadFile(f.Name) // only --force replaces a file that cannot be read
+	return grouping.Map(nameField.FindAllStringSubmatch(string(data), -1), func(m []string) string { return m[1] })
+}
+
+// write judges an assignment, and writes it if it may be.
+func (o *createOptions) write(ctx context.Context, env *console.Process, c *creation, validation validate.Options) error {
+	if err := o.spare(c); err != nil {
+		return err
+	}
+	pathMap, err := fileflags.ConfiguredPathMap(ctx, env)
+	if err != nil {
+		return err
+	}
+
+	name := cmp.Or(o.Path(), input.Stdin)
+	config := workspace.Config{PathMap: pathMap, ProfileFor: func(string) workspace.Profile { return workspace.Profile{Validation: validation} }}
+	files, err := openOutputs(ctx, config, readingOptions(c.target), map[string][]byte{name: c.data})
+	if err != nil {
+		return err
+	}
+
+	f, tolerance := files[name], rewrite.NoErrors
+	if o.allowInvalid {
+		tolerance = rewrite.AnyErrors
+	}
+	verdict, remarks := o.judge(f, f.WithoutOldTypes(withoutPositions(f.Parse(c.data))), tolerance)
+	c.printFindings(env, slices.Concat(verdict.Errors, verdict.Warnings))
+
+	var refusal error
+	if verdict.Refusal != nil {
+		refusal = editing.RefusalError(cmp.Or(o.Path(), "create"), verdict.Refusal, o.refusalHints(c, verdict)...)
+	} else {
+		printRemarks(env, remarks)
+	}
+	err = writeUnlessRefused(ctx, env, &o.FileOptions, c.target.Format, c.data, refusal)
+	if err == nil && c.replaced != nil && !o.DryRun {
+		console.PrintLine(env.Stderr, "note: replaced the existing file %s (shape: %s)", o.File, c.target.Shape)
+		editing.WarnOfLink(env, o.File)
+	}
+	return err
+}
+
+// withoutPositions keeps messages from naming a line of a text that the user has not seen.
+func withoutPositions(f *eds.File) *eds.File {
+	for _, r := range f.Resources {
+		r.Node = document.Node{}
+	}
+	return f
+}

@@ -1,0 +1,78 @@
+package diff
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/cmdutil/fileflags"
+	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
+	"github.com/edsctl/edsctl/internal/cmdutil/inputs"
+	"github.com/edsctl/edsctl/internal/load/revision"
+	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/read/gittree"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/task/impact/match"
+)
+
+// revisionSides compares the base revision with the working tree.
+func (o *diffOptions) revisionSides(ctx context.Context, set *inputs.Set, base *gittree.Tree, paths []string) (*comparison, error) {
+	c, err := set.ProjectConfig()
+	if err != nil {
+		return nil, err
+	}
+
+	sides, err := revision.Resolve(ctx, revision.Options{
+		Base: base, BaseName: o.base, Paths: paths, IsNarrowed: o.isNarrowed(),
+		Config: c, EnvFiles: o.Variables.EnvFiles, Overrides: o.Variables.Vars,
+		Commands: slices.Clone(o.Commands), DelayExit: console.DelayExit,
+	})
+	if errors.As(err, new(revision.NotFileError)) {
+		return nil, exit.UsageError(err)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	return &comparison{
+		inputs: set,
+		sides: [2]diffSide{
+			{Side: sides.Old, name: o.base, whole: true},
+			{Side: sides.New, name: "working tree", whole: true},
+		},
+		revision:   base,
+		submodules: sides.Submodules,
+		checkout:   &match.Checkout{Checkout: sides.Checkout, Gated: o.gated(), LentClusters: lentClusters(sides)},
+	}, nil
+}
+
+// lentClusters returns --cluster if it is a glob that only the working tree uses. A plain file that the base lacks is just new.
+func lentClusters(sides *revision.Sides) string {
+	pattern := sides.New.Config.ClusterFile
+	if sides.Old.Config.ClusterFile != "" || !strings.ContainsAny(pattern, "*?[{") {
+		return ""
+	}
+	return pattern
+}
+
+// openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or
+// exclude its own files.
+func (o *diffOptions) openRevision(cmd *cobra.Command, env *console.Process) (*gittree.Tree, error) {
+	base, err := gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin))
+	if err != nil {
+		return nil, fmt.Errorf("--base: %w", err)
+	}
+
+	env.ProjectConfig = sync.OnceValues(func() (*config.File, error) {
+		known := config.Known{Rules: flagset.RuleIDs(), Flags: flagset.ProjectFlags(cmd.Root()), PathFlags: fileflags.PathFlags()}
+		return revision.Project(cmd.Context(), base, o.base, known)
+	})
+	return base, nil
+}

@@ -1,0 +1,41 @@
+package diff
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/escape"
+	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/engine/served"
+	"github.com/edsctl/edsctl/internal/load/source"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+)
+
+// checkSilence keeps a gate from passing while a server's clusters or listeners may still be on their way. Many servers have no
+// listeners, so those count only if the other side shows that this one should.
+func (r *diffRun) checkSilence(own, other side.Side) {
+	in := r.inputs.Live[own.Path]
+	if in == nil || in.Fetched == nil {
+		return
+	}
+	if !r.gated() || r.Live.HasTypedClusterWait() || r.ClusterFile != "" {
+		return
+	}
+
+	var late string
+	switch {
+	case in.Fetched.IsLate(served.Clusters):
+		late = "clusters"
+	case in.Fetched.IsLate(served.Listeners) && wasServedListeners(other):
+		late = "listeners"
+	default:
+		return
+	}
+
+	err := source.Unanswered("%s: no %s came in time, so the gate cannot judge them", escape.Line(own.Path), late)
+	r.outcome.AddGaps(hint.With(err, "if the server never sends them, add --cluster-wait 3s to the command line, which accepts its silence"))
+}
+
+func wasServedListeners(s side.Side) bool {
+	return slices.ContainsFunc(s.Files, func(f *workspace.File) bool { return source.HasServedListeners(f.File, s.IsServed()) })
+}

@@ -1,0 +1,73 @@
+package fetch
+
+import (
+	"io"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
+	"github.com/edsctl/edsctl/internal/engine/expression"
+	"github.com/edsctl/edsctl/internal/task/monitor"
+)
+
+// blindSpotWarnings says, once for each kind, that the figures of a watch leave something out.
+type blindSpotWarnings struct {
+	stderr   io.Writer
+	watcher  *monitor.Watcher
+	relevant []monitor.BlindSpot // to the condition of --until
+	printed  []monitor.BlindSpot
+}
+
+// blindSpotsOf returns the blind spots that can make a condition hold too early.
+func blindSpotsOf(condition string) []monitor.BlindSpot {
+	switch {
+	case condition == "":
+	case expression.UsesShares(condition):
+		return []monitor.BlindSpot{monitor.Subsets, monitor.HealthChecks}
+	case expression.UsesHealth(condition):
+		return []monitor.BlindSpot{monitor.HealthChecks}
+	}
+	return nil
+}
+
+func (b *blindSpotWarnings) checkEvent(ev monitor.Event) {
+	if ev.Change == nil {
+		return
+	}
+	if ev.Change.HasSubsets && ev.Change.Unavailable > 0 { // the event shows that share
+		b.print(monitor.Subsets, ev.Name)
+	}
+	if len(b.relevant) > 0 && b.watcher.Awaits(ev.Change.Assignment) {
+		b.check(ev.Name)
+	}
+}
+
+// checkEnd covers a cluster that came after its assignment, and so caused no event.
+func (b *blindSpotWarnings) checkEnd() {
+	for _, name := range b.watcher.Awaited() {
+		b.check(name)
+	}
+}
+
+func (b *blindSpotWarnings) check(name string) {
+	for _, spot := range b.watcher.BlindSpots(name) {
+		if slices.Contains(b.relevant, spot) {
+			b.print(spot, name)
+		}
+	}
+}
+
+func (b *blindSpotWarnings) print(spot monitor.BlindSpot, name string) {
+	if slices.Contains(b.printed, spot) {
+		return
+	}
+	b.printed = append(b.printed, spot)
+
+	switch spot {
+	case monitor.Subsets:
+		console.PrintLine(b.stderr, "warning: in a cluster with subsets, such as that of %q, only requests without a metadata match are simulated; "+
+			"other requests may reach endpoints whose share is 0", name)
+	case monitor.HealthChecks:
+		console.PrintLine(b.stderr, "warning: a cluster of %q has health checks, whose results a control plane cannot see; "+
+			"to wait for them, watch the proxy's admin port", name)
+	}
+}

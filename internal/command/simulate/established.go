@@ -1,0 +1,115 @@
+package simulate
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/hint"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/cmdutil/exit"
+	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// rejectionsIn returns, for each proxy, the error for which no limit holds. Without limits, a note on that error is enough.
+func (l *subjectLoader) rejectionsIn(inv *workspace.Inventory) map[*deployment.Deployment]*diag.Finding {
+	if !l.hasLimits() {
+		return nil
+	}
+	return inv.BootstrapRejections(l.shared.AsDocumented)
+}
+
+// missedByClusters returns an error if the limits would miss traffic when they check only some assignments.
+func (l *subjectLoader) missedByClusters(inv *workspace.Inventory, simulated []workspace.Assignment) error {
+	if !l.hasLimits() {
+		return nil
+	}
+
+	missing := inv.WithoutEDSFile()
+	if l.name == "" {
+		return cmp.Or(missingFilesError(missing), l.undefinedClustersError(inv))
+	}
+
+	members := map[string]bool{}
+	for i := range simulated {
+		addWithMembers(members, simulated[i].ClusterName(), simulated[i].Deployment)
+	}
+	return missingFilesError(slices.DeleteFunc(missing, func(r *eds.Resource) bool { return !r.HasName(l.name) && !members[r.ClusterName()] }))
+}
+
+// missedByFlows is missedByClusters for some flows of a proxy, whose results show the traffic to an undefined cluster.
+func (l *subjectLoader) missedByFlows(missing []*eds.Resource, p *workspace.Proxy, flows []*route.Flow) error {
+	if !l.hasLimits() || len(missing) == 0 {
+		return nil
+	}
+
+	o := p.SimulationOptions(l.shared)
+	runtime := route.Runtime(p.Bootstrap, o)
+	splits := grouping.Map(flows, func(f *route.Flow) *simulate.Split { return f.Split(diag.Envoy, runtime, o) })
+	reached := map[string]bool{}
+	for _, name := range clustersWithTraffic(splits) {
+		addWithMembers(reached, name, p.Deployment)
+	}
+
+	isOther := func(r *eds.Resource) bool { return !reached[r.ClusterName()] || r.Bootstrap != p.Bootstrap }
+	return missingFilesError(slices.DeleteFunc(slices.Clone(missing), isOther))
+}
+
+// addWithMembers adds a cluster to a set, and its members if it is an aggregate cluster. d may be nil.
+func addWithMembers(set map[string]bool, cluster string, d *deployment.Deployment) {
+	set[cluster] = true
+	if r := d.Assignment(cluster); r != nil && r.IsAggregate() {
+		for _, member := range policy.AggregateMembers(r.Cluster.Message) {
+			set[member] = true
+		}
+	}
+}
+
+func clustersWithTraffic(splits []*simulate.Split) (names []string) {
+	for _, split := range splits {
+		for _, t := range split.Targets {
+			if t.Share > 0 {
+				names = append(names, t.Cluster)
+			}
+		}
+	}
+	return grouping.Distinct(names)
+}
+
+func missingFilesError(clusters []*eds.Resource) error {
+	if len(clusters) == 0 {
+		return nil
+	}
+	names := grouping.Distinct(grouping.Map(clusters, (*eds.Resource).ClusterName))
+	return hint.With(exit.Usagef("the limits cannot be checked for %s, whose EDS file was not found", phrase.QuotedList(names, phrase.Few)),
+		"say where the file is with --path-map, or choose other traffic with --name or --route")
+}
+
+// undefinedClustersError names the clusters that get traffic but do not exist, so that no cluster's result shows its loss.
+func (l *subjectLoader) undefinedClustersError(inv *workspace.Inventory) error {
+	if !l.maxFailed.IsSet {
+		return nil
+	}
+
+	var names []string
+	for _, p := range inv.Proxies() {
+		o := p.SimulationOptions(l.shared)
+		for _, name := range clustersWithTraffic(p.Routes().Splits(route.Runtime(p.Bootstrap, o), o)) {
+			if p.Lacks(name) {
+				names = append(names, name)
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	const format = "--max-failed would not count the traffic to clusters that the input does not define (%s)"
+	return hint.With(exit.Usagef(format, phrase.List(grouping.Distinct(names), phrase.Few)), "add --routes to count it, or choose a cluster with --name")
+}

@@ -1,0 +1,219 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/internal/model/policy"
+	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+const ruleNoHosts = "destination-without-hosts"
+
+// hasHosts reports a reference to a cluster that can never have a host. Service meshes define a black hole on purpose.
+func (k configCheck) hasHosts(name string, at diag.Path) {
+	cluster := k.c.clusterNamed(name)
+	if cluster == nil {
+		return
+	}
+	empty := k.c.listsNoHosts(name)
+	if members := policy.AggregateMembers(cluster.Message); len(members) > 0 {
+		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
+	}
+	if empty && !strings.Contains(strings.ToLower(name), "blackhole") {
+		k.reportFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
+	}
+}
+
+// listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
+func (c *Context) listsNoHosts(name string) bool {
+	r := c.Deployment.Assignment(name)
+	if r == nil || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) {
+		return false
+	}
+
+	isUndecoded := r.Unreadable && !coverage.IsDecoded(r)
+	if isUndecoded || r.Cluster.Unreadable || mayHaveLostHosts(r) {
+		return false
+	}
+
+	kind := policy.ClusterType(r.Cluster.Message)
+	return kind == policy.TypeStatic || kind == policy.TypeStrictDNS
+}
+
+// mayHaveLostHosts reports whether an error in the text may be why a resource has no endpoints: an unknown field where they
+// belong, such as the removed "hosts" or a misspelt "lb_endpoints".
+func mayHaveLostHosts(r *eds.Resource) bool {
+	inAssignment := func(p diag.Problem) bool {
+		return decode.RefusesBootstrap(p) && len(p.Path) > 0 && p.Path[0].Name != "policy"
+	}
+	if slices.ContainsFunc(r.Problems, inAssignment) {
+		return true
+	}
+
+	inCluster := func(p diag.Problem) bool {
+		isUnknownKey := p.Rule == "unknown-field" || p.Rule == "merge-key"
+		if !isUnknownKey || len(p.Path) != 1 {
+			return false
+		}
+		if p.Path[0].Name == "hosts" {
+			return true
+		}
+		meant := p.Meant.From(p.Path)
+		mayMeanAssignment := meant == nil || meant[0].Name == "load_assignment"
+		return !p.RemovedAPI && mayMeanAssignment
+	}
+	isInline := r.Cluster != nil && r.Source.InLoadAssignment()
+	return isInline && slices.ContainsFunc(r.Cluster.Problems, inCluster)
+}
+
+func hasEndpoints(r *eds.Resource) bool {
+	return slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
+}
+
+// routesChooseSubsets reports whether the filters before some routes are known, and cannot set metadata.
+func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
+	if manager, inline := k.enclosing.(*hcmv3.HttpConnectionManager); inline {
+		return !fieldclass.MayChooseSubset(k.inListener, manager, rc)
+	}
+	chains := k.c.Deployment.ChainsOf(rc)
+	return len(chains) > 0 && !slices.ContainsFunc(chains, route.HasMetadataFilter)
+}
+
+// destination checks that the requests of a route, or the connections of a TCP proxy, find a host in a cluster.
+func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Metadata) {
+	if r.isSpare {
+		return
+	}
+	r.hasHosts(name, at)
+	target := r.c.Deployment.Assignment(name)
+	if r.emptySubsets == nil || target == nil || coverage.LacksValueIn(r.c.Resource, "metadata_match") {
+		return
+	}
+	if m := target.Cluster.Message; m.GetLbSubsetConfig() == nil && m.GetLoadBalancingPolicy() == nil {
+		return
+	}
+	criteria := route.SubsetCriteria(matches...)
+	key := fmt.Sprintf("%s %#v", name, criteria)
+	if _, known := r.emptySubsets[key]; !known {
+		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria, r.isTCP)
+	}
+	if !r.emptySubsets[key] {
+		return
+	}
+	if fit := r.fitWith(target); fit > deployment.Never {
+		p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
+		if r.isTCP { // with the labels in the message, a template's samples cause no finding
+			p.Message = fmt.Sprintf("cluster %q has no usable host for connections with %s, so the TCP proxy closes them", name, cmp.Or(route.SubsetName(criteria), "no metadata_match"))
+			if names := subsetNames(target, r.c.EnvoyVersion); len(criteria) > 0 && len(names) > 0 {
+				p.Message += "; its hosts have " + phrase.List(names, phrase.Many)
+			}
+		}
+		p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
+			"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
+		p.Hint += r.c.overlayHint(target)
+		mayBeMeant := hostload.IsEmptyOrDrained(target) || r.c.Deployment.IsSecondaryTestProxy(target)
+		if mayBeMeant || fit < deployment.Certainly || !r.c.showsHosts(target) {
+			r.isNeeded = nil
+		}
+		r.reportFailures(p)
+	}
+}
+
+// fitWith returns whether the routes that are being checked are deployed together with an assignment.
+func (r routeCheck) fitWith(target *eds.Resource) deployment.Fit {
+	if r.inListener != nil {
+		return r.c.Deployment.FitOf([]deployment.Part{{File: r.c.Resource.File, Message: r.inListener}}, target)
+	}
+
+	fit := deployment.Never
+	for _, chain := range r.c.Deployment.ChainsOf(r.config) {
+		fit = max(fit, r.c.Deployment.FitOf(chain.Parts, target))
+	}
+	return fit
+}
+
+func subsetNames(r *eds.Resource, envoyVersion int) []string {
+	subsets := hostload.LabelledSubsets(r.Cluster.Message, hostload.HostsOf(r), envoyVersion)
+	delete(subsets, "") // the requests without metadata
+	return slices.Sorted(maps.Keys(subsets))
+}
+
+func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any, isTCP bool) bool {
+	hasKnownHosts := coverage.IsDecoded(r) && hasEndpoints(r)
+	if !hasKnownHosts || !r.HasSubsets() || c.plainlyMatches(r, criteria) {
+		return false
+	}
+
+	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria, TCP: isTCP}
+	options := &simulate.Options{Clusters: c.Deployment, OnlySubset: &c.labels, SmallTables: true}
+	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, options)
+	if err != nil {
+		return false
+	}
+
+	const roundingError = 1e-9
+	served := 1 - result.Unavailable - result.Dropped
+	return result.Unavailable > 0 && served < roundingError
+}
+
+// plainlyMatches reports whether a selector has exactly the keys of the criteria, and a host their values. A placeholder matches any
+// value. That spares most routes a simulation.
+func (c *Context) plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
+	keys := slices.Sorted(maps.Keys(criteria))
+	hasKeys := func(s *clusterv3.Cluster_LbSubsetConfig_LbSubsetSelector) bool {
+		return slices.Equal(slices.Sorted(slices.Values(s.GetKeys())), keys)
+	}
+	if !slices.ContainsFunc(r.Cluster.Message.GetLbSubsetConfig().GetSubsetSelectors(), hasKeys) {
+		return false
+	}
+
+	hasValues := func(e *endpointv3.LbEndpoint) bool {
+		labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
+		return !slices.ContainsFunc(keys, func(key string) bool {
+			label := labels[key].GetStringValue()
+			if label == "" {
+				return true
+			}
+			wanted, _ := criteria[key].(string)
+			isVariable := eds.HasPlaceholder(label) || eds.HasPlaceholder(wanted)
+			return label != wanted && !isVariable
+		})
+	}
+	groups := r.Assignment.GetEndpoints()
+
+	literal := maps.Clone(criteria)
+	maps.DeleteFunc(literal, func(_ string, value any) bool {
+		wanted, _ := value.(string)
+		return eds.HasPlaceholder(wanted)
+	})
+	if len(literal) == 0 {
+		return slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool {
+			return slices.ContainsFunc(g.GetLbEndpoints(), hasValues)
+		})
+	}
+
+	index := c.labels.Of(r.Assignment)
+	isMember := func(at selector.Ref) bool { return hasValues(groups[at.Group].GetLbEndpoints()[at.Index]) }
+	hasTemplatedMember := func(key string) bool { return slices.ContainsFunc(index.Templated(key), isMember) }
+	return slices.ContainsFunc(index.Matching(literal), isMember) || slices.ContainsFunc(keys, hasTemplatedMember)
+}

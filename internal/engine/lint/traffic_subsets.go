@@ -1,0 +1,173 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/stage"
+	"github.com/edsctl/edsctl/internal/engine/hostload"
+	lbenvoy "github.com/edsctl/edsctl/internal/engine/lb/envoy"
+	"github.com/edsctl/edsctl/internal/engine/route"
+	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or an empty subset may have to be
+// reported here, which spares most clusters a simulation.
+func (w *walk) subsetsAtRisk() route.Selections {
+	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster() || w.isPairedByName()
+	if !isAtRisk || w.c.VerdictsOnly {
+		return route.Selections{}
+	}
+
+	r := w.c.Resource
+	showsLabels := coverage.IsDecoded(r) && r.Shows().Has(eds.ShowsPolicy)
+	if !showsLabels || !w.c.Policy(diag.Envoy).Has("subset") {
+		return route.Selections{}
+	}
+	return route.SelectedSubsets(w.c.Deployment, w.c.ClusterName(), &simulate.Options{})
+}
+
+func (w *walk) hasDownHost() bool {
+	return slices.ContainsFunc(w.traffic.counts, func(c lbenvoy.Counts) bool { return c.Healthy+c.Degraded < c.Hosts })
+}
+
+func (w *walk) hasBorrowedCluster() bool { return w.c.Cluster != nil && w.c.Cluster.FromFlag }
+
+func (w *walk) isPairedByName() bool {
+	return w.c.Deployment.IsPairedByName(w.c.Resource) && !w.c.Resource.Reported()
+}
+
+// reportsEmptySubsets reports whether the empty subsets of a route are reported at the assignment, because the route will not have
+// the finding.
+func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
+	if w.hasBorrowedCluster() {
+		return true
+	}
+	return w.isPairedByName() && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
+}
+
+// subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
+func (w *walk) subsetHealth(selections route.Selections) {
+	meeting := selections.Meet(w.c.Resource)
+	senders := map[string][]route.Selection{} // by subset
+	for _, selection := range meeting.Used {
+		for _, subset := range selection.Subsets {
+			if name := route.SubsetName(subset.Match); !selection.FilterMayChooseSubset() && !meeting.Disputed[name] {
+				senders[name] = append(senders[name], selection)
+			}
+		}
+	}
+	sendsRequests := func(s route.Selection) bool { return selections.SendsRequests(s, w.c.Resource) }
+
+	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
+	hasDownHost := w.hasDownHost()
+	for i, selection := range slices.Concat(meeting.Used, meeting.Spare) {
+		reportsEmpty := i < len(meeting.Used) && w.reportsEmptySubsets(selection)
+		hasNothingToReport := !hasDownHost && !reportsEmpty
+		if hasNothingToReport || selection.FilterMayChooseSubset() {
+			continue
+		}
+
+		for _, subset := range selection.Subsets {
+			name := route.SubsetName(subset.Match)
+			if isChecked[name] {
+				continue
+			}
+			isChecked[name] = true
+			for _, problem := range w.checkSubset(subset.Match, selection, reportsEmpty && !meeting.Disputed[name]) {
+				problem.FailsRequests = w.c.showsHosts(w.c.Resource) && slices.ContainsFunc(senders[name], sendsRequests)
+				w.report(problem)
+			}
+		}
+	}
+}
+
+// checkSubset returns the problems of a subset that is in panic or has no usable host.
+func (w *walk) checkSubset(match map[string]any, selection route.Selection, reportsEmpty bool) []diag.Problem {
+	r := *w.c.Resource
+	r.Cluster = w.c.Cluster
+	if !w.hasDownHost() && w.c.plainlyMatches(&r, match) {
+		return nil
+	}
+
+	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
+	options.OnlySubset, options.SmallTables = &w.c.labels, true
+	result, err := simulate.FromResource(&r, diag.Envoy, options)
+	if err != nil || result.Subset == nil { // other rules report what cannot be simulated
+		return nil
+	}
+
+	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
+	if result.Subset.Hosts == 0 {
+		if reportsEmpty && needsSubset(&r, selection, match) && result.Unavailable > 0 {
+			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(&r, match))}
+		}
+		return nil
+	}
+
+	panics := w.subsetPanics(result, subject)
+	serves := func(e simulate.Endpoint) bool { return e.Share > 0 && !isOutOfService(e) }
+	isUnserved := result.Dropped < 1 && !slices.ContainsFunc(result.Endpoints, serves)
+	if isUnserved && len(panics) == 0 {
+		problem := problemf("no-usable-endpoint", diag.Path{}.Field("endpoints"), "no endpoint is usable in %s", subject)
+		problem.GRPC.Effect = new(diag.None)
+		return []diag.Problem{problem}
+	}
+	return panics
+}
+
+// needsSubset reports whether a route depends on the hosts with some labels. An aggregate cluster has other members, and a
+// placeholder may become any label.
+func needsSubset(r *eds.Resource, selection route.Selection, match map[string]any) bool {
+	return len(match) > 0 && selection.Entries == nil && len(hostload.OpenLabels(r, match)) == 0
+}
+
+func (w *walk) emptySubsetProblem(subject, nearMiss string) diag.Problem {
+	problem := problemf(ruleNoHosts, diag.Path{}.Field("endpoints"), "no endpoint is in %s, so its requests fail", subject)
+	problem.Hint = cmp.Or(nearMiss, "give a host that envoy.lb metadata, or correct the route's metadata_match") + w.c.overlayHint(w.c.Resource)
+	problem.Envoy = stage.Never.With(diag.Drop)
+	return problem
+}
+
+// overlayHint continues the hint for an empty subset, if the route may not be deployed as it is written.
+func (c *Context) overlayHint(r *eds.Resource) string {
+	if !c.Deployment.MayBePatched(r) {
+		return ""
+	}
+	return "; if a patch removes the route, check the result with --render 'kustomize build DIR'"
+}
+
+// subsetPanics is panics for the result of a subset.
+func (w *walk) subsetPanics(result *simulate.Result, subject string) (problems []diag.Problem) {
+	for _, p := range result.Priorities {
+		if !p.Panic {
+			continue
+		}
+
+		const format = "priority %d is in panic in %s, so %s"
+		reached := slices.IndexFunc(result.Endpoints, func(e simulate.Endpoint) bool {
+			return e.Priority == p.Priority && e.Share > 0 && isOutOfService(e)
+		})
+		isRefused := p.Unavailable > 0 && result.Unavailable > 0 // panic_mode_any can still find a host
+
+		switch {
+		case reached >= 0:
+			at := groupPath(result.Endpoints[reached].Group)
+			problems = append(problems, problemf("panic-ignores-health", at, format, p.Priority, subject, "its UNHEALTHY or DRAINING endpoints get traffic too"))
+		case isRefused && w.failsOnPanic():
+			at := groupPath(firstOf(w.c.Resource.Assignment, p.Priority, unhealthy))
+			problem := problemf("panic-ignores-health", at, format, p.Priority, subject, "its requests fail because of fail_traffic_on_panic")
+			problem.Envoy.Effect = new(diag.Drop)
+			problems = append(problems, problem)
+		}
+	}
+	return problems
+}
+
+func isOutOfService(e simulate.Endpoint) bool {
+	return e.Class == simulate.ClassUnhealthy || e.Class == simulate.ClassExcluded
+}

@@ -1,0 +1,90 @@
+package route
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// ErrNoHost is returned for a request without a host if there is no gRPC target or single virtual host to take it from.
+var ErrNoHost = errors.New("the host is missing; use HOST/PATH, such as example.com/api")
+
+func (c *chain) isAPIListener() bool { return c.Listener.GetApiListener() != nil }
+
+// target returns what a gRPC client dials to get the listener, or "" if that is unknown. A name with a slash usually comes from
+// a template in the client's bootstrap.
+func (c *chain) target() string {
+	if !c.isAPIListener() || strings.Contains(c.Name, "/") {
+		return ""
+	}
+	return c.Name
+}
+
+// TargetHost returns the virtual host that a gRPC client selects for an API listener, or nil if none matches its target.
+// known is false if the input does not show the target or the routes.
+func TargetHost(c *deployment.Chain) (host *routev3.VirtualHost, known bool) {
+	target := (&chain{Chain: c}).target()
+	if target == "" || c.Config == nil {
+		return nil, false
+	}
+	return findHost(c.Config, &received{host: target}, diag.GRPC), true
+}
+
+// GRPCFlows is Flows for a gRPC client. If there are API listeners, it returns only the routes that their targets select. A
+// target without a virtual host or a usable route has one flow, which fails.
+func (t *Table) GRPCFlows(listener string) []*Flow {
+	chains := keep(t.chains, func(c *chain) bool { return c.isAPIListener() && c.calledBy(listener) })
+	if len(chains) == 0 {
+		return t.Flows(listener)
+	}
+	var flows []*Flow
+	for _, c := range chains {
+		own := slices.DeleteFunc(c.targetFlows(), (*Flow).IsHTTPOnly)
+		if len(own) == 0 {
+			own = []*Flow{{Name: c.Name, chain: c, request: &Request{Method: "POST", Host: c.Name, Path: "/"}}}
+		}
+		flows = append(flows, own...)
+	}
+	return flows
+}
+
+// targetFlows returns the flows of the virtual host that an API listener's target selects, or all if that is unknown.
+func (c *chain) targetFlows() []*Flow {
+	host, known := TargetHost(c.Chain)
+	switch {
+	case !known:
+		return c.flows()
+	case UnusableByGRPC(host) != "":
+		return nil
+	}
+	return c.hostFlows(host)
+}
+
+// findByTarget is Find for a request without a host.
+func (t *Table) findByTarget(r Request, listener string) (*Flow, error) {
+	var targets []string
+	for _, c := range t.chains {
+		if c.target() != "" && c.calledBy(listener) && !slices.Contains(targets, c.target()) {
+			targets = append(targets, c.target())
+		}
+	}
+	switch len(targets) {
+	case 0:
+		return t.findByOnlyHost(r, listener)
+	case 1:
+		r.Host = targets[0]
+		return t.Find(r, r.Host)
+	}
+	return nil, severalListeners(targets)
+}
+
+func severalListeners(names []string) error {
+	return fmt.Errorf("several listeners could receive the request: %s", phrase.List(names, phrase.Many))
+}

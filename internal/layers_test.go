@@ -1,0 +1,180 @@
+package internal_test
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+type layer struct {
+	folder string   // under internal
+	public []string // under pkg, with the packages below them
+}
+
+// layers runs from the top to the bottom.
+var layers = []layer{
+	{"cli", nil},
+	{"command", nil},
+	{"cmdutil", nil},
+	{"view", nil},
+	{"task", nil},
+	{"load", nil},
+	{"engine", []string{"edscheck", "selector", "simulate", "validate"}},
+	{"model", []string{"eds"}},
+	{"read", nil},
+	{"base", []string{"api", "diag"}},
+}
+
+// cmdutilOrder lists the packages that commands share. Each may import those before it.
+var cmdutilOrder = []string{
+	"exit", "console", "flagset", "output", "fileflags", "connect", "inputs", "whatif", "editing", "editingtest",
+}
+
+// sharedViews may be imported by every other view. Each of them may import those before it.
+var sharedViews = []string{"htmlreport", "layout", "report"}
+
+// buildsOn has the one other task or view that a task or view may import.
+var buildsOn = map[string]string{
+	"fleet":    "scenario", // both are parts of simulate
+	"editview": "diffview",
+	"diffview": "simulateview",
+}
+
+// stagesOfImpact has task/impact and the packages below it, with those of them that each may import.
+var stagesOfImpact = map[string][]string{
+	"result":   nil,
+	"side":     {"result"},
+	"match":    {"result", "side"},
+	"measure":  {"result", "side", "match"},
+	"clusters": {"result", "side", "match", "measure"},
+	"routes":   {"result", "side", "match", "measure"},
+	"files":    {"result", "side", "match"},
+	"gate":     {"result"}, // a verdict depends on nothing but the report
+	"impact":   {"result", "side", "match", "measure", "clusters", "routes", "files", "gate"},
+}
+
+// layerOf returns the index of a package's layer, or -1 if it has none.
+func layerOf(pkg string) int {
+	if strings.HasPrefix(pkg, "cmd/") {
+		return 0
+	}
+	if strings.HasPrefix(pkg, "docs/") { // embedded pages
+		return len(layers) - 1
+	}
+	elements := strings.Split(pkg, "/")
+	return slices.IndexFunc(layers, func(l layer) bool {
+		if elements[0] == "pkg" {
+			return slices.Contains(l.public, elements[1])
+		}
+		return elements[0] == "internal" && elements[1] == l.folder
+	})
+}
+
+// checkImport is the rule for imports: a package uses its own layer and those below it.
+func checkImport(pkg, imported string) error {
+	from := layerOf(pkg)
+	to := layerOf(imported)
+	switch {
+	case from < 0 || to < 0:
+		return fmt.Errorf("%s imports %s: both must belong to a layer", pkg, imported)
+	case to < from:
+		return fmt.Errorf("%s imports %s, which is in a higher layer", pkg, imported)
+	case from == to && !mayImportWithin(layers[from].folder, path.Base(pkg), path.Base(imported)):
+		return fmt.Errorf("%s imports %s: move what they share to a lower package", pkg, imported)
+	}
+	return nil
+}
+
+// mayImportWithin is the rule for two packages of one layer.
+func mayImportWithin(folder, name, imported string) bool {
+	switch folder {
+	case "command":
+		return false
+	case "cmdutil":
+		return comesBefore(cmdutilOrder, imported, name)
+	case "view":
+		if slices.Contains(sharedViews, name) {
+			return comesBefore(sharedViews, imported, name)
+		}
+		return slices.Contains(sharedViews, imported) || buildsOn[name] == imported
+	case "task":
+		return buildsOn[name] == imported || slices.Contains(stagesOfImpact[name], imported)
+	}
+	return true
+}
+
+func comesBefore(order []string, first, second string) bool {
+	i := slices.Index(order, first)
+	return i >= 0 && i < slices.Index(order, second)
+}
+
+func TestCheckImport(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		pkg, imported string
+		allowed       bool
+	}{
+		{"internal/cli", "internal/task/monitor", true},
+		{"internal/engine/lint", "internal/engine/route", true},
+		{"internal/model/policy", "internal/engine/lint", false},
+		{"internal/load/workspace", "internal/view/report", false},
+		{"internal/task/impact", "internal/task/monitor", false},
+		{"internal/task/impact", "internal/task/impact/gate", true},
+		{"internal/task/impact/gate", "internal/task/impact/result", true},
+		{"internal/task/impact/gate", "internal/task/impact/side", false},
+		{"internal/task/impact/routes", "internal/task/impact/clusters", false},
+		{"internal/task/impact/stray", "internal/task/impact/result", false},
+		{"internal/task/monitor", "internal/task/impact/result", false},
+		{"internal/cli", "internal/stray", false},
+		{"internal/cli", "internal/dev/testcache", false},
+		{"pkg/stray", "pkg/diag", false},
+		{"cmd/edsctl", "internal/cli", true},
+		{"internal/command/diff", "internal/cli", false},
+		{"internal/command/edit", "internal/command/diff", false},
+		{"internal/cmdutil/inputs", "internal/cmdutil/connect", true},
+		{"internal/cmdutil/connect", "internal/cmdutil/inputs", false},
+		{"internal/cmdutil/inputs", "internal/cmdutil/stray", false},
+		{"internal/view/whyview", "internal/view/report", true},
+		{"internal/view/layout", "internal/view/report", false},
+		{"internal/view/editview", "internal/view/diffview", true},
+		{"internal/view/editview", "internal/view/simulateview", false},
+		{"internal/view/whyview", "internal/cmdutil/exit", false},
+	} {
+		if err := checkImport(c.pkg, c.imported); (err == nil) != c.allowed {
+			t.Errorf("checkImport(%s, %s) = %v, want allowed: %v", c.pkg, c.imported, err, c.allowed)
+		}
+	}
+}
+
+func TestArchitectureNamesEveryPackage(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../docs/development/architecture.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range layers {
+		entries, err := os.ReadDir(l.folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		names := slices.Clone(l.public)
+		for _, entry := range entries {
+			if entry.IsDir() && entry.Name() != "testdata" {
+				names = append(names, entry.Name())
+			}
+		}
+		for _, name := range names {
+			if !strings.Contains(string(page), "`"+name+"`") {
+				t.Errorf("docs/development/architecture.md does not name %s", name)
+			}
+		}
+	}
+	for name := range stagesOfImpact {
+		if !strings.Contains(string(page), "| `"+name+"` |") {
+			t.Errorf("docs/development/architecture.md has no row for %s", name)
+		}
+	}
+}

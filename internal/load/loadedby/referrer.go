@@ -1,0 +1,75 @@
+// Package loadedby finds the bootstraps and clusters that would load a file which is about to be written.
+package loadedby
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/unsaved"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Referrer is a file from which Envoy is led to an output file.
+type Referrer struct {
+	File  string
+	Shape eds.Shape // in which Envoy can load the output
+	// AsksFor is the name that the assignment must have. It is empty if that is not known.
+	AsksFor string
+	// IsMisshapen is set if Envoy cannot load the output, because of its shape or format.
+	IsMisshapen bool
+	Clusters    []*workspace.Assignment // that would use the assignment, with their proxies
+}
+
+// Find returns a file nearby that would load an output file if that had some content. If there is none, the notes say
+// what could not be searched.
+func Find(ctx context.Context, file string, pathMap []workspace.PathMapping, content []byte) (*Referrer, diag.Notes, error) {
+	nearby, err := Neighbours(ctx, pathMap, map[string][]byte{file: content}, nil)
+	if found := ReferrersIn(nearby.Files)[workspace.AbsPath(file)]; found != nil {
+		return found, nil, err
+	}
+	return nil, nearby.Notes, err
+}
+
+// Neighbours returns the files that would load some contents, and those that pair with the replaced files by name.
+func Neighbours(
+	ctx context.Context, pathMap []workspace.PathMapping, contents map[string][]byte, replaced []*workspace.File,
+) (workspace.Neighbourhood, error) {
+	tree := unsaved.WithContents(input.Disk(nil), contents)
+	ws, err := workspace.Open(ctx, workspace.Config{Input: input.Options{Tree: tree}, PathMap: pathMap})
+	if err != nil {
+		return workspace.Neighbourhood{}, err
+	}
+	return ws.NeighboursAmong(ctx, replaced, slices.Sorted(maps.Keys(contents))...), nil
+}
+
+// ReferrersIn returns the first referrer of each file that some files load, by its absolute path.
+func ReferrersIn(files []*workspace.File) map[string]*Referrer {
+	found := map[string]*Referrer{}
+	for _, f := range files {
+		for _, r := range f.Resources {
+			if path := workspace.AbsPath(r.File); r.Followed && found[path] == nil {
+				found[path] = newReferrer(f, r)
+			}
+		}
+	}
+	return found
+}
+
+// newReferrer describes how f refers to the file that holds r.
+func newReferrer(f *workspace.File, r *eds.Resource) *Referrer {
+	found := &Referrer{File: f.Name, Shape: eds.ShapeCDS, IsMisshapen: workspace.IsMisshapen(r) || r.Kind() == eds.KindUnreadable}
+	if r.NamedBy != nil {
+		found.File, found.Shape = r.NamedBy.File, eds.ShapeResponse
+	}
+	if r.NamedBy != nil && !f.Unevaluated() {
+		found.AsksFor = r.NamedBy.Name
+	}
+	if r.Cluster != nil {
+		found.Clusters = append(found.Clusters, &workspace.Assignment{Resource: r, Deployment: f.Deployments.Of(r)})
+	}
+	return found
+}

@@ -1,0 +1,111 @@
+package revision
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/config"
+	"github.com/edsctl/edsctl/internal/read/gittree"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/plaintext"
+)
+
+// Project reads the project file that applies to the working directory in a revision. It returns nil if there is none.
+func Project(ctx context.Context, base *gittree.Tree, baseName string, known config.Known) (*config.File, error) {
+	name, found := findProjectFile(base)
+	if !found {
+		return nil, nil
+	}
+
+	data, err := base.ReadFile(ctx, name, input.DefaultMaxBytes)
+	if err != nil {
+		return nil, fmt.Errorf("%s in %s: %w", name, baseName, err)
+	}
+	file, err := config.Parse(name, data, known)
+	if err != nil {
+		return nil, fmt.Errorf("in %s: %w", baseName, err)
+	}
+
+	file.Dir = filepath.ToSlash(workspace.AbsPath(path.Dir(name)))
+	return file, nil
+}
+
+func findProjectFile(tree *gittree.Tree) (string, bool) {
+	for dir := "."; ; dir = path.Join(dir, "..") {
+		for _, base := range []string{config.ProjectFile, ".edsctl.yml"} {
+			name := path.Join(dir, base)
+			if info, err := tree.Stat(name); err == nil && info.Mode().IsRegular() {
+				return name, true
+			}
+		}
+		if abs := tree.Abs(dir); abs == filepath.Dir(abs) {
+			return "", false
+		}
+	}
+}
+
+func (o *Options) envFileNames() []string {
+	return grouping.Map(o.EnvFiles, func(file placeholder.EnvFile) string { return file.Name })
+}
+
+// rereadVariables takes the values of the env files that git tracks from the new side, instead of the disk.
+func (o *Options) rereadVariables(ctx context.Context) error {
+	o.EnvFiles = slices.Clone(o.EnvFiles)
+	for i, file := range o.EnvFiles {
+		if !o.Base.Tracks(file.Name) {
+			continue
+		}
+		values, err := readValues(ctx, o.Config.Input.Tree, file.Name)
+		if err != nil {
+			return fmt.Errorf("--env-file: %s, merged with %s: %w", file.Name, o.BaseName, err)
+		}
+		o.EnvFiles[i].Values = values
+	}
+
+	o.Config.Variables = placeholder.MergeVariables(o.EnvFiles, o.Overrides)
+	return nil
+}
+
+// oldVariables returns the variables of the base revision.
+func (o *Options) oldVariables(ctx context.Context, changes gittree.Changes) (map[string]string, error) {
+	files := slices.Clone(o.EnvFiles)
+	for i, file := range files {
+		values, err := o.oldValues(ctx, file, changes)
+		if err != nil {
+			return nil, fmt.Errorf("--env-file: %s in %s: %w", file.Name, o.BaseName, err)
+		}
+		files[i].Values = values
+	}
+	return placeholder.MergeVariables(files, o.Overrides), nil
+}
+
+// oldValues reads an env file in the base revision. One that git does not track is the same for both sides.
+func (o *Options) oldValues(ctx context.Context, file placeholder.EnvFile, changes gittree.Changes) (map[string]string, error) {
+	oldPath := o.Base.Abs(file.Name)
+	if from, renamed := changes.RenamedFrom[oldPath]; renamed {
+		oldPath = from
+	}
+
+	wasNeverAdded := o.isNew(oldPath) && !slices.Contains(changes.Files, oldPath)
+	if wasNeverAdded || !o.Base.Tracks(file.Name) {
+		return file.Values, nil
+	}
+	return readValues(ctx, o.Base, oldPath)
+}
+
+// readValues reads an env file. A missing one has no values.
+func readValues(ctx context.Context, tree input.Tree, name string) (map[string]string, error) {
+	data, err := tree.ReadFile(ctx, name, placeholder.MaxEnvFileBytes)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return plaintext.Variables(data)
+}

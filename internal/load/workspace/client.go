@@ -1,0 +1,208 @@
+package workspace
+
+import (
+	"path"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/parallel"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// ChooseClient gives a file from Read the client that Load would give it.
+func (w *Workspace) ChooseClient(f *File) {
+	w.chooseClients([]*File{f}, nil)
+	for _, r := range f.Resources {
+		if r.Bootstrap != nil && readsPath(r) { // from WithClustersFor
+			f.addClients(w.config.ProfileFor(r.Bootstrap.File).Validation.Clients)
+		}
+	}
+}
+
+func (f *File) addClients(clients []diag.Client) {
+	f.Profile.Validation.Clients = JoinClients(f.Profile.Validation.Clients, clients)
+}
+
+// Unwritten returns a file for an assignment that is about to be written, with the client that it will have.
+func (w *Workspace) Unwritten(name string) *File {
+	w.scope.Add(name)
+	f := &File{File: &eds.File{Name: name, Resources: []*eds.Resource{{File: name}}}, Profile: w.config.ProfileFor(name)}
+	w.ChooseClient(f)
+	return f
+}
+
+// chooseClients gives each unlinked file for which no client was chosen the client of its directory. A file that a bootstrap
+// loads gets the bootstrap's client, beside any that was chosen for it.
+func (w *Workspace) chooseClients(files, neighbours []*File) {
+	all := slices.Concat(files, neighbours)
+	loaded := map[string][]diag.Client{} // with the clients of the bootstraps
+	for _, f := range all {
+		if len(f.Bootstraps()) > 0 {
+			for _, name := range withFollowed([]*File{f}) {
+				loaded[w.scope.Abs(name)] = JoinClients(loaded[w.scope.Abs(name)], f.Profile.Validation.Clients)
+			}
+		}
+	}
+	for _, f := range files {
+		f.addClients(loaded[w.scope.Abs(f.Name)])
+	}
+
+	isUndecided := func(f *File) bool {
+		if !f.Profile.HasDefaultClient || !hasContent(f.File) || f.Log != nil {
+			return false
+		}
+		hasBootstrap := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Bootstrap != nil })
+		_, isLoaded := loaded[w.scope.Abs(f.Name)]
+		return !hasBootstrap && !isLoaded
+	}
+
+	for dir, members := range w.groupByDirectory(all) {
+		var signs *clientSigns
+		for _, f := range members {
+			if !isUndecided(f) {
+				continue
+			}
+			if signs == nil {
+				signs = w.signsOfDirectory(dir, members)
+			}
+			f.signs = signs
+			switch {
+			case signs.areMixed():
+				signs.addGRPC(f)
+			case !signs.chooseGRPC():
+			case signs.suggestEnvoyToo(f):
+				f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
+				f.Profile.Validation.MayNotBeForGRPC = true
+			default:
+				f.Profile.Validation.Clients = []diag.Client{diag.GRPC}
+			}
+		}
+	}
+}
+
+// groupByDirectory treats an input that is in no directory as a directory of its own.
+func (w *Workspace) groupByDirectory(files []*File) map[string][]*File {
+	groups := map[string][]*File{}
+	for _, siblings := range grouping.By(files, func(f *File) string { return path.Dir(f.Name) }) {
+		dir := deployment.DirectoryOf(w.scope.Abs(siblings[0].Name))
+		for _, f := range siblings {
+			if w.isInTree(f) {
+				groups[dir] = append(groups[dir], f)
+			} else {
+				groups[f.Name] = []*File{f}
+			}
+		}
+	}
+	return groups
+}
+
+// isInTree reports whether an input is an ordinary file.
+func (w *Workspace) isInTree(f *File) bool {
+	isFetched := w.config.External[f.Name] != nil || w.config.Documents[f.Name] != nil
+	isGenerated := f.sidecar != nil || f.Rendering != nil
+	return f.Name != input.Stdin && !isFetched && !isGenerated
+}
+
+// signsOfDirectory examines a directory once. known are those of its files that have been read.
+func (w *Workspace) signsOfDirectory(dir string, known []*File) *clientSigns {
+	if signs, isExamined := w.clientSigns.Load(dir); isExamined {
+		return signs.(*clientSigns)
+	}
+
+	signs := findClientSigns(known)
+	switch {
+	case w.config.External[known[0].Name] != nil: // a live source was asked as Envoy
+		signs.envoy = known[0].Name
+	case w.isInTree(known[0]) && !signs.hasProxy:
+		if others := w.readSiblings(known, signs.apiListener != ""); len(others) > 0 {
+			signs = findClientSigns(slices.Concat(known, others))
+		}
+	}
+	w.clientSigns.Store(dir, signs)
+	return signs
+}
+
+// readSiblings returns the other files in the directory of some files. It parses none unless there may be an API listener.
+func (w *Workspace) readSiblings(known []*File, hasAPIListener bool) (others []*File) {
+	isKnown := map[string]bool{}
+	for _, f := range known {
+		isKnown[w.scope.Abs(f.Name)] = !f.Profile.Validation.AssignmentsOnly
+	}
+	s := w.newSearch()
+	names := slices.DeleteFunc(s.listDirectory(s.homeOf(path.Dir(known[0].Name))), func(name string) bool {
+		return isKnown[w.scope.Abs(name)] || w.isExcluded(name) || w.Uses(name)
+	})
+
+	read := func(name string) []byte {
+		data, _ := readRegular(w.config.Input.Tree, name, min(w.config.Input.MaxBytes, maxNeighbourBytes)) // it is no input
+		return data
+	}
+	mentions := make([]bool, len(names))
+	parallel.For(len(names), 0, func(i int) {
+		mentions[i] = hasAPIListener || containsAny(read(names[i]), "api_listener", "apiListener")
+	})
+	if !slices.Contains(mentions, true) {
+		return nil
+	}
+
+	plain := Profile{Validation: known[0].Profile.Validation} // the format and the shape describe only the inputs
+	plain.Validation.Source, plain.Validation.AssignmentsOnly = "", false
+	s.config.ProfileFor = func(string) Profile { return plain }
+	for _, name := range names {
+		if data := read(name); s.confine(name, name, data) == nil {
+			others = append(others, s.Parse(name, data, false))
+		}
+	}
+	return others
+}
+
+// listDirectory returns the configuration files of a directory and of the role directories in it.
+func (s *search) listDirectory(dir string) (names []string) {
+	entries, _ := s.config.Input.Tree.ReadDir(dir) // the inputs then decide alone
+	for _, entry := range entries {
+		switch name := path.Join(dir, entry.Name()); {
+		case entry.Name()[0] == '.':
+		case entry.IsDir() && deployment.IsRoleDirectory(entry.Name()):
+			names = append(names, s.listDirectory(name)...)
+		case hasConfigExtension(name), placeholder.MatchesSourceGlobs(name):
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// ClientsOf returns the clients that any of some files is for. A file may be nil.
+func ClientsOf(files ...*File) (clients []diag.Client) {
+	for _, f := range files {
+		if f != nil {
+			clients = JoinClients(clients, f.Profile.Validation.Clients)
+		}
+	}
+	return clients
+}
+
+// JoinClients returns the clients of two lists, in their usual order.
+func JoinClients(a, b []diag.Client) []diag.Client {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// ClientsByFile returns the clients of some inputs, and of the files that they reference.
+func ClientsByFile(files []*File) map[string][]diag.Client {
+	clients := map[string][]diag.Client{}
+	for _, f := range files {
+		if f.Referenced {
+			continue
+		}
+		for _, name := range append([]string{f.Name}, f.Followed...) {
+			clients[name] = JoinClients(clients[name], ClientsOf(f))
+		}
+		for _, r := range f.Resources {
+			clients[r.File] = JoinClients(clients[r.File], f.Profile.Validation.For(r.File, r.Name).Clients)
+		}
+	}
+	return clients
+}

@@ -1,0 +1,161 @@
+package workspace
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/internal/engine/served"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// clientSigns is what the files of a directory show about their client.
+type clientSigns struct {
+	apiListener string // the first file with a listener for gRPC clients
+	envoy       string // the first file with something that only Envoy can use
+	hasProxy    bool   // that is a bootstrap or a listener, so no further file can change the client
+
+	routed map[string]bool // the names of the assignments that routes lead to, unless there is a proxy
+}
+
+func (s *clientSigns) chooseGRPC() bool { return s.apiListener != "" && s.envoy == "" }
+
+// areMixed reports whether there is an API listener, and the only sign of Envoy is a cluster that gRPC would never ask for.
+func (s *clientSigns) areMixed() bool { return s.apiListener != "" && s.envoy != "" && !s.hasProxy }
+
+// addGRPC has gRPC judge a file of a mixed directory too, apart from the clusters and assignments that no route leads to.
+func (s *clientSigns) addGRPC(f *File) {
+	isUnrouted := func(r *eds.Resource) bool {
+		return (r.Kind() == eds.KindAssignment || r.Cluster != nil) && !s.routed[r.Name]
+	}
+	if !slices.ContainsFunc(f.Resources, isUnrouted) {
+		f.Profile.Validation.Clients = []diag.Client{diag.Envoy, diag.GRPC}
+		return
+	}
+	f.Profile.Validation.OtherClients = func(_, name string) []diag.Client {
+		if s.routed[name] {
+			return []diag.Client{diag.GRPC}
+		}
+		return nil
+	}
+}
+
+// findClientSigns examines the unlinked files of one directory.
+func findClientSigns(files []*File) *clientSigns {
+	s := &clientSigns{}
+	for _, f := range files {
+		if len(f.Bootstraps()) > 0 || f.isBootstrapTemplate() {
+			s.envoy = cmp.Or(s.envoy, f.Name)
+			continue
+		}
+		for _, l := range f.Listeners() {
+			if isEnvoyListener(l.Message) {
+				s.envoy = cmp.Or(s.envoy, l.File)
+			} else if l.Message.GetApiListener() != nil {
+				s.apiListener = cmp.Or(s.apiListener, l.File)
+			}
+		}
+	}
+
+	s.hasProxy = s.envoy != ""
+	if s.chooseGRPC() {
+		routed := routedClusters(files)
+		s.envoy = findEnvoyCluster(files, routed)
+		s.routed = assignmentNames(files, routed)
+	}
+	return s
+}
+
+// suggestEnvoyToo reports whether a file in gRPC's directory has EDS assignments with localities, none of which has a route or
+// the locality weights that gRPC needs.
+func (s *clientSigns) suggestEnvoyToo(f *File) (found bool) {
+	hasWeight := func(group *endpointv3.LocalityLbEndpoints) bool { return group.GetLoadBalancingWeight() != nil }
+	for _, r := range f.Resources {
+		groups := r.Assignment.GetEndpoints()
+		if len(groups) == 0 || r.Source.InLoadAssignment() {
+			continue
+		}
+		if s.routed[r.Name] || slices.ContainsFunc(groups, hasWeight) {
+			return false
+		}
+		found = true
+	}
+	return found
+}
+
+func (f *File) isBootstrapTemplate() bool {
+	return f.Unevaluated() && containsAny(f.Data, "static_resources", "dynamic_resources")
+}
+
+func isEnvoyListener(l *listenerv3.Listener) bool {
+	isForMobile := l.GetApiListener().GetApiListener().MessageName().Name() == "EnvoyMobileHttpConnectionManager"
+	mayBeForServer := strings.Contains(l.GetName(), "/") // Envoy's listeners, too, are often named after their addresses
+	isOtherSocket := l.GetApiListener() == nil && !mayBeForServer
+	return isForMobile || isOtherSocket || served.LacksAPIListener(l)
+}
+
+// findEnvoyCluster returns the first file with a cluster that gRPC rejects and that no route names, or "".
+func findEnvoyCluster(files []*File, routed map[string]deployment.Usage) string {
+	for _, f := range files {
+		for _, r := range clusterEntries(f) {
+			if _, isRouted := routed[r.Cluster.Message.GetName()]; isRouted {
+				continue
+			}
+			judged := validate.Judge(r, f.Profile.Validation)
+			if obstacle.OwnVerdicts(&judged)[diag.GRPC].Kind == diag.Rejected {
+				return r.File
+			}
+		}
+	}
+	return ""
+}
+
+// routedClusters counts every route of some files, because a misspelt name may have detached it from its listener.
+func routedClusters(files []*File) map[string]deployment.Usage {
+	var chains []*deployment.Chain
+	var aggregates []*eds.Cluster
+	unlinked := func(string) *eds.RouteConfig { return nil }
+	for _, f := range files {
+		chains = append(chains, deployment.Chains(f.Listeners(), f.RouteConfigs(), unlinked)...)
+		for _, r := range clusterEntries(f) {
+			if r.IsAggregate() {
+				aggregates = append(aggregates, r.Cluster)
+			}
+		}
+	}
+	return deployment.Usages(chains, aggregates)
+}
+
+// assignmentNames returns the names that some clusters ask for. One that the files lack is taken to ask for its own name.
+func assignmentNames(files []*File, clusters map[string]deployment.Usage) map[string]bool {
+	asksFor := map[string]string{}
+	for _, f := range files {
+		for _, r := range clusterEntries(f) {
+			asksFor[r.Cluster.Message.GetName()] = envoyapi.EDSName(r.Cluster.Message)
+		}
+	}
+
+	names := map[string]bool{}
+	for cluster := range clusters {
+		names[cmp.Or(asksFor[cluster], cluster)] = true
+	}
+	return names
+}
+
+// clusterEntries returns the resources that stand for a file's own clusters.
+func clusterEntries(f *File) (entries []*eds.Resource) {
+	for _, r := range f.Resources {
+		if r.Cluster != nil && !r.Cluster.FromFlag {
+			entries = append(entries, cmp.Or(r.NamedBy, r))
+		}
+	}
+	return slices.Compact(entries)
+}

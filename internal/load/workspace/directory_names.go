@@ -1,0 +1,217 @@
+package workspace
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// checkNames gives a problem to each assignment whose name does not fit the linked files around it.
+func (w *Workspace) checkNames(files, neighbours []*File) {
+	written := map[string][]*eds.Resource{} // by directory, which need not be that of the input that references them
+	var all []*eds.Resource
+	directories := w.directoriesOf(files)
+	for _, d := range directories {
+		for _, f := range d.files {
+			for _, r := range f.writtenResources() {
+				dir := filepath.Dir(r.File)
+				written[dir] = append(written[dir], r)
+				all = append(all, r)
+			}
+		}
+	}
+
+	waiting := w.findWaiting(all, neighbours)
+	meant := w.clustersByTitle(all, waiting)
+	for _, d := range directories {
+		maps.Copy(meant, w.clustersByOwnName(d, written[d.path], waiting))
+		if a, cluster := d.findRename(written[d.path], w.config.Input.Tree); a != nil {
+			meant[a] = cluster
+		}
+		d.checkCopies()
+	}
+	for a, cluster := range meant {
+		reportUnused(a, cluster)
+	}
+}
+
+// clustersByTitle finds the assignments that no cluster asks for, and whose files are named after what a cluster of their folder
+// or of Config.ClusterFile asks for in vain. It returns that cluster for each.
+func (w *Workspace) clustersByTitle(inputs []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
+	meant := map[*eds.Resource]*eds.Resource{}
+	for _, a := range w.unaskedAmong(inputs, waiting) {
+		for _, title := range deployment.TitlesOf(w.scope.Abs(a.File)) {
+			if cluster := waiting.byRequest.find(w.folderOf(a.File), title); cluster != nil {
+				meant[a] = cluster
+			}
+		}
+	}
+	return meant
+}
+
+// clustersByOwnName is clustersByTitle for the assignments that have the name of a cluster instead of its service_name. The whole
+// directory must have been read, because any of its files may have the right assignment.
+func (w *Workspace) clustersByOwnName(d directory, resources []*eds.Resource, waiting waitingClusters) map[*eds.Resource]*eds.Resource {
+	meant := map[*eds.Resource]*eds.Resource{}
+	for _, a := range w.unaskedAmong(resources, waiting) {
+		if cluster := waiting.byOwnName.find(w.folderOf(a.File), a.Name); cluster != nil {
+			meant[a] = cluster
+		}
+	}
+
+	if len(meant) == 0 || slices.ContainsFunc(d.files, (*File).isDamaged) || !d.isComplete(w.config.Input.Tree) {
+		return nil
+	}
+	return meant
+}
+
+// unaskedAmong returns the assignments without a cluster, except those whose cluster is ambiguous.
+func (w *Workspace) unaskedAmong(resources []*eds.Resource, waiting waitingClusters) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(resources), func(r *eds.Resource) bool {
+		return !lacksCluster(r) || r.Name == "" || waiting.isAsked[request{w.folderOf(r.File), r.Name}]
+	})
+}
+
+// writtenResources returns the resources of an input, unless a proxy has reported them or another input has them too.
+func (f *File) writtenResources() []*eds.Resource {
+	if f.Referenced || !f.isWrittenConfig() {
+		return nil
+	}
+	return slices.DeleteFunc(f.Used(), func(r *eds.Resource) bool { return r.Reported() || f.Deployments.SharesAssignment(r) })
+}
+
+// findRename returns the only assignment without a cluster and the only cluster without an assignment, or neither.
+func (d directory) findRename(resources []*eds.Resource, tree input.Tree) (assignment, cluster *eds.Resource) {
+	var clusters, assignments []*eds.Resource
+	for _, r := range resources {
+		switch {
+		case r.Kind() == eds.KindUnreadable: // it may be what seems to be missing
+			return nil, nil
+		case lacksCluster(r):
+			assignments = append(assignments, r)
+		case awaitsServer(r):
+			clusters = append(clusters, r)
+		}
+	}
+	if len(assignments) != 1 || len(grouping.Set(clusters, definitionOf)) != 1 { // several bootstraps may load one cluster
+		return nil, nil
+	}
+
+	a, c := assignments[0], clusters[0]
+	isMisnamed := a.Name != "" && a.Name != c.Name
+	isAmbiguous := slices.ContainsFunc(a.Problems, isAmbiguity)
+	if !isMisnamed || isAmbiguous || !d.isComplete(tree) {
+		return nil, nil
+	}
+	return a, c
+}
+
+func reportUnused(a, c *eds.Resource) {
+	file := strings.TrimPrefix(c.File, filepath.Dir(a.File)+string(filepath.Separator))
+	a.Problems = append(slices.Clip(a.Problems), diag.Problem{
+		Rule: "assignment-unused", Path: diag.Path{}.Field("cluster_name"),
+		Message: fmt.Sprintf("no cluster asks for %q, and cluster %q in %s has no assignment", a.Name, c.Cluster.Message.GetName(), file),
+		Hint:    fmt.Sprintf("if they belong together, set cluster_name to %q, or the cluster's eds_cluster_config.service_name to %q", c.Name, a.Name),
+	})
+}
+
+// checkCopies reports the assignments that have the name of another file, and differ from the assignment in that file.
+func (d directory) checkCopies() {
+	var assignments []*eds.Resource
+	for _, f := range d.files {
+		if !f.isLoadedByNeighbour() && !slices.ContainsFunc(f.Resources, readsPath) {
+			assignments = append(assignments, separateAssignments(f.writtenResources())...)
+		}
+	}
+
+	prefix, suffix := sharedAffixes(grouping.Map(assignments, func(a *eds.Resource) string { return stemOf(a.File) }))
+	originals := map[string][]*eds.Resource{}
+	namedFiles := map[string]bool{}
+	for _, a := range assignments {
+		if isNamedAfter(stemOf(a.File), a.Name, prefix, suffix) {
+			originals[a.Name] = append(originals[a.Name], a)
+			namedFiles[a.File] = true
+		}
+	}
+	if len(namedFiles) < 2 {
+		return
+	}
+
+	for _, a := range assignments {
+		namesakes := originals[a.Name]
+		isEqual := func(other *eds.Resource) bool { return proto.Equal(a.Assignment, other.Assignment) }
+		stem := stemOf(a.File)
+		ownPart := strings.TrimSuffix(strings.TrimPrefix(stem, prefix), suffix)
+		isOnlyInAffix := strings.Contains(prefix+"/"+suffix, a.Name) && !strings.Contains(ownPart, a.Name)
+		isVersion := strings.Contains(stem, a.Name) && !isOnlyInAffix
+		if len(namesakes) == 0 || isVersion || slices.ContainsFunc(namesakes, isEqual) {
+			continue
+		}
+		a.Problems = append(slices.Clip(a.Problems), diag.Problem{
+			Rule: "assignment-name-copied", Path: diag.Path{}.Field("cluster_name"),
+			Message: fmt.Sprintf("a different assignment named %q is in %s", a.Name, filepath.Base(namesakes[0].File)),
+			Hint:    fmt.Sprintf("correct cluster_name; if this is another version of that assignment, put %q in the file's name", a.Name),
+		})
+	}
+}
+
+// sharedAffixes returns the whole words, with their separators, with which all of some names begin and end.
+func sharedAffixes(names []string) (prefix, suffix string) {
+	if len(names) == 0 {
+		return "", ""
+	}
+
+	prefix, suffix = names[0], names[0]
+	for _, name := range names {
+		for !strings.HasPrefix(name, prefix) {
+			prefix = prefix[:len(prefix)-1]
+		}
+		for !strings.HasSuffix(name, suffix) {
+			suffix = suffix[1:]
+		}
+	}
+
+	isInWord := func(c rune) bool { return !strings.ContainsRune(".-_", c) }
+	return strings.TrimRightFunc(prefix, isInWord), strings.TrimLeftFunc(suffix, isInWord)
+}
+
+// isNamedAfter reports whether a file's stem is a name, apart from the affixes. A part of these may belong to the name, as
+// in orders-api-eds.yaml beside users-api-eds.yaml.
+func isNamedAfter(stem, name, prefix, suffix string) bool {
+	for start := range len(prefix) + 1 {
+		if rest, found := strings.CutPrefix(stem[start:], name); found && len(rest) <= len(suffix) {
+			return true
+		}
+	}
+	return false
+}
+
+// separateAssignments returns the assignments that are neither a part of a cluster nor in a file that a cluster references.
+func separateAssignments(resources []*eds.Resource) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(resources), func(r *eds.Resource) bool {
+		return r.Kind() != eds.KindAssignment || r.Followed || isInline(r)
+	})
+}
+
+// isInline reports whether a resource is the load_assignment of a cluster.
+func isInline(r *eds.Resource) bool {
+	return r.Kind() == eds.KindAssignment && slices.Contains([]eds.Shape{eds.ShapeBootstrap, eds.ShapeCluster, eds.ShapeCDS}, r.Shape)
+}
+
+// readsPath reports whether the cluster of a resource gets its assignment from a file.
+func readsPath(r *eds.Resource) bool {
+	return r.Cluster != nil && envoyapi.SourceFile(r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()) != ""
+}
+
+func stemOf(name string) string { return strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)) }

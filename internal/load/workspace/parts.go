@@ -1,0 +1,152 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"maps"
+
+	"github.com/edsctl/edsctl/internal/load/rendering"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// part is a group of inputs that are linked together: one rendering, or all other inputs.
+type part struct {
+	rendering string // the name of that input
+	files     []*File
+	notes     diag.Notes     // about the proxies that were left out
+	mesh      Mesh           // of all parts; only the first has it
+	leftOut   *leftOutFinder // likewise
+}
+
+// loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
+// and a file for each sidecar that Config.Istio asks for.
+func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) ([]*part, error) {
+	inputs, err := w.findWithPages(ctx, args)
+	files := w.readAll(ctx, inputs)
+	direct := &part{mesh: w.translate(ctx, files, args)}
+	parts := []*part{direct}
+	for _, f := range files {
+		if f.Rendering != nil {
+			parts = append(parts, &part{rendering: f.Name, files: []*File{f}})
+		} else {
+			direct.files = append(direct.files, f)
+		}
+	}
+
+	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
+	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
+	if w.config.Compared {
+		seen = w.config.Change.sightings()
+	}
+	direct.leftOut = w.newLeftOutFinder(direct.files, neighbours, seen)
+	w.checkNames(direct.files, neighbours)
+	for _, p := range parts[1:] {
+		w.chooseClients(p.files, nil)
+		Link(p.files)
+	}
+
+	lenders := w.routeLenders(direct.files)
+	for _, p := range parts {
+		for _, f := range p.files {
+			f.Deployments.BorrowRoutes(lenders)
+		}
+	}
+	return parts, err
+}
+
+// routeLenders returns the proxies whose routes lead to the clusters of some files, but are not in them.
+func (w *Workspace) routeLenders(files []*File) func() []*deployment.Deployment {
+	var running []*deployment.Deployment
+	for _, f := range files {
+		if whole := w.config.WholeProxy(f.Name); whole != nil {
+			running = append(running, deployment.Link(whole).Deployments...)
+		}
+	}
+	return func() []*deployment.Deployment { return append(w.ClusterDeployments(), running...) }
+}
+
+// inventoryOf returns the inventory of all parts.
+func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
+	if !w.config.Compared { // a comparison asks only about the hosts that change
+		parts[0].notes = parts[0].leftOut.notes(parts[0].files, w.config.Subject)
+	}
+	selectForTraffic(parts[0].files, w.config.NeedsSubsets)
+	for _, p := range parts {
+		parts[0].mesh.markInvalid(p.files)
+	}
+	if len(parts) == 1 {
+		return w.newInventory(parts[0])
+	}
+	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}, leftOut: parts[0].leftOut}
+	var errs []error
+	for _, p := range parts {
+		inv, err := w.newInventory(p)
+		errs = append(errs, err)
+		all.Parts[p.rendering] = inv
+		all.Assignments = append(all.Assignments, inv.Assignments...)
+		all.Deployments = append(all.Deployments, inv.Deployments...)
+		all.Notes = append(all.Notes, inv.Notes...)
+		all.Files = append(all.Files, inv.Files...)
+		all.Skipped = append(all.Skipped, inv.Skipped...)
+		all.Templates = append(all.Templates, inv.Templates...)
+		all.Sidecars = append(all.Sidecars, inv.Sidecars...)
+		maps.Copy(all.configs, inv.configs)
+	}
+	return all, errors.Join(errs...)
+}
+
+// Renderings returns the outputs of commands that the workspace can read.
+func (w *Workspace) Renderings() rendering.Outputs { return w.config.Renderings }
+
+// Uses reports whether a rendering uses a file, which is then not read directly.
+func (w *Workspace) Uses(name string) bool { return w.config.isRendered(name) }
+
+func (c *Config) isRendered(name string) bool {
+	return c.Renderings.Use(name) || c.OtherRenderings.Use(name)
+}
+
+// readRendering reads an output like a file that was found in a directory, because most of it is not for a proxy.
+func (w *Workspace) readRendering(out *rendering.Output) *File {
+	f := w.parseManifest(out.Name, out.Data, false)
+	if f == nil {
+		f = w.Parse(out.Name, out.Data, false)
+	}
+	f.Rendering = out
+	return f
+}
+
+// CodeEmptyRendering is the code of the note about an output without proxy or mesh configuration.
+const CodeEmptyRendering = "rendering-empty"
+
+// emptyRenderings returns a note for each output in which nothing was found, which may mean that the command is wrong.
+func emptyRenderings(files []*File) (notes diag.Notes) {
+	for _, f := range files {
+		wasRendered := f.Rendering != nil && !f.Rendering.Absent
+		isEmpty := f.Skipped && len(f.Configs) == 0 && f.manifest == nil
+		if wasRendered && isEmpty {
+			notes = append(notes, diag.Note{Code: CodeEmptyRendering, File: f.Name, Text: "the output has no proxy or mesh configuration"})
+		}
+	}
+	return notes
+}
+
+// NamePlaces adds the template and the object to the places in renderings, in a report that derives from v.
+func (v *Validation) NamePlaces(report *validate.Report) {
+	name := func(file string, line int) string {
+		place := v.renderings.Place(file, line)
+		if place != file {
+			v.Lines.Alias(place, file)
+		}
+		return place
+	}
+	for i := range report.Findings {
+		f := &report.Findings[i]
+		f.File = name(f.File, f.Span.Start.Line)
+	}
+	for i := range report.Resources {
+		r := &report.Resources[i]
+		r.File = name(r.File, r.Start.Line)
+	}
+}

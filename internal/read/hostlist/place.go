@@ -1,0 +1,53 @@
+package hostlist
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/base/canonical"
+)
+
+// Place is a locality at a priority. A nil field was not given.
+type Place struct {
+	Region, Zone, SubZone *string
+	Priority              *uint32
+}
+
+// Set gives the place a region, zone, sub_zone, locality or priority. known is false for any other key.
+func (p *Place) Set(key, value string) (known bool, err error) {
+	switch key {
+	case "region":
+		p.Region = &value
+	case "zone":
+		p.Zone = &value
+	case "sub_zone":
+		p.SubZone = &value
+	case "locality":
+		if strings.Count(value, "/") > 2 {
+			return true, fmt.Errorf("locality %q must have the form region/zone/sub_zone; for a region with slashes, write region=%[1]s", value)
+		}
+		l := canonical.ParseLocality(value)
+		p.Region, p.Zone, p.SubZone = &l.Region, &l.Zone, &l.SubZone
+	case "priority":
+		n, err := strconv.ParseUint(value, 10, 32)
+		if err != nil {
+			return true, fmt.Errorf("priority %q must be a whole number (0 is the highest)", value)
+		}
+		p.Priority = new(uint32(n))
+	default:
+		return false, nil
+	}
+	return true, nil
+}
+
+// Matches reports whether a group agrees with every field that was given.
+func (p *Place) Matches(g *endpointv3.LocalityLbEndpoints) bool {
+	l := g.GetLocality()
+	same := func(want *string, got string) bool { return want == nil || *want == got }
+	sameLocality := same(p.Region, l.GetRegion()) && same(p.Zone, l.GetZone()) && same(p.SubZone, l.GetSubZone())
+	samePriority := p.Priority == nil || *p.Priority == g.GetPriority()
+	return sameLocality && samePriority
+}

@@ -1,0 +1,58 @@
+package files
+
+import (
+	"context"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// ReviewUnmerged reports where the new side is not what merging into the base would give. c may be nil.
+func ReviewUnmerged(report *result.Report, before, after side.Side, c *match.Checkout) {
+	if c == nil {
+		return
+	}
+
+	base := c.Unmerged.BaseName
+	advice := "merge " + base + " or rebase onto it"
+	review := func(subject, file, problem string) {
+		if !c.Gated {
+			report.Notes.Add(diag.Notef(result.CodeNotCompared, "%s %s; %s", subject, problem, advice))
+			return
+		}
+		u := result.Uncompared{Field: result.ReasonUnmerged, Text: problem, File: file}
+		r := u.ReviewWith(subject, subject+" "+problem, "the result of the merge is sound, or "+advice, "to have it judged, "+advice)
+		r.NewFile = file
+		report.Results = append(report.Results, r)
+	}
+
+	if c.Unmerged.IsRendered {
+		review(base, "", "has changes that this branch lacks, and that the renderings do not include")
+	}
+	for _, name := range relevantConflicts(before, after, c) {
+		review(name, name, "conflicts with "+base+", so the result of the merge is unknown")
+	}
+}
+
+// relevantConflicts returns the conflicting files that can change what a proxy does, which a README cannot.
+func relevantConflicts(before, after side.Side, c *match.Checkout) []string {
+	if len(c.Unmerged.Conflicts) == 0 {
+		return nil
+	}
+
+	evaluated := evaluatedFiles(slices.Concat(before.Files, after.Files))
+	configures := func(s side.Side, name string) bool {
+		text, _ := s.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes) // one side may lack it
+		return configuresProxy(text)
+	}
+	return slices.DeleteFunc(slices.Clone(c.Unmerged.Conflicts), func(name string) bool {
+		isRead := evaluated[workspace.AbsPath(name)] || c.IsSetting(name)
+		isConfiguration := c.InScope(name) && (configures(before, name) || configures(after, name))
+		return !isRead && !isConfiguration
+	})
+}

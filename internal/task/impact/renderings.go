@@ -1,0 +1,74 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/load/rendering"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/task/impact/match"
+	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+)
+
+// compareParts compares each rendering with the one of the same name, and the other inputs with each other.
+func compareParts(before, after side.Side, o match.Options) (*result.Report, error) {
+	names := after.Workspace.Renderings().Names()
+	if before.Parts == nil || after.Parts == nil || !slices.Equal(before.Workspace.Renderings().Names(), names) {
+		return comparePart(before, after, o) // a rendering may be compared with any other input
+	}
+	o.Meshes = compareMeshes(before, after)
+	all, err := comparePart(narrowed(before, before.Parts[""]), narrowed(after, after.Parts[""]), o)
+	if err != nil {
+		return nil, err
+	}
+	o.Submodules = nil
+	o.Checkout = nil
+	for _, name := range names {
+		report, err := comparePart(narrowed(before, before.Parts[name]), narrowed(after, after.Parts[name]), o)
+		if err != nil {
+			return nil, err
+		}
+		if failure := before.Workspace.Renderings().Named(name).Excused; failure != nil {
+			report.Results = baseFailure(name, failure, report.Results)
+		}
+		all.Results = append(all.Results, report.Results...)
+		all.Other = append(all.Other, report.Other...)
+		all.Notes = append(all.Notes, report.Notes...)
+		all.ChangedFiles = append(all.ChangedFiles, report.ChangedFiles...)
+		all.SetAside = append(all.SetAside, report.SetAside...)
+		all.ReadFiles += report.ReadFiles
+	}
+	return all, nil
+}
+
+func narrowed(s side.Side, part *workspace.Inventory) side.Side {
+	s.Inventory = part
+	return s
+}
+
+// baseFailure returns the results for a rendering whose old side is not known. Of the comparison with nothing, only the
+// rejections are true.
+func baseFailure(name string, failure *rendering.Error, results []*result.Result) []*result.Result {
+	u := result.Uncompared{Field: result.ReasonBaseUnrendered, Text: "the old version cannot be rendered: " + failure.Err.Error(), File: name}
+	r := u.ReviewWith(name, result.TheSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
+	return append(slices.DeleteFunc(results, func(r *result.Result) bool {
+		rejected := slices.ContainsFunc(r.Reasons, func(reason result.Reason) bool { return reason.Kind == result.ReasonRejected })
+		return !rejected && !r.IsRejected()
+	}), r)
+}
+
+// namePlaces adds the template and the object to the places in renderings.
+func namePlaces(r *result.Result, was, now rendering.Outputs) {
+	place := func(file string, line int, inOld bool) string {
+		if inOld {
+			return was.Place(file, line)
+		}
+		return now.Place(file, line)
+	}
+	for i, change := range r.Changes {
+		r.Changes[i].File = place(change.File, change.Line, change.InOld)
+	}
+	for i, reason := range r.Reasons {
+		r.Reasons[i].File = place(reason.File, reason.Line, reason.InOld)
+	}
+}

@@ -1,0 +1,28 @@
+package routes
+
+import "github.com/edsctl/edsctl/internal/task/impact/match"
+
+// Comparer has the steps that compare bootstraps, listeners and routes.
+type Comparer struct {
+	*match.Comparison
+	effects match.ClusterEffects
+
+	sharedRoutes    map[firstChains]*sharedRoutes
+	followedDomains map[domainMove]bool
+	sharedFlows     map[sharedFlow]flowResults
+
+	// These are kept for ReviewDeadRoutes and ReviewEmptySubsets.
+	addedTargets, editedTargets []newTarget
+	editedListeners             []listenerEdit // for ReviewDoubtfulListeners
+}
+
+// New returns the steps for a comparison.
+func New(c *match.Comparison, effects match.ClusterEffects) *Comparer {
+	return &Comparer{
+		Comparison:      c,
+		effects:         effects,
+		sharedRoutes:    map[firstChains]*sharedRoutes{},
+		followedDomains: map[domainMove]bool{},
+		sharedFlows:     map[sharedFlow]flowResults{},
+	}
+}

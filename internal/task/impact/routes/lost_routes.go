@@ -1,0 +1,86 @@
+package routes
+
+import (
+	"bytes"
+	"slices"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/task/impact/result"
+	"github.com/edsctl/edsctl/internal/task/impact/side"
+)
+
+// losesRoutes reports whether a filter chain still asks for a route configuration that the change removes from the tree. One
+// that has only moved out of the listener's reach is not lost. Either version of the chain may be nil.
+func (c *Comparer) losesRoutes(was, now *chain) bool {
+	if was == nil || now == nil || !c.BothWhole() || c.AssignmentsOnly {
+		return false
+	}
+	if was.config == nil || now.config != nil {
+		return false
+	}
+	if was.rds == nil || !asksAlike(was.rds, now.rds) {
+		return false
+	}
+	if c.losesPathTo(was) {
+		return false
+	}
+
+	name := was.config.GetName()
+	return countRouteConfigs(c.New, name) < countRouteConfigs(c.Old, name)
+}
+
+// asksAlike reports whether two versions of rds ask the same source for the same name, whatever their timeouts.
+func asksAlike(a, b *hcmv3.Rds) bool {
+	sourceOf := func(rds *hcmv3.Rds) *corev3.ConfigSource {
+		return &corev3.ConfigSource{ConfigSourceSpecifier: rds.GetConfigSource().GetConfigSourceSpecifier()}
+	}
+	return a.GetRouteConfigName() == b.GetRouteConfigName() && proto.Equal(sourceOf(a), sourceOf(b))
+}
+
+// losesPathTo reports whether the path to a chain's routes no longer leads to a file, which has a reason of its own.
+func (c *Comparer) losesPathTo(was *chain) bool {
+	file := was.routes.File
+	if c.Unlinked.LedTo(file, c.removalOfRoutes(was).Line) {
+		return true
+	}
+	old := c.Old.Contents[file]
+	return old != nil && old.IsReferenced() && c.New.Contents[c.SamePath(file)] == nil
+}
+
+// countRouteConfigs also counts the templates that may render one.
+func countRouteConfigs(s *side.Index, name string) (count int) {
+	for _, f := range s.Files {
+		if f.Unevaluated() && bytes.Contains(f.Data, []byte(name)) && bytes.Contains(f.Data, []byte("domains")) {
+			count++
+		}
+	}
+	for message := range s.Places {
+		if config, ok := message.(*routev3.RouteConfiguration); ok && config.GetName() == name {
+			count++
+		}
+	}
+	return count
+}
+
+func (c *Comparer) removalOfRoutes(was *chain) diff.Change {
+	return c.Located(diff.Change{Kind: diff.RouteRemoved, Old: "route configuration", Effect: diff.Computed}, was.routes, side.Place{})
+}
+
+// failLostRoutes reports a route configuration once, however many filter chains ask for it.
+func (c *Comparer) failLostRoutes(was *chain) {
+	r := result.New(was.config.GetName(), was.routes.File, "", c.removalOfRoutes(was))
+	isSame := func(other *result.Result) bool {
+		return other.Name == r.Name && other.OldFile == r.OldFile && len(other.Changes) == 1 && other.Changes[0].Kind == diff.RouteRemoved
+	}
+	if slices.ContainsFunc(c.Report.Results, isSame) {
+		return
+	}
+
+	r.Fail(result.ReasonRemoved, r.Changes[0], "route configuration %s is removed, but it is still in use", result.TheSubject)
+	c.Add(r)
+}

@@ -1,0 +1,128 @@
+package rewrite
+
+import (
+	"fmt"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/engine/hostload"
+	"github.com/edsctl/edsctl/internal/load/workspace"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// losesService reports whether requests that reached a host in service no longer do, in every locality mode that may apply.
+// Dropping all requests is no accident.
+func losesService(t *diff.Traffic) bool {
+	for _, mode := range t.Modes() {
+		isKnown := mode.Before.Accepted() && mode.After.Accepted()
+		if !isKnown || !isServed(mode.Before) || isServed(mode.After) || mode.After.Dropped >= 1 {
+			return false
+		}
+	}
+	return true
+}
+
+func isServed(r *simulate.Result) bool {
+	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share > 0 && !hostload.IsDown(e.Health) })
+}
+
+func hasLEDS(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLedsClusterLocalityConfig() != nil }
+
+func mayHaveHostInService(cla *endpointv3.ClusterLoadAssignment) bool {
+	isUp := func(e *endpointv3.LbEndpoint) bool { return !hostload.IsDown(e.GetHealthStatus().String()) }
+	return slices.ContainsFunc(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
+		return hasLEDS(g) || slices.ContainsFunc(g.GetLbEndpoints(), isUp)
+	})
+}
+
+// outage refuses an update that leaves the requests of some viewpoint without a host.
+func (j *judgement) outage(f *File) *Refusal {
+	if len(j.unserved) == 0 || slices.ContainsFunc(j.now.Assignment.GetEndpoints(), hasLEDS) || f.isSpare(j.now) {
+		return nil
+	}
+	if !mayHaveHostInService(j.now.Assignment) {
+		return &Refusal{Kind: Outage, Reason: j.was.Name + " would have no host in service"}
+	}
+
+	// The routes of the new version count, because they may have left a subset together with its hosts.
+	inUse := where(f.viewpoints(j.settings, []*workspace.Assignment{j.now}), func(v viewpoint) bool { return !v.assumed })
+	for _, v := range j.unserved {
+		if !slices.ContainsFunc(inUse, func(now viewpoint) bool { return now.subset == v.subset }) {
+			continue
+		}
+
+		refusal := &Refusal{Kind: Outage, Reason: fmt.Sprintf("%sno request to %s would reach a host in service", v.introduction(), j.was.Name)}
+		if v.subset != "" {
+			refusal.Advice = "first give that subset another host, or move its routes to another subset"
+		}
+		return refusal
+	}
+	return nil
+}
+
+// findUnservedWithSmallTables is for a cluster whose hash tables are too large for its shares. Their size does not decide whether
+// requests are served.
+func (j *judgement) findUnservedWithSmallTables(f *File) error {
+	small := judgement{versions: j.versions, maxLoad: j.maxLoad, isAccepted: j.isAccepted}
+	small.settings = func(a *workspace.Assignment) *simulate.Options {
+		options := *j.settings(a)
+		options.SmallTables, options.Budget = true, nil
+		return &options
+	}
+
+	err := small.run(f)
+	j.unserved = small.unserved
+	return err
+}
+
+// isSpare reports whether the cluster of an assignment may lose all its hosts, in every proxy that has it.
+func (f *File) isSpare(a *workspace.Assignment) bool {
+	name := a.ClusterName()
+	proxies := where(f.ws.ClusterDeployments(), func(d *deployment.Deployment) bool { return d != nil && d.Assignment(name) != nil })
+	if len(proxies) == 0 || a.Cluster.File == f.Name && len(f.Configs) > 0 { // then the routes may be changing too
+		proxies = []*deployment.Deployment{a.Deployment}
+	}
+
+	return every(proxies, func(d *deployment.Deployment) bool {
+		return d != nil && d.Assignment(name) != nil && (d.IsOnlyMember(name) || d.IsIdle(d.Assignment(name), a.Validation.Clients))
+	})
+}
+
+// removedCluster refuses a version that lacks a cluster to which routes in other files send requests.
+func (f *File) removedCluster(pairs []versions, after *eds.File) *Refusal {
+	if len(f.Configs) > 0 { // its routes may go too
+		return nil
+	}
+
+	for _, p := range pairs {
+		if p.now != nil || p.was.Cluster == nil || !mayHaveHostInService(p.was.Assignment) {
+			continue
+		}
+		name := p.was.ClusterName()
+		stays := slices.ContainsFunc(after.Resources, func(r *eds.Resource) bool { return r.Cluster != nil && r.ClusterName() == name })
+		isRouted := func(d *deployment.Deployment) bool {
+			return slices.ContainsFunc(d.Senders(name), deployment.Sender.MayHaveWeight)
+		}
+		if !stays && slices.ContainsFunc(f.ws.ClusterDeployments(), isRouted) {
+			reason := fmt.Sprintf("routes still send requests to the cluster %q, which would be gone", name)
+			return &Refusal{Kind: Outage, Reason: reason, Advice: "first remove the routes to that cluster"}
+		}
+	}
+	return nil
+}
+
+// emptyDestination refuses a shift of routes to a cluster without a host in service, if the file has or loads its hosts.
+func (f *File) emptyDestination(after *eds.File) *Refusal {
+	for _, r := range after.Used() {
+		gains := r.Cluster != nil && slices.Contains(f.gaining, r.ClusterName())
+		if gains && r.Kind() == eds.KindAssignment && !hasUnusedHosts(r) && !mayHaveHostInService(r.Assignment) {
+			reason := fmt.Sprintf("requests would move to the cluster %q, which has no host in service", r.ClusterName())
+			return &Refusal{Kind: Outage, Reason: reason, Advice: "first add or undrain hosts in that cluster"}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,238 @@
+package rewrite
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/base/phrase"
+	"github.com/edsctl/edsctl/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// simulator computes the traffic of an assignment under a fixed client and cluster.
+type simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
+
+// UnreachableError explains why no weights give the requested share.
+type UnreachableError struct {
+	Reason string
+	Notes  []string         // what the simulation assumed
+	Subset *simulate.Subset // of the simulated requests; may be nil
+	// DependsOnMode is set if the share could be met, were it known whether the cluster uses locality weights.
+	DependsOnMode bool
+	// Rejected is the result of a client that does not accept the assignment as it is, or nil.
+	Rejected *simulate.Result
+}
+
+func (e *UnreachableError) Error() string { return e.Reason }
+
+// ParseShare reads a percentage such as "10%" and returns it as a fraction.
+func ParseShare(text string) (float64, error) {
+	if strings.HasPrefix(text, "+") {
+		return 0, fmt.Errorf("share %q must not have a plus sign; give the new share, not an increase", text)
+	}
+
+	percent, err := phrase.ParsePercent(text)
+	if err != nil || !strings.HasSuffix(text, "%") {
+		return 0, fmt.Errorf("share %q must be a percentage, such as 10%%", text)
+	}
+	return percent / 100, nil
+}
+
+// maxRounds ends the rounds of solveShift if two simulators keep pulling the weights apart.
+const maxRounds = 10
+
+// solveShift returns a copy of cla in which the selected endpoints get the target share of all requests under every
+// simulator, and the outcome under each. There must be at least one simulator.
+//
+// Weights that only approximate the share may be the start for closer ones. So the solver runs on its own result until that
+// stays, and a repeated shift has nothing left to change.
+func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+	refs, err := s.Select(cla) // only once, because it may match on weights
+	if err != nil {
+		return nil, nil, err
+	}
+	shifted, outcomes, err := solveOnce(cla, s, refs, target, simulators)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	for range maxRounds {
+		closer, after, err := solveOnce(shifted, s, refs, target, simulators)
+		if closer == shifted || isUnreachable(err) {
+			break
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+
+		for i := range after {
+			after[i].Moves[0].Before = outcomes[i].Moves[0].Before
+		}
+		shifted, outcomes = closer, after
+	}
+	return shifted, outcomes, nil
+}
+
+// solveOnce is one round of solveShift for the endpoints in refs. It returns cla itself if it finds no closer weights.
+//
+// Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
+// estimates that factor, rounds the weights and checks them by simulation, so it needs no knowledge of individual policies.
+// The weights of the larger side stay if the share is then as exact; otherwise they change as little as possible. Locality
+// weights change only if endpoint weights cannot give the share.
+func solveOnce(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, refs []selector.Ref, target float64, simulators []simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+	problems := make([]*shiftProblem, len(simulators))
+	for i, run := range simulators {
+		p, err := newShiftProblem(cla, refs, run)
+		if err != nil {
+			return nil, nil, err
+		}
+		p.target = target
+		problems[i] = p
+	}
+
+	shifted, outcomes, err := solveByPreference(problems, s)
+	if !isUnreachable(err) || !slices.ContainsFunc(problems, (*shiftProblem).isZoneAware) {
+		return shifted, outcomes, err
+	}
+
+	shifted, outcomes, zoneErr := solveByPreference(grouping.Map(problems, (*shiftProblem).withinZones), s)
+	if isUnreachable(zoneErr) {
+		return nil, nil, err
+	}
+	return shifted, outcomes, zoneErr
+}
+
+func isUnreachable(err error) bool {
+	_, ok := errors.AsType[*UnreachableError](err)
+	return ok
+}
+
+func (p *shiftProblem) isZoneAware() bool {
+	return p.before.ZoneAware.Mode == "direct" || p.before.ZoneAware.Mode == "residual"
+}
+
+// withinZones returns a version of the problem in which zone-aware routing, if it applies, fixes the share of each zone.
+func (p *shiftProblem) withinZones() *shiftProblem {
+	zoned := *p
+	zoned.byZone = p.isZoneAware()
+	zoned.endpointWeights = nil
+	return &zoned
+}
+
+// solveByPreference changes locality weights only if the share cannot be met without that.
+func solveByPreference(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+	for _, stricter := range keepingSplit(problems) {
+		shifted, outcomes, err := solveAndCheck(stricter, s)
+		if !isUnreachable(err) {
+			return shifted, outcomes, err
+		}
+	}
+	return solveAndCheck(problems, s)
+}
+
+// keepingSplit returns the versions of the problems in which weighted localities keep their shares, in order of preference.
+// Under a simulator that ignores locality weights, the share comes first from all other hosts, and then from the same locality.
+func keepingSplit(problems []*shiftProblem) [][]*shiftProblem {
+	isWeighted := func(p *shiftProblem) bool { return p.byLocality }
+	if !slices.ContainsFunc(problems, isWeighted) {
+		return nil
+	}
+
+	var whereWeighted, everywhere []*shiftProblem
+	for _, p := range problems {
+		stricter := new(*p)
+		stricter.keepsSplit = true
+		everywhere = append(everywhere, stricter)
+		if p.byLocality {
+			whereWeighted = append(whereWeighted, stricter)
+		} else {
+			whereWeighted = append(whereWeighted, p)
+		}
+	}
+
+	if every(problems, isWeighted) {
+		return [][]*shiftProblem{everywhere}
+	}
+	return [][]*shiftProblem{whereWeighted, everywhere}
+}
+
+// solveAndCheck returns weights that every problem accepts, with the outcome for each.
+func solveAndCheck(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+	found, err := solveAll(problems)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	var outcomes []Traffic
+	for _, p := range problems {
+		t := found
+		if found.problem != p {
+			if t, err = p.evaluate(found.assignment); err != nil {
+				return nil, nil, err
+			}
+		}
+		if !p.accepts(t) {
+			return nil, nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
+				describe(found.result), describe(p.before), phrase.Percent(t.share))
+		}
+		move := Move{Of: s.String(), Before: p.share(p.before), After: t.share, Busy: p.share(busyshare.Apply(t.result))}
+		outcomes = append(outcomes, Traffic{Moves: []Move{move}, Result: t.result})
+	}
+	return found.assignment, outcomes, nil
+}
+
+// solveAll chooses the endpoint weights for a simulator that ignores locality weights, if there is one. The locality
+// weights are then still free to meet the target under a simulator that uses them.
+func solveAll(problems []*shiftProblem) (*trial, error) {
+	var flat, weighted *shiftProblem
+	for _, p := range problems {
+		if p.byLocality {
+			weighted = cmp.Or(weighted, p)
+		} else {
+			flat = cmp.Or(flat, p)
+		}
+	}
+
+	found, err := cmp.Or(flat, weighted).solve()
+	if err != nil || flat == nil || weighted == nil {
+		return found, err
+	}
+	if weighted.keepsSplit {
+		return found, nil
+	}
+
+	weighted.endpointWeights = found.assignment
+	both, err := weighted.solve()
+	if isUnreachable(err) {
+		return found, nil // solveAndCheck says what these weights do under the other simulator
+	}
+	return both, err
+}
+
+func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref, run simulator) (_ *shiftProblem, err error) {
+	p := &shiftProblem{original: cla, selected: map[selector.Ref]bool{}, simulate: run}
+	for _, r := range refs {
+		p.selected[r] = true
+	}
+
+	p.before, err = run(cla)
+	if err != nil {
+		return nil, err
+	}
+	p.byLocality, err = p.usesLocalityWeights()
+	return p, err
+}
+
+func describe(r *simulate.Result) string {
+	if r.Cluster == nil {
+		return r.Client
+	}
+	return fmt.Sprintf("%s with cluster %q", r.Client, r.Cluster.Name)
+}

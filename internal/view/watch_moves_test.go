@@ -1,0 +1,26 @@
+package view_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/internal/engine/diff"
+	"github.com/edsctl/edsctl/internal/view/eventview"
+	"github.com/edsctl/edsctl/internal/view/layout"
+)
+
+func TestWatchQualifiesTheMove(t *testing.T) {
+	for want, change := range map[string]eventview.Change{
+		"; 49% of the traffic moves in cluster web-h2\n":          {Moved: 0.49, MovedIn: "web-h2"},
+		"; 0% of the traffic moves (30% with locality weights)\n": {MovedIfWeighted: new(0.3)},
+	} {
+		change.Changes = []diff.Change{{Kind: diff.Added, Address: "192.0.2.1:80"}}
+		var out strings.Builder
+		if err := eventview.Watch(&out, "table", &eventview.WatchLine{Event: "update", Change: &change}, layout.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasSuffix(out.String(), want) {
+			t.Errorf("got %q, want it to end in %q", out.String(), want)
+		}
+	}
+}

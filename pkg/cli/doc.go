@@ -1,3 +1,0 @@
-// Package cli runs edsctl's command line. It has Main, the root command and the help; each other command is a package in
-// pkg/internal/command. Nothing here exits, logs or touches the process's streams: see Env.
-package cli

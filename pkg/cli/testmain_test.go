@@ -1,9 +1,0 @@
-package cli
-
-import (
-	"testing"
-
-	"github.com/edsctl/edsctl/internal/testcache"
-)
-
-func TestMain(m *testing.M) { testcache.RunOutsideCheckout(m) }

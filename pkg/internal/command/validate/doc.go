@@ -1,3 +1,0 @@
-// Package validate has the flags, help and run function of edsctl validate. The rules are in pkg/lint, and the verdicts in
-// pkg/validate.
-package validate

@@ -1,9 +1,0 @@
-package diagnose
-
-import (
-	"testing"
-
-	"github.com/edsctl/edsctl/internal/testcache"
-)
-
-func TestMain(m *testing.M) { testcache.RunOutsideCheckout(m) }
