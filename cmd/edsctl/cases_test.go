@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 // acceptance is what testdata/cases/README.md says of one file.
@@ -127,7 +128,7 @@ func argsFor(t *testing.T, c acceptance, source string) [][]string {
 func validate(t *testing.T, args ...string) validated {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	env := cli.Env{Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", errors.New("none") }}
+	env := console.Env{Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", errors.New("none") }}
 	cli.Main(context.Background(), env, append([]string{"validate", "--output", "json"}, args...))
 	var out validated
 	if err := json.Unmarshal(stdout.Bytes(), &out); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/mattn/go-shellwords"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 func textOf(t *testing.T, name string) string {
@@ -155,7 +156,7 @@ func checkFlagsParse(t *testing.T, line string) {
 		t.Fatal(err)
 	}
 
-	cmd, args, err := cli.NewRoot(&cli.Env{}).Find(words[1:])
+	cmd, args, err := cli.NewRoot(&console.Env{}).Find(words[1:])
 	if err == nil {
 		err = cmd.ParseFlags(args)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -88,7 +89,7 @@ func ruleIndex(t *testing.T) string {
 func ruleProperty(t *testing.T, r *lint.Rule, name string) string {
 	t.Helper()
 	var explained strings.Builder
-	env := cli.Env{
+	env := console.Env{
 		Stdin: strings.NewReader(""), Stdout: &explained, Stderr: t.Output(),
 		Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist },
 	}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 func main() { os.Exit(run(os.Stdout, os.Stderr)) }
@@ -19,7 +20,7 @@ func run(stdout, stderr io.Writer) int {
 		tuneGC()
 	}
 	log.SetOutput(greetingFilter{stderr})
-	return cli.Main(context.Background(), cli.Env{
+	return cli.Main(context.Background(), console.Env{
 		Stdin: os.Stdin, Stdout: stdout, Stderr: stderr, Getenv: os.Getenv, UserConfigDir: os.UserConfigDir,
 		Version: buildVersion(), Interruptible: interruptible, Exit: os.Exit,
 	}, os.Args[1:])

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 // flagLogVariable names the file in which the runs of a script report flags that their command lacks. An exit code would
@@ -102,7 +103,7 @@ func foreignFlags(args []string, output string) []string {
 	if !strings.Contains(output, "--") {
 		return nil
 	}
-	root := cli.NewRoot(&cli.Env{Getenv: func(string) string { return "" }})
+	root := cli.NewRoot(&console.Env{Getenv: func(string) string { return "" }})
 	var found []string
 	check := func(cmd *cobra.Command, text string) {
 		for _, match := range namedFlag.FindAllStringSubmatch(text, -1) {

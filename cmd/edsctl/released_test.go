@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
@@ -87,7 +88,7 @@ func TestReleasedFlags(t *testing.T) {
 			visit(sub)
 		}
 	}
-	visit(cli.NewRoot(&cli.Env{Getenv: func(string) string { return "" }}))
+	visit(cli.NewRoot(&console.Env{Getenv: func(string) string { return "" }}))
 	checkPinned(t, "flags.txt", lines)
 }
 

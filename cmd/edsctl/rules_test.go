@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -100,7 +101,7 @@ func copyOutsideRepository(t *testing.T, dir string) string {
 func (in lintInput) validate(t *testing.T) []finding {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	env := cli.Env{
+	env := console.Env{
 		Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr, UserConfigDir: func() (string, error) { return "", errors.New("none") },
 		Getenv: func(name string) string {
 			for _, word := range in.env {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/dev/envoyrun"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -216,7 +217,7 @@ func rejectedUpdates(ctx context.Context, dir string) error {
 // runEdsctl runs a command and decodes its JSON output.
 func runEdsctl(ctx context.Context, result any, args ...string) error {
 	var stdout, stderr bytes.Buffer
-	env := cli.Env{
+	env := console.Env{
 		Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" },
 		UserConfigDir: func() (string, error) { return "", os.ErrNotExist },
 	}

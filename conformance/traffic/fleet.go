@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -203,7 +204,7 @@ func (f *fleetBatch) callFrom(ctx context.Context, o options, zone int, dir stri
 // predictFleet runs the command on the same files that the Envoys read.
 func predictFleet(ctx context.Context, o options, cluster string, bootstraps []string) (*simulate.Result, error) {
 	var stdout, stderr bytes.Buffer
-	env := cli.Env{
+	env := console.Env{
 		Stdout: &stdout, Stderr: &stderr,
 		Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return o.dir, nil },
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 // shiftCase is a scenario after edit shift has changed its weights.
@@ -90,7 +91,7 @@ func (c shiftCase) edit(ctx context.Context, selection string) error {
 		return err
 	}
 	var stdout, stderr bytes.Buffer
-	env := cli.Env{
+	env := console.Env{
 		Stdin: bytes.NewReader(text), Stdout: &stdout, Stderr: &stderr,
 		Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist },
 	}

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 // dumpWithGaps is a config dump whose simulation lacks a local cluster, addresses, ages and a metadata match.
@@ -48,7 +50,7 @@ func TestNotesRecommendOnlyFlagsOfTheCommand(t *testing.T) {
 		{[]string{"status", dump, "--against", plain}, ""},
 	} {
 		var out strings.Builder
-		env := Env{Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return dir, nil }}
+		env := console.Env{Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return dir, nil }}
 		Main(t.Context(), env, c.args)
 		if text := out.String(); !strings.Contains(text, "slow start") || !strings.Contains(text, c.want) {
 			t.Errorf("%s: want a note about slow start, and %q:\n%s", c.args[0], c.want, text)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
@@ -70,7 +71,7 @@ func TestCanaries(t *testing.T) {
 	server, stop := serveStream(t, func(grpc.ServerStream) error { return io.ErrClosedPipe })
 	t.Cleanup(stop)
 	runs := canaryRuns()
-	for _, cmd := range NewRoot(&Env{}).Commands() {
+	for _, cmd := range NewRoot(&console.Env{}).Commands() {
 		lines, listed := runs[cmd.Name()]
 		if !listed && cmd.Runnable() {
 			t.Errorf("canaryRuns does not say how to run %s", cmd.Name())

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/net/http2"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
 
@@ -103,7 +104,7 @@ func (c securityCase) run(t *testing.T, command string) (result, stderr string) 
 	var errs bytes.Buffer
 	name, value, _ := strings.Cut(fill(c.variable), "=")
 	variables := map[string]string{name: value}
-	code := Main(ctx, Env{
+	code := Main(ctx, console.Env{
 		Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: &errs, Getenv: func(name string) string { return variables[name] },
 		UserConfigDir: func() (string, error) { return dir, nil },
 	}, args)

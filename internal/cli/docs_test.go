@@ -14,12 +14,13 @@ import (
 	"github.com/spf13/cobra/doc"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/dev/testcache"
 )
 
 // docsRoot is the command tree as the documentation shows it, the same on every machine.
 func docsRoot() *cobra.Command {
-	root := NewRoot(&Env{Getenv: func(string) string { return "" }})
+	root := NewRoot(&console.Env{Getenv: func(string) string { return "" }})
 	root.InitDefaultHelpCmd()
 	var plain func(*cobra.Command)
 	plain = func(cmd *cobra.Command) {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 var editRounds = flag.Int("edit-rounds", 5, "rounds of TestConcurrentEditors")
@@ -32,7 +34,7 @@ func TestConcurrentEditors(t *testing.T) {
 		for _, args := range commands {
 			wg.Go(func() {
 				var stderr bytes.Buffer
-				env := Env{Stdout: io.Discard, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
+				env := console.Env{Stdout: io.Discard, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
 				if code := Main(t.Context(), env, args); code != 0 {
 					t.Errorf("%v: exit code %d: %s", args, code, &stderr)
 				}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"maps"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 const (
@@ -14,10 +16,10 @@ const (
 )
 
 // testEnv has only the given variables and a long wait, which keeps a busy machine from being taken for a silent server.
-func testEnv(stdout, stderr io.Writer, variables map[string]string) Env {
+func testEnv(stdout, stderr io.Writer, variables map[string]string) console.Env {
 	all := map[string]string{waitVariable: "10s"}
 	maps.Copy(all, variables)
-	return Env{
+	return console.Env{
 		Stdin: strings.NewReader(""), Stdout: stdout, Stderr: stderr, Getenv: func(name string) string { return all[name] },
 		UserConfigDir: func() (string, error) { return "", errors.New("none") },
 	}

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 )
 
 func TestBriefHelpFitsOneScreen(t *testing.T) {
 	t.Parallel()
-	root := NewRoot(&Env{})
+	root := NewRoot(&console.Env{})
 	for _, cmd := range append(root.Commands(), root) {
 		if !cmd.Runnable() {
 			continue
@@ -39,7 +40,7 @@ func TestBriefHelpFitsOneScreen(t *testing.T) {
 
 func TestBriefFlagsMatchTheRealOnes(t *testing.T) {
 	t.Parallel()
-	for _, cmd := range NewRoot(&Env{}).Commands() {
+	for _, cmd := range NewRoot(&console.Env{}).Commands() {
 		for _, brief := range everydayFlags(cmd.Name()) {
 			name, _, takesValue := strings.Cut(brief.usage, " ")
 			switch f := cmd.Flags().Lookup(name); {
@@ -56,7 +57,7 @@ func TestBriefFlagsMatchTheRealOnes(t *testing.T) {
 
 func TestBriefHelpListsCommandsAndVerbs(t *testing.T) {
 	t.Parallel()
-	root := NewRoot(&Env{})
+	root := NewRoot(&console.Env{})
 	help := briefHelp(root)
 	for _, cmd := range root.Commands() {
 		if cmd.IsAvailableCommand() && !strings.Contains(help, "  "+cmd.Short+"\n") {

@@ -4,12 +4,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 func TestHelpFitsTheTerminal(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	root := NewRoot(&Env{Stdout: &out})
+	root := NewRoot(&console.Env{Stdout: &out})
 	for _, cmd := range append(root.Commands(), root) {
 		out.Reset()
 		if err := cmd.Help(); err != nil || out.Len() == 0 {

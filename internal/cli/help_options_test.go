@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 func helpOf(t *testing.T, topic ...string) string {
 	t.Helper()
 	var out strings.Builder
-	cmd, _, err := NewRoot(&Env{Stdout: &out}).Find(topic)
+	cmd, _, err := NewRoot(&console.Env{Stdout: &out}).Find(topic)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +26,7 @@ func helpOf(t *testing.T, topic ...string) string {
 func TestEveryFlagIsDescribed(t *testing.T) {
 	t.Parallel()
 	options := helpOf(t, optionsTopic)
-	for _, cmd := range NewRoot(&Env{}).Commands() {
+	for _, cmd := range NewRoot(&console.Env{}).Commands() {
 		help := helpOf(t, cmd.Name())
 		if strings.Contains(help, "edsctl help options") {
 			help += options
@@ -49,7 +51,7 @@ func TestHelpIsShort(t *testing.T) {
 func TestMainCommandsComeFirst(t *testing.T) {
 	t.Parallel()
 	row := regexp.MustCompile(`(?m)^  [a-z]+  `)
-	for _, help := range []string{helpOf(t), briefHelp(NewRoot(&Env{}))} {
+	for _, help := range []string{helpOf(t), briefHelp(NewRoot(&console.Env{}))} {
 		first := strings.Fields(strings.Join(row.FindAllString(help, 3), ""))
 		if got := strings.Join(first, " "); got != "validate simulate fetch" {
 			t.Errorf("the first commands are %s:\n%s", got, help)

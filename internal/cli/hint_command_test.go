@@ -22,7 +22,7 @@ import (
 
 func TestRerunKeepsFlagsWithoutSecrets(t *testing.T) {
 	t.Parallel()
-	cmd := validate.NewCommand(console.NewProcess(&Env{}))
+	cmd := validate.NewCommand(console.NewProcess(&console.Env{}))
 	args := "--fix --plaintext=false -H x-id:hunter2x --var DB_PASSWORD=hunter2x --var PORT=80 --server https://me:hunter2x@cp --name a --timeout 1s"
 	if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
 		t.Fatal(err)

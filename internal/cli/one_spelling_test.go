@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
 
@@ -186,7 +187,7 @@ func TestRepeatsWarnOnlyOfLostValues(t *testing.T) {
 		"--server https://me:hunter2x@cp --server cp2": `--server "https://***@cp"`,
 	} {
 		var stderr strings.Builder
-		cmd, _, err := NewRoot(&Env{Stderr: &stderr}).Find([]string{"fetch"})
+		cmd, _, err := NewRoot(&console.Env{Stderr: &stderr}).Find([]string{"fetch"})
 		if err != nil {
 			t.Fatal(err)
 		}

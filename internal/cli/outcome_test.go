@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
 )
@@ -51,7 +52,7 @@ func newOutcomeInputs(t *testing.T) outcomeInputs {
 }
 
 func outputFormatsOf(t *testing.T, command string) []string {
-	cmd, _, err := NewRoot(&Env{}).Find([]string{command})
+	cmd, _, err := NewRoot(&console.Env{}).Find([]string{command})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -267,7 +268,7 @@ func TestWatchThatEndsBeforeItsCondition(t *testing.T) {
 	for condition, want := range map[string]int{never: exit.Interrupted, "--until=": exit.OK} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var stderr strings.Builder
-		env := Env{
+		env := console.Env{
 			Stdout: cancelAtUpdate(cancel), Stderr: &stderr, Getenv: func(string) string { return "" },
 			UserConfigDir: func() (string, error) { return "", errors.New("none") },
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
 
@@ -25,7 +26,7 @@ func TestPanicIsReportedInOneLine(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			var stderr strings.Builder
-			env := Env{
+			env := console.Env{
 				Stdin:         strings.NewReader("cluster_name: web\nendpoints: []\n"),
 				Stdout:        panickingWriter{},
 				Stderr:        &stderr,

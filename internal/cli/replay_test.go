@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/engine/xds"
 	"github.com/edsctl/edsctl/internal/view/eventview"
@@ -73,7 +74,7 @@ func TestFullStandardOutput(t *testing.T) {
 	for _, tt := range tests {
 		for _, format := range tt.formats {
 			var stderr strings.Builder
-			env := Env{
+			env := console.Env{
 				Stdin: strings.NewReader(""), Stdout: full{}, Stderr: &stderr, Getenv: func(string) string { return "" },
 				UserConfigDir: func() (string, error) { return "", errors.New("none") },
 			}

@@ -32,7 +32,7 @@ import (
 )
 
 // Main runs one command line and returns the exit code.
-func Main(ctx context.Context, env Env, args []string) int {
+func Main(ctx context.Context, env console.Env, args []string) int {
 	process := console.NewProcess(&env)
 	process.Stderr = process.MessageWriter(env.Stderr)
 	return run(ctx, process, args)
@@ -112,7 +112,7 @@ var constructors = []func(*console.Process) *cobra.Command{
 }
 
 // NewRoot returns the command tree.
-func NewRoot(env *Env) *cobra.Command { return newTree(console.NewProcess(env)) }
+func NewRoot(env *console.Env) *cobra.Command { return newTree(console.NewProcess(env)) }
 
 func newTree(env *console.Process) *cobra.Command {
 	root := newRoot(env)

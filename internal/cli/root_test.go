@@ -1,6 +1,10 @@
 package cli
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
+)
 
 // TestEndsItself: what an interrupt does to a run depends on its command, wherever that stands.
 func TestEndsItself(t *testing.T) {
@@ -18,7 +22,7 @@ func TestEndsItself(t *testing.T) {
 		{nil, false},
 	}
 	for _, tt := range tests {
-		if got := endsItself(NewRoot(&Env{}), tt.args); got != tt.want {
+		if got := endsItself(NewRoot(&console.Env{}), tt.args); got != tt.want {
 			t.Errorf("%q: %t, want %t", tt.args, got, tt.want)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/dev/testsample"
 )
@@ -188,7 +189,7 @@ func (p secretPlace) serve(t *testing.T) string {
 func TestSecretPlaces(t *testing.T) {
 	t.Parallel()
 	formats := map[string][]string{}
-	for _, cmd := range NewRoot(&Env{}).Commands() {
+	for _, cmd := range NewRoot(&console.Env{}).Commands() {
 		formats[cmd.Name()] = formatFlags(cmd)
 	}
 	if !slices.Contains(formats["diff"], "--output=json") {

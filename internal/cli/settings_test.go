@@ -34,7 +34,7 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 	write(".edsctl.yaml", project)
 	write("config/edsctl/config.yaml", user)
 	return func(args ...string) (string, error) {
-		env := console.NewProcess(&Env{
+		env := console.NewProcess(&console.Env{
 			Getenv:        func(name string) string { return variables[name] },
 			UserConfigDir: func() (string, error) { return "config", nil },
 		})

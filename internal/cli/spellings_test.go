@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/editing"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 	"github.com/edsctl/edsctl/internal/cmdutil/flagset"
@@ -22,7 +23,7 @@ import (
 // The tests in this file walk the command tree, so a new command or flag fails them until it is covered.
 
 func allCommands() []*cobra.Command {
-	commands := NewRoot(&Env{Getenv: func(string) string { return "" }}).Commands()
+	commands := NewRoot(&console.Env{Getenv: func(string) string { return "" }}).Commands()
 	return slices.DeleteFunc(commands, func(cmd *cobra.Command) bool { return !cmd.Runnable() })
 }
 
@@ -331,7 +332,7 @@ func TestOutputsAreAlike(t *testing.T) {
 			case "why": // it prints how long it watched, which varies on a busy machine
 				args = []string{"why", "admin://" + s.admin, "--observe=0"}
 			case "serve": // it does not end, and writes its file with the code of watch
-				fresh := findSub(NewRoot(&Env{}), "serve")
+				fresh := findSub(NewRoot(&console.Env{}), "serve")
 				if err := fresh.Flags().Set(f.Name, "log"+extension); err != nil {
 					t.Errorf("serve -o log%s: %v", extension, err)
 				}

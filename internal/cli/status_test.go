@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/cmdutil/exit"
 )
 
@@ -20,7 +21,7 @@ func TestStatusRequest(t *testing.T) {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			got = r.URL.Path + " " + r.Header.Get("x-token")
 		}))
-		env := Env{
+		env := console.Env{
 			Stdout: io.Discard, Stderr: t.Output(), Getenv: func(string) string { return "" },
 			UserConfigDir: func() (string, error) { return t.TempDir(), nil },
 		}

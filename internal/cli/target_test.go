@@ -31,7 +31,7 @@ func TestTargetKeepsOwner(t *testing.T) {
 		_, err := io.WriteString(w, "new")
 		return err
 	}
-	env := console.NewProcess(&Env{Stdout: io.Discard})
+	env := console.NewProcess(&console.Env{Stdout: io.Discard})
 	if err := output.WriteTargets(t.Context(), env, []output.Target{{Format: "json", File: path}}, write, func(output.Target) layout.Options { return layout.Options{} }); err != nil {
 		t.Fatal(err)
 	}

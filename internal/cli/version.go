@@ -37,7 +37,7 @@ func newVersionCmd(env *console.Process) *cobra.Command {
 	return cmd
 }
 
-func printVersion(w io.Writer, format string, v Version) error {
+func printVersion(w io.Writer, format string, v console.Version) error {
 	if format == "json" {
 		enc := json.NewEncoder(w)
 		enc.SetIndent("", "  ")
@@ -61,8 +61,8 @@ func printVersion(w io.Writer, format string, v Version) error {
 }
 
 // BuildVersion is the version that the linker was told, else that of the module's build information.
-func BuildVersion(linked string) Version {
-	v := Version{Number: "devel"}
+func BuildVersion(linked string) console.Version {
+	v := console.Version{Number: "devel"}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v

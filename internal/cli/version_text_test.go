@@ -3,6 +3,8 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 func TestVersionNamesTheCommit(t *testing.T) {
@@ -14,7 +16,7 @@ func TestVersionNamesTheCommit(t *testing.T) {
 		{"json", commit, `"commit": "` + commit + `"`},
 	} {
 		var out strings.Builder
-		err := printVersion(&out, tt.format, Version{Number: "1.2.3", Commit: tt.commit})
+		err := printVersion(&out, tt.format, console.Version{Number: "1.2.3", Commit: tt.commit})
 		if err != nil || !strings.Contains(out.String(), tt.want) {
 			t.Errorf("%s with the commit %q: got %q, %v; want %q", tt.format, tt.commit, &out, err, tt.want)
 		}

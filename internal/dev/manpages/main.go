@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra/doc"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 )
 
 // version is set by the linker.
@@ -26,7 +27,7 @@ func write(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	root := cli.NewRoot(&cli.Env{Getenv: func(string) string { return "" }})
+	root := cli.NewRoot(&console.Env{Getenv: func(string) string { return "" }})
 	root.DisableAutoGenTag = true
 	return doc.GenManTree(root, &doc.GenManHeader{Section: "1", Source: "edsctl " + version, Manual: "edsctl manual"}, dir)
 }

@@ -30,6 +30,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/internal/cli"
+	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/load/kube"
 )
 
@@ -216,7 +217,7 @@ func run(t *testing.T, environment map[string]string, args string, code int, tex
 	var stdout, stderr bytes.Buffer
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	got := cli.Main(ctx, cli.Env{
+	got := cli.Main(ctx, console.Env{
 		Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr, Getenv: func(name string) string { return environment[name] },
 		UserConfigDir: func() (string, error) { return "", errors.New("none") },
 	}, strings.Fields(args))
