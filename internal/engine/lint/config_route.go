@@ -109,7 +109,8 @@ func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
 	}
 
 	mayPreempt := func(f *hcmv3.HttpFilter) bool {
-		return !f.GetDisabled() && slices.Contains(preemptingFilters, f.GetTypedConfig().MessageName().Name())
+		isPreempting := slices.Contains(preemptingFilters, f.GetTypedConfig().MessageName().Name())
+		return isPreempting && !f.GetDisabled() && !fieldclass.HandlesOnlyResponses(f, rc)
 	}
 	return slices.ContainsFunc(managers, func(m *hcmv3.HttpConnectionManager) bool {
 		return !slices.ContainsFunc(m.GetHttpFilters(), mayPreempt)
