@@ -38,7 +38,7 @@ func shift(before, after float64) diff.Shift {
 
 func checkTraffic(t *testing.T, got, want diff.Traffic) {
 	t.Helper()
-	ignored := cmpopts.IgnoreFields(diff.Traffic{}, "Client", "OldVerdict", "NewVerdict", "Notes", "notes", "Before", "After")
+	ignored := cmpopts.IgnoreFields(diff.Traffic{}, "Client", "OldVerdict", "NewVerdict", "Notes", "Before", "After")
 	if d := cmp.Diff(want, got, ignored, cmpopts.EquateEmpty(), cmpopts.EquateApprox(0, 1e-12)); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}
