@@ -1,4 +1,4 @@
-// Command typecheck type-checks cmd and pkg, with their tests, for other platforms. It works from source, because go vet
+// Command typecheck type-checks cmd, internal and pkg, with their tests, for other platforms. It works from source, because go vet
 // would first compile the whole Envoy API for each platform, which takes minutes.
 //
 // Usage: typecheck DIR GOOS/GOARCH...

@@ -32,7 +32,7 @@ func WithCleanups(ctx context.Context) context.Context {
 
 // cleanupsOf returns the lock that is held for reading while a run has temporary files.
 func cleanupsOf(ctx context.Context) *sync.RWMutex {
-	cleanups, _ := ctx.Value(cleanupsKey{}).(*sync.RWMutex) // a program that executes NewRoot itself has none
+	cleanups, _ := ctx.Value(cleanupsKey{}).(*sync.RWMutex) // a command that Main did not start has none
 	return cmp.Or(cleanups, &sync.RWMutex{})
 }
 

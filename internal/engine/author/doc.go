@@ -1,5 +1,4 @@
-// Package author creates, edits, fixes and formats the files that hold assignments. A program that only needs to validate or
-// simulate an assignment should use [github.com/edsctl/edsctl/pkg/edscheck].
+// Package author creates, edits, fixes and formats the files that hold assignments.
 //
 // Start with [Create] for a new assignment, or with [Edit], which applies a [Verb] such as [Add] or [Drain] to the text of a
 // file. [Fix] applies the safe fixes for a file's problems.

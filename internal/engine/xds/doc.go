@@ -2,9 +2,6 @@
 // streams, unary calls and REST polls, on the endpoint discovery service or the aggregated one, in every version of the API.
 // It also reads assignments from a running Envoy or gRPC client, and keeps recordings.
 //
-// A control plane that wants to check what it is about to send needs no connection, and should use
-// [github.com/edsctl/edsctl/pkg/edscheck].
-//
 // Start with [Fetch], which waits until each name has been answered once, or with [Watch], which follows the updates. Both
 // pass everything that happens to a callback as an [Event]. An error that the callback returns for a response can become the
 // NACK's error_detail.
