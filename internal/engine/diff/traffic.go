@@ -229,9 +229,11 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	if leavesConnections(was, now) {
 		t.AddNotes(diag.Note{Code: "open-connections", Text: failover.OpenConnections})
 	}
+	lines := t.Notes.Format(nil)
 	// A circuit breaker of zero in the old version would read as an outage of the new one.
 	for _, note := range withOneMissingCluster(slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now))) {
-		if !slices.Contains(t.Notes.Format(nil), note.Format(nil)) {
+		if line := note.Format(nil); !slices.Contains(lines, line) {
+			lines = append(lines, line)
 			t.AddNotes(note)
 		}
 	}

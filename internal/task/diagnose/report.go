@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/internal/read/admindump"
 	"github.com/edsctl/edsctl/internal/read/delivery"
@@ -25,7 +26,8 @@ type Report struct {
 
 // insertNote puts a note at an index, unless the report has it.
 func (r *Report) insertNote(i int, n diag.Note) {
-	isSame := func(known diag.Note) bool { return known.Format(nil) == n.Format(nil) }
+	line := n.Format(nil)
+	isSame := func(known diag.Note) bool { return strings.Contains(line, known.Text) && known.Format(nil) == line } // the first test allocates nothing
 	if !slices.ContainsFunc(r.Notes, isSame) {
 		r.Notes = slices.Insert(r.Notes, i, n)
 	}
