@@ -2,6 +2,7 @@ package redact
 
 import (
 	"reflect"
+	"strings"
 	"sync"
 
 	"google.golang.org/protobuf/proto"
@@ -72,12 +73,29 @@ func (w reportWalker) items(v reflect.Value) (redacted reflect.Value) {
 
 func (w reportWalker) mapValues(v reflect.Value) (redacted reflect.Value) {
 	for key, value := range v.Seq2() {
-		if value := w.walk(value); value.IsValid() {
+		if value := w.mapValue(key, value); value.IsValid() {
 			redacted = copyOnce(redacted, v)
 			redacted.SetMapIndex(key, value)
 		}
 	}
 	return redacted
+}
+
+// mapValue reads a text together with its key, which may be all that shows it to be a secret.
+func (w reportWalker) mapValue(key, value reflect.Value) reflect.Value {
+	if value.Kind() == reflect.Interface {
+		value = value.Elem()
+	}
+	if redacted := w.walk(value); redacted.IsValid() || key.Kind() != reflect.String || value.Kind() != reflect.String {
+		return redacted
+	}
+
+	prefix := key.String() + "="
+	text, keepsKey := strings.CutPrefix(w.replace(prefix+value.String()), prefix)
+	if !keepsKey || text == value.String() {
+		return reflect.Value{}
+	}
+	return reflect.ValueOf(text).Convert(value.Type())
 }
 
 func (w reportWalker) pointer(v reflect.Value) (redacted reflect.Value) {
