@@ -230,10 +230,11 @@ func TestOutdatedCluster(t *testing.T) {
 	r := newRig(t).serve(cds, rigCluster, inline).start()
 	current := newRig(t)
 	current.vars["BACKEND"] = r.vars["BACKEND"]
+	current.vars["LISTENER"] = r.vars["LISTENER"]
 	status := func() result {
 		return edsctl(t, "status", r.admin(), "--against", current.expand("xds://127.0.0.1:$XDS"), "--plaintext")
 	}
-	current.serve(eds, rigAssignment).serve(cds, rigCluster, inline)
+	current.serve(lds, rigListener).serve(eds, rigAssignment).serve(cds, rigCluster, inline)
 	status().want(t, 0)
 	current.serve(cds, rigCluster+"lb_policy: RANDOM", replace(inline, "$BACKEND", "1"))
 	status().want(t, 1, "cluster.lb_policy is ROUND_ROBIN; expected RANDOM", "missing  127.0.0.1:1")
