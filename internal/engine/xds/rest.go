@@ -59,7 +59,7 @@ func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 		return nil
 	}
 	transport.DialContext = dialByDeadline
-	base := "http://" + d.Target
+	base := "http://" + d.Target[strings.LastIndexByte(d.Target, '/')+1:] // in dns:///HOST:PORT, "dns" is no host
 	if d.Connect != nil {
 		base, transport.Proxy = "http://localhost", nil
 		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) { return d.Connect(ctx) }

@@ -161,3 +161,21 @@ func TestRESTErrorForOneName(t *testing.T) {
 		t.Errorf("all names failed, but the error is %v", err)
 	}
 }
+
+func TestRESTPollsTheHostOfAGRPCTarget(t *testing.T) {
+	t.Parallel()
+	for target, want := range map[string]string{
+		"xds.example:18000":                  "xds.example:18000",
+		"dns:///xds.example:18000":           "xds.example:18000",
+		"dns:///xds.example":                 "xds.example",
+		"dns:///[2001:db8::1]:18000":         "[2001:db8::1]:18000",
+		"dns://192.0.2.53/xds.example:18000": "xds.example:18000",
+		"passthrough:///xds.example:18000":   "xds.example:18000",
+		"unix:///run/xds.sock":               "localhost",
+	} {
+		_, base, err := (&Dial{Target: target}).httpClient(t.Context())
+		if err != nil || base != "https://"+want {
+			t.Errorf("%s: got %q, %v, want the host %s", target, base, err, want)
+		}
+	}
+}
