@@ -33,6 +33,8 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 		elsewhere = "192.0.2.80:18000"
 		withToken = `"team": "label-1", "link": {"auth_token": "secret-1"}`
 		withOdd   = withToken + `, "license": "doubtful-value-1"`
+
+		withNested = `"app": {"license": "doubtful-value-1"}`
 	)
 	commands := []string{
 		"diff PROXY SERVER", "diff DUMP SERVER", "validate PROXY SERVER", "simulate PROXY SERVER",
@@ -55,6 +57,9 @@ func TestWhatAServerGetsOfAProxysMetadata(t *testing.T) {
 		"another authority":          {metadata: withOdd, flags: "--plaintext --authority=192.0.2.81:18000", code: exit.Usage, says: "use --authority " + elsewhere + " instead.* each group in a run of its own"},
 		"an authority from settings": {metadata: withOdd, flags: "--plaintext", variable: elsewhere, code: exit.Usage, says: "may be secret"},
 		"a value from a flag":        {metadata: withOdd, flags: "--plaintext --node-metadata=license=given-1", sent: "label given"},
+		"a nested value":             {metadata: withNested, flags: "--plaintext", code: exit.Usage, says: `"app.license".*a mapping as a whole, in JSON`},
+		"a mapping from a flag":      {metadata: withNested, flags: `--plaintext --node-metadata=app={"license":"given-1"}`, sent: "given"},
+		"a region":                   {metadata: `"region": "label-southeast-1"`, flags: "--plaintext", sent: "label"},
 		"another node":               {metadata: withOdd, flags: "--plaintext --node-id=given-1", sent: "given"},
 		"an Istio node":              {metadata: withOdd + `, "ISTIO_VERSION": "1.31.0"`, flags: "--plaintext", sent: "label", says: `"license", "link.auth_token"`},
 	} {

@@ -120,8 +120,9 @@ func (f *Flags) doubtfulMetadataError(proxy ProxyNode, target string, own, keys 
 			"check each group in a run of its own"
 		declare = fmt.Sprintf(advice, own[0], cmdline.Quote(own[0]))
 	}
-	otherwise := fmt.Sprintf("otherwise give the values with --node-metadata KEY=VALUE, or ask as another node, with a --node-id other than %q", proxy.GetId())
-	return source.ArgumentError{Err: hint.With(err, declare, otherwise)}
+	const otherwise = "otherwise give the values with --node-metadata KEY=VALUE (a mapping as a whole, in JSON), " +
+		"or ask as another node, with a --node-id other than %q"
+	return source.ArgumentError{Err: hint.With(err, declare, fmt.Sprintf(otherwise, proxy.GetId()))}
 }
 
 // withoutMetadata returns the clause that names the keys which were left out, or "".

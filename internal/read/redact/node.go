@@ -85,7 +85,7 @@ func (j nodeJudge) privacyOf(path []string, value *structpb.Value) Privacy {
 		return Credential
 	case value.GetListValue() != nil, value.GetStructValue() != nil:
 		return j.privacyOfParts(path, value)
-	case isKnownPath(path), isShortLabel(value):
+	case isKnownPath(path), isShortLabel(value), isPlace(path[len(path)-1], text):
 		return isPublic
 	case j.isIstio:
 		return Dispensable
@@ -120,4 +120,15 @@ var shortWord = regexp.MustCompile(`^[\w.-]{0,12}$`)
 // isShortLabel reports whether a string or a number is too short to be a generated secret.
 func isShortLabel(value *structpb.Value) bool {
 	return shortWord.MatchString(value.GetStringValue()) && math.Abs(value.GetNumberValue()) < 1e6
+}
+
+var (
+	placeKey  = regexp.MustCompile(`(region|zone|^az)$`)
+	placeName = regexp.MustCompile(`^[a-z][a-z\d-]{0,29}$`) // too short for a UUID or a 128-bit key
+)
+
+// isPlace reports whether a value is a region or a zone, whose name is often longer than a label. The key must say so, because
+// a passphrase can look the same.
+func isPlace(key, text string) bool {
+	return placeKey.MatchString(fold(key)) && placeName.MatchString(text)
 }

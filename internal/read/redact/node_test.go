@@ -38,6 +38,15 @@ func TestPublicNode(t *testing.T) {
 			metadata: `"thirteen": "abcdefghijklm", "pin": 1000000, "debt": -1000000, "odd": "p@ss word", "tags": ["a", "abcdefghijklm"], "deep": {"a": "b", "c": "abcdefghijklm"}`,
 			want:     map[string]Privacy{"thirteen": Doubtful, "pin": Doubtful, "debt": Doubtful, "odd": Doubtful, "tags": Doubtful, "deep.c": Doubtful},
 		},
+		"places": {
+			metadata: `"region": "ap-southeast-1", "AWS_REGION": "ap-northeast-2", "az": "ap-southeast-1a", "availabilityZone": "northamerica-northeast1-a",
+				"labels": {"topology.kubernetes.io/zone": "europe-west1-b"}`,
+		},
+		"no places": {
+			metadata: `"phrase": "red-fox-jumps-1", "zone": "f47ac10b-58cc-4372-a567-0e02b2c3d479", "dns_zone": "d41d8cd98f00b204e9800998ecf8427e",
+				"region": {"license": "red-fox-jumps-1"}, "zone_token": "ap-southeast-1"`,
+			want: map[string]Privacy{"phrase": Doubtful, "zone": Doubtful, "dns_zone": Doubtful, "region.license": Doubtful, "zone_token": Credential},
+		},
 		"credentials": {
 			metadata: `"api_token": 42, "psk": "abc", "deep": {"DB_PASS": "abc", "a": "b"}, "secrets": {"a": "b"}, "list": [{"token": "abc"}, "abcdefghijklm"],
 				"url": "https://user:hunter2@db.example", "credential": "true", "role": "Bearer abcdef123456"`,
