@@ -38,6 +38,8 @@ func (o *watchOptions) end(env *console.Process, out *watchOutput, cause error) 
 		unseen = fmt.Errorf("the condition of --until was not met: %w", explainUnmet(unmet, out.watcher.KeptHosts()))
 	case !out.hasUpdate && !out.hasListing:
 		unseen = errors.New("no assignment was received")
+	case cause != nil && out.hasAskedForEDS && !out.hasEDS:
+		unseen = errors.New("no assignment was received for any EDS cluster")
 	case cause != nil && len(missing) > 0: // --max-updates does not wait for every name
 		unseen = fmt.Errorf("no assignment was received for %s", phrase.QuotedList(missing, phrase.Many))
 	case !out.hasUpdate:

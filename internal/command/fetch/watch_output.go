@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/internal/cmdutil/connect"
 	"github.com/edsctl/edsctl/internal/cmdutil/console"
 	"github.com/edsctl/edsctl/internal/engine/lint"
+	"github.com/edsctl/edsctl/internal/engine/xds"
 	"github.com/edsctl/edsctl/internal/load/source"
 	"github.com/edsctl/edsctl/internal/read/delivery"
 	"github.com/edsctl/edsctl/internal/task/monitor"
@@ -42,6 +43,9 @@ type watchOutput struct {
 	arrived     map[string]bool // of the named assignments
 	hasAllNamed bool            // at some time, because a cluster that goes takes the name of its assignment with it
 
+	hasAskedForEDS bool // for the assignment of a cluster
+	hasEDS         bool // unlike hasUpdate, it does not count the hosts inside a cluster
+
 	unusableTarget error // why --until is not tested yet
 }
 
@@ -67,6 +71,18 @@ func (o *watchOutput) noteUpdate(name string) {
 	if !o.hasListing && !o.hasAllNamed {
 		o.arrived[name] = true
 		o.hasAllNamed = !slices.ContainsFunc(o.watcher.Names, func(name string) bool { return !o.arrived[name] })
+	}
+}
+
+// noteExchange follows a watch of a server that has no names.
+func (o *watchOutput) noteExchange(ev *xds.Event) {
+	o.hasListing = o.hasListing || ev.Kind == xds.Received
+	switch {
+	case ev.IsCDS():
+	case ev.Kind == xds.Sent && len(ev.Names) > 0 && o.watcher.HasClusters():
+		o.hasAskedForEDS = true
+	case ev.Kind == xds.Received && len(ev.Resources) > 0:
+		o.hasEDS = true
 	}
 }
 

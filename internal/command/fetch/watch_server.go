@@ -109,8 +109,8 @@ func followSubscription(ctx context.Context, out *watchOutput, recorder *serverR
 		if ev.Kind == xds.Sent {
 			w.Transport = sub.Transport
 		}
-		if ev.Kind == xds.Received && len(w.Names) == 0 {
-			out.hasListing = true
+		if len(w.Names) == 0 {
+			out.noteExchange(ev)
 		}
 		say.Event(ev)
 		sub.Attach(ev)
