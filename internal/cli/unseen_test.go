@@ -32,10 +32,21 @@ func TestGateNeedsTheClusters(t *testing.T) {
 	expectGate(t, exit.Unanswered, "REVIEW.* no clusters came in time.* hint: .*--cluster-wait", saved, server)
 	expectGate(t, exit.OK, "^PASS.*not checked: clusters", saved, server, shortWait)
 	expectGate(t, exit.OK, "^PASS", saved, server, "--cluster", cluster)
+	expectGate(t, exit.OK, "^PASS", saved, server, "--cluster-wait=0")
 
-	_, stderr, code := runMainWithEnv(t, map[string]string{waitVariable: "10ms"}, "diff", "--gate=strict", "--plaintext", server, saved)
-	if code != exit.Unanswered {
-		t.Errorf("a variable has accepted the silence: exit code %d:\n%s", code, stderr)
+	complete := resources.asServer(t, ordinaryADS) + "/web"
+	for _, tt := range []struct {
+		wait, server string
+		code         int
+	}{
+		{"10ms", server, exit.Unanswered},
+		{"0", server, exit.Unanswered},
+		{"0", complete, exit.OK},
+	} {
+		_, stderr, code := runMainWithEnv(t, map[string]string{waitVariable: tt.wait}, "diff", "--gate=strict", "--plaintext", tt.server, saved)
+		if code != tt.code {
+			t.Errorf("%s=%s: exit code %d, want %d:\n%s", waitVariable, tt.wait, code, tt.code, stderr)
+		}
 	}
 }
 
@@ -79,6 +90,30 @@ func TestWatchWithoutAnAnswer(t *testing.T) {
 
 	for _, args := range [][]string{{"xds://" + silent, "--plaintext"}, {server, "typo"}, {server, "typo", "--transport=delta"}} {
 		expectRun(t, exit.Unanswered, "edsctl: watch: no assignment was received", append([]string{"watch", "--for=200ms"}, args...)...)
+	}
+}
+
+func TestWatchNeedsAnAssignmentForEDSClusters(t *testing.T) {
+	t.Parallel()
+	const none = "edsctl: watch: no assignment was received"
+	inline := inlineCluster("local", "STATIC", "192.0.2.50")
+	for name, tt := range map[string]struct {
+		resources resourceSet
+		code      int
+		want      string
+	}{
+		"no assignment":           {cartAndSearch().without("eds"), exit.Unanswered, none},
+		"only inline hosts":       {cartAndSearch().without("eds").plus(inline), exit.Unanswered, none},
+		"no EDS cluster":          {resourceSet(inline), exit.OK, "local"},
+		"a cluster without hosts": {"cds name: pass, type: ORIGINAL_DST, lb_policy: CLUSTER_PROVIDED", exit.OK, "1 cluster"},
+		"assignments":             {cartAndSearch(), exit.OK, "search"},
+	} {
+		for _, transport := range []string{"--transport=sotw", "--transport=delta"} {
+			t.Run(name+" "+transport, func(t *testing.T) {
+				t.Parallel()
+				expectRun(t, tt.code, tt.want, "watch", tt.resources.atAddress(t, ordinaryADS), transport, "--for=2s")
+			})
+		}
 	}
 }
 

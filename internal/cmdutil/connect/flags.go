@@ -118,6 +118,13 @@ func (f *Flags) HasTypedClusterWait() bool {
 	return flagset.IsOnCommandLine(f.FlagSet.Lookup("cluster-wait"))
 }
 
+// RequestClusters undoes a wait of 0, with which the clusters of named assignments would not be requested.
+func (f *Flags) RequestClusters() {
+	if f.clusterWait == 0 {
+		f.clusterWait = source.DefaultWait
+	}
+}
+
 // leastClusterWait returns how long named assignments wait for their clusters in any case.
 func (f *Flags) leastClusterWait() time.Duration {
 	if f.hasDefaultWait() {

@@ -148,6 +148,9 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *console.Process, base 
 	if err != nil {
 		return nil, err
 	}
+	if !o.acceptsSilence() {
+		o.Live.RequestClusters()
+	}
 	compared, err := o.resolveSides(cmd, env, base, args)
 	if err != nil {
 		return nil, err

@@ -11,6 +11,11 @@ import (
 	"github.com/edsctl/edsctl/internal/task/impact/side"
 )
 
+// acceptsSilence reports whether the run can do without a server's clusters and listeners.
+func (o *diffOptions) acceptsSilence() bool {
+	return !o.gated() || o.Live.HasTypedClusterWait() || o.ClusterFile != ""
+}
+
 // checkSilence keeps a gate from passing while a server's clusters or listeners may still be on their way. Many servers have no
 // listeners, so those count only if the other side shows that this one should.
 func (r *diffRun) checkSilence(own, other side.Side) {
@@ -18,7 +23,7 @@ func (r *diffRun) checkSilence(own, other side.Side) {
 	if in == nil || in.Fetched == nil {
 		return
 	}
-	if !r.gated() || r.Live.HasTypedClusterWait() || r.ClusterFile != "" {
+	if r.acceptsSilence() {
 		return
 	}
 
