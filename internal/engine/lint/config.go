@@ -90,10 +90,11 @@ type configCheck struct {
 	prefix   string     // that Envoy puts before its errors
 	lenient  bool       // Envoy may never look at the part, so its mistakes are only warnings
 
-	enclosing  proto.Message           // the innermost extension around the part, or nil
-	inListener *listenerv3.Listener    // the last one that the walk has entered, or nil
-	inChain    *listenerv3.FilterChain // likewise
-	inFilter   *hcmv3.HttpFilter       // likewise
+	enclosing  proto.Message                // the innermost extension around the part, or nil
+	inListener *listenerv3.Listener         // the last one that the walk has entered, or nil
+	inChain    *listenerv3.FilterChain      // likewise
+	inManager  *hcmv3.HttpConnectionManager // likewise
+	inFilter   *hcmv3.HttpFilter            // likewise
 
 	// isNeeded reports whether requests certainly depend on the setting that is being checked. It is nil if they may not.
 	isNeeded func() bool
@@ -182,6 +183,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			k.inChain = m
 			filterOrder(k, "network", m.GetFilters(), v.Path.Field("filters"))
 		case *hcmv3.HttpConnectionManager:
+			k.inManager = m
 			filterOrder(k, "http", m.GetHttpFilters(), v.Path.Field("http_filters"))
 			k.router(m, v.Path)
 			k.perFilterConfigs(m.GetRouteConfig(), v.Path.Field("route_config"), m)

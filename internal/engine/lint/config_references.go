@@ -7,6 +7,7 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	healthv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/health_check/v3"
 	thriftv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/thrift_proxy/v3"
 	"google.golang.org/protobuf/proto"
@@ -115,13 +116,23 @@ func (k configCheck) needsCluster(m proto.Message, ref clusterref.Reference) boo
 		isOfProxy := k.c.Deployment != nil // fetch and watch judge only the data, and warn of their bootstrap
 		return isOfProxy && passesThrough(ref.Path, "ads_config", "cds_config", "eds_config", "lds_config", "rds", "sds_config")
 	}
-	if k.inFilter.GetDisabled() && passesThrough(ref.Path, "http_filters") { // until a route enables it
+	if passesThrough(ref.Path, "http_filters") && !clusterref.MakesCalls(k.inFilter, k.managersRoutes()) {
 		return false
 	}
 	if readiness, ok := m.(*healthv3.HealthCheck); ok {
 		return !readiness.GetPassThroughMode().GetValue()
 	}
 	return clusterref.FailsClosed(k.enclosing) || deployment.LeadsUpstream(k.enclosing, ref.Path)
+}
+
+// managersRoutes returns the routes of the connection manager that the walk is in, or nil if they are not in the input.
+func (k configCheck) managersRoutes() *routev3.RouteConfiguration {
+	if rds := k.inManager.GetRds(); rds != nil && k.c.Deployment != nil {
+		if found := k.c.Deployment.RouteConfig(rds.GetRouteConfigName()); found != nil {
+			return found.Message
+		}
+	}
+	return k.inManager.GetRouteConfig()
 }
 
 // clusterExists reports a cluster that is not there when Envoy looks for it. It needs the bootstrap, where such
