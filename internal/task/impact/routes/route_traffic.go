@@ -143,6 +143,10 @@ func (c *chainComparison) checkClusters(was, now node) error {
 		return err
 	}
 
+	if !slices.ContainsFunc(traffic, showsEffect) && !slices.ContainsFunc(targets, c.mayHaveChanged) {
+		return nil // an old error hides the shares, but the change is in other clusters
+	}
+
 	edited, isServed := c.servedEdits(targets)
 	if isServed && len(edited) == 0 && !slices.ContainsFunc(traffic, result.FailsMore) {
 		return nil // hosts that only one side shows are no shift
@@ -184,6 +188,20 @@ func (c *chainComparison) isAffectedByClusters(t simulate.Target) bool {
 		return true
 	}
 	return c.proxies.Old.Complete() && c.proxies.New.Complete()
+}
+
+// showsEffect is differs, except for a route that the client refuses alike in both versions.
+func showsEffect(t diff.Traffic) bool {
+	return differs(t) && (result.IsAccepted(&t) || t.NewVerdict != t.OldVerdict)
+}
+
+// mayHaveChanged is false if both sides have a target's cluster and hosts alike. An aggregate cluster changes with its members.
+func (c *chainComparison) mayHaveChanged(t simulate.Target) bool {
+	was, now := c.proxies.Old.Assignment(t.Cluster), c.proxies.New.Assignment(t.Cluster)
+	if was == nil || now == nil {
+		return was != now
+	}
+	return now.IsAggregate() || !proto.Equal(side.ClusterOf(was), side.ClusterOf(now)) || !proto.Equal(was.Assignment, now.Assignment)
 }
 
 // destination is equal for routes that divide their requests in the same way.
