@@ -72,8 +72,9 @@ func TableCost(r *eds.Resource, client diag.Client, o *Options) int64 {
 	return charged(model.TableEntries())
 }
 
-// TableEntries counts the entries of the rings and tables behind a result.
-func (r *Result) TableEntries() int64 { return r.tableEntries }
+// FailureTableCost returns how much room in a Budget one failure needs. It is simulated twice, but ordinary tables count only
+// once, because an entry of theirs takes half as long.
+func (r *Result) FailureTableCost() int64 { return r.tableEntries + charged(r.tableEntries) }
 
 // buildModel returns Envoy's model once the budget has room for its tables.
 func (s *run) buildModel(in envoy.Input) (*envoy.Model, error) {

@@ -26,7 +26,7 @@ func TestLargeTableIsALimitAndNoRejection(t *testing.T) {
 	if _, err := FromResource(large, diag.Envoy, nil); !errors.Is(err, lb.ErrLimit) {
 		t.Errorf("got error %v", err)
 	}
-	if r, err := FromResource(large, diag.Envoy, &Options{SmallTables: true}); err != nil || r.TableEntries() != lb.DefaultTableSize {
+	if r, err := FromResource(large, diag.Envoy, &Options{SmallTables: true}); err != nil || r.tableEntries != lb.DefaultTableSize {
 		t.Errorf("with small tables: got %+v and error %v", r, err)
 	}
 

@@ -263,9 +263,14 @@ func TestTablesAreRefusedBeforeTheyAreBuilt(t *testing.T) {
 		t.Errorf("got error %v for six of the largest rings", err)
 	}
 
-	_, err := (&Plan{Failures: Endpoint}).Run(t.Context(), []Subject{subject("lb_policy: MAGLEV", 400)})
-	if want := fmt.Sprint(" ", 400*2*lb.DefaultTableSize, " "); !errors.Is(err, lb.ErrLimit) || !strings.Contains(err.Error(), want) {
-		t.Errorf("got error %v for the tables of 400 failures", err)
+	_, err := (&Plan{Failures: Endpoint}).Run(t.Context(), []Subject{subject("lb_policy: MAGLEV", 800)})
+	if want := fmt.Sprint(" ", 800*lb.DefaultTableSize, " "); !errors.Is(err, lb.ErrLimit) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v for the ordinary tables of 800 failures, which count once", err)
+	}
+
+	_, err = (&Plan{Failures: Endpoint}).Run(t.Context(), []Subject{subject("lb_policy: MAGLEV, maglev_lb_config: {table_size: 250007}", 100)})
+	if want := fmt.Sprint(" ", (1+100*2)*250007, " "); !errors.Is(err, lb.ErrLimit) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v for the large tables of 100 failures, which count twice", err)
 	}
 }
 

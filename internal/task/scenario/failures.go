@@ -55,9 +55,9 @@ func (a *analysis) cost() (total float64) {
 	return total
 }
 
-// tableEntriesPerEndpoint converts a cost to the entries of hash tables. Each fault is simulated twice.
+// tableEntriesPerEndpoint converts a cost to the entries of hash tables.
 func (a *analysis) tableEntriesPerEndpoint() float64 {
-	return 2 * float64(a.base.TableEntries()) / float64(max(len(a.base.Endpoints), 1))
+	return float64(a.base.FailureTableCost()) / float64(max(len(a.base.Endpoints), 1))
 }
 
 // run adds the ranked failures to the base result.
