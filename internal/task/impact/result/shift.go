@@ -2,9 +2,11 @@ package result
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Shift says how much of some traffic a change moves. Both figures are shares of that traffic.
@@ -44,10 +46,26 @@ func (r *Result) Shift(t *diff.Traffic) Shift {
 // MovesKeys reports whether a request's host depends on its hash key, so that a move ends sessions and empties caches.
 func (r *Result) MovesKeys(t *diff.Traffic) bool { return t.KeysMoved != nil && !r.Unhashed }
 
-// ChangesOnlyMembers reports whether the computed changes only add, remove or move hosts, or set their health.
+// ChangesOnlyMembers reports whether the computed changes only add, remove or move hosts, or set their health. A locality's
+// weight may follow the number of its hosts, as it does in Istio.
 func (r *Result) ChangesOnlyMembers() bool {
+	gained := map[simulate.LocalityID]int{}
+	for _, c := range r.Changes {
+		switch {
+		case c.Locality == nil:
+		case c.Kind == diff.Added:
+			gained[*c.Locality]++
+		case c.Kind == diff.Removed:
+			gained[*c.Locality]--
+		}
+	}
+
+	followsHosts := func(c diff.Change) bool {
+		old, err := strconv.Atoi(c.Old)
+		return c.Kind == diff.LocalityWeight && c.Locality != nil && err == nil && c.New == strconv.Itoa(old+gained[*c.Locality])
+	}
 	return !slices.ContainsFunc(r.Changes, func(c diff.Change) bool {
-		return c.Effect == diff.Computed && !MovesEndpoints(c) && c.Kind != diff.Health
+		return c.Effect == diff.Computed && !MovesEndpoints(c) && c.Kind != diff.Health && !followsHosts(c)
 	})
 }
 
