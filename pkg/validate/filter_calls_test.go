@@ -22,6 +22,10 @@ func TestOnlyACalledFilterCausesAnOutage(t *testing.T) {
 		wrappedOff = "typed_per_filter_config: {f: {" + api + "config.route.v3.FilterConfig, disabled: true}}, "
 		actions    = "rate_limits: [{actions: [{remote_address: {}}]}], "
 
+		upstream = "extensions.upstreams.http.v3.HttpProtocolOptions"
+		http2    = "typed_extension_protocol_options: {envoy." + upstream + ": {" + api + upstream + ", explicit_http_config: {http2_protocol_options: {}}}}, "
+		breaker  = "circuit_breakers: {thresholds: [{max_requests: 0}]}, "
+
 		bootstrap = `
 static_resources:
   listeners:
@@ -42,7 +46,7 @@ static_resources:
                 {match: {prefix: /}, route: {weighted_clusters: {clusters: [{%sname: web, weight: 1}]}}}]}
   clusters:
   - {name: web, load_assignment: {cluster_name: web, endpoints: &hosts [{lb_endpoints: [{endpoint: {address: {pipe: {path: /x}}}}]}]}}
-  - {name: service, load_assignment: {cluster_name: service, endpoints: *hosts}}
+  - {%sname: service, load_assignment: {cluster_name: service, endpoints: *hosts}}
 `
 	)
 
@@ -62,9 +66,11 @@ static_resources:
 		{name: "processor that skips everything", filter: processor + "}", want: diag.Warning},
 		{name: "processor of bodies", filter: processor + ", request_body_mode: BUFFERED}", want: diag.Error},
 	} {
-		findings := seriousFindings(fmt.Sprintf(bootstrap, c.filter, c.host, c.route, c.weighted), diag.Envoy)
-		if len(findings) != 1 || findings[0].Rule != "cluster-needs-http2" || findings[0].Severity != c.want {
-			t.Errorf("%s: got %+v, want only cluster-needs-http2 as %s", c.name, findings, c.want)
+		for rule, settings := range map[string]string{"cluster-needs-http2": "", "circuit-breaker-zero": http2 + breaker} {
+			findings := seriousFindings(fmt.Sprintf(bootstrap, c.filter, c.host, c.route, c.weighted, settings), diag.Envoy)
+			if len(findings) != 1 || findings[0].Rule != rule || findings[0].Severity != c.want {
+				t.Errorf("%s: got %+v, want only %s as %s", c.name, findings, rule, c.want)
+			}
 		}
 	}
 }

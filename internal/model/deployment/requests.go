@@ -60,7 +60,7 @@ func neededByFilters(chains []*Chain) map[string]bool {
 			add(f.GetTypedConfig())
 		}
 		for _, f := range c.HTTP.GetHttpFilters() {
-			if !f.GetDisabled() {
+			if clusterref.MakesCalls(f, c.Config) {
 				add(f.GetTypedConfig())
 			}
 		}
