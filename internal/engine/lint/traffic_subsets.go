@@ -28,7 +28,14 @@ func (w *walk) subsetsAtRisk() route.Selections {
 	if !showsLabels || !w.c.Policy(diag.Envoy).Has("subset") {
 		return route.Selections{}
 	}
-	return route.SelectedSubsets(w.c.Deployment, w.c.ClusterName(), &simulate.Options{})
+	return route.SelectedIn(w.c.Deployment, w.withCluster(), &simulate.Options{})
+}
+
+// withCluster returns a copy of the resource with the cluster that the checks use.
+func (w *walk) withCluster() *eds.Resource {
+	r := *w.c.Resource
+	r.Cluster = w.c.Cluster
+	return &r
 }
 
 func (w *walk) hasDownHost() bool {
@@ -44,10 +51,7 @@ func (w *walk) isPairedByName() bool {
 // reportsEmptySubsets reports whether the empty subsets of a route are reported at the assignment, because the route will not have
 // the finding.
 func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
-	if w.hasBorrowedCluster() {
-		return true
-	}
-	return w.isPairedByName() && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
+	return (w.hasBorrowedCluster() || w.isPairedByName()) && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
 }
 
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
@@ -88,23 +92,22 @@ func (w *walk) subsetHealth(selections route.Selections) {
 
 // checkSubset returns the problems of a subset that is in panic or has no usable host.
 func (w *walk) checkSubset(match map[string]any, selection route.Selection, reportsEmpty bool) []diag.Problem {
-	r := *w.c.Resource
-	r.Cluster = w.c.Cluster
-	if !w.hasDownHost() && w.c.plainlyMatches(&r, match) {
+	r := w.withCluster()
+	if !w.hasDownHost() && w.c.plainlyMatches(r, match) {
 		return nil
 	}
 
 	options := &simulate.Options{AssumeAccepted: true, EnvoyVersion: w.c.EnvoyVersion, MetadataMatch: match, Clusters: w.c.Deployment}
 	options.OnlySubset, options.SmallTables = &w.c.labels, true
-	result, err := simulate.FromResource(&r, diag.Envoy, options)
+	result, err := simulate.FromResource(r, diag.Envoy, options)
 	if err != nil || result.Subset == nil { // other rules report what cannot be simulated
 		return nil
 	}
 
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
 	if result.Subset.Hosts == 0 {
-		if reportsEmpty && needsSubset(&r, selection, match) && result.Unavailable > 0 {
-			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(&r, match))}
+		if reportsEmpty && needsSubset(r, selection, match) && result.Unavailable > 0 {
+			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(r, match))}
 		}
 		return nil
 	}

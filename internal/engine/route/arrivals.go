@@ -120,7 +120,7 @@ func DependsOnFilter(d *deployment.Deployment, r *eds.Resource) bool {
 		return false
 	}
 
-	routes := SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).Routes
+	routes := SelectedIn(d, r, &simulate.Options{}).Routes
 	alwaysFails := func(s Selection) bool { return lacksMatch(s) && !s.FilterMayChooseSubset() }
 	return slices.ContainsFunc(routes, Selection.FilterMayChooseSubset) && !slices.ContainsFunc(routes, alwaysFails)
 }
@@ -140,7 +140,7 @@ func selectionsFor(r *eds.Resource, client diag.Client, o *simulate.Options) Sel
 	}
 
 	d, _ := o.Clusters.(*deployment.Deployment)
-	return SelectedSubsets(d, r.Cluster.Message.GetName(), o).withoutOthers(r)
+	return SelectedIn(d, r, o).withoutOthers(r)
 }
 
 // defaultRoute returns the route that matches every request of the first virtual host, or else the first route if all are alike.

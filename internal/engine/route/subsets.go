@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -50,7 +51,18 @@ func SelectedSubsets(d *deployment.Deployment, cluster string, o *simulate.Optio
 	if d == nil {
 		return Selections{}
 	}
-	users := d.UsersOf(cluster)
+	return selectedBy(d.UsersOf(cluster), cluster, o)
+}
+
+// SelectedIn is SelectedSubsets for the cluster of an assignment, which may lie in an overlay. d may be nil.
+func SelectedIn(d *deployment.Deployment, r *eds.Resource, o *simulate.Options) Selections {
+	if d == nil || r.Cluster == nil {
+		return Selections{}
+	}
+	return selectedBy(d.UsersOfHosts(r), r.ClusterName(), o)
+}
+
+func selectedBy(users []*deployment.Deployment, cluster string, o *simulate.Options) Selections {
 	senders := sendersOf(users, cluster)
 
 	all := Selections{

@@ -8,7 +8,7 @@ import (
 
 // HasUnreadRoutes reports whether a cluster has subsets, and the input does not say how requests reach it. d may be nil.
 func HasUnreadRoutes(d *deployment.Deployment, r *eds.Resource) bool {
-	return r.HasSubsets() && !SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).AreKnown()
+	return r.HasSubsets() && !SelectedIn(d, r, &simulate.Options{}).AreKnown()
 }
 
 // DependsOnUnreadRoutes reports whether the result of a cluster would fail all requests only because its routes are unknown.

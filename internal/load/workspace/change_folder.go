@@ -209,7 +209,7 @@ func (c *Change) includesClusters(s *search, dir string) bool {
 			return false
 		}
 		text := textIn(c.New, name)
-		return skim.HasEDSClusters(text) || hasCDS(text)
+		return skim.HasEDSClusters(text) || skim.HasCDS(text)
 	})
 }
 
@@ -221,7 +221,7 @@ func (w *Workspace) readUnpaired(tree input.Tree, names ...string) (files []*Fil
 		}
 		text := textIn(tree, name)
 		f := w.Parse(name, text, false)
-		isTemplate := f.Unevaluated() && containsAny(text, "envoy.lb")
+		isTemplate := f.Unevaluated() && skim.ContainsAny(text, "envoy.lb")
 		isUnpaired := f.isPartial() && slices.ContainsFunc(f.Resources, lacksCluster)
 		if isUnpaired || isTemplate {
 			files = append(files, f)

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/input"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -143,7 +144,7 @@ func (w *Workspace) readSiblings(known []*File, hasAPIListener bool) (others []*
 	}
 	mentions := make([]bool, len(names))
 	parallel.For(len(names), 0, func(i int) {
-		mentions[i] = hasAPIListener || containsAny(read(names[i]), "api_listener", "apiListener")
+		mentions[i] = hasAPIListener || skim.ContainsAny(read(names[i]), "api_listener", "apiListener")
 	})
 	if !slices.Contains(mentions, true) {
 		return nil

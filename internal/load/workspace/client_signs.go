@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/internal/engine/served"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -92,7 +93,7 @@ func (s *clientSigns) suggestEnvoyToo(f *File) (found bool) {
 }
 
 func (f *File) isBootstrapTemplate() bool {
-	return f.Unevaluated() && containsAny(f.Data, "static_resources", "dynamic_resources")
+	return f.Unevaluated() && skim.ContainsAny(f.Data, "static_resources", "dynamic_resources")
 }
 
 func isEnvoyListener(l *listenerv3.Listener) bool {

@@ -60,6 +60,8 @@ type File struct {
 	alone     *eds.File
 	// isNeighbour is set if the file is no input, but was found by a search.
 	isNeighbour bool
+	// isLinkedWithSamples is set for a template among the inputs, and for the neighbour that stands for it in linking.
+	isLinkedWithSamples bool
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
 	isCompared func(name string) bool
 	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
@@ -296,6 +298,7 @@ func inputsAmong(files []*File) deployment.Inputs {
 	for _, name := range withFollowed(slices.Concat(named, given)) {
 		delete(inputs.Neighbours, name)
 	}
+	inputs.Templates = grouping.Set(namesOf(slices.DeleteFunc(neighbours, isWithoutSamples)), itself)
 	inputs.Registries = registriesOf(files)
 	return inputs
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/read/skim"
 )
 
 // manifestSummary is what linking needs to know of a manifest.
@@ -32,7 +33,7 @@ type volume struct {
 
 func (w *Workspace) summaryOf(name string) manifestSummary {
 	return w.keyIndex.summaries.get(name, func() (m manifestSummary) {
-		if !containsAny(w.manifestText(name), "ConfigMap", "Secret", "volumes") {
+		if !skim.ContainsAny(w.manifestText(name), "ConfigMap", "Secret", "volumes") {
 			return m
 		}
 

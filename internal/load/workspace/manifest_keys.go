@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/skim"
 )
 
 // This file finds the keys of other manifests that a path in a manifest can mean.
@@ -162,7 +163,7 @@ func (w *Workspace) needsRenderer(name string) bool {
 // mentionsKeyOf reports whether a manifest has the name of a key that one of some files offers to it, or offered before a Change.
 func (s *search) mentionsKeyOf(files []string, from string, text []byte) bool {
 	isMentionedIn := func(w *Workspace, file string) bool {
-		return slices.ContainsFunc(w.offeredKeys(file), func(k k8s.StoredKey) bool { return containsAny(text, k.Name) && w.mayMean(from, k) })
+		return slices.ContainsFunc(w.offeredKeys(file), func(k k8s.StoredKey) bool { return skim.ContainsAny(text, k.Name) && w.mayMean(from, k) })
 	}
 	return slices.ContainsFunc(files, func(file string) bool {
 		hadKey := s.previous != nil && isMentionedIn(s.previous, file)

@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"bytes"
 	"context"
 	"index/suffixarray"
 	"maps"
@@ -219,7 +218,7 @@ func (s *search) examine(name string, words []string, subjects func() map[string
 	if err == nil && !c.isEDSFile {
 		c.mayReference = mayReference(name, data)
 		c.hasEDSClusters = skim.HasEDSClusters(data)
-		c.mayLendRoutes = mayLendRoutes(data)
+		c.mayLendRoutes = skim.MayLendRoutes(data)
 		c.isPartner = s.isPartner(eds.FollowedFile{Name: name, Source: data})
 	}
 
@@ -294,7 +293,7 @@ func (s *search) followTemplate(f *File) {
 	if !f.template.hasOnlyValues(f) {
 		return
 	}
-	filled := placeholder.Replace(f.Data, samplesFor(f.template.marks))
+	filled := placeholder.Replace(f.Data, placeholder.Samples(f.template.marks))
 	sampled := s.parseRendered(f.Name, filled.Text, false, f.template)
 	if slices.ContainsFunc(s.names, misshapenIn([]*File{sampled}).has) {
 		f.File = sampled.File
@@ -317,11 +316,7 @@ func mayReference(name string, data []byte) bool {
 	if path.Ext(name) == ".pb" {
 		return true
 	}
-	return containsAny(data, "path") && containsAny(data, "ds_config", "dsConfig", "_source", "onfigSource")
-}
-
-func containsAny(data []byte, words ...string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return bytes.Contains(data, []byte(word)) })
+	return skim.ContainsAny(data, "path") && skim.ContainsAny(data, "ds_config", "dsConfig", "_source", "onfigSource")
 }
 
 // fileWords returns the words by which a text can mention some files: their names, and for a template that of its output.
@@ -333,10 +328,10 @@ func fileWords(names ...string) (words []string) {
 	return slices.Compact(slices.Sorted(slices.Values(words)))
 }
 
-// mentionsAny is containsAny for a list that can have thousands of words.
+// mentionsAny is skim.ContainsAny for a list that can have thousands of words.
 func mentionsAny(text []byte, words []string) bool {
 	if len(words) < 100 {
-		return containsAny(text, words...)
+		return skim.ContainsAny(text, words...)
 	}
 	index := suffixarray.New(text)
 	return slices.ContainsFunc(words, func(word string) bool { return len(index.Lookup([]byte(word), 1)) > 0 })

@@ -134,7 +134,7 @@ func (f *focus) omits(name string, data []byte) bool {
 }
 
 func holdsOnlyAssignments(data []byte) bool {
-	return containsAny(data, ".ClusterLoadAssignment") && !containsAny(data, "eds_config", "edsConfig") && !k8s.IsManifest(data)
+	return skim.ContainsAny(data, ".ClusterLoadAssignment") && !skim.ContainsAny(data, "eds_config", "edsConfig") && !k8s.IsManifest(data)
 }
 
 // parseNeighbour parses a file, and parses it again if it has clusters whose EDS files turn out to be needed: those that the focus

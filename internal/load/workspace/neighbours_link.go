@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -34,7 +35,7 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 
 	s := w.searchFor(subjects, users, files, use)
 	found := s.run(ctx, namesOf(files)...)
-	neighbours = withoutReferenced(found.Files, files)
+	neighbours = withoutReferenced(append(found.Files, s.fillInputs(files)...), files)
 	w.chooseClients(files, neighbours)
 	if len(neighbours) > 0 {
 		w.linkAndSelect(ctx, files, subjects, neighbours, s.seen)
@@ -52,6 +53,9 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 }
 
 func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbours []*File, seen *sightings) {
+	Link(slices.DeleteFunc(slices.Clone(files), isWithoutSamples))
+	files = slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return f.isLinkedWithSamples })
+
 	all := slices.Concat(files, neighbours)
 	w.parseUnreached(ctx, all)
 	s := newSelection(files, subjects, neighbours)
@@ -176,7 +180,7 @@ func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inpu
 
 func (p purpose) accepts(neighbour []byte) bool {
 	if p == forTraffic {
-		return hasCDS(neighbour)
+		return skim.HasCDS(neighbour)
 	}
 	return MentionsEnvoy(neighbour)
 }

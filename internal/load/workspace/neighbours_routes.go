@@ -82,16 +82,3 @@ func (s *search) isForOthers(name string, home *folder) bool {
 func (f *File) isDamaged() bool {
 	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindUnreadable })
 }
-
-// mayLendRoutes reports whether a text may say how requests reach the clusters of other files. A bootstrap without CDS uses only its own.
-func mayLendRoutes(data []byte) bool {
-	switch {
-	case hasCDS(data):
-		return true
-	case containsAny(data, "static_resources", "staticResources"):
-		return false
-	}
-	return containsAny(data, "virtual_hosts", "virtualHosts", "filter_chain", "ilterChain", "api_listener", "apiListener", "clusters.aggregate")
-}
-
-func hasCDS(data []byte) bool { return containsAny(data, "cds_config", "cdsConfig") }

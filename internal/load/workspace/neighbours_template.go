@@ -2,11 +2,7 @@ package workspace
 
 import (
 	"bytes"
-	"cmp"
-	"regexp"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
@@ -29,42 +25,9 @@ func (s *search) canFill(text []byte, marks []placeholder.Mark) bool {
 		return len(marks) == 0
 	}
 	return !slices.ContainsFunc(marks, func(m placeholder.Mark) bool {
-		isHarmless := m.IsAddress() || m.IsPort() || isNodeID(text, m) || s.isForFindings && settingSample(m) != ""
+		isHarmless := m.IsAddress() || m.IsPort() || m.IsNodeID(text) || s.isForFindings && m.IsSetting()
 		return !isHarmless
 	})
-}
-
-var durationKey = regexp.MustCompile(`(?i)(timeout|interval|duration|delay|window|ejection_?time|refresh_?rate|stale_?after)$`)
-
-// settingSample returns a valid value for a duration or for lb_policy, and "" for any other placeholder.
-func settingSample(m placeholder.Mark) string {
-	switch {
-	case m.Key == "lb_policy", m.Key == "lbPolicy":
-		return "ROUND_ROBIN"
-	case durationKey.MatchString(m.Key) && !strings.HasPrefix(m.Key, "keepalive"): // tcp_keepalive has plain numbers
-		return "61s"
-	}
-	return ""
-}
-
-// samplesFor is placeholder.Samples with valid values for more settings.
-func samplesFor(marks []placeholder.Mark) []placeholder.Replacement {
-	samples := placeholder.Samples(marks)
-	for i, s := range samples {
-		if _, err := time.ParseDuration(s.Value); err != nil {
-			samples[i].Value = cmp.Or(settingSample(s.Mark), s.Value)
-		}
-	}
-	return samples
-}
-
-// isNodeID tells the node's id from a subset's label of that name.
-func isNodeID(text []byte, m placeholder.Mark) bool {
-	if m.Key != "id" {
-		return false
-	}
-	before := text[:m.Start]
-	return bytes.LastIndex(before, []byte("node")) > bytes.LastIndex(before, []byte("envoy.lb"))
 }
 
 // fillAddresses returns a template with sample values if it can have them, and any other file as it is.
@@ -73,7 +36,7 @@ func (s *search) fillAddresses(f *File) *File {
 		return f
 	}
 
-	samples := samplesFor(f.template.marks)
+	samples := placeholder.Samples(f.template.marks)
 	sampled := s.parseNeighbour(f.Name, placeholder.Replace(f.Data, samples).Text)
 	if !sampled.isWrittenConfig() || sampled.isDamaged() {
 		return f
@@ -214,7 +177,7 @@ func (f *File) subsetPlaceholders(r *eds.Resource) []placeholder.Mark {
 	if !f.selection.isServed(r) || !r.HasSubsets() {
 		return nil
 	}
-	return hostload.OpenLabels(r, route.SelectedSubsets(f.Deployments.Of(r), r.ClusterName(), &simulate.Options{}).Matches...)
+	return hostload.OpenLabels(r, route.SelectedIn(f.Deployments.Of(r), r, &simulate.Options{}).Matches...)
 }
 
 const simulatedTogether = "so its hosts are simulated together, without the cluster"

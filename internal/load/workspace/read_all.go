@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/parallel"
 	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -68,7 +69,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 
 // isSubscriptionFile reports whether a text looks like a list of xDS resources. It only decides the order of parsing.
 func isSubscriptionFile(data []byte) bool {
-	return bytes.Contains(data, []byte("googleapis.com/envoy.")) && !containsAny(data, "_resources", "Resources", "apiVersion")
+	return bytes.Contains(data, []byte("googleapis.com/envoy.")) && !skim.ContainsAny(data, "_resources", "Resources", "apiVersion")
 }
 
 // nextToParse returns the unparsed files that nothing references so far. Those that may reference others go first.

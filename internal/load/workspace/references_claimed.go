@@ -28,6 +28,6 @@ func (w *Workspace) isClaimed(from, name, place string, data []byte) bool {
 	entries, _ := w.config.Input.Tree.ReadDir(path.Dir(place)) // a directory that cannot be listed claims nothing
 	return slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
 		text, _ := readRegular(w.config.Input.Tree, path.Join(path.Dir(place), entry.Name()), maxNeighbourBytes)
-		return hasConfigExtension(entry.Name()) && skim.HasEDSClusters(text) && containsAny(text, path.Base(place))
+		return hasConfigExtension(entry.Name()) && skim.HasEDSClusters(text) && skim.ContainsAny(text, path.Base(place))
 	})
 }

@@ -126,7 +126,7 @@ func haveEqualClusters(a, b *eds.Resource) bool {
 // haveEqualSubsets reports whether the routes to two equal clusters select the same subsets.
 func (f *File) haveEqualSubsets(a, b *eds.Resource) bool {
 	selected := func(r *eds.Resource) route.Selections {
-		return route.SelectedSubsets(f.Deployments.Of(r), r.Cluster.Message.GetName(), &simulate.Options{})
+		return route.SelectedIn(f.Deployments.Of(r), r, &simulate.Options{})
 	}
 	return !a.HasSubsets() || selected(a).Equal(selected(b))
 }

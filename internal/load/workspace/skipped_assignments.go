@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/read/document"
 	"github.com/edsctl/edsctl/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -36,7 +37,7 @@ func (w *Workspace) resemblesAssignment(name string) bool {
 		return false
 	}
 	text, err := w.readRegular(name)
-	if err != nil || !containsAny(text, "cluster_name", "clusterName") {
+	if err != nil || !skim.ContainsAny(text, "cluster_name", "clusterName") {
 		return false
 	}
 

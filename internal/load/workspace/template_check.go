@@ -114,7 +114,7 @@ func (w *Workspace) checkRest(f *File, filter NameFilter) (*eds.File, validate.R
 	if !t.hasOnlyValues(f) {
 		return nil, validate.Report{}
 	}
-	run := w.checkSamples(f, samplesFor(t.marks), filter)
+	run := w.checkSamples(f, placeholder.Samples(t.marks), filter)
 	if run == nil {
 		return nil, validate.Report{}
 	}

@@ -41,7 +41,7 @@ func unreadRoutesNotes(files []*File) (notes diag.Notes) {
 		notes.Add(diag.Notef(route.UncheckedSubsets, format, phrase.Names(grouping.Distinct(disputed))))
 	}
 	for _, file := range grouping.Distinct(copies) {
-		const text = "the file seems to be a fixture or an old copy, so it is not checked against the routes; name it to check it"
+		const text = "the file seems to be a fixture or an old copy, so it is not checked against the routes; to check it, add its name to the arguments"
 		notes.Add(diag.Note{Code: route.UncheckedSubsets, File: file, Text: text, Routine: true})
 	}
 	return notes
@@ -51,5 +51,5 @@ func hasDisputedSubsets(d *deployment.Deployment, r *eds.Resource) bool {
 	if !d.HasRivals(r) || !r.HasSubsets() {
 		return false
 	}
-	return len(route.SelectedSubsets(d, r.ClusterName(), &simulate.Options{}).Meet(r).Disputed) > 0
+	return len(route.SelectedIn(d, r, &simulate.Options{}).Meet(r).Disputed) > 0
 }

@@ -43,11 +43,11 @@ var envoySigns = sync.OnceValue(func() *skim.WordScanner {
 // parsing, and errs only towards true.
 func mayHoldEnvoy(name string, text []byte) bool {
 	head := text[:min(len(text), 4096)]
-	if !hasTextKeys(name, head) || containsAny(head, "\x00") || !isText(name, text) {
+	if !hasTextKeys(name, head) || skim.ContainsAny(head, "\x00") || !isText(name, text) {
 		return true
 	}
 
-	isHostList := containsAny(head, "::", "OUTLIER", "OK", "FAILED") && hoststatus.IsText(head)
+	isHostList := skim.ContainsAny(head, "::", "OUTLIER", "OK", "FAILED") && hoststatus.IsText(head)
 	return envoySigns().Match(text) || hidesLetter(text) || isHostList || isStats(name, text)
 }
 
@@ -67,7 +67,7 @@ var letterEscape = sync.OnceValue(func() *regexp.Regexp { return regexp.MustComp
 
 // hidesLetter reports whether an escape sequence, a colour code or curl's progress meter could hide a word from the scanner.
 func hidesLetter(text []byte) bool {
-	return containsAny(text, "\x1b", "% Total") || slices.ContainsFunc(letterEscape().FindAllIndex(text, -1), func(at []int) bool {
+	return skim.ContainsAny(text, "\x1b", "% Total") || slices.ContainsFunc(letterEscape().FindAllIndex(text, -1), func(at []int) bool {
 		isLineBreak := text[at[0]+1] <= ' '
 		followsWord := at[0] > 0 && text[at[0]-1] > ' '
 		return !isLineBreak || followsWord

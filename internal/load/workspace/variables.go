@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/read/k8s"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -32,7 +33,7 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 
 		// Without variables, only the defaults of a shell fill in anything.
 		usesDefaults := isSource || w.config.Variables != nil
-		hasDefaults := usesDefaults && containsAny(text, "${")
+		hasDefaults := usesDefaults && skim.ContainsAny(text, "${")
 		if len(w.config.Variables) > 0 || hasDefaults {
 			replacements = append(replacements, placeholder.Values(placeholder.FindInTemplate(text), w.config.Variables)...)
 			slices.SortFunc(replacements, func(a, b placeholder.Replacement) int { return cmp.Compare(a.Start, b.Start) })

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/placeholder"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -163,7 +164,7 @@ func (w *Workspace) readVariant(name string) []byte {
 	}
 
 	data, err := readRegular(w.config.Input.Tree, name, min(w.config.Input.MaxBytes, maxNeighbourBytes))
-	if err != nil || !containsAny(data, "type.googleapis.com/envoy.") { // a referenced file has to name its types
+	if err != nil || !skim.ContainsAny(data, "type.googleapis.com/envoy.") { // a referenced file has to name its types
 		return nil
 	}
 	return data

@@ -109,9 +109,13 @@ func (s *Set) addVersion(cluster, assignment *eds.Resource) {
 
 // versionsOf returns nil if a reference or the user has chosen the cluster of an assignment. d may be nil.
 func (d *Deployment) versionsOf(r *eds.Resource) *versions {
-	if d == nil || d.set == nil || r.Cluster == nil || r.Cluster.FromFlag {
+	if d == nil || d.set == nil || r.Cluster == nil {
 		return nil
 	}
+	if r.Cluster.FromFlag && !d.set.inputs.Templates[r.Cluster.File] {
+		return nil
+	}
+
 	v := d.set.versions[r.NamedBy]
 	if v == nil {
 		return nil

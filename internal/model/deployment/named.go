@@ -12,6 +12,7 @@ import (
 type Inputs struct {
 	Named      map[string]bool // by the user
 	Neighbours map[string]bool // read only because they use an input
+	Templates  map[string]bool // the Neighbours that stand for an input, with samples for its placeholders
 
 	Registries map[string]controlplane.Registry // of the files that are translations of Istio's objects
 }

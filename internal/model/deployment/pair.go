@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/admindump"
@@ -51,25 +53,35 @@ func needsAssignment(r *eds.Resource) bool {
 	return !stateIsKnown && policy.ClusterType(r.Cluster.Message) == policy.TypeEDS
 }
 
-// pairVersions treats an assignment beside a referenced one of the same name as another version of it: file-based EDS is
-// updated by moving a file such as eds-next.yaml over eds.yaml.
+// pairVersions treats an assignment as another version of a referenced one of the same name, if it may replace that file.
 func (s *Set) pairVersions(assignments, referenced []*eds.Resource) {
 	if len(assignments) == 0 {
 		return
 	}
 	byName := index[*eds.Resource]{}
 	for _, r := range referenced {
-		byName.add(r.NamedBy.Name, s.locationOf(r), r.NamedBy)
+		byName.add(r.NamedBy.Name, s.locationOf(r), r)
 	}
+
 	for _, a := range assignments {
-		candidates, _ := byName.nearest(a.Name, s.locationOf(a), sameDirectory)
-		distinct, _ := distinctClusters(candidates)
+		originals, _ := byName.nearest(a.Name, s.locationOf(a), parentDirectory)
+		originals = slices.DeleteFunc(originals, func(r *eds.Resource) bool { return !s.mayReplace(a, r) })
+		distinct, _ := distinctClusters(grouping.Map(originals, func(r *eds.Resource) *eds.Resource { return r.NamedBy }))
 		for _, c := range distinct {
 			s.replaced[a] = append(s.replaced[a], attachCluster(a, c))
 			s.contested[c] = true
 			s.addVersion(c, a)
 		}
 	}
+}
+
+// mayReplace reports whether an assignment may be deployed in place of a referenced one. File-based EDS is updated by moving a file
+// such as eds-next.yaml over eds.yaml, and an overlay has a file of the same name.
+func (s *Set) mayReplace(a, referenced *eds.Resource) bool {
+	if s.locationOf(a).dir == s.locationOf(referenced).dir {
+		return true
+	}
+	return filepath.Base(a.File) == filepath.Base(referenced.File) && !s.seemsCopy(a.File, referenced.NamedBy, true)
 }
 
 // pairWithin pairs the assignments that have a cluster within reach, and returns the others.

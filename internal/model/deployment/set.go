@@ -45,6 +45,8 @@ type Set struct {
 	namesakes func() map[string][]string // see findNamesakes
 	lenders   func() lenderIndex         // see BorrowRoutes; may be nil
 
+	strayRoutes func() map[clusterInFolder][]*Deployment // see findStrayRoutes
+
 	groups   map[group]*Deployment
 	owners   map[proto.Message]group   // of each listener and route configuration
 	managed  map[area][]*eds.Bootstrap // those that get their clusters from a management server
@@ -102,6 +104,7 @@ func (inputs Inputs) Link(files ...*eds.File) *Set {
 	s.linkServedRouting()
 	s.users = sync.OnceValue(s.findUsers)
 	s.namesakes = sync.OnceValue(s.findNamesakes)
+	s.strayRoutes = sync.OnceValue(s.findStrayRoutes)
 	s.managers = sync.OnceValue(s.findManagers)
 	return s
 }

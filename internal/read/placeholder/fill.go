@@ -54,7 +54,7 @@ func (m Mark) value(variables map[string]string) (string, bool) {
 }
 
 // Samples returns a replacement for each mark that stands for a value, so that the text around it can be parsed. Equal marks
-// get equal samples. Ports, addresses and durations get valid ones, because many checks depend on them.
+// get equal samples. Ports, addresses and settings get valid ones, because many checks depend on them.
 func Samples(marks []Mark) []Replacement {
 	var out []Replacement
 	numbers := map[string]int{}
@@ -65,7 +65,12 @@ func Samples(marks []Mark) []Replacement {
 		if numbers[m.Text] == 0 {
 			numbers[m.Text] = len(numbers) + 1
 		}
-		out = append(out, Replacement{m, m.sample(numbers[m.Text])})
+
+		value := m.sample(numbers[m.Text])
+		if _, err := time.ParseDuration(value); err != nil {
+			value = cmp.Or(m.settingSample(), value)
+		}
+		out = append(out, Replacement{m, value})
 	}
 	return out
 }

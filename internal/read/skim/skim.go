@@ -4,11 +4,17 @@ package skim
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 )
 
 // IsSeparator reports whether a character ends a word in YAML or JSON.
 func IsSeparator(c rune) bool { return c <= ' ' || strings.ContainsRune(`"',{}[]\`, c) }
+
+// ContainsAny reports whether a text has one of some strings.
+func ContainsAny(text []byte, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(text, []byte(part)) })
+}
 
 // ContainsWord reports whether a text has a word between separators.
 func ContainsWord(text []byte, word string) bool {

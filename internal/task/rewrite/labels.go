@@ -95,7 +95,7 @@ func routedSubsets(a *workspace.Assignment) []map[string]any {
 	if !a.HasSubsets() {
 		return nil
 	}
-	return route.SelectedSubsets(a.Deployment, a.Cluster.Message.GetName(), &simulate.Options{}).Matches
+	return route.SelectedIn(a.Deployment, a.Resource, &simulate.Options{}).Matches
 }
 
 // surroundingsOf returns what decides the types of labels for the hosts, or the groups, of an assignment.

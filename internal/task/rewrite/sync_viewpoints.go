@@ -107,7 +107,7 @@ func (v viewpoint) subsetsOfRoutes(proxies []*deployment.Deployment) (subsets ho
 			continue
 		}
 
-		selections := route.SelectedSubsets(d, cluster, v.options)
+		selections := route.SelectedIn(d, v.user.Resource, v.options)
 		if len(d.Chains())+len(selections.Routes) == 0 { // it has only the cluster
 			continue
 		}

@@ -20,7 +20,7 @@ func (c *Comparer) routesShowFailures(r *result.Result, u *update) bool {
 		return false
 	}
 
-	routes := route.SelectedSubsets(u.NewUse.Deployment, side.ClusterOf(u.New).GetName(), u.after).Routes
+	routes := route.SelectedIn(u.NewUse.Deployment, u.New, u.after).Routes
 	switch {
 	case len(routes) == 0, slices.ContainsFunc(routes, sendsWithoutMetadata):
 		return false
@@ -57,7 +57,7 @@ func reviewSubsetOrder(r *result.Result, u *update) {
 	bootstrap := u.proxies.New.Bootstrap
 	isStatic := bootstrap != nil && len(bootstrap.Named(side.ClusterOf(u.New).GetName())) > 0
 	needsRestart := isStatic && !u.inPlace && !u.New.IsAggregate()
-	oldRoutes := route.SelectedSubsets(u.OldUse.Deployment, side.ClusterOf(u.Old).GetName(), u.before).Routes
+	oldRoutes := route.SelectedIn(u.OldUse.Deployment, u.Old, u.before).Routes
 	if needsRestart || !slices.ContainsFunc(oldRoutes, sendsWithoutMetadata) {
 		return
 	}

@@ -48,8 +48,8 @@ func (c *Comparer) subsetRoutesOf(u *update) *subsetRoutes {
 	}
 
 	oldProxy, newProxy := u.routeOwners()
-	was := route.SelectedSubsets(oldProxy, side.ClusterOf(u.Routed.Old).GetName(), u.before)
-	now := route.SelectedSubsets(newProxy, side.ClusterOf(u.Routed.New).GetName(), u.after)
+	was := route.SelectedIn(oldProxy, u.Routed.Old, u.before)
+	now := route.SelectedIn(newProxy, u.Routed.New, u.after)
 	reportsRemovedRoutes := c.BothWhole() && c.ComparesAll()
 	if was.AreKnown() && !now.AreKnown() && !reportsRemovedRoutes {
 		return &subsetRoutes{was: was, now: was, areLent: true}
@@ -135,8 +135,12 @@ func proxiesUsing(s *side.Index, a *workspace.Assignment, cluster string) []*sid
 		return nil
 	}
 
-	users := grouping.Distinct(append(a.Deployment.UsersOf(cluster), a.Deployment))
-	proxies := grouping.Map(users, func(d *deployment.Deployment) *side.Proxy { return s.ProxyOf[d] })
+	users := a.Deployment.UsersOf(cluster)
+	if cluster == a.ClusterName() {
+		users = a.Deployment.UsersOfHosts(a.Resource)
+	}
+
+	proxies := grouping.Map(grouping.Distinct(append(users, a.Deployment)), func(d *deployment.Deployment) *side.Proxy { return s.ProxyOf[d] })
 	return slices.DeleteFunc(proxies, func(p *side.Proxy) bool { return p == nil })
 }
 
