@@ -46,9 +46,23 @@ func (r *Result) Shift(t *diff.Traffic) Shift {
 // MovesKeys reports whether a request's host depends on its hash key, so that a move ends sessions and empties caches.
 func (r *Result) MovesKeys(t *diff.Traffic) bool { return t.KeysMoved != nil && !r.Unhashed }
 
-// ChangesOnlyMembers reports whether the computed changes only add, remove or move hosts, or set their health. A locality's
-// weight may follow the number of its hosts, as it does in Istio.
+// ChangesOnlyMembers reports whether the computed changes only add, remove or move hosts, or set their health.
 func (r *Result) ChangesOnlyMembers() bool {
+	return !slices.ContainsFunc(r.independentChanges(), func(c diff.Change) bool { return !MovesEndpoints(c) && c.Kind != diff.Health })
+}
+
+// OnlyAddsHosts reports whether there are computed changes, and each adds a host or restores its health.
+func (r *Result) OnlyAddsHosts() bool {
+	changes := r.independentChanges()
+	return len(changes) > 0 && !slices.ContainsFunc(changes, func(c diff.Change) bool {
+		isRestored := c.Kind == diff.Health && (c.New == "HEALTHY" || c.New == "UNKNOWN")
+		return c.Kind != diff.Added && !isRestored
+	})
+}
+
+// independentChanges returns the computed changes, without each locality weight that only follows the number of its hosts, as it
+// does in Istio.
+func (r *Result) independentChanges() []diff.Change {
 	gained := map[simulate.LocalityID]int{}
 	for _, c := range r.Changes {
 		switch {
@@ -61,21 +75,13 @@ func (r *Result) ChangesOnlyMembers() bool {
 	}
 
 	followsHosts := func(c diff.Change) bool {
+		if c.Kind != diff.LocalityWeight || c.Locality == nil {
+			return false
+		}
 		old, err := strconv.Atoi(c.Old)
-		return c.Kind == diff.LocalityWeight && c.Locality != nil && err == nil && c.New == strconv.Itoa(old+gained[*c.Locality])
+		return err == nil && c.New == strconv.Itoa(old+gained[*c.Locality])
 	}
-	return !slices.ContainsFunc(r.Changes, func(c diff.Change) bool {
-		return c.Effect == diff.Computed && !MovesEndpoints(c) && c.Kind != diff.Health && !followsHosts(c)
-	})
-}
-
-// OnlyAddsHosts reports whether there are computed changes, and each adds a host or restores its health.
-func (r *Result) OnlyAddsHosts() bool {
-	computed := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return c.Effect != diff.Computed })
-	return len(computed) > 0 && !slices.ContainsFunc(computed, func(c diff.Change) bool {
-		isRestored := c.Kind == diff.Health && (c.New == "HEALTHY" || c.New == "UNKNOWN")
-		return c.Kind != diff.Added && !isRestored
-	})
+	return slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return c.Effect != diff.Computed || followsHosts(c) })
 }
 
 // MovesEndpoints reports whether a change adds or removes a host, or moves it to another locality or priority.
