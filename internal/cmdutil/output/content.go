@@ -35,8 +35,9 @@ func (c Content) isEnvoys() bool { return c != Blank && c != Schema && c != Unre
 var (
 	blankText = regexp.MustCompile(`^\x{FEFF}?(\s|#.*|---|\{\s*\}|\[\s*\])*$`)
 	dumpStart = regexp.MustCompile(`^[{\s"]*configs[-":\s\[{]+@type[":\s]+type.googleapis.com/envoy.admin.`)
-	// firstKey captures the key with which a text begins. A report that quotes configuration does not begin with one.
-	firstKey = regexp.MustCompile(`^\x{FEFF}?(?:[-\s\[{]|#.*\n)*["']?([@\w]+)["']?\s*[:{]`)
+	// firstKey captures the key with which a text begins, after any comments and lines of a template. A report that quotes
+	// configuration does not begin with one.
+	firstKey = regexp.MustCompile(`^\x{FEFF}?(?:[-\s\[{]|#.*\n|\{[{%#].*\n|<%.*\n)*["']?([@\w]+)["']?\s*[:{]`)
 
 	responseKey  = regexp.MustCompile(`^(resources|@type|cluster(_n|N)ame|version(_i|I)nfo|type(_u|U)rl)$`)
 	bootstrapKey = regexp.MustCompile(`^(admin|node)$`)

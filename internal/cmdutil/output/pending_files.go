@@ -26,7 +26,7 @@ func Destination(env *console.Process, name string) (checkout.Destination, error
 // isStream reports whether an output is a device, a pipe, or a descriptor of the process. A descriptor may lead to a log that
 // the shell has opened, which must not be replaced.
 func isStream(name string, info fs.FileInfo) bool {
-	isDescriptor := name == "/dev/stdout" || name == "/dev/stderr" || strings.HasPrefix(name, "/dev/fd/")
+	isDescriptor := name == "/dev/stdout" || name == "/dev/stderr" || strings.HasPrefix(name, "/dev/fd/") || strings.HasPrefix(name, "/proc/self/fd/")
 	return isDescriptor || !info.Mode().IsRegular()
 }
 
@@ -49,6 +49,8 @@ func (p *pendingFiles) write(env *console.Process, name string, write func(io.Wr
 	info, err := os.Stat(name)
 	exists := err == nil
 	switch {
+	case name == "/dev/stdout": // opened again, a log would have a second offset, and later output would overwrite the report
+		return write(env.Stdout)
 	case exists && isStream(name, info):
 		f, err := openStream(name)
 		if err != nil {
