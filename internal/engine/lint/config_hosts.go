@@ -21,6 +21,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/internal/model/policy"
 	"github.com/edsctl/edsctl/internal/read/decode"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -195,8 +196,7 @@ func (c *Context) plainlyMatches(r *eds.Resource, criteria map[string]any) bool 
 				return true
 			}
 			wanted, _ := criteria[key].(string)
-			isVariable := eds.HasPlaceholder(label) || eds.HasPlaceholder(wanted)
-			return label != wanted && !isVariable
+			return label != wanted && !isVariable(label) && !isVariable(wanted)
 		})
 	}
 	groups := r.Assignment.GetEndpoints()
@@ -217,3 +217,5 @@ func (c *Context) plainlyMatches(r *eds.Resource, criteria map[string]any) bool 
 	hasTemplatedMember := func(key string) bool { return slices.ContainsFunc(index.Templated(key), isMember) }
 	return slices.ContainsFunc(index.Matching(literal), isMember) || slices.ContainsFunc(keys, hasTemplatedMember)
 }
+
+func isVariable(label string) bool { return eds.HasPlaceholder(label) || placeholder.HasSample(label) }
