@@ -90,9 +90,14 @@ func (c *Catalog) includeListed(b *bundle, k document.Node) {
 func GeneratorFiles(tree input.Tree, dir string) (groups [][]string) {
 	c := &Catalog{tree: tree}
 	for _, name := range kustomizationFiles() {
-		for _, generator := range items(root(c.read(resolve(dir, name))), "configMapGenerator") {
-			groups = append(groups, grouping.Map(filesOf(generator), func(file string) string { return resolve(dir, file) }))
-		}
+		groups = append(groups, generatorFiles(dir, root(c.read(resolve(dir, name))))...)
+	}
+	return groups
+}
+
+func generatorFiles(dir string, kustomization document.Node) (groups [][]string) {
+	for _, generator := range items(kustomization, "configMapGenerator") {
+		groups = append(groups, grouping.Map(filesOf(generator), func(file string) string { return resolve(dir, file) }))
 	}
 	return groups
 }

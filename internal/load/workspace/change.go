@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -212,7 +213,7 @@ func (w *Workspace) readFocused(tree input.Tree, name string, inputs []string) *
 		return nil
 	}
 
-	if mayReference(name, data) { // a folder can have a file for each cluster, and a focus is costly
+	if skim.MayReference(name, data) { // a folder can have a file for each cluster, and a focus is costly
 		focused.focus = w.config.Change.focus.cloneFor(tree)
 		focused.focus.addFiles(inputs...)
 	}

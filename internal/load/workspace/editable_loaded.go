@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/base/phrase"
 	"github.com/edsctl/edsctl/internal/read/checkout"
 	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -34,7 +35,7 @@ func (w *Workspace) LoadIfReferrer(ctx context.Context, in *input.File) []*File 
 		data, err = w.readRegular(in.Name) // a pipe can be read only once
 	}
 
-	if err != nil || !mayReference(in.Name, data) {
+	if err != nil || !skim.MayReference(in.Name, data) {
 		return nil
 	}
 	return w.Load(ctx, []*input.File{in})

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/read/skim"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -113,7 +114,7 @@ func (x *leftOutFinder) isBeside(p waitingProxy, r *eds.Resource) bool {
 // says how far that was checked.
 func (x *leftOutFinder) isCheckedWithSamples(p waitingProxy, r *eds.Resource) bool {
 	isInput := p.template != nil && !p.template.isNeighbour
-	return isInput && !x.isCompared && mentionsAny(p.template.Data, fileWords(r.File))
+	return isInput && !x.isCompared && skim.ContainsAny(p.template.Data, fileWords(r.File)...)
 }
 
 // hasOwnHosts reports whether a proxy has another assignment of the same name in its folder. If r lies there too, that is not

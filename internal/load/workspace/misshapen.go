@@ -64,8 +64,8 @@ func misshapenIn(files []*File) Misshapen {
 			found[AbsPath(r.File)] = r.Problems[0]
 		}
 	}
-	if len(files) > 0 && files[0].selection != nil { // they all share it
-		maps.Copy(found, files[0].selection.misshapen)
+	if i := slices.IndexFunc(files, func(f *File) bool { return f.selection != nil }); i >= 0 { // those that have one share it
+		maps.Copy(found, files[i].selection.misshapen)
 	}
 	for _, f := range files {
 		for _, r := range f.Resources {

@@ -2,7 +2,6 @@ package workspace
 
 import (
 	"context"
-	"index/suffixarray"
 	"maps"
 	"path"
 	"path/filepath"
@@ -38,7 +37,7 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 	})
 	dir := deployment.DirectoryOf(name)
 	s.isPartner = func(text eds.FollowedFile) bool {
-		if deployment.DirectoryOf(text.Name) != dir || !skim.HasEDSClusters(text.Source) || mentionsAny(text.Source, fileWords(name)) {
+		if deployment.DirectoryOf(text.Name) != dir || !skim.HasEDSClusters(text.Source) || skim.ContainsAny(text.Source, fileWords(name)...) {
 			return false
 		}
 		parse()
@@ -216,13 +215,13 @@ func (s *search) examine(name string, words []string, subjects func() map[string
 	data, err := readRegular(s.config.Input.Tree, name, min(s.config.Input.MaxBytes, maxNeighbourBytes))
 	c.Name, c.isEDSFile = name, holdsOnlyAssignments(data)
 	if err == nil && !c.isEDSFile {
-		c.mayReference = mayReference(name, data)
+		c.mayReference = skim.MayReference(name, data)
 		c.hasEDSClusters = skim.HasEDSClusters(data)
 		c.mayLendRoutes = skim.MayLendRoutes(data)
 		c.isPartner = s.isPartner(eds.FollowedFile{Name: name, Source: data})
 	}
 
-	mayLoadSubject := c.mayReference && mentionsAny(data, words)
+	mayLoadSubject := c.mayReference && skim.ContainsAny(data, words...)
 	if c.mayReference && k8s.IsManifest(data) {
 		c.mentionsKey = s.mentionsKeyOf(subjects()[s.scope.Abs(path.Dir(name))], name, data)
 	}
@@ -311,14 +310,6 @@ func (f *File) isWrittenConfig() bool {
 	return !isReported
 }
 
-// mayReference reports whether a file may have a config source that names another file.
-func mayReference(name string, data []byte) bool {
-	if path.Ext(name) == ".pb" {
-		return true
-	}
-	return skim.ContainsAny(data, "path") && skim.ContainsAny(data, "ds_config", "dsConfig", "_source", "onfigSource")
-}
-
 // fileWords returns the words by which a text can mention some files: their names, and for a template that of its output.
 func fileWords(names ...string) (words []string) {
 	for _, name := range names {
@@ -326,15 +317,6 @@ func fileWords(names ...string) (words []string) {
 		words = append(words, filepath.Base(name), output)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(words)))
-}
-
-// mentionsAny is skim.ContainsAny for a list that can have thousands of words.
-func mentionsAny(text []byte, words []string) bool {
-	if len(words) < 100 {
-		return skim.ContainsAny(text, words...)
-	}
-	index := suffixarray.New(text)
-	return slices.ContainsFunc(words, func(word string) bool { return len(index.Lookup([]byte(word), 1)) > 0 })
 }
 
 func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }

@@ -35,7 +35,7 @@ func (s *search) fillInputs(inputs []*File) (neighbours []*File) {
 		filled := s.fillAddresses(f)
 		filled.lendsRoutes = len(filled.Bootstraps()) == 0 && len(filled.Configs) > 0
 		isUseful := filled.lendsRoutes || slices.ContainsFunc(filled.Resources, isWanted)
-		if isUseful && !slices.ContainsFunc(filled.Resources, hasRival) {
+		if isUseful && s.folderFor(f).suits(filled) && !slices.ContainsFunc(filled.Resources, hasRival) {
 			f.isLinkedWithSamples, filled.isLinkedWithSamples = true, true
 			neighbours = append(neighbours, filled)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"sync"
 
 	"github.com/edsctl/edsctl/internal/load/rendering"
 	"github.com/edsctl/edsctl/internal/model/deployment"
@@ -36,6 +37,10 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 	}
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
+	layers := sync.OnceValue(func() map[string][]string { return rendering.Layers(w.config.Input.Tree, namesOf(files)) })
+	for _, f := range direct.files {
+		f.layers = layers
+	}
 	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
 	if w.config.Compared {
 		seen = w.config.Change.sightings()

@@ -82,7 +82,7 @@ func nextToParse(files []*File) []*File {
 	for _, f := range files {
 		switch {
 		case !f.unparsed || referenced[f] != nil:
-		case mayReference(f.Name, f.Data):
+		case skim.MayReference(f.Name, f.Data):
 			referrers = append(referrers, f)
 		default:
 			leaves = append(leaves, f)

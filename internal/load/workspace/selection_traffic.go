@@ -14,7 +14,8 @@ import (
 // selectForTraffic narrows inputs that were linked with neighbours to what is simulated or compared: their own listeners and routes,
 // and each distinct use of their assignments. needsSubsets is Config.NeedsSubsets.
 func selectForTraffic(files []*File, needsSubsets bool) {
-	if len(files) == 0 || files[0].selection == nil {
+	files = slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return f.selection == nil })
+	if len(files) == 0 {
 		return
 	}
 

@@ -14,6 +14,9 @@ type Inputs struct {
 	Neighbours map[string]bool // read only because they use an input
 	Templates  map[string]bool // the Neighbours that stand for an input, with samples for its placeholders
 
+	// Layers returns, for a file that Kustomize puts into a ConfigMap, the files of that build in their order. It may be nil.
+	Layers func() map[string][]string
+
 	Registries map[string]controlplane.Registry // of the files that are translations of Istio's objects
 }
 

@@ -4,6 +4,8 @@ package skim
 
 import (
 	"bytes"
+	"index/suffixarray"
+	"path"
 	"slices"
 	"strings"
 )
@@ -11,9 +13,21 @@ import (
 // IsSeparator reports whether a character ends a word in YAML or JSON.
 func IsSeparator(c rune) bool { return c <= ' ' || strings.ContainsRune(`"',{}[]\`, c) }
 
-// ContainsAny reports whether a text has one of some strings.
+// ContainsAny reports whether a text has one of some strings, of which there can be thousands.
 func ContainsAny(text []byte, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(text, []byte(part)) })
+	if len(parts) < 100 {
+		return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(text, []byte(part)) })
+	}
+	index := suffixarray.New(text)
+	return slices.ContainsFunc(parts, func(part string) bool { return len(index.Lookup([]byte(part), 1)) > 0 })
+}
+
+// MayReference reports whether a file may have a config source that names another file.
+func MayReference(name string, text []byte) bool {
+	if path.Ext(name) == ".pb" {
+		return true
+	}
+	return ContainsAny(text, "path") && ContainsAny(text, "ds_config", "dsConfig", "_source", "onfigSource")
 }
 
 // ContainsWord reports whether a text has a word between separators.

@@ -57,9 +57,10 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 		return nil, nil
 	}
 
-	compared := c.ComparedFlows
+	compared, lacksOwnRoutes := c.ComparedFlows, false
 	if isOneOfSeveral(u.NewUse) { // no compared route has shown its hosts, so only those of other hosts are skipped
-		compared = routes.Meet(u.New).Unmet()
+		meeting := routes.Meet(u.New)
+		compared, lacksOwnRoutes = meeting.Unmet(), len(meeting.Used) == 0 && len(meeting.Others) > 0
 	}
 	harms, err := u.routeHarms(compared, &c.HostLabels)
 	if err != nil {
@@ -77,7 +78,7 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 
 	knowsSelections := u.routes.showAllRequests() && slices.ContainsFunc(routes.Routes, route.Selection.HasMatch)
 	skipsRoutes := !c.ComparesAll() && !knowsSelections
-	if skipsRoutes || u.mayHaveOtherRequests() {
+	if skipsRoutes || lacksOwnRoutes || u.mayHaveOtherRequests() {
 		emptied, err := u.emptiedSubsetHarms()
 		if err != nil {
 			return nil, err
