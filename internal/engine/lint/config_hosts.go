@@ -204,7 +204,7 @@ func (c *Context) plainlyMatches(r *eds.Resource, criteria map[string]any) bool 
 	literal := maps.Clone(criteria)
 	maps.DeleteFunc(literal, func(_ string, value any) bool {
 		wanted, _ := value.(string)
-		return eds.HasPlaceholder(wanted)
+		return isVariable(wanted)
 	})
 	if len(literal) == 0 {
 		return slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool {
