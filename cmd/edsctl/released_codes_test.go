@@ -22,7 +22,9 @@ func TestReleasedCodes(t *testing.T) {
 	} {
 		for _, dir := range dirs {
 			for _, constant := range typedStringConstants(t, filepath.Join("../..", dir)) {
-				lines = append(lines, command+" "+constant)
+				if isProse := strings.HasPrefix(constant, "LoadGap "); !isProse {
+					lines = append(lines, command+" "+constant)
+				}
 			}
 		}
 	}
