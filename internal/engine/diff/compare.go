@@ -75,6 +75,10 @@ func (p place) change(kind Kind) Change {
 	return Change{Kind: kind, Priority: &p.priority, Locality: &p.locality}
 }
 
+func countsHosts(g *endpointv3.LocalityLbEndpoints) bool {
+	return int(g.GetLoadBalancingWeight().GetValue()) == len(g.GetLbEndpoints())
+}
+
 // localities compares what is said about localities that are on both sides; that one is new or gone shows in its
 // endpoints. Of a locality that is written more than once the last weight counts, as for Envoy.
 func (c *comparison) localities(before, after *endpointv3.ClusterLoadAssignment) {
@@ -91,6 +95,7 @@ func (c *comparison) localities(before, after *endpointv3.ClusterLoadAssignment)
 		report := func(kind Kind, field, old, new string) {
 			change := p.change(kind)
 			change.Field, change.Old, change.New, change.OldPath, change.NewPath = field, old, new, was[p].path, now[p].path
+			change.CountsHosts = kind == LocalityWeight && countsHosts(was[p].last) && countsHosts(now[p].last)
 			c.add(change)
 		}
 		if o, n := was[p].weight, now[p].weight; o != n {

@@ -47,6 +47,8 @@ type Change struct {
 	New      string               `json:"new,omitempty"`
 	OldPath  string               `json:"old_path,omitempty"`
 	NewPath  string               `json:"new_path,omitempty"`
+	// CountsHosts is set for a locality's weight that equals the number of its hosts in both versions, as it does in Istio.
+	CountsHosts bool `json:"-"`
 
 	// Compare leaves the remaining fields empty. The diff command, which sees the whole configuration, sets them.
 	Effect Effect `json:"effect,omitempty"`

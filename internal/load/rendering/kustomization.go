@@ -90,14 +90,9 @@ func (c *Catalog) includeListed(b *bundle, k document.Node) {
 func GeneratorFiles(tree input.Tree, dir string) (groups [][]string) {
 	c := &Catalog{tree: tree}
 	for _, name := range kustomizationFiles() {
-		groups = append(groups, generatorFiles(dir, root(c.read(resolve(dir, name))))...)
-	}
-	return groups
-}
-
-func generatorFiles(dir string, kustomization document.Node) (groups [][]string) {
-	for _, generator := range items(kustomization, "configMapGenerator") {
-		groups = append(groups, grouping.Map(filesOf(generator), func(file string) string { return resolve(dir, file) }))
+		for _, generator := range items(root(c.read(resolve(dir, name))), "configMapGenerator") {
+			groups = append(groups, grouping.Map(filesOf(generator), func(file string) string { return resolve(dir, file) }))
+		}
 	}
 	return groups
 }

@@ -2,11 +2,9 @@ package result
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/edsctl/edsctl/internal/engine/diff"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Shift says how much of some traffic a change moves. Both figures are shares of that traffic.
@@ -60,28 +58,9 @@ func (r *Result) OnlyAddsHosts() bool {
 	})
 }
 
-// independentChanges returns the computed changes, without each locality weight that only follows the number of its hosts, as it
-// does in Istio.
+// independentChanges returns the computed changes, without the weights that only follow from the hosts.
 func (r *Result) independentChanges() []diff.Change {
-	gained := map[simulate.LocalityID]int{}
-	for _, c := range r.Changes {
-		switch {
-		case c.Locality == nil:
-		case c.Kind == diff.Added:
-			gained[*c.Locality]++
-		case c.Kind == diff.Removed:
-			gained[*c.Locality]--
-		}
-	}
-
-	followsHosts := func(c diff.Change) bool {
-		if c.Kind != diff.LocalityWeight || c.Locality == nil {
-			return false
-		}
-		old, err := strconv.Atoi(c.Old)
-		return err == nil && c.New == strconv.Itoa(old+gained[*c.Locality])
-	}
-	return slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return c.Effect != diff.Computed || followsHosts(c) })
+	return slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return c.Effect != diff.Computed || c.CountsHosts })
 }
 
 // MovesEndpoints reports whether a change adds or removes a host, or moves it to another locality or priority.
