@@ -37,9 +37,11 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 	}
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
-	layers := sync.OnceValue(func() map[string][]string { return rendering.Layers(w.config.Input.Tree, namesOf(files)) })
+	replacements := sync.OnceValue(func() map[string][]deployment.Replacement {
+		return rendering.Replacements(w.config.Input.Tree, namesOf(files))
+	})
 	for _, f := range direct.files {
-		f.layers = layers
+		f.replacements = replacements
 	}
 	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
 	if w.config.Compared {

@@ -169,15 +169,19 @@ func (d *Deployment) FitOf(parts []Part, r *eds.Resource) Fit {
 
 // fitAmongNamesakes lets a listener or route configuration that is nearer to an assignment replace one of the same name.
 func (d *Deployment) fitAmongNamesakes(part Part, r *eds.Resource) Fit {
-	namesakes := d.set.namesakes()[nameOf(part)]
-	if d.set.isOverlaid(part.File, r, namesakes) {
+	if d.set.isReplaced(part.File, r) {
 		return Never
 	}
+	if old := d.set.replacedBy(part.File, r); old != "" {
+		fit, _ := d.fitByPlace(old, r)
+		return fit
+	}
 
+	namesakes := d.set.namesakes()[nameOf(part)]
 	hasOriginal := slices.ContainsFunc(namesakes, func(file string) bool {
 		return file != part.File && len(d.set.placeOf(file, r.NamedBy).directories) == 0
 	})
-	if d.set.seemsCopy(part.File, r.NamedBy, hasOriginal) && !d.set.isBuiltWith(part.File, r) {
+	if d.set.seemsCopy(part.File, r.NamedBy, hasOriginal) {
 		return Never
 	}
 
@@ -220,8 +224,6 @@ func (d *Deployment) fitByPlace(file string, r *eds.Resource) (Fit, []string) {
 	isOfOtherEnvironment := len(hosts.environments()) > 0 && !hasAll(hosts.words(), routes.environments())
 
 	switch {
-	case d.set.isBuiltWith(file, r):
-		return Certainly, wanted
 	case isChosen:
 	case hasAll(hosts.words(), wanted):
 	case isOfOtherEnvironment, slices.ContainsFunc(wanted, hasNearerHosts):

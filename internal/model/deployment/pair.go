@@ -76,14 +76,14 @@ func (s *Set) pairVersions(assignments, referenced []*eds.Resource) {
 }
 
 // mayReplace reports whether an assignment may be deployed in place of a referenced one. File-based EDS is updated by moving a file
-// such as eds-next.yaml over eds.yaml, and an overlay lists a file of the same name.
+// such as eds-next.yaml over eds.yaml, and an overlay gives its key to another file.
 func (s *Set) mayReplace(a, referenced *eds.Resource) bool {
 	if s.locationOf(a).dir == s.locationOf(referenced).dir {
 		return true
 	}
 
-	keepsCluster := !s.isOverlaid(referenced.NamedBy.File, a, nil)
-	return filepath.Base(a.File) == filepath.Base(referenced.File) && s.isBuiltWith(referenced.File, a) && keepsCluster
+	takesItsKey := slices.Contains(s.replacementsFor(a), Replacement{filepath.Clean(referenced.File), filepath.Clean(a.File)})
+	return takesItsKey && !s.isReplaced(referenced.NamedBy.File, a)
 }
 
 // pairWithin pairs the assignments that have a cluster within reach, and returns the others.
