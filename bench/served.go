@@ -87,6 +87,7 @@ func writeServed(dir string) (*cache.Snapshot, error) {
 func servedResources() map[string][]string {
 	const listener = `{"name": "in", "address": {"socket_address": {"address": "0.0.0.0", "port_value": 80}}, "filter_chains": [{"filters": [{
 		"name": "http", "typed_config": {"@type": "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
+		"http_filters": [{"name": "router", "typed_config": {"@type": "type.googleapis.com/envoy.extensions.filters.http.router.v3.Router"}}],
 		"stat_prefix": "in", "rds": {"route_config_name": "main", "config_source": {"ads": {}}}}}]}]}`
 	var hosts, clusters, assignments []string
 	for i := range servedClusters {
