@@ -24,6 +24,5 @@ func mayBeSpare(c *lint.Context) bool {
 		return true
 	}
 
-	cluster := c.Resource.ClusterName()
-	return c.Deployment.IsAggregateMember(cluster) || route.MayBeIdle(c.Deployment, cluster)
+	return c.Deployment.IsAggregateMember(c.Resource.ClusterName()) || route.MayBeIdle(c.Deployment, c.Resource)
 }

@@ -18,8 +18,7 @@ import (
 // subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or an empty subset may have to be
 // reported here, which spares most clusters a simulation.
 func (w *walk) subsetsAtRisk() route.Selections {
-	isAtRisk := w.hasDownHost() || w.hasBorrowedCluster() || w.isPairedByName()
-	if !isAtRisk || w.c.VerdictsOnly {
+	if w.c.VerdictsOnly || !w.hasDownHost() && !w.mayHaveUncheckedRoutes() {
 		return route.Selections{}
 	}
 
@@ -42,16 +41,11 @@ func (w *walk) hasDownHost() bool {
 	return slices.ContainsFunc(w.traffic.counts, func(c lbenvoy.Counts) bool { return c.Healthy+c.Degraded < c.Hosts })
 }
 
-func (w *walk) hasBorrowedCluster() bool { return w.c.Cluster != nil && w.c.Cluster.FromFlag }
-
-func (w *walk) isPairedByName() bool {
-	return w.c.Deployment.IsPairedByName(w.c.Resource) && !w.c.Resource.Reported()
-}
-
-// reportsEmptySubsets reports whether the empty subsets of a route are reported at the assignment, because the route will not have
-// the finding.
-func (w *walk) reportsEmptySubsets(selection route.Selection) bool {
-	return (w.hasBorrowedCluster() || w.isPairedByName()) && !w.c.Deployment.ChecksAtRoute(selection.Chain(), w.c.Resource)
+// mayHaveUncheckedRoutes reports whether routes may lead to the assignment without being validated against its hosts.
+func (w *walk) mayHaveUncheckedRoutes() bool {
+	d, r := w.c.Deployment, w.c.Resource
+	hasBorrowedCluster := w.c.Cluster != nil && w.c.Cluster.FromFlag
+	return hasBorrowedCluster || d.IsPairedByName(r) && !r.Reported() || d.HasLaterRoutes(r)
 }
 
 // subsetHealth checks each selected subset once, for the first route whose requests are certain to reach it.
@@ -67,22 +61,29 @@ func (w *walk) subsetHealth(selections route.Selections) {
 	}
 	sendsRequests := func(s route.Selection) bool { return selections.SendsRequests(s, w.c.Resource) }
 
-	isChecked := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
-	hasDownHost := w.hasDownHost()
-	for i, selection := range slices.Concat(meeting.Used, meeting.Spare) {
-		reportsEmpty := i < len(meeting.Used) && w.reportsEmptySubsets(selection)
-		hasNothingToReport := !hasDownHost && !reportsEmpty
-		if hasNothingToReport || selection.FilterMayChooseSubset() {
-			continue
-		}
+	// An empty subset is reported at the assignment if its route will not have the finding.
+	mayBeUnchecked := w.mayHaveUncheckedRoutes()
+	isUnchecked := func(s route.Selection) bool {
+		return mayBeUnchecked && !w.c.Deployment.ChecksAtRoute(s.Chain(), w.c.Resource)
+	}
 
+	isDone := map[string]bool{"": !selections.AlwaysSelect()} // the check of the whole cluster covers those without a match
+	hasDownHost := w.hasDownHost()
+	for _, selection := range slices.DeleteFunc(slices.Concat(meeting.Used, meeting.Spare), route.Selection.FilterMayChooseSubset) {
 		for _, subset := range selection.Subsets {
 			name := route.SubsetName(subset.Match)
-			if isChecked[name] {
+			if isDone[name] {
 				continue
 			}
-			isChecked[name] = true
-			for _, problem := range w.checkSubset(subset.Match, selection, reportsEmpty && !meeting.Disputed[name]) {
+			isDone[name] = true
+
+			var problems []diag.Problem
+			if i := slices.IndexFunc(senders[name], isUnchecked); i >= 0 {
+				problems = w.checkSubset(subset.Match, senders[name][i], true)
+			} else if hasDownHost {
+				problems = w.checkSubset(subset.Match, selection, false)
+			}
+			for _, problem := range problems {
 				problem.FailsRequests = w.c.showsHosts(w.c.Resource) && slices.ContainsFunc(senders[name], sendsRequests)
 				w.report(problem)
 			}
@@ -104,7 +105,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 		return nil
 	}
 
-	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), selection.Name)
+	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), w.nameOfRoute(selection))
 	if result.Subset.Hosts == 0 {
 		if reportsEmpty && needsSubset(r, selection, match) && result.Unavailable > 0 {
 			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(r, match))}
@@ -121,6 +122,14 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 		return []diag.Problem{problem}
 	}
 	return panics
+}
+
+// nameOfRoute adds the file of an overlay's route, because the base has routes of the same name.
+func (w *walk) nameOfRoute(s route.Selection) string {
+	if w.c.Deployment.IsAddedByOverlay(s.File(), w.c.Resource) {
+		return s.Name + " in " + s.File()
+	}
+	return s.Name
 }
 
 // needsSubset reports whether a route depends on the hosts with some labels. An aggregate cluster has other members, and a

@@ -37,7 +37,7 @@ func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
 	isTestProxy := func(d *deployment.Deployment) bool {
 		return d.IsSecondaryTestProxy(r) && slices.Contains(d.Chains(), s.Chain())
 	}
-	if slices.ContainsFunc(all.users, isTestProxy) {
+	if slices.ContainsFunc(all.users, isTestProxy) || all.users[0].IsStub(s.File()) {
 		return false
 	}
 	return s.host == nil || isReached(all.users[0], s.host, s.index)
@@ -46,13 +46,13 @@ func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
 // MayBeIdle reports whether the input has the routes of a cluster's proxies, and no request depends on the cluster. Mirrors and
 // telemetry do not count. That is enough to doubt an outage, but not to waive a limit, because a script may complete the routes.
 // d may be nil.
-func MayBeIdle(d *deployment.Deployment, cluster string) bool {
+func MayBeIdle(d *deployment.Deployment, r *eds.Resource) bool {
 	if d == nil {
 		return false
 	}
 
-	showsRoutes := false
-	for _, user := range d.UsersOf(cluster) {
+	cluster, showsRoutes := r.ClusterName(), false
+	for _, user := range d.UsersOfHosts(r) {
 		senders, runtime := user.Senders(cluster), user.Bootstrap.Runtime()
 		sends := func(s deployment.Sender) bool {
 			return weightOf(s, runtime) > 0 && (s.Route == nil || isReached(user, s.Host, s.Index))

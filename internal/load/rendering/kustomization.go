@@ -63,8 +63,8 @@ func (c *Catalog) includeListed(b *bundle, k document.Node) {
 
 	add(roleResource, items(k, resourceKeys()...)...)
 	for _, generator := range items(k, "configMapGenerator", "secretGenerator") {
-		for _, file := range filesOf(generator) {
-			c.include(b, file, roleContent)
+		for _, source := range sourcesOf(generator) {
+			c.include(b, source.file, roleContent)
 		}
 		add(roleInstruction, append(items(generator, "envs"), k8s.Child(generator, "env"))...)
 	}
@@ -91,16 +91,21 @@ func GeneratorFiles(tree input.Tree, dir string) (groups [][]string) {
 	c := &Catalog{tree: tree}
 	for _, name := range kustomizationFiles() {
 		for _, generator := range items(root(c.read(resolve(dir, name))), "configMapGenerator") {
-			groups = append(groups, grouping.Map(filesOf(generator), func(file string) string { return resolve(dir, file) }))
+			groups = append(groups, grouping.Map(sourcesOf(generator), func(s fileSource) string { return resolve(dir, s.file) }))
 		}
 	}
 	return groups
 }
 
-func filesOf(generator document.Node) []string {
-	return grouping.Map(items(generator, "files"), func(file document.Node) string {
-		source := file.Text() // [KEY=]PATH
-		return source[strings.IndexByte(source, '=')+1:]
+// fileSource is a file that a generator lists as [KEY=]PATH.
+type fileSource struct{ key, file string }
+
+func sourcesOf(generator document.Node) []fileSource {
+	return grouping.Map(items(generator, "files"), func(n document.Node) fileSource {
+		if key, file, hasKey := strings.Cut(n.Text(), "="); hasKey {
+			return fileSource{key, file}
+		}
+		return fileSource{filepath.Base(n.Text()), n.Text()}
 	})
 }
 

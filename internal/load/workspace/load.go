@@ -62,8 +62,8 @@ type File struct {
 	isNeighbour bool
 	// isLinkedWithSamples is set for a template among the inputs, and for the neighbour that stands for it in linking.
 	isLinkedWithSamples bool
-	// replacements is deployment.Inputs.Replacements, for all files of a part.
-	replacements func() map[string][]deployment.Replacement
+	// listings is deployment.Inputs.Listings, for all files of a part.
+	listings func() map[string]deployment.Listing
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
 	isCompared func(name string) bool
 	// lendsRoutes is set for a neighbour that is read only for the routes to a served cluster.
@@ -303,7 +303,7 @@ func inputsAmong(files []*File) deployment.Inputs {
 	inputs.Templates = grouping.Set(namesOf(slices.DeleteFunc(neighbours, isWithoutSamples)), itself)
 	inputs.Registries = registriesOf(files)
 	if len(files) > 0 {
-		inputs.Replacements = files[0].replacements
+		inputs.Listings = files[0].listings
 	}
 	return inputs
 }

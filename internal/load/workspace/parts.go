@@ -38,9 +38,9 @@ func (w *Workspace) loadParts(ctx context.Context, args []string, use purpose) (
 
 	direct.files = append(w.withLoaders(ctx, direct.files), direct.mesh.generatedFiles()...)
 	names := namesOf(files) // now, because the check of a template changes its file while others are being checked
-	replacements := sync.OnceValue(func() map[string][]deployment.Replacement { return rendering.Replacements(w.config.Input.Tree, names) })
+	listings := sync.OnceValue(func() map[string]deployment.Listing { return rendering.Listings(w.config.Input.Tree, names) })
 	for _, f := range direct.files {
-		f.replacements = replacements
+		f.listings = listings
 	}
 	neighbours, seen := w.linkWithNeighbours(ctx, direct.files, use)
 	if w.config.Compared {

@@ -89,16 +89,18 @@ func (s *Set) seemsCopy(file string, cluster *eds.Resource, hasOriginal bool) bo
 type versions struct {
 	words    map[string][]string   // of each file's place
 	byWord   map[string][][]string // the same, by each of them
+	folders  map[string]bool       // of those files
 	inFolder int                   // how many assignments the cluster's own folder has
 }
 
 func (s *Set) addVersion(cluster, assignment *eds.Resource) {
 	if s.versions[cluster] == nil {
-		s.versions[cluster] = &versions{words: map[string][]string{}, byWord: map[string][][]string{}}
+		s.versions[cluster] = &versions{words: map[string][]string{}, byWord: map[string][][]string{}, folders: map[string]bool{}}
 	}
 
 	v, p := s.versions[cluster], s.placeOf(assignment.File, cluster)
 	v.words[assignment.File] = p.words()
+	v.folders[s.locate(assignment.File).dir] = true
 	for _, word := range p.words() {
 		v.byWord[word] = append(v.byWord[word], p.words())
 	}
@@ -169,10 +171,14 @@ func (d *Deployment) FitOf(parts []Part, r *eds.Resource) Fit {
 
 // fitAmongNamesakes lets a listener or route configuration that is nearer to an assignment replace one of the same name.
 func (d *Deployment) fitAmongNamesakes(part Part, r *eds.Resource) Fit {
-	if d.set.isReplaced(part.File, r) {
+	build := d.set.buildOf(r.File)
+	if build.file(part.File).IsReplaced {
 		return Never
 	}
-	if old := d.set.replacedBy(part.File, r); old != "" {
+	if d.IsAddedByOverlay(part.File, r) {
+		return Certainly
+	}
+	if old := build.predecessorOf(part.File); old != "" {
 		fit, _ := d.fitByPlace(old, r)
 		return fit
 	}

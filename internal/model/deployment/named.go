@@ -14,8 +14,8 @@ type Inputs struct {
 	Neighbours map[string]bool // read only because they use an input
 	Templates  map[string]bool // the Neighbours that stand for an input, with samples for its placeholders
 
-	// Replacements returns, for each file that a kustomization puts into a ConfigMap, all those of its build. It may be nil.
-	Replacements func() map[string][]Replacement
+	// Listings returns those of the files that kustomizations put into ConfigMaps. It may be nil.
+	Listings func() map[string]Listing
 
 	Registries map[string]controlplane.Registry // of the files that are translations of Istio's objects
 }

@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 
@@ -8,19 +9,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// clusterInFolder is the name of a cluster, as the files of one folder use it.
-type clusterInFolder struct{ dir, cluster string }
+// This file finds the routes that an overlay has for the cluster of a bootstrap in its base. No reference leads to them.
 
-// UsersOfHosts is UsersOf for the cluster of an assignment. In an overlay, the routes beside the assignment and those that replace
-// others in its build count too, although the cluster may belong to a bootstrap of the base, which has routes of its own.
+// UsersOfHosts is UsersOf for the cluster of an assignment, together with the routes of the overlays that deploy that assignment.
 func (d *Deployment) UsersOfHosts(r *eds.Resource) []*Deployment {
-	users := d.UsersOf(r.ClusterName())
+	return grouping.Distinct(slices.Concat(d.UsersOf(r.ClusterName()), d.routesInOwnOverlay(r), d.routesInLaterOverlays(r)))
+}
+
+// routesInOwnOverlay returns the routes beside an assignment, and those that replace others in its build.
+func (d *Deployment) routesInOwnOverlay(r *eds.Resource) (users []*Deployment) {
 	if !d.IsPairedByName(r) {
-		return users
+		return nil
 	}
 
 	dirs := []string{d.set.locate(r.File).dir}
-	for _, x := range d.set.replacementsFor(r) {
+	for _, x := range d.set.buildOf(r.File).Replacements {
 		if x.New != "" {
 			dirs = append(dirs, d.set.locate(x.New).dir)
 		}
@@ -28,49 +31,87 @@ func (d *Deployment) UsersOfHosts(r *eds.Resource) []*Deployment {
 
 	for _, dir := range grouping.Distinct(dirs) {
 		if dir != d.set.locate(r.NamedBy.File).dir {
-			users = slices.Concat(users, d.set.strayRoutes()[clusterInFolder{dir, r.ClusterName()}])
+			users = append(users, d.set.strayRoutes().inFolder[clusterInFolder{dir, r.ClusterName()}]...)
 		}
 	}
 	return users
 }
 
-// Replacement says that Kustomize gives the key of one file in a ConfigMap to another. New is empty if it removes the key. If a key
-// has had several files, the earliest comes first.
-type Replacement struct{ Old, New string }
-
-// replacementsFor returns those of the build that has an assignment.
-func (s *Set) replacementsFor(r *eds.Resource) []Replacement {
-	if s.inputs.Replacements == nil {
+// routesInLaterOverlays returns the routes of the overlays that keep an assignment of their base.
+func (d *Deployment) routesInLaterOverlays(r *eds.Resource) (users []*Deployment) {
+	if d == nil || d.set == nil {
 		return nil
 	}
-	return s.inputs.Replacements()[filepath.Clean(r.File)]
-}
+	strays := d.set.strayRoutes().byCluster[r.ClusterName()]
+	if len(strays) == 0 {
+		return nil
+	}
 
-// isReplaced reports whether the build of an assignment has lost a file of its bases.
-func (s *Set) isReplaced(file string, r *eds.Resource) bool {
-	return slices.ContainsFunc(s.replacementsFor(r), func(x Replacement) bool { return x.Old == filepath.Clean(file) })
-}
+	listing := d.set.listingOf(r.File)
+	isLater := func(b *Build) bool { return b != listing.Own }
+	if !slices.ContainsFunc(listing.Deployed, isLater) {
+		return nil
+	}
 
-// replacedBy returns the file whose place another one takes in the build of an assignment, or "".
-func (s *Set) replacedBy(file string, r *eds.Resource) string {
-	for _, x := range s.replacementsFor(r) {
-		if x.New == filepath.Clean(file) {
-			return x.Old
+	for _, stray := range strays {
+		if stray.hasRoutingIn(func(file string) bool { return d.IsAddedByOverlay(file, r) }) {
+			users = append(users, stray)
 		}
 	}
-	return ""
+	return users
 }
 
-// findStrayRoutes returns the deployments without a bootstrap whose routes lead to a cluster that they do not find.
-func (s *Set) findStrayRoutes() map[clusterInFolder][]*Deployment {
-	found := map[clusterInFolder][]*Deployment{}
+// HasLaterRoutes reports whether an overlay keeps an assignment of its base, and has routes of its own for it. d may be nil.
+func (d *Deployment) HasLaterRoutes(r *eds.Resource) bool { return len(d.routesInLaterOverlays(r)) > 0 }
+
+// IsAddedByOverlay reports whether an overlay keeps an assignment and its cluster, and gives their proxy a file of listeners or routes.
+func (d *Deployment) IsAddedByOverlay(file string, r *eds.Resource) bool {
+	if d == nil || d.set == nil || r.Cluster == nil {
+		return false
+	}
+	if v := d.versionsOf(r); v != nil && v.folders[d.set.locate(file).dir] { // the routes go with the hosts beside them
+		return false
+	}
+
+	return slices.ContainsFunc(d.set.listingOf(file).Deployed, func(b *Build) bool {
+		added, hosts, cluster := b.file(file), b.file(r.File), b.file(r.Cluster.File)
+		keepsBoth := hosts.ConfigMap != "" && !hosts.IsReplaced && !cluster.IsReplaced
+		if !keepsBoth || added.Level <= hosts.Level {
+			return false
+		}
+
+		isBesideThem := added.ConfigMap == hosts.ConfigMap || added.ConfigMap == cluster.ConfigMap
+		old := b.predecessorOf(file)
+		return isBesideThem || d.hasRoutingIn(func(own string) bool { return filepath.Clean(own) == old })
+	})
+}
+
+// hasRoutingIn reports whether the file of any listener or route configuration meets a condition.
+func (d *Deployment) hasRoutingIn(matches func(file string) bool) bool {
+	d = cmp.Or(d.whole, d)
+	hasListener := slices.ContainsFunc(d.listeners, func(l eds.Listener) bool { return matches(l.File) })
+	return hasListener || slices.ContainsFunc(d.routes, func(rc eds.RouteConfig) bool { return matches(rc.File) })
+}
+
+// clusterInFolder is the name of a cluster, as the files of one folder use it.
+type clusterInFolder struct{ dir, cluster string }
+
+// strayRoutes are the deployments without a bootstrap whose routes lead to a cluster that they do not find.
+type strayRoutes struct {
+	byCluster map[string][]*Deployment
+	inFolder  map[clusterInFolder][]*Deployment
+}
+
+func (s *Set) findStrayRoutes() strayRoutes {
+	found := strayRoutes{byCluster: map[string][]*Deployment{}, inFolder: map[clusterInFolder][]*Deployment{}}
 	for _, d := range s.Deployments {
 		if d.Bootstrap != nil {
 			continue
 		}
 		for cluster := range d.allSenders() {
 			if key := (clusterInFolder{s.locate(d.File).dir, cluster}); d.Assignment(cluster) == nil {
-				found[key] = append(found[key], d)
+				found.byCluster[cluster] = append(found.byCluster[cluster], d)
+				found.inFolder[key] = append(found.inFolder[key], d)
 			}
 		}
 	}

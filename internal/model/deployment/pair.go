@@ -82,8 +82,9 @@ func (s *Set) mayReplace(a, referenced *eds.Resource) bool {
 		return true
 	}
 
-	takesItsKey := slices.Contains(s.replacementsFor(a), Replacement{filepath.Clean(referenced.File), filepath.Clean(a.File)})
-	return takesItsKey && !s.isReplaced(referenced.NamedBy.File, a)
+	build := s.buildOf(a.File)
+	takesItsKey := slices.Contains(build.Replacements, Replacement{filepath.Clean(referenced.File), filepath.Clean(a.File)})
+	return takesItsKey && !build.file(referenced.NamedBy.File).IsReplaced
 }
 
 // pairWithin pairs the assignments that have a cluster within reach, and returns the others.

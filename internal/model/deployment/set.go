@@ -45,7 +45,7 @@ type Set struct {
 	namesakes func() map[string][]string // see findNamesakes
 	lenders   func() lenderIndex         // see BorrowRoutes; may be nil
 
-	strayRoutes func() map[clusterInFolder][]*Deployment // see findStrayRoutes
+	strayRoutes func() strayRoutes
 
 	groups   map[group]*Deployment
 	owners   map[proto.Message]group   // of each listener and route configuration

@@ -87,7 +87,7 @@ func (c *Comparer) recordSubsets(r *result.Result, u *update, groups []measure.H
 		r.LoadGap = cmp.Or(r.LoadGap, result.GapLabels)
 	}
 
-	comparesRoutes := c.ComparesAll() && !isOneOfSeveral(u.NewUse)
+	comparesRoutes := c.ComparesAll() && !isHiddenFromRoutes(u.NewUse)
 	filterChooses := slices.ContainsFunc(u.routes.now.Routes, route.Selection.FilterMayChooseSubset)
 	u.regrouped = map[string]bool{}
 	for _, g := range groups {

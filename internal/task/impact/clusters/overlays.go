@@ -6,10 +6,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// isOneOfSeveral reports whether the cluster of an assignment has others too, as it has with overlays. The comparison of the
-// routes then knows no hosts, or those of another file.
-func isOneOfSeveral(a *workspace.Assignment) bool {
+// isHiddenFromRoutes reports whether the comparison of some routes to an assignment knows no hosts, or those of another file. That
+// happens if its cluster has other assignments too, or an overlay has routes for it.
+func isHiddenFromRoutes(a *workspace.Assignment) bool {
 	d := a.Deployment
+	if d.HasLaterRoutes(a.Resource) {
+		return true
+	}
+
 	routed := d.Assignment(a.ClusterName())
 	if routed == nil || !side.IsPairedByName(a.Resource) || d.IsCopy(a.Resource) {
 		return false

@@ -58,7 +58,7 @@ func (c *Comparer) worstSubsetHarm(u *update) (*result.SubsetHarm, error) {
 	}
 
 	compared, lacksOwnRoutes := c.ComparedFlows, false
-	if isOneOfSeveral(u.NewUse) { // no compared route has shown its hosts, so only those of other hosts are skipped
+	if isHiddenFromRoutes(u.NewUse) { // only the routes of other hosts are skipped
 		meeting := routes.Meet(u.New)
 		compared, lacksOwnRoutes = meeting.Unmet(), len(meeting.Used) == 0 && len(meeting.Others) > 0
 	}

@@ -1,0 +1,202 @@
+package rendering
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/document"
+	"github.com/edsctl/edsctl/internal/read/input"
+	"github.com/edsctl/edsctl/internal/read/k8s"
+	"github.com/edsctl/edsctl/internal/read/placeholder"
+)
+
+// This file works out which files Kustomize deploys together. It reads only configMapGenerator, and applies no patches.
+
+// layer is a kustomization.
+type layer struct {
+	generators  []mapGenerator
+	includes    []*layer
+	isComponent bool
+	isIncluded  bool
+
+	order []*layer          // see inOrder
+	built *deployment.Build // see build
+}
+
+// mapGenerator is an entry of configMapGenerator.
+type mapGenerator struct {
+	name, behavior string
+	files          map[string]string // by key; a template has the key of its output
+}
+
+func (g mapGenerator) changesEarlier() bool { return g.behavior == "merge" || g.behavior == "replace" }
+
+// Listings is deployment.Inputs.Listings for the kustomizations among some files.
+func Listings(tree input.Tree, names []string) map[string]deployment.Listing {
+	layers := readLayers(tree, names)
+	listings := map[string]deployment.Listing{}
+
+	for _, l := range layers {
+		for _, g := range l.generators {
+			for _, file := range g.files {
+				if _, isListedTwice := listings[file]; isListedTwice { // no single build is its own
+					listings[file] = deployment.Listing{}
+				} else {
+					listings[file] = deployment.Listing{Own: l.build()}
+				}
+			}
+		}
+	}
+
+	for _, b := range deployedBuilds(layers) {
+		for file := range b.Files {
+			listing := listings[file]
+			listing.Deployed = append(listing.Deployed, b)
+			listings[file] = listing
+		}
+	}
+	return listings
+}
+
+func readLayers(tree input.Tree, names []string) (layers []*layer) {
+	c := &Catalog{tree: tree}
+	byDir, includes := map[string]*layer{}, map[*layer][]string{}
+	for _, name := range names {
+		if !isKustomization(name) {
+			continue
+		}
+
+		dir, k := filepath.Dir(name), root(c.read(name))
+		l := &layer{generators: mapGenerators(dir, k), isComponent: k8s.Text(k, "kind") == "Component"}
+		layers, byDir[dir] = append(layers, l), l
+		for _, entry := range items(k, resourceKeys()...) {
+			includes[l] = append(includes[l], resolve(dir, entry.Text()))
+		}
+	}
+
+	for _, l := range layers {
+		for _, dir := range includes[l] {
+			if included := byDir[dir]; included != nil {
+				l.includes, included.isIncluded = append(l.includes, included), true
+			}
+		}
+	}
+	return layers
+}
+
+func mapGenerators(dir string, kustomization document.Node) (generators []mapGenerator) {
+	for _, n := range items(kustomization, "configMapGenerator") {
+		g := mapGenerator{name: k8s.Text(n, "name"), behavior: k8s.Text(n, "behavior"), files: map[string]string{}}
+		for _, source := range sourcesOf(n) {
+			key, _ := placeholder.RenderedName(source.key)
+			g.files[key] = resolve(dir, source.file)
+		}
+		generators = append(generators, g)
+	}
+	return generators
+}
+
+// deployedBuilds returns those of the kustomizations that no other includes. One that changes no ConfigMap may only collect
+// separate deployments, so it stands for its own files and for each kustomization that it includes.
+func deployedBuilds(layers []*layer) (builds []*deployment.Build) {
+	isVisited := map[*layer]bool{}
+	var visit func(l *layer)
+	visit = func(l *layer) {
+		if isVisited[l] {
+			return
+		}
+		isVisited[l] = true
+
+		if l.isOverlay() {
+			builds = append(builds, l.build())
+			return
+		}
+		builds = append(builds, buildOf([]*layer{l}))
+		for _, included := range l.includes {
+			visit(included)
+		}
+	}
+
+	for _, l := range layers {
+		if !l.isIncluded {
+			visit(l)
+		}
+	}
+	return builds
+}
+
+// isOverlay reports whether a kustomization, or one of its components, changes a ConfigMap of another.
+func (l *layer) isOverlay() bool {
+	changesMap := func(l *layer) bool { return slices.ContainsFunc(l.generators, mapGenerator.changesEarlier) }
+	return changesMap(l) || slices.ContainsFunc(l.includes, func(c *layer) bool { return c.isComponent && changesMap(c) })
+}
+
+// inOrder returns a kustomization after all those that it includes.
+func (l *layer) inOrder() []*layer {
+	if l.order == nil {
+		l.order = []*layer{} // ends a cycle
+		included := slices.Concat(grouping.Map(l.includes, (*layer).inOrder)...)
+		l.order = grouping.Distinct(append(included, l))
+	}
+	return l.order
+}
+
+func (l *layer) build() *deployment.Build {
+	if l.built == nil {
+		l.built = buildOf(l.inOrder())
+	}
+	return l.built
+}
+
+func buildOf(layers []*layer) *deployment.Build {
+	b := &deployment.Build{Files: map[string]deployment.BuiltFile{}}
+	var generators []mapGenerator
+	for level, l := range layers {
+		generators = append(generators, l.generators...)
+		for _, g := range l.generators {
+			for _, file := range g.files {
+				b.Files[file] = deployment.BuiltFile{ConfigMap: g.name, Level: level}
+			}
+		}
+	}
+
+	for _, files := range keyHistories(generators) {
+		last := files[len(files)-1]
+		for _, file := range files {
+			if file != last && file != "" {
+				b.Replace(file, last)
+			}
+		}
+	}
+	return b
+}
+
+// keyHistories returns the files that each key of each ConfigMap has had. "" stands for the removal of the key.
+func keyHistories(generators []mapGenerator) (histories [][]string) {
+	byMap := map[string]map[string][]string{}
+	for _, g := range generators {
+		if !g.changesEarlier() || byMap[g.name] == nil {
+			byMap[g.name] = map[string][]string{}
+		}
+
+		byKey := byMap[g.name]
+		for key := range byKey {
+			if g.behavior == "replace" && g.files[key] == "" {
+				byKey[key] = append(byKey[key], "")
+			}
+		}
+		for key, file := range g.files {
+			byKey[key] = append(byKey[key], file)
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(byMap)) {
+		for _, key := range slices.Sorted(maps.Keys(byMap[name])) {
+			histories = append(histories, byMap[name][key])
+		}
+	}
+	return histories
+}
