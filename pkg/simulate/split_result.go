@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
+	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
@@ -116,14 +117,7 @@ func (a *arrival) describe() string {
 	return a.Why + " with " + a.subsetName()
 }
 
-func (a *arrival) subsetName() string {
-	var pairs []string
-	for key, value := range a.MetadataMatch {
-		pairs = append(pairs, fmt.Sprint(key, "=", value))
-	}
-	slices.Sort(pairs)
-	return strings.Join(pairs, ",")
-}
+func (a *arrival) subsetName() string { return strings.Join(redact.Pairs(a.MetadataMatch), ",") }
 
 // addExplanations adds the notes and steps of an arrival.
 func (c *composite) addExplanations(u *upstream, a *arrival) {

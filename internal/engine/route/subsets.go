@@ -1,8 +1,6 @@
 package route
 
 import (
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -11,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/internal/base/grouping"
 	"github.com/edsctl/edsctl/internal/model/deployment"
+	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -23,13 +22,7 @@ type Subset struct {
 }
 
 // SubsetName returns a name such as "version=v2". It is empty for requests without metadata.
-func SubsetName(match map[string]any) string {
-	var pairs []string
-	for _, key := range slices.Sorted(maps.Keys(match)) {
-		pairs = append(pairs, fmt.Sprint(key, "=", match[key]))
-	}
-	return strings.Join(pairs, ",")
-}
+func SubsetName(match map[string]any) string { return strings.Join(redact.Pairs(match), ",") }
 
 // Selections are those of all routes to a cluster.
 type Selections struct {

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"reflect"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -83,6 +84,10 @@ func (w reportWalker) mapValues(v reflect.Value) (redacted reflect.Value) {
 
 // mapValue reads a text together with its key, which may be all that shows it to be a secret.
 func (w reportWalker) mapValue(key, value reflect.Value) reflect.Value {
+	if key.Kind() == reflect.String && isCompoundSecret(key.String(), value.Interface()) {
+		return w.under(key.String()).walk(value)
+	}
+
 	if value.Kind() == reflect.Interface {
 		value = value.Elem()
 	}
@@ -96,6 +101,18 @@ func (w reportWalker) mapValue(key, value reflect.Value) reflect.Value {
 		return reflect.Value{}
 	}
 	return reflect.ValueOf(text).Convert(value.Type())
+}
+
+// under returns a walker that reads each text as the quoted value of a key, and hides all of it or nothing.
+func (w reportWalker) under(key string) reportWalker {
+	replace := w.replace
+	w.replace = func(text string) string {
+		if pair := key + "=" + strconv.Quote(text); replace(pair) != pair {
+			return Placeholder
+		}
+		return text
+	}
+	return w
 }
 
 func (w reportWalker) pointer(v reflect.Value) (redacted reflect.Value) {

@@ -3,7 +3,6 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -15,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/internal/model/remedy"
 	"github.com/edsctl/edsctl/internal/model/subscription"
 	"github.com/edsctl/edsctl/internal/read/admindump"
+	"github.com/edsctl/edsctl/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -369,11 +369,7 @@ func (p *part) isRefusedInPanic(h host) bool {
 }
 
 func describeMatch(match map[string]any) string {
-	var pairs []string
-	for _, key := range slices.Sorted(maps.Keys(match)) {
-		pairs = append(pairs, fmt.Sprint(key, "=", match[key]))
-	}
-	return cmp.Or(phrase.List(pairs, phrase.Few), "no metadata_match")
+	return cmp.Or(phrase.List(redact.Pairs(match), phrase.Few), "no metadata_match")
 }
 
 func (p *part) priorityEvidence() []Evidence {

@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/internal/read/redact"
 )
 
 // subsetOf collects the hosts that satisfy the criteria and that a selector files under exactly their keys; ok is false
@@ -165,10 +167,4 @@ func subsetWeight(s *Subset, old *locality, left int) uint32 {
 }
 
 // describe prints criteria as "a=1, b=x".
-func describe(match map[string]any) string {
-	var parts []string
-	for _, key := range slices.Sorted(maps.Keys(match)) {
-		parts = append(parts, fmt.Sprintf("%s=%v", key, match[key]))
-	}
-	return strings.Join(parts, ", ")
-}
+func describe(match map[string]any) string { return strings.Join(redact.Pairs(match), ", ") }
