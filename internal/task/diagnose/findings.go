@@ -93,6 +93,8 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	stopsCalls := plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject
 	isAdviceOnFile := effect == diag.None && !running
 	switch {
+	case d.isMissedByWalk(f):
+		return Failing
 	case plays(f.Rule, simulated), plays(f.Rule, unrendered), plays(f.Rule, foundByWalk) && effect < diag.Reject:
 		return ""
 	case plays(f.Rule, lacksNode) && d.nodeComesFromFlags():
@@ -123,6 +125,19 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return Warning
 	}
 	return ""
+}
+
+// isMissedByWalk reports whether a finding is about an empty subset of an assignment to which the walk has followed no route. It
+// follows each route to one assignment, but overlays can have several.
+func (d *diagnosis) isMissedByWalk(f *diag.Finding) bool {
+	asksAboutFiles := len(d.proxies) == 0 && !d.narrowed()
+	if !asksAboutFiles || !f.FailsRequests || !plays(f.Rule, foundByWalk) {
+		return false
+	}
+
+	r := d.findings.assignments[resourceKey{f.File, f.Resource}]
+	isAtHosts := r != nil && d.findings.Resources[f.ResourceIndex].Kind == ""
+	return isAtHosts && d.find("", admindump.OfCluster, r.ClusterName(), hostless...) == nil
 }
 
 // asksAboutSetting reports whether a finding about a setting that a running proxy has accepted matters to the question.
