@@ -15,7 +15,7 @@ type waitingProxies map[string][]waitingProxy
 // that it has, apart from those of its static clusters.
 func (all waitingProxies) add(f *File, wanted *folder) {
 	switch {
-	case f.template != nil && f.template.hasOutput, f.isLinkedWithSamples && !f.isNeighbour:
+	case f.template != nil && f.template.hasOutput, f.hasStandIn:
 	case f.Unevaluated(), f.isNeighbour && f.hasSyntaxError():
 		if !skim.HasEDSClusters(f.Data) {
 			return

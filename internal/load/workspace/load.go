@@ -60,8 +60,8 @@ type File struct {
 	alone     *eds.File
 	// isNeighbour is set if the file is no input, but was found by a search.
 	isNeighbour bool
-	// isLinkedWithSamples is set for a template among the inputs, and for the neighbour that stands for it in linking.
-	isLinkedWithSamples bool
+	// hasStandIn is set for a template among the inputs if a neighbour with samples, which isStandIn, takes its place in linking.
+	hasStandIn, isStandIn bool
 	// listings is deployment.Inputs.Listings, for all files of a part.
 	listings func() map[string]deployment.Listing
 	// isCompared is set for a loader of a Change. It reports whether the paths lead to a file.
@@ -300,7 +300,7 @@ func inputsAmong(files []*File) deployment.Inputs {
 	for _, name := range withFollowed(slices.Concat(named, given)) {
 		delete(inputs.Neighbours, name)
 	}
-	inputs.Templates = grouping.Set(namesOf(slices.DeleteFunc(neighbours, isWithoutSamples)), itself)
+	inputs.Templates = grouping.Set(namesOf(slices.DeleteFunc(neighbours, func(f *File) bool { return !f.isStandIn })), itself)
 	inputs.Registries = registriesOf(files)
 	if len(files) > 0 {
 		inputs.Listings = files[0].listings

@@ -36,11 +36,9 @@ func (s *search) fillInputs(inputs []*File) (neighbours []*File) {
 		filled.lendsRoutes = len(filled.Bootstraps()) == 0 && len(filled.Configs) > 0
 		isUseful := filled.lendsRoutes || slices.ContainsFunc(filled.Resources, isWanted)
 		if isUseful && s.folderFor(f).suits(filled) && !slices.ContainsFunc(filled.Resources, hasRival) {
-			f.isLinkedWithSamples, filled.isLinkedWithSamples = true, true
+			f.hasStandIn, filled.isStandIn = true, true
 			neighbours = append(neighbours, filled)
 		}
 	}
 	return neighbours
 }
-
-func isWithoutSamples(f *File) bool { return !f.isLinkedWithSamples }

@@ -53,8 +53,9 @@ func (w *Workspace) linkWithNeighbours(ctx context.Context, files []*File, use p
 }
 
 func (w *Workspace) linkAndSelect(ctx context.Context, files, subjects, neighbours []*File, seen *sightings) {
-	Link(slices.DeleteFunc(slices.Clone(files), isWithoutSamples))
-	files = slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return f.isLinkedWithSamples })
+	// The other files are linked with the stand-ins of templates, so the templates themselves are linked apart.
+	Link(slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !f.hasStandIn }))
+	files = slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return f.hasStandIn })
 
 	all := slices.Concat(files, neighbours)
 	w.parseUnreached(ctx, all)

@@ -135,9 +135,11 @@ func proxiesUsing(s *side.Index, a *workspace.Assignment, cluster string) []*sid
 		return nil
 	}
 
-	users := a.Deployment.UsersOf(cluster)
+	var users []*deployment.Deployment
 	if cluster == a.ClusterName() {
 		users = a.Deployment.UsersOfHosts(a.Resource)
+	} else {
+		users = a.Deployment.UsersOf(cluster)
 	}
 
 	proxies := grouping.Map(grouping.Distinct(append(users, a.Deployment)), func(d *deployment.Deployment) *side.Proxy { return s.ProxyOf[d] })

@@ -46,22 +46,19 @@ func (r *Result) MovesKeys(t *diff.Traffic) bool { return t.KeysMoved != nil && 
 
 // ChangesOnlyMembers reports whether the computed changes only add, remove or move hosts, or set their health.
 func (r *Result) ChangesOnlyMembers() bool {
-	return !slices.ContainsFunc(r.independentChanges(), func(c diff.Change) bool { return !MovesEndpoints(c) && c.Kind != diff.Health })
+	return !slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return isIndependent(c) && !MovesEndpoints(c) && c.Kind != diff.Health })
 }
 
 // OnlyAddsHosts reports whether there are computed changes, and each adds a host or restores its health.
 func (r *Result) OnlyAddsHosts() bool {
-	changes := r.independentChanges()
-	return len(changes) > 0 && !slices.ContainsFunc(changes, func(c diff.Change) bool {
+	return slices.ContainsFunc(r.Changes, isIndependent) && !slices.ContainsFunc(r.Changes, func(c diff.Change) bool {
 		isRestored := c.Kind == diff.Health && (c.New == "HEALTHY" || c.New == "UNKNOWN")
-		return c.Kind != diff.Added && !isRestored
+		return isIndependent(c) && c.Kind != diff.Added && !isRestored
 	})
 }
 
-// independentChanges returns the computed changes, without the weights that only follow from the hosts.
-func (r *Result) independentChanges() []diff.Change {
-	return slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool { return c.Effect != diff.Computed || c.CountsHosts })
-}
+// isIndependent reports whether a change is computed, and is not a weight that only follows from the hosts.
+func isIndependent(c diff.Change) bool { return c.Effect == diff.Computed && !c.CountsHosts }
 
 // MovesEndpoints reports whether a change adds or removes a host, or moves it to another locality or priority.
 func MovesEndpoints(c diff.Change) bool {
