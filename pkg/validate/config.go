@@ -131,6 +131,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 		if losesValue(p.Rule) || build.lacks(p) {
 			lost = append(lost, p.Path)
 		}
+		p.FailsRequests = p.FailsRequests && !c.Deployment.IsStub(r.File) // such as an RDS file without routes
 		add(p, i < len(r.Around))
 	}
 	slices.SortFunc(lost, comparePaths)

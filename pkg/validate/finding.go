@@ -24,7 +24,7 @@ func finding(r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, 
 		Path: r.Path, Message: r.Message, Hint: r.Hint, Clients: r.outcomes, Meant: r.Meant.From(r.Path),
 		RemovedAPI: r.RemovedAPI || slices.Contains(removedAPIRules, r.Rule), MissingCluster: r.MissingCluster, Misread: r.Misread,
 	}
-	if f.Severity < diag.Error && r.isOutage(&o, grpcApplies) && !c.Deployment.IsStub(f.File) {
+	if f.Severity < diag.Error && r.isOutage(&o, grpcApplies) {
 		f.Severity, f.FailsRequests = diag.Error, true
 	}
 	if level, isSet := o.level(f.File, f.Rule); isSet {

@@ -40,14 +40,9 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 	if members := policy.AggregateMembers(cluster.Message); len(members) > 0 {
 		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
 	}
-	if !empty || strings.Contains(strings.ToLower(name), "blackhole") {
-		return
+	if empty && !strings.Contains(strings.ToLower(name), "blackhole") {
+		k.reportFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
 	}
-
-	if k.c.Deployment.IsStub(cluster.File) {
-		k.isNeeded = nil
-	}
-	k.reportFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
 }
 
 // listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
@@ -136,9 +131,10 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 		}
 		p.Hint = cmp.Or(r.c.labels.Of(target.Assignment).NearMiss(target, criteria),
 			"make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy")
-		p.Hint += r.c.overlayHint(target)
-		mayBeMeant := hostload.IsEmptyOrDrained(target) || r.c.Deployment.IsSecondaryTestProxy(target) || r.c.Deployment.IsStub(target.File)
-		if mayBeMeant || fit < deployment.Certainly || !r.c.showsHosts(target) {
+		p.Hint += r.c.overlayHint(target, r.c.Resource.File)
+		mayBeMeant := hostload.IsEmptyOrDrained(target) || r.c.Deployment.IsSecondaryTestProxy(target)
+		hasStub := r.c.Deployment.StubAmong(target, r.c.Resource.File) != ""
+		if mayBeMeant || hasStub || fit < deployment.Certainly || !r.c.showsHosts(target) {
 			r.isNeeded = nil
 		}
 		r.reportFailures(p)

@@ -103,6 +103,8 @@ func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
 	managers := k.c.Deployment.ManagersOf(rc)
 	if inline, ok := k.enclosing.(*hcmv3.HttpConnectionManager); ok {
 		managers = append(managers, inline)
+	} else if base := k.c.Deployment.BaseOf(k.c.Resource.File); base != nil && base.RouteConfig(rc.GetName()) != nil {
+		managers = append(managers, base.ManagersOf(base.RouteConfig(rc.GetName()).Message)...)
 	}
 	if len(managers) == 0 {
 		return k.c.Deployment == nil || len(k.c.Deployment.Listeners()) == 0
@@ -244,11 +246,16 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 		return
 	}
 
+	d, file := r.c.Deployment, r.c.Resource.File
+	if isNeeded := r.isNeeded; isNeeded != nil {
+		r.isNeeded = func() bool { return isNeeded() && !d.IsStub(file) && !r.c.hasStubForClusters() }
+	}
+
 	const rule = "route-cluster-unknown"
 	loadsBeforeCDS := r.static && boot != nil && boot.HasCDS
 	var p diag.Problem
 	switch missing := r.lacksCluster(name); {
-	case missing && r.clusters != nil:
+	case missing && r.clusters != nil, d.BaseLacks(file, name):
 		p = r.undefinedCluster(rule, name, at)
 	case r.validated && loadsBeforeCDS:
 		p = problemf(rule, at, "cluster %q is not static, and Envoy loads static listeners before CDS", name)

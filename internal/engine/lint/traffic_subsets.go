@@ -108,7 +108,7 @@ func (w *walk) checkSubset(match map[string]any, selection route.Selection, repo
 	subject := fmt.Sprintf("subset %s (route %s)", cmp.Or(route.SubsetName(match), "without a match"), w.nameOfRoute(selection))
 	if result.Subset.Hosts == 0 {
 		if reportsEmpty && needsSubset(r, selection, match) && result.Unavailable > 0 {
-			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(r, match))}
+			return []diag.Problem{w.emptySubsetProblem(subject, w.c.labels.Of(r.Assignment).NearMiss(r, match), selection.File())}
 		}
 		return nil
 	}
@@ -138,19 +138,26 @@ func needsSubset(r *eds.Resource, selection route.Selection, match map[string]an
 	return len(match) > 0 && selection.Entries == nil && len(hostload.OpenLabels(r, match)) == 0
 }
 
-func (w *walk) emptySubsetProblem(subject, nearMiss string) diag.Problem {
+func (w *walk) emptySubsetProblem(subject, nearMiss, routes string) diag.Problem {
 	problem := problemf(ruleNoHosts, diag.Path{}.Field("endpoints"), "no endpoint is in %s, so its requests fail", subject)
-	problem.Hint = cmp.Or(nearMiss, "give a host that envoy.lb metadata, or correct the route's metadata_match") + w.c.overlayHint(w.c.Resource)
+	problem.Hint = cmp.Or(nearMiss, "give a host that envoy.lb metadata, or correct the route's metadata_match")
+	problem.Hint += w.c.overlayHint(w.c.Resource, routes)
 	problem.Envoy = stage.Never.With(diag.Drop)
 	return problem
 }
 
-// overlayHint continues the hint for an empty subset, if the route may not be deployed as it is written.
-func (c *Context) overlayHint(r *eds.Resource) string {
-	if !c.Deployment.MayBePatched(r) {
-		return ""
+// overlayHint continues the hint for an empty subset, if its hosts or the file of its route may not be deployed as they are written.
+func (c *Context) overlayHint(r *eds.Resource, routes string) string {
+	const advice = ", check the result with --render 'kustomize build DIR'"
+	switch stub := c.Deployment.StubAmong(r, routes); {
+	case stub != "":
+		return "; every overlay replaces " + stub + ", so this matters only if you deploy the base itself"
+	case c.Deployment.IsAddedByOverlay(routes, r):
+		return "; if a patch replaces the hosts" + advice
+	case c.Deployment.MayBePatched(r):
+		return "; if a patch removes the route" + advice
 	}
-	return "; if a patch removes the route, check the result with --render 'kustomize build DIR'"
+	return ""
 }
 
 // subsetPanics is panics for the result of a subset.

@@ -37,10 +37,12 @@ func (all Selections) SendsRequests(s Selection, r *eds.Resource) bool {
 	isTestProxy := func(d *deployment.Deployment) bool {
 		return d.IsSecondaryTestProxy(r) && slices.Contains(d.Chains(), s.Chain())
 	}
-	if slices.ContainsFunc(all.users, isTestProxy) || all.users[0].IsStub(s.File()) {
+	proxy := all.users[0]
+	mayHaveOtherHosts := slices.ContainsFunc(all.users, isTestProxy) && !proxy.IsAddedByOverlay(s.File(), r)
+	if mayHaveOtherHosts || proxy.StubAmong(r, s.File()) != "" {
 		return false
 	}
-	return s.host == nil || isReached(all.users[0], s.host, s.index)
+	return s.host == nil || isReached(proxy, s.host, s.index)
 }
 
 // MayBeIdle reports whether the input has the routes of a cluster's proxies, and no request depends on the cluster. Mirrors and

@@ -99,7 +99,7 @@ func mapGenerators(dir string, kustomization document.Node) (generators []mapGen
 	return generators
 }
 
-// deployedBuilds returns those of the kustomizations that no other includes. One that changes no ConfigMap may only collect
+// deployedBuilds returns those of the kustomizations that no other includes. One that is no overlay may only collect
 // separate deployments, so it stands for its own files and for each kustomization that it includes.
 func deployedBuilds(layers []*layer) (builds []*deployment.Build) {
 	isVisited := map[*layer]bool{}
@@ -128,9 +128,10 @@ func deployedBuilds(layers []*layer) (builds []*deployment.Build) {
 	return builds
 }
 
-// isOverlay reports whether a kustomization, or one of its components, changes a ConfigMap of another.
+// isOverlay reports whether a kustomization, or one of its components, gives files to a ConfigMap of another.
 func (l *layer) isOverlay() bool {
-	changesMap := func(l *layer) bool { return slices.ContainsFunc(l.generators, mapGenerator.changesEarlier) }
+	givesFiles := func(g mapGenerator) bool { return g.changesEarlier() && len(g.files) > 0 }
+	changesMap := func(l *layer) bool { return slices.ContainsFunc(l.generators, givesFiles) }
 	return changesMap(l) || slices.ContainsFunc(l.includes, func(c *layer) bool { return c.isComponent && changesMap(c) })
 }
 

@@ -75,7 +75,10 @@ func TestDeployedBuilds(t *testing.T) {
 		"unchanged overlay": {map[string]string{"a": overlay, "b": includesBase}, 1, 1},
 		"nested overlay":    {map[string]string{"a": overlay, "b": "resources: [../a]\n" + mergesHosts}, 0, 1},
 		"collection":        {map[string]string{"a": overlay, "b": includesBase, "all": "resources: [../a, ../b]"}, 1, 1},
-		"component":         {map[string]string{"a": includesBase + "components: [../c]", "c": "kind: Component\n" + mergesHosts}, 0, 1},
+		"collection with settings": {map[string]string{
+			"a": overlay, "b": includesBase, "all": "resources: [../a, ../b]\nconfigMapGenerator: [{name: vars, behavior: merge, literals: [a=b]}]",
+		}, 1, 1},
+		"component": {map[string]string{"a": includesBase + "components: [../c]", "c": "kind: Component\n" + mergesHosts}, 0, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,9 +1,6 @@
 package deployment
 
-import (
-	"path/filepath"
-	"slices"
-)
+import "path/filepath"
 
 // Listing is what the kustomizations say about a file of a ConfigMap.
 type Listing struct {
@@ -22,6 +19,7 @@ type BuiltFile struct {
 	ConfigMap  string
 	Level      int // of its kustomization; an overlay's is higher than that of its base
 	IsReplaced bool
+	Successor  string // the file that has its key in the end, if that is another
 }
 
 // Replacement says that Kustomize gives the key of one file in a ConfigMap to another. New is empty if it removes the key. If a key
@@ -33,7 +31,7 @@ func (b *Build) Replace(old, with string) {
 	b.Replacements = append(b.Replacements, Replacement{old, with})
 
 	replaced := b.Files[old]
-	replaced.IsReplaced = true
+	replaced.IsReplaced, replaced.Successor = true, with
 	b.Files[old] = replaced
 }
 
@@ -63,16 +61,4 @@ func (s *Set) buildOf(file string) *Build {
 		return own
 	}
 	return &Build{}
-}
-
-// IsStub reports whether a file lies in a directory such as base/, and every overlay replaces it. A file that the user has named is
-// none. d may be nil.
-func (d *Deployment) IsStub(file string) bool {
-	if d == nil || d.set == nil || d.set.inputs.Named[file] {
-		return false
-	}
-
-	builds := d.set.listingOf(file).Deployed
-	keepsFile := func(b *Build) bool { return !b.file(file).IsReplaced }
-	return len(builds) > 0 && !slices.ContainsFunc(builds, keepsFile) && IsInCommonDirectory(file)
 }

@@ -89,18 +89,16 @@ func (s *Set) seemsCopy(file string, cluster *eds.Resource, hasOriginal bool) bo
 type versions struct {
 	words    map[string][]string   // of each file's place
 	byWord   map[string][][]string // the same, by each of them
-	folders  map[string]bool       // of those files
 	inFolder int                   // how many assignments the cluster's own folder has
 }
 
 func (s *Set) addVersion(cluster, assignment *eds.Resource) {
 	if s.versions[cluster] == nil {
-		s.versions[cluster] = &versions{words: map[string][]string{}, byWord: map[string][][]string{}, folders: map[string]bool{}}
+		s.versions[cluster] = &versions{words: map[string][]string{}, byWord: map[string][][]string{}}
 	}
 
 	v, p := s.versions[cluster], s.placeOf(assignment.File, cluster)
 	v.words[assignment.File] = p.words()
-	v.folders[s.locate(assignment.File).dir] = true
 	for _, word := range p.words() {
 		v.byWord[word] = append(v.byWord[word], p.words())
 	}
@@ -118,14 +116,19 @@ func (d *Deployment) versionsOf(r *eds.Resource) *versions {
 		return nil
 	}
 
-	v := d.set.versions[r.NamedBy]
+	if v := d.set.versions[r.NamedBy]; v.has(r.File) {
+		return v
+	}
+	return nil
+}
+
+// has reports whether a file has one of the versions. v may be nil.
+func (v *versions) has(file string) bool {
 	if v == nil {
-		return nil
+		return false
 	}
-	if _, isPairedByName := v.words[r.File]; !isPairedByName {
-		return nil
-	}
-	return v
+	_, found := v.words[file]
+	return found
 }
 
 // IsPairedByName reports whether only its name and its place link an assignment to its cluster. d may be nil.

@@ -12,3 +12,16 @@ func (d *Deployment) Lacks(cluster string) bool {
 	nearby, _ := d.set.clusters.nearest(cluster, d.set.locate(d.File), parentDirectory)
 	return len(nearby) == 0
 }
+
+// BaseLacks reports whether the proxy of BaseOf lacks a cluster. A patch could add one that another input defines. d may be nil.
+func (d *Deployment) BaseLacks(file, cluster string) bool {
+	if d == nil || d.set == nil {
+		return false
+	}
+	if _, isDefined := d.set.clusterFiles[cluster]; isDefined {
+		return false
+	}
+
+	base := d.BaseOf(file)
+	return base != nil && base.bootstrapIsComplete() && base.Lacks(cluster)
+}

@@ -42,20 +42,17 @@ func (d *Deployment) routesInLaterOverlays(r *eds.Resource) (users []*Deployment
 	if d == nil || d.set == nil {
 		return nil
 	}
-	strays := d.set.strayRoutes().byCluster[r.ClusterName()]
-	if len(strays) == 0 {
+	strays := d.set.strayRoutes().inBuild
+	if len(strays) == 0 { // spares the reading of the kustomizations
 		return nil
 	}
 
-	listing := d.set.listingOf(r.File)
-	isLater := func(b *Build) bool { return b != listing.Own }
-	if !slices.ContainsFunc(listing.Deployed, isLater) {
-		return nil
-	}
-
-	for _, stray := range strays {
-		if stray.hasRoutingIn(func(file string) bool { return d.IsAddedByOverlay(file, r) }) {
-			users = append(users, stray)
+	isAdded := func(file string) bool { return d.IsAddedByOverlay(file, r) }
+	for _, b := range d.set.listingOf(r.File).Deployed {
+		for _, stray := range strays[clusterInBuild{b, r.ClusterName()}] {
+			if stray.hasRoutingIn(isAdded) {
+				users = append(users, stray)
+			}
 		}
 	}
 	return users
@@ -65,25 +62,55 @@ func (d *Deployment) routesInLaterOverlays(r *eds.Resource) (users []*Deployment
 func (d *Deployment) HasLaterRoutes(r *eds.Resource) bool { return len(d.routesInLaterOverlays(r)) > 0 }
 
 // IsAddedByOverlay reports whether an overlay keeps an assignment and its cluster, and gives their proxy a file of listeners or routes.
+// d may be nil.
 func (d *Deployment) IsAddedByOverlay(file string, r *eds.Resource) bool {
 	if d == nil || d.set == nil || r.Cluster == nil {
 		return false
 	}
-	if v := d.versionsOf(r); v != nil && v.folders[d.set.locate(file).dir] { // the routes go with the hosts beside them
+	if d.set.hasHostsIn[clusterInFolder{d.set.locate(file).dir, r.Name}] { // a patch may deploy the hosts beside the routes
 		return false
 	}
 
 	return slices.ContainsFunc(d.set.listingOf(file).Deployed, func(b *Build) bool {
 		added, hosts, cluster := b.file(file), b.file(r.File), b.file(r.Cluster.File)
-		keepsBoth := hosts.ConfigMap != "" && !hosts.IsReplaced && !cluster.IsReplaced
-		if !keepsBoth || added.Level <= hosts.Level {
+		keepsAll := hosts.ConfigMap != "" && !hosts.IsReplaced && !cluster.IsReplaced && !added.IsReplaced
+		if !keepsAll || added.Level <= hosts.Level {
 			return false
 		}
 
 		isBesideThem := added.ConfigMap == hosts.ConfigMap || added.ConfigMap == cluster.ConfigMap
-		old := b.predecessorOf(file)
-		return isBesideThem || d.hasRoutingIn(func(own string) bool { return filepath.Clean(own) == old })
+		fillsGap := isBesideThem && cmp.Or(d.whole, d).MayLackSenders()
+		return fillsGap || d.getsRoutingFrom(file, b)
 	})
+}
+
+// BaseOf returns the proxy whose listeners or routes an overlay replaces with a file, if it keeps that proxy's clusters, or else nil.
+// It visits all deployments. d may be nil.
+func (d *Deployment) BaseOf(file string) *Deployment {
+	if d == nil || d.set == nil || d.Bootstrap != nil {
+		return nil
+	}
+
+	for _, b := range d.set.listingOf(file).Deployed {
+		if b.predecessorOf(file) == "" {
+			continue
+		}
+
+		i := slices.IndexFunc(d.set.Deployments, func(proxy *Deployment) bool {
+			keepsClusters := proxy.Bootstrap != nil && !b.file(proxy.Bootstrap.File).IsReplaced && !b.file(proxy.Bootstrap.CDSFile).IsReplaced
+			return keepsClusters && proxy.getsRoutingFrom(file, b)
+		})
+		if i >= 0 {
+			return d.set.Deployments[i]
+		}
+	}
+	return nil
+}
+
+// getsRoutingFrom reports whether a build puts a file in the place of one with a proxy's listeners or routes.
+func (d *Deployment) getsRoutingFrom(file string, b *Build) bool {
+	old := b.predecessorOf(file)
+	return d.hasRoutingIn(func(own string) bool { return filepath.Clean(own) == old })
 }
 
 // hasRoutingIn reports whether the file of any listener or route configuration meets a condition.
@@ -91,29 +118,4 @@ func (d *Deployment) hasRoutingIn(matches func(file string) bool) bool {
 	d = cmp.Or(d.whole, d)
 	hasListener := slices.ContainsFunc(d.listeners, func(l eds.Listener) bool { return matches(l.File) })
 	return hasListener || slices.ContainsFunc(d.routes, func(rc eds.RouteConfig) bool { return matches(rc.File) })
-}
-
-// clusterInFolder is the name of a cluster, as the files of one folder use it.
-type clusterInFolder struct{ dir, cluster string }
-
-// strayRoutes are the deployments without a bootstrap whose routes lead to a cluster that they do not find.
-type strayRoutes struct {
-	byCluster map[string][]*Deployment
-	inFolder  map[clusterInFolder][]*Deployment
-}
-
-func (s *Set) findStrayRoutes() strayRoutes {
-	found := strayRoutes{byCluster: map[string][]*Deployment{}, inFolder: map[clusterInFolder][]*Deployment{}}
-	for _, d := range s.Deployments {
-		if d.Bootstrap != nil {
-			continue
-		}
-		for cluster := range d.allSenders() {
-			if key := (clusterInFolder{s.locate(d.File).dir, cluster}); d.Assignment(cluster) == nil {
-				found.byCluster[cluster] = append(found.byCluster[cluster], d)
-				found.inFolder[key] = append(found.inFolder[key], d)
-			}
-		}
-	}
-	return found
 }

@@ -33,6 +33,7 @@ func (s *Set) pairAssignments(resources []*eds.Resource) {
 		}
 	}
 
+	s.hasHostsIn = grouping.Set(assignments, func(a *eds.Resource) clusterInFolder { return clusterInFolder{s.locate(a.File).dir, a.Name} })
 	s.lastResorts = s.findLastResorts(resources)
 	rest := s.pairWithin(sameLabel, assignments, clusters)
 	// A labelled file that has found its own endpoints is a deployment by itself and supplies no other file.

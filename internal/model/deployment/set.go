@@ -46,6 +46,7 @@ type Set struct {
 	lenders   func() lenderIndex         // see BorrowRoutes; may be nil
 
 	strayRoutes func() strayRoutes
+	hasHostsIn  map[clusterInFolder]bool // by the name of each assignment that no reference leads to
 
 	groups   map[group]*Deployment
 	owners   map[proto.Message]group   // of each listener and route configuration
