@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Pairs returns labels as KEY=VALUE in the order of their keys, written so that Prose finds all of a secret among them.
@@ -25,5 +26,9 @@ func Pairs(labels map[string]any) (pairs []string) {
 func isCompoundSecret(key string, value any) bool {
 	text, _ := value.(string)
 	_, isList := value.([]any)
-	return (isList || strings.Contains(text, " ")) && isSecret(fold(key))
+	return (isList || strings.ContainsFunc(text, isSeparator)) && isSecret(fold(key))
+}
+
+func isSeparator(r rune) bool {
+	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.", r)
 }

@@ -14,6 +14,7 @@ func TestSecretLabelIsHiddenWhole(t *testing.T) {
 	}{
 		{"hunter2hunter2", `api_token=[redacted],zone=a b`, `map[api_token:[redacted] zone:a b]`},
 		{"hunter2 hunter3", `api_token="[redacted]",zone=a b`, `map[api_token:[redacted] zone:a b]`},
+		{"hunter2,hunter3", `api_token="[redacted]",zone=a b`, `map[api_token:[redacted] zone:a b]`},
 		{[]any{"hunter2", "hunter3"}, `api_token=["[redacted]","[redacted]"],zone=a b`, `map[api_token:[[redacted] [redacted]] zone:a b]`},
 	} {
 		labels := map[string]any{"api_token": c.value, "zone": "a b"}
