@@ -21,6 +21,7 @@ type findingIndex struct {
 	*workspace.Validation
 	rejected       map[resourceKey]bool
 	losesTraffic   map[resourceKey]bool // a finding says that the client drops something
+	hasOutage      map[resourceKey]bool // of a kind that the walk finds too
 	ignoresWeights map[resourceKey]bool
 	ignoresZones   map[resourceKey]bool
 	unknownCluster map[string]bool // files that are rejected for a route to a missing cluster
@@ -37,7 +38,7 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	x := findingIndex{
 		Validation: v, rejected: map[resourceKey]bool{}, losesTraffic: map[resourceKey]bool{}, ignoresWeights: map[resourceKey]bool{},
 		unknownCluster: map[string]bool{}, unreadable: map[string]bool{}, assignments: map[resourceKey]*eds.Resource{},
-		hostWarnings: map[hostKey][]Evidence{}, ignoresZones: map[resourceKey]bool{},
+		hostWarnings: map[hostKey][]Evidence{}, ignoresZones: map[resourceKey]bool{}, hasOutage: map[resourceKey]bool{},
 	}
 	for _, a := range d.inv.Assignments {
 		x.assignments[resourceKey{a.Resource.File, a.Name}] = a.Resource
@@ -75,6 +76,9 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 		}
 		if plays(f.Rule, ignoresZones) {
 			x.ignoresZones[resourceKey{f.File, f.Resource}] = true
+		}
+		if plays(f.Rule, foundByWalk) && f.FailsRequests {
+			x.hasOutage[resourceKey{f.File, f.Resource}] = true
 		}
 		x.indexHostWarning(&f)
 	}
@@ -127,17 +131,26 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	return ""
 }
 
-// isMissedByWalk reports whether a finding is about an empty subset of an assignment to which the walk has followed no route. It
-// follows each route to one assignment, but overlays can have several.
+// isMissedByWalk reports whether a finding is about an outage that following the routes has not shown. The walk links each route with
+// one cluster and one assignment, whereas validate also knows what overlays combine.
 func (d *diagnosis) isMissedByWalk(f *diag.Finding) bool {
-	asksAboutFiles := len(d.proxies) == 0 && !d.narrowed()
-	if !asksAboutFiles || !f.FailsRequests || !plays(f.Rule, foundByWalk) {
+	key := resourceKey{f.File, f.Resource}
+	if !d.trustsOutage(key) || !f.FailsRequests || !plays(f.Rule, foundByWalk) {
 		return false
 	}
+	if f.MissingCluster != "" {
+		return d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) == nil
+	}
 
-	r := d.findings.assignments[resourceKey{f.File, f.Resource}]
+	r := d.findings.assignments[key]
 	isAtHosts := r != nil && d.findings.Resources[f.ResourceIndex].Kind == ""
 	return isAtHosts && d.find("", admindump.OfCluster, r.ClusterName(), hostless...) == nil
+}
+
+// trustsOutage reports whether validate has found an outage in a resource, and the question is about all that the files would do.
+func (d *diagnosis) trustsOutage(key resourceKey) bool {
+	asksAboutFiles := len(d.proxies) == 0 && !d.narrowed()
+	return asksAboutFiles && d.findings.hasOutage[key] && !d.findings.rejected[key]
 }
 
 // asksAboutSetting reports whether a finding about a setting that a running proxy has accepted matters to the question.

@@ -326,7 +326,9 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 		return true
 	}
 	if p.flow == nil { // what the requests ask for is not known
-		w.gap(fmt.Sprintf("the subsets of cluster %q, because no route to it is in the input", p.Name), saveDump)
+		if !w.trustsOutage(resourceKey{p.resource.File, p.resource.Name}) {
+			w.gap(fmt.Sprintf("the subsets of cluster %q, because no route to it is in the input", p.Name), saveDump)
+		}
 		return false
 	}
 	c := p.cause(outsideSubset, Failing, atCluster,
