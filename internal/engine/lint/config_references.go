@@ -209,11 +209,6 @@ func (k configCheck) showsAllClusters() bool {
 	return b != nil && (!b.HasCDS || b.CDSClusters != nil)
 }
 
-// hasStubForClusters reports whether the bootstrap loads an empty CDS file, which every overlay replaces.
-func (c *Context) hasStubForClusters() bool {
-	return c.Bootstrap != nil && len(c.Bootstrap.CDSClusters) == 0 && c.Deployment.IsStub(c.Bootstrap.CDSFile)
-}
-
 // clusterNamed returns a cluster of the same proxy, or nil.
 func (c *Context) clusterNamed(name string) *eds.Cluster {
 	if r := c.Deployment.Assignment(name); r != nil {

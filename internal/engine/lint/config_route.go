@@ -248,7 +248,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 
 	d, file := r.c.Deployment, r.c.Resource.File
 	if isNeeded := r.isNeeded; isNeeded != nil {
-		r.isNeeded = func() bool { return isNeeded() && !d.IsStub(file) && !r.c.hasStubForClusters() }
+		r.isNeeded = func() bool { return isNeeded() && !d.LacksOnlyInBase(file, name) && !d.HasTemplatedCluster() }
 	}
 
 	const rule = "route-cluster-unknown"

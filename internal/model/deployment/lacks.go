@@ -23,5 +23,9 @@ func (d *Deployment) BaseLacks(file, cluster string) bool {
 	}
 
 	base := d.BaseOf(file)
-	return base != nil && base.bootstrapIsComplete() && base.Lacks(cluster)
+	if base == nil {
+		return false
+	}
+	showsClusters := !base.Bootstrap.HasCDS || base.Bootstrap.CDSClusters != nil
+	return showsClusters && base.Lacks(cluster) && !base.HasTemplatedCluster()
 }

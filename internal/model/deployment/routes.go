@@ -69,6 +69,9 @@ type routing struct {
 	indexMembers sync.Once
 	isMember     map[string]bool
 
+	findTemplated sync.Once
+	hasTemplated  bool
+
 	indexMinimums sync.Once
 	minimums      map[string][]int
 

@@ -37,6 +37,22 @@ func (d *Deployment) StubAmong(r *eds.Resource, routes ...string) string {
 	return files[stub]
 }
 
+// LacksOnlyInBase reports whether a cluster that a file of routes names is undefined only because of a stub: the overlays have
+// their own clusters with that name, or their own routes without it. d may be nil.
+func (d *Deployment) LacksOnlyInBase(routes, cluster string) bool {
+	if d == nil || d.set == nil || d.Bootstrap == nil {
+		return false
+	}
+
+	_, isDefined := d.set.clusterFiles[cluster]
+	if isDefined && (d.IsStub(d.Bootstrap.File) || d.IsStub(d.Bootstrap.CDSFile)) {
+		return true
+	}
+
+	namesItToo := func(other *Deployment) bool { return other.Bootstrap != d.Bootstrap && len(other.Senders(cluster)) > 0 }
+	return d.IsStub(routes) && !slices.ContainsFunc(d.set.Deployments, namesItToo)
+}
+
 // isChecked reports whether the routes of a build are linked with its version of an assignment. A reference in an overlay's own
 // bootstrap, cluster or listener does not lead to the files that it inherits.
 func (d *Deployment) isChecked(b *Build, r *eds.Resource) bool {
