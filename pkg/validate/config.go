@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/internal/engine/lint"
 	"github.com/edsctl/edsctl/internal/engine/route"
 	"github.com/edsctl/edsctl/internal/model/coverage"
+	"github.com/edsctl/edsctl/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -190,7 +191,7 @@ func kindOf(config *eds.Config) string {
 func clusterNames(f *eds.File) map[*eds.Bootstrap]map[string]bool {
 	names := map[*eds.Bootstrap]map[string]bool{}
 	for _, b := range f.Bootstraps() {
-		if b.HasCDS && b.CDSClusters == nil {
+		if !deployment.ShowsAllClusters(b) {
 			continue
 		}
 		names[b] = map[string]bool{}

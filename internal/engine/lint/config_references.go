@@ -204,10 +204,7 @@ func (c *Context) showsStaticClusters() bool {
 
 // showsAllClusters reports whether the bootstrap that holds or loads the part has every cluster, or loads it. Otherwise it is only
 // inferred which files belong together, and a cluster that seems to be missing may be elsewhere.
-func (k configCheck) showsAllClusters() bool {
-	b := k.c.Bootstrap
-	return b != nil && (!b.HasCDS || b.CDSClusters != nil)
-}
+func (k configCheck) showsAllClusters() bool { return deployment.ShowsAllClusters(k.c.Bootstrap) }
 
 // clusterNamed returns a cluster of the same proxy, or nil.
 func (c *Context) clusterNamed(name string) *eds.Cluster {

@@ -103,8 +103,10 @@ func (k configCheck) servesRoutes(rc *routev3.RouteConfiguration) bool {
 	managers := k.c.Deployment.ManagersOf(rc)
 	if inline, ok := k.enclosing.(*hcmv3.HttpConnectionManager); ok {
 		managers = append(managers, inline)
-	} else if base := k.c.Deployment.BaseOf(k.c.Resource.File); base != nil && base.RouteConfig(rc.GetName()) != nil {
-		managers = append(managers, base.ManagersOf(base.RouteConfig(rc.GetName()).Message)...)
+	} else if base := k.c.Deployment.BaseOf(k.c.Resource.File); base != nil {
+		if replaced := base.RouteConfig(rc.GetName()); replaced != nil {
+			managers = append(managers, base.ManagersOf(replaced.Message)...)
+		}
 	}
 	if len(managers) == 0 {
 		return k.c.Deployment == nil || len(k.c.Deployment.Listeners()) == 0
@@ -246,16 +248,11 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 		return
 	}
 
-	d, file := r.c.Deployment, r.c.Resource.File
-	if isNeeded := r.isNeeded; isNeeded != nil {
-		r.isNeeded = func() bool { return isNeeded() && !d.LacksOnlyInBase(file, name) && !d.HasTemplatedCluster() }
-	}
-
 	const rule = "route-cluster-unknown"
 	loadsBeforeCDS := r.static && boot != nil && boot.HasCDS
 	var p diag.Problem
 	switch missing := r.lacksCluster(name); {
-	case missing && r.clusters != nil, d.BaseLacks(file, name):
+	case missing && r.clusters != nil, r.c.Deployment.BaseLacks(r.c.Resource.File, name):
 		p = r.undefinedCluster(rule, name, at)
 	case r.validated && loadsBeforeCDS:
 		p = problemf(rule, at, "cluster %q is not static, and Envoy loads static listeners before CDS", name)
@@ -277,8 +274,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 			p.Message += " unless the bootstrap defines it"
 			p.GRPC = diag.Override{Effect: new(diag.Drop)}
 		}
-		r.explainPlaceholderCluster(&p)
-		r.reportFailures(p)
+		r.reportUndefined(p, name)
 		return
 	default:
 		return
@@ -286,9 +282,17 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 
 	if !r.validated {
 		p.Message += ": Envoy accepts the configuration, but cannot send traffic there"
-		r.explainPlaceholderCluster(&p)
-		r.reportFailures(p)
+		r.reportUndefined(p, name)
 		return
 	}
 	r.reject(p, fmt.Sprintf("route: unknown %s '%s'", role, name))
+}
+
+// reportUndefined reports a missing cluster that Envoy accepts. It is no outage if an overlay or a placeholder may put it right.
+func (r routeCheck) reportUndefined(p diag.Problem, name string) {
+	if d := r.c.Deployment; d.LacksOnlyInBase(r.c.Resource.File, name) || d.HasTemplatedCluster() {
+		r.isNeeded = nil
+	}
+	r.explainPlaceholderCluster(&p)
+	r.reportFailures(p)
 }

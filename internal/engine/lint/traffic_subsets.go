@@ -18,7 +18,10 @@ import (
 // subsetsAtRisk returns the subsets that routes select. It is empty unless a host is down or an empty subset may have to be
 // reported here, which spares most clusters a simulation.
 func (w *walk) subsetsAtRisk() route.Selections {
-	if w.c.VerdictsOnly || !w.hasDownHost() && !w.mayHaveUncheckedRoutes() {
+	if w.c.VerdictsOnly {
+		return route.Selections{}
+	}
+	if !w.hasDownHost() && !w.mayHaveUncheckedRoutes() {
 		return route.Selections{}
 	}
 

@@ -1,5 +1,10 @@
 package deployment
 
+import "github.com/edsctl/edsctl/pkg/eds"
+
+// ShowsAllClusters reports whether a bootstrap has every cluster of its proxy, or loads it from a file that could be read. b may be nil.
+func ShowsAllClusters(b *eds.Bootstrap) bool { return b != nil && (!b.HasCDS || b.CDSClusters != nil) }
+
 // Lacks reports whether the deployment is Complete and has no cluster of that name. A name that several nearby files
 // define is ambiguous, but not missing. d may be nil.
 func (d *Deployment) Lacks(cluster string) bool {
@@ -23,9 +28,5 @@ func (d *Deployment) BaseLacks(file, cluster string) bool {
 	}
 
 	base := d.BaseOf(file)
-	if base == nil {
-		return false
-	}
-	showsClusters := !base.Bootstrap.HasCDS || base.Bootstrap.CDSClusters != nil
-	return showsClusters && base.Lacks(cluster) && !base.HasTemplatedCluster()
+	return base != nil && ShowsAllClusters(base.Bootstrap) && base.Lacks(cluster) && !base.HasTemplatedCluster()
 }

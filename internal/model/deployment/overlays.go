@@ -80,7 +80,7 @@ func (d *Deployment) IsAddedByOverlay(file string, r *eds.Resource) bool {
 
 		isBesideThem := added.ConfigMap == hosts.ConfigMap || added.ConfigMap == cluster.ConfigMap
 		fillsGap := isBesideThem && cmp.Or(d.whole, d).MayLackSenders()
-		return fillsGap || d.getsRoutingFrom(file, b)
+		return fillsGap || d.hasRoutingFile(b.predecessorOf(file))
 	})
 }
 
@@ -92,13 +92,14 @@ func (d *Deployment) BaseOf(file string) *Deployment {
 	}
 
 	for _, b := range d.set.listingOf(file).Deployed {
-		if b.predecessorOf(file) == "" {
+		old := b.predecessorOf(file)
+		if old == "" {
 			continue
 		}
 
 		i := slices.IndexFunc(d.set.Deployments, func(proxy *Deployment) bool {
 			keepsClusters := proxy.Bootstrap != nil && !b.file(proxy.Bootstrap.File).IsReplaced && !b.file(proxy.Bootstrap.CDSFile).IsReplaced
-			return keepsClusters && proxy.getsRoutingFrom(file, b)
+			return keepsClusters && proxy.hasRoutingFile(old)
 		})
 		if i >= 0 {
 			return d.set.Deployments[i]
@@ -107,10 +108,9 @@ func (d *Deployment) BaseOf(file string) *Deployment {
 	return nil
 }
 
-// getsRoutingFrom reports whether a build puts a file in the place of one with a proxy's listeners or routes.
-func (d *Deployment) getsRoutingFrom(file string, b *Build) bool {
-	old := b.predecessorOf(file)
-	return d.hasRoutingIn(func(own string) bool { return filepath.Clean(own) == old })
+// hasRoutingFile reports whether a file of a build has any of a proxy's listeners or routes.
+func (d *Deployment) hasRoutingFile(file string) bool {
+	return d.hasRoutingIn(func(own string) bool { return filepath.Clean(own) == file })
 }
 
 // hasRoutingIn reports whether the file of any listener or route configuration meets a condition.
