@@ -17,10 +17,11 @@ import (
 
 // layer is a kustomization.
 type layer struct {
+	file        string
 	generators  []mapGenerator
 	includes    []*layer
+	includedBy  []*layer
 	isComponent bool
-	isIncluded  bool
 
 	order []*layer          // see inOrder
 	built *deployment.Build // see build
@@ -70,7 +71,7 @@ func readLayers(tree input.Tree, names []string) (layers []*layer) {
 		}
 
 		dir, k := filepath.Dir(name), root(c.read(name))
-		l := &layer{generators: mapGenerators(dir, k), isComponent: k8s.Text(k, "kind") == "Component"}
+		l := &layer{file: name, generators: mapGenerators(dir, k), isComponent: k8s.Text(k, "kind") == "Component"}
 		layers, byDir[dir] = append(layers, l), l
 		for _, entry := range items(k, resourceKeys()...) {
 			includes[l] = append(includes[l], resolve(dir, entry.Text()))
@@ -80,7 +81,7 @@ func readLayers(tree input.Tree, names []string) (layers []*layer) {
 	for _, l := range layers {
 		for _, dir := range includes[l] {
 			if included := byDir[dir]; included != nil {
-				l.includes, included.isIncluded = append(l.includes, included), true
+				l.includes, included.includedBy = append(l.includes, included), append(included.includedBy, l)
 			}
 		}
 	}
@@ -99,8 +100,8 @@ func mapGenerators(dir string, kustomization document.Node) (generators []mapGen
 	return generators
 }
 
-// deployedBuilds returns those of the kustomizations that no other includes. One that is no overlay may only collect
-// separate deployments, so it stands for its own files and for each kustomization that it includes.
+// deployedBuilds returns those of the kustomizations that no other includes, apart from canaries. One that is no overlay may only
+// collect separate deployments, so it stands for its own files and for each kustomization that it includes.
 func deployedBuilds(layers []*layer) (builds []*deployment.Build) {
 	isVisited := map[*layer]bool{}
 	var visit func(l *layer)
@@ -121,11 +122,20 @@ func deployedBuilds(layers []*layer) (builds []*deployment.Build) {
 	}
 
 	for _, l := range layers {
-		if !l.isIncluded {
+		if len(l.includedBy) == 0 || l.isBelowCanaries() {
 			visit(l)
 		}
 	}
 	return builds
+}
+
+// isBelowCanaries reports whether only canaries build on a kustomization. A canary runs beside the deployment that it varies,
+// unless that is a common layer or another canary.
+func (l *layer) isBelowCanaries() bool {
+	if l.isComponent || deployment.IsInCommonDirectory(l.file) || deployment.IsInCanaryDirectory(l.file) {
+		return false
+	}
+	return !slices.ContainsFunc(l.includedBy, func(above *layer) bool { return !deployment.IsInCanaryDirectory(above.file) })
 }
 
 // isOverlay reports whether a kustomization, or one of its components, gives files to a ConfigMap of another.

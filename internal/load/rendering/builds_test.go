@@ -66,15 +66,21 @@ func TestReplacements(t *testing.T) {
 func TestDeployedBuilds(t *testing.T) {
 	t.Parallel()
 	const overlay = includesBase + mergesHosts
+	const onTopOfA = "resources: [../a]\n" + mergesHosts
 	for name, c := range map[string]struct {
 		others         map[string]string
 		kept, replaced int // the builds that have the base's hosts
 	}{
-		"base alone":        {map[string]string{}, 1, 0},
-		"overlays":          {map[string]string{"a": overlay, "b": overlay}, 0, 2},
-		"unchanged overlay": {map[string]string{"a": overlay, "b": includesBase}, 1, 1},
-		"nested overlay":    {map[string]string{"a": overlay, "b": "resources: [../a]\n" + mergesHosts}, 0, 1},
-		"collection":        {map[string]string{"a": overlay, "b": includesBase, "all": "resources: [../a, ../b]"}, 1, 1},
+		"base alone":                     {map[string]string{}, 1, 0},
+		"overlays":                       {map[string]string{"a": overlay, "b": overlay}, 0, 2},
+		"unchanged overlay":              {map[string]string{"a": overlay, "b": includesBase}, 1, 1},
+		"nested overlay":                 {map[string]string{"a": overlay, "b": onTopOfA}, 0, 1},
+		"canary":                         {map[string]string{"a": overlay, "a-canary": onTopOfA}, 0, 2},
+		"canary and stable":              {map[string]string{"a": overlay, "canary": onTopOfA, "stable": onTopOfA}, 0, 2},
+		"canary of a common layer":       {map[string]string{"common": overlay, "canary": "resources: [../common]\n" + mergesHosts}, 0, 1},
+		"canary of an unchanged overlay": {map[string]string{"a": includesBase, "canary": onTopOfA}, 1, 1},
+		"nested canary":                  {map[string]string{"a": overlay, "canary": onTopOfA, "canary-eu": "resources: [../canary]\n" + mergesHosts}, 0, 2},
+		"collection":                     {map[string]string{"a": overlay, "b": includesBase, "all": "resources: [../a, ../b]"}, 1, 1},
 		"collection with settings": {map[string]string{
 			"a": overlay, "b": includesBase, "all": "resources: [../a, ../b]\nconfigMapGenerator: [{name: vars, behavior: merge, literals: [a=b]}]",
 		}, 1, 1},

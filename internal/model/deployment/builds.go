@@ -5,7 +5,7 @@ import "path/filepath"
 // Listing is what the kustomizations say about a file of a ConfigMap.
 type Listing struct {
 	Own      *Build   // that of the kustomization that lists it, or nil if several do
-	Deployed []*Build // those that have it or have replaced it, and that no overlay builds on
+	Deployed []*Build // those that have it or have replaced it, except the ones that only serve other overlays
 }
 
 // Build is what a kustomization, with those that it includes, puts into ConfigMaps.

@@ -83,6 +83,11 @@ func IsInCommonDirectory(file string) bool {
 	return slices.Contains(commonDirectories, nearestDirectory(file, isRoleWord))
 }
 
+// IsInCanaryDirectory reports whether a file is in a directory such as prod-canary/, or in a role directory of that.
+func IsInCanaryDirectory(file string) bool {
+	return slices.Contains(words(nearestDirectory(file, isRoleWord)), "canary")
+}
+
 // nearestDirectory returns the name of the innermost directory of a file that is not skipped. The top of a work tree has no name,
 // because each clone can have another.
 func nearestDirectory(file string, skips func(name string) bool) string {
