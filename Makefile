@@ -1,12 +1,12 @@
 # CI runs .ci/run. Tools are built on first use; the proto generators are pinned in tools/go.mod.
 
 GO ?= go
-GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
+GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
+GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.20.7
 GREMLINS ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
 ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-GOVULNCHECK ?= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0
-DEADCODE ?= $(GO) run golang.org/x/tools/cmd/deadcode@v0.53.0
+GOVULNCHECK ?= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0
+DEADCODE ?= $(GO) run golang.org/x/tools/cmd/deadcode@v0.54.0
 GO_LICENSES ?= github.com/google/go-licenses/v2@v2.0.1
 VERSION ?= $(shell sed -n 's/^var version = "\(.*\)"$$/\1/p' cmd/edsctl/version.go)
 COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
