@@ -3,6 +3,18 @@
   <groupId>edsctl</groupId>
   <artifactId>e2e-control-plane</artifactId>
   <version>1</version>
+  <dependencyManagement>
+    <dependencies>
+      <!-- The transport and the gRPC libraries that the server brings must be of one release. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>1.87.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency>
       <groupId>io.envoyproxy.controlplane</groupId>
@@ -12,7 +24,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
-      <version>1.62.2</version>
     </dependency>
   </dependencies>
 </project>
