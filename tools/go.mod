@@ -1,6 +1,6 @@
 module github.com/edsctl/edsctl/tools
 
-go 1.26.8
+go 1.27.0
 
 tool (
 	github.com/envoyproxy/protoc-gen-validate
@@ -13,8 +13,8 @@ require (
 	github.com/envoyproxy/protoc-gen-validate v1.3.4
 	golang.org/x/sync v0.25.0
 	golang.org/x/tools v0.54.0
-	google.golang.org/genproto/googleapis/api v0.0.0-20261208174415-ec42e8b014cb
-	google.golang.org/genproto/googleapis/rpc v0.0.0-20261208174415-ec42e8b014cb
+	google.golang.org/genproto/googleapis/api v0.0.0-20261221170044-6871568f69e5
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20261221170044-6871568f69e5
 	google.golang.org/protobuf v1.36.12
 )
 

@@ -22,7 +22,7 @@ jobs:
       # No cache: it would expire between weekly runs.
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
           cache: false
       - name: Choose the newest release of Envoy

@@ -19,7 +19,7 @@ jobs:
       # No cache, so that the packages depend only on the sources.
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
           cache: false
       - name: Check the tag and extract the notes

@@ -11,7 +11,7 @@ runs:
     - uses: actions/setup-go@v6
       id: go
       with:
-        go-version: 1.26.x
+        go-version: 1.27.x
         check-latest: true
         cache: false
     - id: paths

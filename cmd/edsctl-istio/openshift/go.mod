@@ -2,7 +2,7 @@
 // declared here. edsctl-istio injects nothing, so it does not need the real module.
 module github.com/openshift/api
 
-go 1.26.0
+go 1.27.0
 
 require k8s.io/apimachinery v0.36.3
 
