@@ -37,11 +37,11 @@ func TestEveryCommandNamesUnreadStatistics(t *testing.T) {
 	admin := envoyWithStats(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
 	for command, want := range map[string]string{
 		"validate --rule locality-weight-ignored=off": "but rejected updates would not show",
-		"validate -o json":                            `"the proxy's statistics"`,
-		"fetch -o table":                              "not checked: the proxy's statistics",
-		"diff --gate harm " + admin:                   "not checked: the proxy's statistics",
-		"simulate":                                    "rejected updates",
-		"watch --max-updates 1":                       "rejected updates",
+		"validate -o json":          `"the proxy's statistics"`,
+		"fetch -o table":            "not checked: the proxy's statistics",
+		"diff --gate harm " + admin: "not checked: the proxy's statistics",
+		"simulate":                  "rejected updates",
+		"watch --max-updates 1":     "rejected updates",
 	} {
 		screen, code := screenOf(t, append(strings.Fields(command), admin)...)
 		if code != exit.OK || !strings.Contains(screen, want) || !strings.Contains(screen, "/stats") {
