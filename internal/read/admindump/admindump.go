@@ -160,6 +160,9 @@ func (d *Dump) addEntry(c section) {
 // JSONError rewords an error of encoding/json without Go types or input values.
 func JSONError(err error) error {
 	if wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		if wrongType.Field == "" {
+			return errors.New("a value has the wrong type")
+		}
 		return fmt.Errorf("field %q has the wrong type", wrongType.Field)
 	}
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {

@@ -1,6 +1,7 @@
 package admindump
 
 import (
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
@@ -112,6 +113,8 @@ func TestSplitErrors(t *testing.T) {
 		{`{"staticClusters": [`, "the JSON is truncated after 20 bytes", false},
 		{`{"configs": SECRET}`, "invalid JSON at byte 13", false},
 		{`{"configs": "SECRET"}`, `field "configs" has the wrong type`, false},
+		{`{"configs": [{"dynamic_route_configs": [{"route_config": "SECRET"}]}]}`, `field "route_config" has the wrong type`, false},
+		{`{"configs": [{"dynamic_route_configs": [{"route_config": {"name": 5}}]}]}`, `field "route_config.name" has the wrong type`, false},
 	} {
 		_, err := Split([]byte(tt.text))
 		if err == nil || err.Error() != tt.want || errors.Is(err, ErrNotDump) != tt.notDump {
@@ -151,5 +154,13 @@ func TestClustersPageErrors(t *testing.T) {
 		if _, err := Clusters([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", text, err, want)
 		}
+	}
+}
+
+func TestJSONErrorWithoutField(t *testing.T) {
+	t.Parallel()
+	err := JSONError(json.Unmarshal([]byte(`"SECRET"`), new(struct{})))
+	if want := "a value has the wrong type"; err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
 	}
 }

@@ -2,6 +2,7 @@ package admindump
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 
@@ -49,7 +50,13 @@ func (h virtualHost) clusters() (clusters []string) {
 func (c *RouteConfig) UnmarshalJSON(data []byte) error {
 	type fields RouteConfig
 	c.Whole = slices.Clone(data)
-	return json.Unmarshal(data, (*fields)(c))
+
+	err := json.Unmarshal(data, (*fields)(c))
+	if wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		// encoding/json does not add the enclosing fields to the error of a method.
+		wrongType.Field = strings.TrimSuffix("route_config."+wrongType.Field, ".")
+	}
+	return err
 }
 
 // Clusters returns the clusters that the routes send requests to, apart from those of spare virtual hosts.
