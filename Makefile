@@ -2,7 +2,7 @@
 
 GO ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
-GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.20.7
+GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 GREMLINS ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
 ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 GOVULNCHECK ?= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0
