@@ -79,7 +79,7 @@ func ParseEffect(s string) (Effect, error) {
 // Client is a data plane that receives an assignment.
 type Client uint8
 
-// The clients: Envoy and grpc-go.
+// The clients. GRPC stands for one or more [Libraries].
 const (
 	Envoy Client = iota
 	GRPC
@@ -185,6 +185,9 @@ type Finding struct {
 	// FailsRequests is set for an outage: a selected client accepts the configuration, but certainly fails requests with it.
 	// That is an error, unless the rule has a level.
 	FailsRequests bool
+	// ByLibrary groups the selected libraries of gRPC by their effects, the strongest first, which is that of Clients[GRPC].
+	// It is nil if the finding speaks of gRPC as a whole.
+	ByLibrary []LibraryEffect
 }
 
 // IsInvalid reports whether the finding is an error other than an outage. A configuration with an outage is still valid, so it
